@@ -38,7 +38,7 @@ export function receiveUserEvent(
   else if (!ctx.heldEvents.hold(event, settle)) ctx.drop('overload');
 }
 
-/** Handles the events that were queued during a join with `ignoreOld`. The join's reply shows which are old. */
+/** Handles the user events that were queued during a join with `ignoreOld`. Call this when the join has ended. */
 export function releaseHeldEvents(ctx: Context): void {
   for (const { event, settle } of ctx.heldEvents.joinEnded()) settle(handleUserEvent(ctx, event));
 }
@@ -47,7 +47,7 @@ export function releaseHeldEvents(ctx: Context): void {
 export interface UserEventRequest {
   readonly name: string;
   readonly payload: Uint8Array;
-  /** Whether receivers may deliver only the latest of several events with this name. */
+  /** Whether receivers may skip this event in favour of a later event with the same name. */
   readonly coalesce: boolean;
 }
 

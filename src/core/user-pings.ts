@@ -30,7 +30,7 @@ export class UserPings {
   /** The running pings, by sequence number. */
   readonly #open = new Map<number, Open>();
 
-  /** Pings a member, and later completes the command with the outcome. Returns an error if no ping was sent. */
+  /** Starts a ping to a member. Its outcome later completes `command`. Returns an error if no ping was sent. */
   start(ctx: Context, command: number, request: Request): ErrorRecord | undefined {
     const { name, over, bytes, timeoutMs } = request;
     const member = ctx.members.get(name);

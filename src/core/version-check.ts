@@ -12,7 +12,7 @@ import type { NodeEntry } from '../model/message.ts';
 import { ownVersions, versionsFromBytes } from '../model/versions.ts';
 import type { Context } from './context.ts';
 
-/** As in memberlist, a node's version ranges count only if the node sent at least this many version bytes. */
+/** Minimum number of version bytes that a node must send. With fewer, its version ranges are ignored. */
 const rangeBytesMin = 5;
 
 interface Speaker {
@@ -27,7 +27,7 @@ interface Speaker {
  * @returns why the nodes are incompatible, or `undefined` if they are compatible
  */
 export function versionConflict(ctx: Context, remote: readonly NodeEntry[]): string | undefined {
-  // Almost all nodes have the same versions as this node. They are skipped, as the first entry stands for them.
+  // The first entry also represents all nodes with the same versions as this node. The loops skip those nodes.
   const speakers: Speaker[] = [{ name: ctx.options.name, versions: ownVersions }];
   const ranges: Versions[] = [ownVersions];
   for (const { name, state, versions: bytes } of remote) {

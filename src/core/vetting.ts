@@ -43,8 +43,8 @@ export function vetAlive(
 }
 
 /**
- * Checks that the member list received in a join belongs to this node's Consul gossip pool. Returns the reason if it
- * does not, and otherwise `undefined`. Without the option `consul`, every list passes.
+ * Checks that the member list of a join belongs to this node's Consul gossip pool. Returns the reason for a mismatch,
+ * or `undefined` if the list is acceptable. Without the option `consul`, every list is acceptable.
  */
 export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | undefined {
   const { consulPool } = ctx.options;
@@ -55,12 +55,12 @@ export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | und
   return foreignPool(consulPool, found);
 }
 
-/** Estimated memory that one node's data, including tags, takes while a user's callback decides on that node. */
+/** Estimated memory per node, including its tags, while the node waits for approval by the user's callback. */
 const nodeBytes = 1024;
 
 /**
  * Asks the user's delegate (a callback) whether a remote member list may be merged. As in Serf, only joins are checked.
- * The answer comes later, when the receive buffer has been reused, so `settle` gets a copy of `remote`.
+ * `settle` gets a copy of `remote`, because the receive buffer is reused before the delegate answers.
  */
 export function vetMerge(
   ctx: Context,

@@ -30,7 +30,7 @@ export interface CheckMachineInput {
   readonly intervalMs: number;
   /** Maximum duration of a run. A longer run is aborted and counts as critical. */
   readonly timeoutMs: number;
-  /** Random variation of the interval, as a fraction of the interval from 0 to 1. */
+  /** Random variation of the interval, as a fraction (0 to 1) of `intervalMs`. */
   readonly jitter: number;
   /** Number of consecutive good results (passing or warning) after which a critical check recovers. */
   readonly rise: number;
@@ -59,15 +59,15 @@ export interface CheckMachineInput {
   readonly ttlLeftMs?: number | undefined;
   /** Maximum timer delay that the clock of the XState actor system supports. Default {@link checkDelayMsMax}. */
   readonly delayMsMax?: number | undefined;
-  /** To resume an earlier check, pass its last status. `rise` and `fall` then apply from the first result on. */
+  /** The last status of an earlier check to resume. `rise` and `fall` then apply even to the first result. */
   readonly resumed: CheckStatus | undefined;
   /** The seed of the jitter; the same seed gives the same intervals. */
   readonly seed: number;
-  /** A value of your choice that identifies what to check. It is passed to the actors `turn` and `run`. */
+  /** Any value that identifies what to check. The machine passes it to the actors named `turn` and `run`. */
   readonly subject?: unknown;
 }
 
-/** The input of the actors `turn` and `run`. */
+/** The input of the actors `turn` (waits until the check may run) and `run` (runs the check). */
 export interface CheckRunInput {
   readonly subject: unknown;
 }
@@ -128,17 +128,17 @@ const configured = setup({
     wasCritical: ({ context }) => context.resumed === 'critical',
     isCritical: ({ event }) => event.type === 'judged' && event.status === 'critical',
     isWarning: ({ event }) => event.type === 'judged' && event.status === 'warning',
-    /** Whether the result is critical, but fewer than `fall` consecutive results have been critical. */
+    /** Whether the result is critical, but the check has fewer than `fall` critical results in a row. */
     isBorne: ({ context, event }) =>
       event.type === 'judged' && event.status === 'critical' && context.badInRow + 1 < context.fall,
-    /** There are enough consecutive critical results for `warning`, but too few for `critical`. */
+    /** Whether the check has enough critical results in a row for `warning`, but too few for `critical`. */
     isShaky: ({ context, event }) =>
       event.type === 'judged' &&
       event.status === 'critical' &&
       context.badInRow + 1 < context.fall &&
       context.badInRow + 1 >= (context.fallToWarning ?? context.fall),
     isStarting: ({ context }) => !context.hasPassed && context.results <= (context.startRuns ?? 0),
-    /** Whether a critical check stays critical: the result is critical, or `rise` good results are not reached yet. */
+    /** Whether a critical check stays critical, because it has fewer than `rise` good results in a row. */
     isHeldDown: ({ context, event }) =>
       event.type === 'judged' &&
       (event.status === 'critical' || context.goodInRow + 1 < context.rise),
@@ -356,7 +356,7 @@ function counted(
 
 type Judged = Extract<CheckMachineEvent, { type: 'judged' }>;
 
-/** Validates a result, because an unknown status would otherwise count as good. */
+/** Validates a result and wraps it in a `judged` event. Without validation, an unknown status would pass. */
 function judged(result: unknown): Judged {
   return { type: 'judged', ...judgeResult(result) };
 }

@@ -1,17 +1,17 @@
 /**
- * Compiles a state machine into a lookup table whose transitions allocate no memory. The machine must use only a small
- * subset of XState (docs/internals/adr/0001).
+ * Compiles a state machine into a lookup table, so that transitions allocate no memory. Only a small subset of XState
+ * is supported (docs/internals/adr/0001).
  */
 
 import { and, not, or } from 'xstate';
 import type { AnyStateMachine, ContextFrom, EventFrom, StateMachine, StateValueFrom } from 'xstate';
 
-/** A transition in the lookup table. `step` always returns the same object for it, and so allocates no memory. */
+/** A transition in the lookup table. Each is created once and reused, so `step` allocates no memory. */
 export interface Step<S extends string, F extends string> {
   readonly target: S;
   /** The names of the transition's actions, in order. Each names a kind of fact (a recorded change) to emit. */
   readonly facts: readonly F[];
-  /** Whether the step changes the context. That is the case if `remember` is one of its actions. */
+  /** Whether the transition changes the context, that is, whether its actions include `remember`. */
   readonly remembers: boolean;
 }
 
@@ -20,11 +20,11 @@ export interface StepTable<S extends string, E extends { type: string }, C, F ex
   readonly initial: S;
   /** The transition taken, or `undefined` if the event is ignored in this state. */
   step(state: S, event: E, context: C): Step<S, F> | undefined;
-  /** Returns the updated context. Call this after a step whose `remembers` is true. */
+  /** Returns the updated context. Call this after `step` has returned a transition with `remembers: true`. */
   remember(context: C, event: E): C;
 }
 
-/** The name of the `assign` action that updates the context. All other actions name facts (recorded changes). */
+/** The name of the action that updates the context. Every other action is named after a change that it reports. */
 export const rememberAction = 'remember';
 
 /** The names of a machine's actions, without `remember`. */
@@ -75,7 +75,6 @@ export function compile<M extends AnyStateMachine>(machine: M): TableOf<M> {
   return new Table(source, rows) as unknown as TableOf<M>;
 }
 
-/** The argument that is passed to guards and to the action `remember`. */
 interface Args {
   context: unknown;
   event: { readonly type: string };

@@ -65,7 +65,7 @@ const configured = setup({
     tell: enqueueActions(({ event, enqueue }) => {
       if (event.type === 'changed') enqueue.emit({ type: event.change.to, ...event.change });
     }),
-    /** Runs `onNone` only if the member does not exist. For an existing member, `none` is only a transient state. */
+    /** Runs `onNone` only if the member does not exist. The machine also passes through `none` when it starts. */
     enterNone: enqueueActions(({ context, enqueue }) => {
       if (context.member === undefined) enqueue('onNone');
     }),

@@ -6,9 +6,9 @@
  * a laptop that slept. Dropping all their instances would overload the few instances that remain. Also, a client can
  * quickly skip a dead instance, but can do nothing with an empty list.
  *
- * After the first failure, suspected members count as failed too, so that the freeze starts early. An isolated node
- * gets few confirmations, so its suspicions time out slowly. If 18 of 20 members disappear, the first is declared
- * failed after half a minute, and the last only after two minutes.
+ * After the first failure, suspected members count as failed too. Otherwise the freeze would start too late, because an
+ * isolated node is slow to declare failures: few members confirm its suspicions. If 18 of 20 members disappear, the
+ * first failure is declared after half a minute, and the last only after two minutes.
  *
  * A freeze has a maximum duration, so that a real loss of many servers becomes visible. Netflix Eureka has no such
  * limit: it keeps all instances until their heartbeats recover.
@@ -28,7 +28,7 @@ export type FreezeReason =
 export interface FreezeOptions {
   /** The registry freezes if more than this fraction of the members fails. The value 1 turns freezing off. */
   readonly freezeShare: number;
-  /** Failures within this time are counted together. A freeze ends after this long with no failure or suspicion. */
+  /** The time window for counting failures. A freeze also ends after this long without a failure or suspicion. */
   readonly freezeWindowMs: number;
   /** Maximum duration of a freeze. */
   readonly freezeMsMax: number;

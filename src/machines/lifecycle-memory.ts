@@ -21,7 +21,7 @@ export interface LifecycleContext {
   readonly statusTime: LamportTime;
   /** The latest join or leave intent that arrived before the node was a member. It is applied when the node joins. */
   readonly intent: { readonly kind: 'join' | 'leave'; readonly time: LamportTime } | undefined;
-  /** Whether a leave intent had `prune`. The member is then removed as soon as it is gone, not listed as `left`. */
+  /** Whether a leave intent asked to remove (prune) the member once it is gone, instead of listing it as `left`. */
   readonly isPruned: boolean;
 }
 
@@ -72,7 +72,7 @@ export function isIntent(event: LifecycleEvent): event is Intent {
   return event.type === 'join-intent' || event.type === 'leave-intent';
 }
 
-/** Converts a join or leave intent to the form in which it is stored until its sender becomes a member. */
+/** Converts a join or leave intent for storage. It is stored until the node becomes a member. */
 export function keptOf({ type, time }: Intent): LifecycleContext['intent'] {
   return { kind: type === 'leave-intent' ? 'leave' : 'join', time };
 }

@@ -35,7 +35,7 @@ export type MemberMachineEvent =
 // This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: MemberMachineContext; events: MemberMachineEvent };
 
-/** A placeholder action. Folkmoot uses only its name, as the kind of change. Replace actions with `provide`. */
+/** An empty action. Only its name matters: the name says what has changed. Replace actions with `provide`. */
 const emitted = (): void => {};
 
 const facts = {
@@ -50,9 +50,9 @@ const facts = {
 } satisfies Record<MemberFactKind, () => void>;
 
 /**
- * Tracks by Serf's rules whether a member is alive, leaving, left or failed. An intent is accepted only if it is later
- * than the last accepted intent. A node that disappears without a leave intent has failed. The action `remember` stores
- * the Lamport time. Every other action names a fact (a recorded change).
+ * Tracks by Serf's rules whether a member is alive, leaving, left or failed. A join or leave intent is accepted only if
+ * its Lamport time is higher than the stored time. A node that disappears without a leave intent has failed. The action
+ * `remember` stores the Lamport time. Every other action is named after the change that it reports.
  */
 export const memberMachine = setup({
   types,

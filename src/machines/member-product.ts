@@ -12,8 +12,8 @@ export interface MemberPair {
 }
 
 /**
- * The pairs of SWIM state and Serf state that can occur, out of all 25. If SWIM considers a node gone, so does Serf. If
- * SWIM considers a node up, Serf lists it as a member, unless a forced leave with `prune` has removed it (`none`).
+ * The combinations of SWIM state and Serf state that can occur. A node that is gone in SWIM is also gone in Serf. A
+ * node that is up in SWIM is a member in Serf, unless a forced leave with `prune` has removed it (`none`).
  */
 export const reachablePairs: readonly MemberPair[] = [
   { node: 'unknown', member: 'none' },
@@ -46,8 +46,8 @@ export function statusOf(pair: MemberPair): MemberStatus | undefined {
 }
 
 /**
- * Returns the type of the event that `memberMachine` must get after a change in `nodeMachine`, or `undefined` if there
- * is none. The caller must add any stored intent to `node-joined`, and send `node-updated` when the tags change.
+ * Translates a change in `nodeMachine` (SWIM) into the event type for `memberMachine` (Serf), if there is one. The
+ * caller must add any stored join or leave intent to `node-joined`, and must send `node-updated` when tags change.
  */
 export function heardBySerf(fact: NodeFactKind): MemberMachineEvent['type'] | undefined {
   switch (fact) {

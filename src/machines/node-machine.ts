@@ -34,7 +34,7 @@ export type NodeMachineEvent =
 // This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: NodeMachineContext; events: NodeMachineEvent };
 
-/** A placeholder action. Folkmoot uses only its name, as the kind of change. Replace actions with `provide`. */
+/** An empty action. Only its name matters: the name says what has changed. Replace actions with `provide`. */
 const emitted = (): void => {};
 
 const facts = {
@@ -59,7 +59,7 @@ export const nodeMachine = setup({
   guards: {
     // The message has a new address, but the name still belongs to the node at the old address.
     isConflict: ({ event }) => event.type === 'alive' && event.addressChanged && !event.mayMove,
-    // The node is back at a new address. Any incarnation is accepted, because a restarted node may count from 0 again.
+    // The node is back at a new address. Accept any incarnation, because a restart may have reset the incarnation.
     hasMoved: ({ event }) => event.type === 'alive' && event.addressChanged && event.mayMove,
     isNewer: ({ context, event }) => event.type !== 'forget' && isNewerIncarnation(event, context),
     isCurrent: ({ context, event }) =>
@@ -110,7 +110,7 @@ export const nodeMachine = setup({
           { guard: 'isConflict', actions: 'name-conflicted' },
           { guard: 'isNewer', target: 'alive', actions: ['node-refuted', 'remember'] },
         ],
-        // A newer incarnation does not start a new suspicion. As in memberlist, it only confirms the current suspicion.
+        // As in memberlist, a further suspect message only confirms the suspicion, even if its incarnation is higher.
         suspect: { guard: and(['isCurrent', 'isNewAccuser']), actions: 'suspicion-confirmed' },
         dead: [
           {

@@ -19,7 +19,7 @@ export function isNewerIntent(
   return time > known.statusTime;
 }
 
-/** Whether `intent` should replace `kept`, the join or leave intent stored for a node that is not a member yet. */
+/** Whether a new join or leave intent should replace `kept`, the intent stored until the node becomes a member. */
 export function isLatestIntent(
   intent: { readonly time: LamportTime },
   kept: { readonly time: LamportTime } | undefined,
@@ -28,8 +28,8 @@ export function isLatestIntent(
 }
 
 /**
- * Whether a node may return at another address. A node that has left always may. A failed node may only if
- * `isReclaimable` is true, which means that it failed long enough ago.
+ * Whether a node may come back at a new address. This is always allowed after a leave. After a failure, it is allowed
+ * only if the failure was long enough ago (`isReclaimable`).
  */
 export function mayTakeAddress(state: NodeState, isReclaimable: boolean): boolean {
   return state === 'left' || (state === 'failed' && isReclaimable);

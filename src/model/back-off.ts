@@ -3,7 +3,7 @@
 import type { Random } from './random.ts';
 
 export interface BackOff {
-  /** Maximum delay before the retry that follows the first failure. */
+  /** Maximum delay before the first retry. */
   readonly firstMs: number;
   /** Maximum delay before any retry, however many failures there were. */
   readonly maxMs: number;

@@ -24,24 +24,24 @@ export const catalogueBounds = {
   servicesMax: 1024,
   /** Maximum number of tombstones (markers of deleted services) that are kept per node. */
   tombstonesMax: 1024,
-  /** Maximum number of entries (changed service instances) in one message, summed over all nodes in it. */
+  /** Maximum total number of entries (changed service instances) in one message. */
   messageEntriesMax: 262_144,
   /** Maximum number of nodes that one message may describe, each in an `OwnerDelta` or an `OwnerHead`. */
   messageOwnersMax: 65_536,
 } as const;
 
 /**
- * Marks a node that has published a "wide" entry: a service record too large for releases before 0.3.0. With its first
- * wide entry, the node raises the version of its services above this value. Old releases drop wide entries when they
- * forward changes, so such a version tells the receiver to check for missing entries.
+ * A version above this value means that the node has published a "wide" entry: a service record too large for releases
+ * before 0.3.0. The node's version jumps above this value with its first wide entry. Old releases drop wide entries
+ * when they forward changes, so a receiver that sees such a version checks for missing entries.
  */
 export const wideVersion = 2 ** 40;
 
-/** The latest known version of one node's list of services. That node is called the owner. */
+/** The latest known version of the services of one node (the owner). */
 export interface OwnerHead {
   /** The name of the node that offers the services. */
   readonly owner: string;
-  /** Identifies one run of the node: its start time in Unix ms, or higher. A higher epoch replaces a lower one. */
+  /** Identifies one run of the node; a later run has a higher epoch. Usually the run's start time in Unix ms. */
   readonly epoch: number;
   /** Counts the changes of the node's services during its current run (`epoch`). */
   readonly version: number;
@@ -51,13 +51,13 @@ export interface OwnerHead {
 export interface CatalogueEntry {
   /** The id of the service instance, unique on the node that offers it. */
   readonly id: string;
-  /** The version that the node's services have after this change. It is unique within one run of the node. */
+  /** The version of the node's service list after this change. Versions are unique within one run of the node. */
   readonly version: number;
-  /** When the change happened, as a Lamport time of the node's user event clock. Used only for display. */
+  /** The Lamport time of the change, from the node's clock for user events. Used only for display. */
   readonly time: LamportTime;
   /** The encoded record of the service instance, or `null` if the instance was deleted. */
   readonly body: Bytes | null;
-  /** Whether the entry exceeds the size limits of releases before 0.3.0. Those releases do not receive such entries. */
+  /** Whether the entry is too large for releases before 0.3.0, which therefore do not receive it. */
   readonly isWide?: boolean;
 }
 
@@ -72,7 +72,7 @@ export interface OwnerDelta {
   readonly to: number;
   /** The changed entries in order of version, at most one per id. If `from` is 0, there are no deletions. */
   readonly entries: readonly CatalogueEntry[];
-  /** Whether entries may be missing, because a release before 0.3.0 forwarded this delta and dropped large entries. */
+  /** Whether large entries may be missing. A release before 0.3.0 drops them when it forwards a delta. */
   readonly isNarrowed?: boolean;
 }
 
@@ -81,8 +81,8 @@ export interface CatalogueDeltas {
   readonly kind: 'catalogue-deltas';
   readonly deltas: readonly OwnerDelta[];
   /**
-   * The nodes whose services may be missing from this message. Set only in the reply to a `CataloguePull` with
-   * `isComplete`. Releases before 0.3.0 never set this field.
+   * The nodes whose services may be missing from this message. Set only in the reply to a request for all services (a
+   * `CataloguePull` with `isComplete`). Releases before 0.3.0 never set this field.
    */
   readonly unsure?: readonly string[];
 }
@@ -98,8 +98,8 @@ export interface CatalogueDigest {
 }
 
 /**
- * A message that lists the latest version of each node's services, as the sender knows them. A receiver with older
- * versions requests the changes (`CataloguePull`). A receiver with newer versions sends them, unless `isReply` is set.
+ * A message that lists, for each node, the latest version of its services that the sender knows. If the receiver is
+ * behind, it requests the changes (`CataloguePull`). If it is ahead, it sends its changes, unless `isReply` is set.
  */
 export interface CatalogueNotice {
   readonly kind: 'catalogue-notice';
@@ -108,8 +108,8 @@ export interface CatalogueNotice {
 }
 
 /**
- * A request by TCP for the changes of services since the versions in `heads`. With `isComplete`, it also requests all
- * services of the nodes that are missing from `heads`.
+ * Requests by TCP the service changes that are newer than the versions in `heads`. If `isComplete` is true, the reply
+ * also covers the nodes that `heads` does not list.
  */
 export interface CataloguePull {
   readonly kind: 'catalogue-pull';

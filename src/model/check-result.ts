@@ -68,10 +68,7 @@ function judgeWord(said: unknown): CheckJudgement {
   };
 }
 
-/**
- * Removes user names and passwords from URLs. Error messages often contain a URL, and every member can read the outputs
- * of checks.
- */
+/** Removes user names and passwords from URLs, because every member can read the output of a health check. */
 export function withoutCredentials(text: string): string {
   return text.replaceAll(/:\/\/[^\s/"'<>]*@/g, '://');
 }

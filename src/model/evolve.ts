@@ -71,8 +71,8 @@ function draftOf(member: Member): Draft {
 }
 
 /**
- * Whether a fact (a recorded change) alters the member's record. Records do not store confirmations or name conflicts.
- * `member-updated` alters nothing either, because the fact before it has already stored the new tags.
+ * Whether this fact (a recorded change) alters the member's record. The record has no field for confirmations or name
+ * conflicts. `member-updated` only reports new tags that the previous fact has already stored.
  */
 function changesRecord({ kind }: Fact): boolean {
   return kind !== 'suspicion-confirmed' && kind !== 'name-conflicted' && kind !== 'member-updated';
@@ -108,7 +108,7 @@ function change(member: Draft, fact: Fact): void {
     case 'member-time-advanced':
       return enterMemberState(member, member.memberState, fact.statusTime);
     case 'member-left':
-      // After a forced leave, `goneSince` stays the time of the failure. A later time would delay the member's removal.
+      // A forced leave keeps the time of the failure in `goneSince`, so that the member's removal is not delayed.
       if (!fact.forced) member.goneSince = fact.at;
       return enterMemberState(member, 'left', fact.statusTime);
     case 'member-failed':

@@ -27,7 +27,7 @@ export interface ProbeReport {
   readonly awareness: number;
 }
 
-/** The earlier events that led to a membership change. Every kind of {@link Cause} can have these fields. */
+/** Details of what led to a membership change. Every kind of {@link Cause} can have these fields. */
 export interface Grounds {
   /** The names of the nodes that suspected the member. The first one raised the suspicion; the rest confirmed it. */
   readonly accusers?: readonly string[];
@@ -48,7 +48,7 @@ type CauseKind =
   | { readonly kind: 'push-pull'; readonly via: string }
   /** This node probed the member, and got no answer. */
   | { readonly kind: 'probe'; readonly report: ProbeReport }
-  /** A suspicion has timed out. `wanted` is how many confirmations were needed to reach the minimum timeout. */
+  /** A suspicion has timed out. With `wanted` confirmations, the timeout would have been at its minimum. */
   | {
       readonly kind: 'suspicion-timeout';
       readonly accusers: readonly string[];
@@ -58,8 +58,8 @@ type CauseKind =
       readonly awareness: number;
     }
   /**
-   * The member's process has died. `witnesses` are the nodes that verified the death; the first is this node. Within
-   * `checkedForMs`, each witness saw two refused TCP connections to the member, and got no answer to its pings.
+   * The member's process has died. `witnesses` lists the nodes that verified the death, starting with this node. Each
+   * witness had two TCP connections refused and got no answer to its pings, all within `checkedForMs`.
    */
   | {
       readonly kind: 'process-gone';
@@ -181,7 +181,7 @@ export interface MemberStayed extends FactAbout {
   readonly statusTime: LamportTime;
 }
 
-/** Serf: a join or leave message raised `statusTime`, but changed no state. Older messages are then ignored. */
+/** Serf: a join or leave message changed only `statusTime`, the Lamport time that later messages must exceed. */
 export interface MemberTimeAdvanced extends FactAbout {
   readonly kind: 'member-time-advanced';
   readonly statusTime: LamportTime;

@@ -1,4 +1,4 @@
-/** Counts measurements in buckets. Unlike a `Sampler`, which keeps only recent values, it counts every value. */
+/** Counts measurements in buckets. A histogram covers all values, while a `Sampler` keeps only recent values. */
 
 /** The state of a histogram, as plain data. */
 export interface HistogramCounts {

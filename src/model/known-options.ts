@@ -30,8 +30,8 @@ export function fieldsOf<Name extends string>(
 }
 
 /**
- * Throws `ERR_OPTION` for an option name that looks like a typo of a known name, and allows all other names. Use it for
- * options that go to another library, and for methods that accepted any argument in release 0.1.0.
+ * Throws `ERR_OPTION` if an option name looks like a typo of a known name. Other unknown names are allowed. Use this
+ * where a strict check is impossible: for options of another library, and for compatibility with release 0.1.0.
  */
 export function refuseMistyped(input: object, known: readonly string[], group = ''): void {
   if (typeof input !== 'object') return;

@@ -15,10 +15,10 @@ export type LamportTime = number & { readonly [lamportTime]?: never };
  */
 export const lamportJumpMax = 2 ** 32;
 
-/** Highest Lamport time that is accepted. The margin lets a clock keep counting within the safe integers. */
+/** Highest Lamport time that is accepted. It leaves room for the clock to advance within the safe integers. */
 export const lastLamportTime = Number.MAX_SAFE_INTEGER - lamportJumpMax;
 
-/** A clock that only moves forward. Starts at 0, like Serf's. */
+/** A Lamport clock. It never moves backwards, and starts at 0, as in Serf. */
 export class LamportClock {
   #time: LamportTime;
 
@@ -36,7 +36,7 @@ export class LamportClock {
     return this.#time;
   }
 
-  /** Makes the clock later than `seen`: own = max(own, seen + 1). */
+  /** Advances the clock to `seen + 1`, unless the clock is already later than `seen`. */
   witness(seen: LamportTime): void {
     if (seen >= this.#time) this.#time = seen + 1;
   }

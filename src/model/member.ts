@@ -12,7 +12,7 @@ export type MemberState = 'none' | 'alive' | 'leaving' | 'left' | 'failed';
 /** The status of a member. It combines {@link NodeState} and {@link MemberState}. */
 export type MemberStatus = 'alive' | 'suspect' | 'leaving' | 'left' | 'failed';
 
-/** The protocol versions that a node supports. The `protocol…` fields are memberlist's; `delegate…` are Serf's. */
+/** A node's protocol versions: the `protocol…` fields for memberlist, and the `delegate…` fields for Serf. */
 export interface Versions {
   readonly protocolMin: number;
   readonly protocolMax: number;
@@ -22,7 +22,7 @@ export interface Versions {
   readonly delegateCurrent: number;
 }
 
-/** The tags of a member. They are a `Map`, because any key can arrive from the network, even `__proto__`. */
+/** The tags of a member. A `Map` is safe for any key from the network, even `__proto__`. */
 export type Tags = ReadonlyMap<string, string>;
 
 /** A server of the cluster. Immutable: each change creates a new record. */
@@ -50,7 +50,7 @@ export interface Member extends Address {
 /** The numbers that stand for each {@link NodeState} in memberlist's messages. */
 export const nodeStateNumbers = { alive: 0, suspect: 1, failed: 2, left: 3 } as const;
 
-/** Combines the states of SWIM and Serf into one status. A leaving member stays `leaving` while it is suspected. */
+/** Combines the SWIM state and the Serf state into one status. `leaving` takes precedence over `suspect`. */
 export function memberStatus(node: NodeState, member: MemberState): MemberStatus {
   switch (member) {
     case 'none':

@@ -30,7 +30,7 @@ export interface Ping extends ReplyTo {
   readonly tethers?: number;
 }
 
-/** Asks the receiver to ping `node` at `target`:`port`. If `nack` is set, the receiver also reports a timeout. */
+/** Asks the receiver to ping `node` at `target`:`port`. With `nack`, a timeout is reported back as a `Nack`. */
 export interface IndirectPing extends ReplyTo {
   readonly kind: 'indirect-ping';
   readonly sequence: number;
@@ -45,7 +45,7 @@ export interface Ack {
   readonly kind: 'ack';
   readonly sequence: number;
   readonly payload: Bytes | null;
-  /** The reply to `Ping.tethers` (keep this connection open): the version of that feature, or 0 if at the limit. */
+  /** The reply to a request to keep the connection open (`Ping.tethers`): the feature's version, or 0 to refuse. */
   readonly tethers?: number;
 }
 
@@ -62,13 +62,13 @@ export interface Suspect {
   readonly node: string;
   readonly from: string;
   /**
-   * Set if the suspicion comes from an extra probe that a client requested. Such a suspicion has no timeout in
-   * Folkmoot, so it cannot by itself make the node fail. Serf ignores the field.
+   * Set if the suspicion comes from an on-demand probe, which a client has requested. Folkmoot starts no timeout for
+   * such a suspicion, so this message alone never gets the node declared failed. Serf ignores the field.
    */
   readonly isProvisional?: true;
 }
 
-/** Announces that `node` is alive. To revive a suspected or dead node, it must have a higher incarnation. */
+/** Announces that `node` is alive. The message overrides a suspicion or failure only with a higher incarnation. */
 export interface Alive {
   readonly kind: 'alive';
   readonly incarnation: number;
@@ -79,7 +79,7 @@ export interface Alive {
   readonly versions: Bytes | null;
 }
 
-/** Announces that `node` is gone. If `from` equals `node`, it has left. Otherwise `from` has declared it failed. */
+/** Announces that `node` is gone. If `from` equals `node`, the node has left. Otherwise the node has failed. */
 export interface Dead {
   readonly kind: 'dead';
   readonly incarnation: number;
@@ -127,7 +127,7 @@ export type StreamMessage = Ping | Ack | PushPull | UserMessage | StreamError;
 /** Any memberlist message. */
 export type Message = PacketMessage | StreamMessage;
 
-/** Whether this reply agrees to keep the TCP connection open (a "tether"), which is used to detect crashes. */
+/** Whether this reply agrees to keep the TCP connection open for crash detection (a "tether"). */
 export function holdsTether(reply: StreamMessage): boolean {
   return reply.kind === 'ack' && (reply.tethers ?? 0) > 0;
 }

@@ -20,10 +20,10 @@ export function shuffle<T>(items: T[], random: Random): T[] {
 }
 
 /**
- * Chooses `count` distinct random items that pass `accept`, each with the same probability. Unlike memberlist's
- * kRandomNodes, it returns fewer items only if too few pass.
+ * Chooses `count` distinct random items that pass `accept`, each with the same probability. The result is shorter than
+ * `count` only if too few items pass. (memberlist's kRandomNodes may give up earlier.)
  *
- * For speed, it first tries a few random positions. It scans the whole array only if those give too few items.
+ * For speed, the function first tries a few random positions, and scans the whole array only if it needs more items.
  */
 export function sample<T>(
   items: readonly T[],

@@ -1,4 +1,4 @@
-/** The message that reports that a node's process seems dead. It is never sent to Serf agents. */
+/** The message for reporting that a node's process seems dead. Serf agents never receive this message. */
 
 /**
  * Reports that `node` refuses TCP connections. Each receiver then tries to connect to `node` too. When two different

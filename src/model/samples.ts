@@ -28,7 +28,7 @@ export class Sampler {
   }
 }
 
-/** Returns the values that were added since the snapshot `before`. After a reset, returns all values of `now`. */
+/** Returns the values added between `before` and `now`. If the count was reset, returns all values in `now`. */
 export function samplesSince(before: Samples | undefined, now: Samples): readonly number[] {
   const known = before !== undefined && before.count <= now.count ? before.count : 0;
   const fresh = now.count - known;

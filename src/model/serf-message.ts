@@ -74,7 +74,7 @@ export interface QueryResponse {
 /** The bits of the field `flags` in queries and responses. */
 export const queryFlags = { ack: 1, noBroadcast: 2 } as const;
 
-/** The record of a member, as it is sent in the vote on a name conflict. `status` is Serf's number, from 0 to 4. */
+/** A member record in the vote on a name conflict. `status` is the member's status as a Serf code (0 to 4). */
 export interface ConflictMember {
   readonly name: string;
   readonly address: Bytes | null;

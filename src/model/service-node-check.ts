@@ -1,6 +1,6 @@
 /**
  * Encodes the field `nodeHealth` (the status of the node's own health checks) as an extra pseudo-check of each service.
- * Releases before 0.3.0 do not know the field, but do see the check. So they too avoid the services of a critical node.
+ * Releases before 0.3.0 do not know the field. The pseudo-check makes them avoid the services of a critical node too.
  */
 
 import type { CheckSummary, ServiceRecord } from './service.ts';
@@ -25,7 +25,7 @@ export function isOfNode({ kind }: Pick<CheckSummary, 'kind'>): boolean {
   return kind === nodeCheck;
 }
 
-/** Removes the pseudo-check from a decoded service record, and restores the field `nodeHealth` from its status. */
+/** Converts the pseudo-check of a decoded service record back into the field `nodeHealth`. */
 export function withNodeHealth(read: ServiceRecord): ServiceRecord {
   const ofNode = read.checks.find(isOfNode);
   if (ofNode === undefined || ofNode.status === 'passing') return read;

@@ -43,7 +43,7 @@ export interface ServiceRecord {
   readonly port: number;
   /** Strings by which clients can filter instances. */
   readonly tags: readonly string[];
-  /** The metadata. It is a `Map`, because any key can arrive from the network, even `__proto__`. */
+  /** The metadata. A `Map` is safe for any key from the network, even `__proto__`. */
   readonly meta: ReadonlyMap<string, string>;
   /** The share of the load for this instance, relative to other instances. From 0 to 65,535. */
   readonly weight: number;
@@ -58,7 +58,7 @@ export interface ServiceRecord {
   readonly warningWeight?: number;
   /** Consul's `EnableTagOverride`. Folkmoot stores the value, but does not act on it. */
   readonly enableTagOverride?: boolean;
-  /** While the instance's node restarts, other nodes keep the instance for this many milliseconds. Absent means 0. */
+  /** How long other nodes keep this instance while its node restarts, in milliseconds. Absent means 0. */
   readonly restartGraceMs?: number;
   /** Why this instance is in maintenance. The text may be empty. Absent if the instance is not in maintenance. */
   readonly maintenanceReason?: string;

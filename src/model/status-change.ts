@@ -8,7 +8,7 @@ export type LifecycleState = MemberStatus | 'none';
 
 /** A change of a member's status, as `status$` emits it. */
 export interface StatusChange {
-  /** The member's record after the change. If the member was removed (`to` is `none`), its last record. */
+  /** The member's record after the change. For a removed member (`to` is `none`), this is the last known record. */
   readonly member: Member;
   readonly from: LifecycleState;
   readonly to: LifecycleState;

@@ -20,7 +20,7 @@ export interface ResolvedTarget {
 export interface UnresolvedAddress {
   readonly address: string;
   readonly text: string;
-  /** Set if the DNS look-up itself failed, so that it is unknown whether the host name exists. */
+  /** Set if the DNS look-up itself failed. The host name may still exist. */
   readonly isInDoubt?: true;
 }
 
@@ -47,7 +47,7 @@ const joinAddressesMax = 1_024;
 /** Maximum number of IP addresses that are tried for one host name. A name may list thousands of machines. */
 export const hostAddressesMax = 64;
 
-/** How long to wait for the remaining DNS look-ups after one has finished, so that the results form one batch. */
+/** How long to wait for more DNS results after the first result, so that they can be returned in one batch. */
 const batchMs = 100;
 
 /** Matches `_service._tcp.domain`. Ordinary host names do not contain such underscores. */

@@ -19,7 +19,7 @@ const privateRanges: readonly string[] = ['private', 'carrierGradeNat', 'uniqueL
 
 /**
  * Reserved IP ranges that the internet does not route (RFC 6890), such as 198.18.0.0/15 and 240.0.0.0/4. Some pod
- * networks use them. They are the second choice after private ranges, because VPNs and proxies also use them.
+ * networks use these ranges, but so do VPNs and proxies. Folkmoot therefore prefers a private address.
  */
 const reservedRanges: readonly string[] = ['reserved', 'benchmarking', 'deprecatedSiteLocal'];
 
@@ -75,7 +75,7 @@ function remedyFor(publicIps: readonly string[]): string {
   );
 }
 
-/** Lists the network interfaces. The one with the default route comes first, as other interfaces are often virtual. */
+/** Lists the network interfaces, with the default route's interface first. Other interfaces are often virtual. */
 function systemInterfaces(): Interfaces {
   const interfaces = networkInterfaces();
   const name = defaultInterface();

@@ -168,7 +168,7 @@ export class Answers {
     enginesLost: number,
     payload: Uint8Array,
   ): Promise<void> {
-    // If the engine has restarted since the query arrived, the id may belong to another query, because ids are reused.
+    // A restarted engine reuses query ids. So after a restart, this answer could go to the wrong query.
     if (enginesLost !== this.#inbox.enginesLost) {
       const message = `The query ${name} came before the thread of this node was restarted, and cannot be answered any more.`;
       throw new FolkmootError('ERR_QUERY_CLOSED', message, { id });

@@ -40,7 +40,7 @@ export interface ForceLeaveOptions extends WaitOptions {
   readonly prune?: boolean | undefined;
 }
 
-/** The options of `node.stop`, of `registry.stop`, and of `stop` on the result of `registry.serve`. */
+/** The options of `node.stop`, `registry.stop` and `(await registry.serve(…)).stop`. */
 export interface StopOptions {
   /** Maximum time for the whole stop, in milliseconds. Default 25,000. */
   readonly timeoutMs?: number | undefined;
@@ -129,9 +129,9 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   /**
    * Whether this node knows its cluster. While this is `false`, `members` may be incomplete.
    *
-   * Two conditions make a node ready. First, it has joined a cluster, or has tried all seeds and found that it is the
-   * first member. Second, it knows `minMembers` live members. A node with no seeds, no snapshot and no `minMembers` is
-   * ready at once. The value stays `true` after the node has left, so read `state` to detect a leave.
+   * A node is ready when two conditions are both met. First, it has joined a cluster, or has tried all seeds and found
+   * that it is the first member. Second, it knows `minMembers` live members. A node with no seeds, no snapshot and no
+   * `minMembers` is ready at once. The value stays `true` after the node has left, so read `state` to detect a leave.
    */
   readonly isReady: boolean;
 
@@ -169,9 +169,9 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    */
   leave(options?: WaitOptions): Promise<LeaveResult>;
   /**
-   * Stops gracefully: drains and closes the servers of `registry.serve`, leaves the cluster, and shuts down. The leave
-   * is faster than with `leave()`: once every member has been notified directly, `stop` does not wait for gossip. If a
-   * step fails or takes too long, `stop` logs the problem and continues. Further calls wait for the same stop.
+   * Stops gracefully: drains and closes the servers of `registry.serve`, leaves the cluster, and shuts down. `stop` is
+   * faster than `leave()`, because it does not wait for gossip once it has notified every member directly. If a step
+   * fails or takes too long, `stop` logs the problem and continues. Further calls wait for the same stop.
    */
   stop(options?: StopOptions): Promise<void>;
   /** Stops at once, without leaving the cluster. The other members see a crash. It is safe to call this twice. */

@@ -15,7 +15,7 @@ export interface AdvertisedAddress {
   readonly ip: string;
   /** The addresses of this machine. */
   readonly ownIps: ReadonlySet<string>;
-  /** Why a ping from this node to its advertised address failed; `undefined` if this node itself answered. */
+  /** Why this node's ping to its own advertised address failed; `undefined` if the ping reached this node. */
   readonly self: PingFault | undefined;
 }
 
@@ -40,7 +40,7 @@ export function advertiseFinding(
   if (self === undefined) return { check, verdict: 'ok', text: `${whose}, and leads here` };
   const able = visitors(tests);
   if (able.some(({ report }) => report.udp > 0)) {
-    // Many routers do not let a machine reach its own external address (no hairpin NAT), so this is not a fault.
+    // Not a fault: many routers do not let a machine reach its own external address (no hairpin NAT).
     const text = `${whose}; this node does not reach itself there, but members do`;
     return { check, verdict: 'ok', text };
   }

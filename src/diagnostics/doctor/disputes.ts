@@ -5,7 +5,7 @@ import type { FolkmootNode, NameConflict } from '../../index.ts';
 import type { Finding } from './examination.ts';
 import { conflictsMax } from './limits.ts';
 
-/** A conflict that is not reported again for this long is probably resolved: each push/pull would report it again. */
+/** How long a name conflict counts as current after its last report. Each push/pull repeats an unresolved conflict. */
 const freshMs = 5 * 60_000;
 
 export class Disputes {

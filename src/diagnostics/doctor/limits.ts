@@ -19,9 +19,9 @@ export const dialMsMax = 3_000;
 export const watchMs = 2_500;
 /** Maximum time to wait for an ack by UDP. After this time, the ping counts as lost. */
 export const pingMsMax = 1_000;
-/** Maximum number of pings of each size. Some loss is normal, so the check fails only if all are lost. */
+/** Maximum number of test pings per packet size. The check fails only if all these pings are lost. */
 export const pingTriesMax = 3;
-/** Maximum time to wait for the answer to `echoQuery`, a trivial test query. One or two gossip rounds are usual. */
+/** Maximum time to wait for the answer to the test query `echoQuery`. It usually takes one or two gossip rounds. */
 export const echoMsMax = 2_500;
 /** Maximum time to wait for another member to test its connection to this node and report the result. */
 export const visitMsMax = 12_000;

@@ -19,7 +19,7 @@ export async function lookFor(node: Pick<FolkmootNode, 'ping'>, member: Member):
   return { name: member.name, address: formatAddress(member), fault };
 }
 
-/** Reports failed members at whose address something still answers. No answer is normal, and gives no finding. */
+/** Reports failed members whose address still answers. A failed member that stays silent is not reported. */
 export function missingFindings(all: readonly Missing[]): readonly Finding[] {
   const show = ({ name, address }: Missing): string => `${name} at ${address}`;
   const present = all.filter(({ fault }) => fault === undefined);

@@ -10,9 +10,9 @@ export interface Numbers {
   readonly after: NodeStats;
 }
 
-/** Shortest process pause that causes a warning. It equals the LAN probe timeout, so probes of this node can fail. */
+/** Shortest process pause that causes a warning. A pause this long can make a LAN probe of this node time out. */
 const pauseMsBad = 500;
-/** The check fails at this Lifeguard health score or higher (0 is best, 8 worst). Probes are much slower by then. */
+/** Lowest Lifeguard health score (0 is best, 8 worst) that fails the check. At this score, probes are much slower. */
 const healthScoreBad = 4;
 
 const wireDrops = {
@@ -54,7 +54,7 @@ export function wireFindings({ before, after }: Numbers): readonly Finding[] {
   return [{ check: 'keys', verdict: 'ok', text }];
 }
 
-/** Checks that the UDP receive buffer has at least `wanted` bytes. A size of 0 means unknown, and passes. */
+/** Checks that the UDP receive buffer has at least `wanted` bytes. Also passes if the size is unknown (0). */
 export function bufferFinding({ receiveBufferBytes }: NodeStats, wanted: number): Finding {
   const check = 'receive-buffer';
   const size = `${receiveBufferBytes} bytes`;

@@ -60,7 +60,7 @@ function tcpIn(tests: readonly PeerTest[], address: string): readonly Finding[] 
   return [{ check: 'tcp-in', verdict: 'fail', text, remedy }];
 }
 
-/** Reports TCP connections that open but cannot carry a large message. Returns no finding if there are none. */
+/** Reports TCP connections that can be opened, but that fail to carry a large message. */
 function streams(tests: readonly PeerTest[]): readonly Finding[] {
   const out = tests.flatMap(({ name, out: { stream } }) =>
     stream === undefined ? [] : [`to ${name}: ${stream.text}`],
@@ -97,8 +97,7 @@ function udpOut(tests: readonly PeerTest[]): readonly Finding[] {
 
 function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   const check = 'udp-in';
-  // An ack proves that inbound UDP works. A missing ack counts only if this node's packets are known to reach the
-  // member.
+  // An ack proves that inbound UDP works. A missing ack proves a fault only if the member is known to get the pings.
   const known = tests.filter(({ out, report }) => out.udp > 0 || report?.hears === true);
   if (known.length === 0) return [];
   const unheard = known.filter(({ out }) => out.udp === 0);
@@ -113,7 +112,7 @@ function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check, verdict: 'fail', text, remedy: openUdp }];
 }
 
-/** Returns the phrase about the packet size. A constant would load the locale at start-up, which takes 20 ms. */
+/** The phrase about the packet size. It is computed on demand, because loading the locale takes 20 ms. */
 function sizeText(): string {
   return `, with packets of ${fullBytes.toLocaleString('en')} bytes`;
 }
@@ -136,7 +135,7 @@ function tooLarge(
   };
 }
 
-/** Reports members from which no UDP packet came back. It is unknown in which direction packets are lost. */
+/** Reports members that answered no UDP ping. Either the pings or the acks may have been lost. */
 function silent(tests: readonly PeerTest[]): readonly Finding[] {
   const bad = tests.filter(({ out, report }) => out.udp === 0 && !isAble(report));
   if (bad.length === 0) return [];

@@ -32,8 +32,8 @@ export async function testPeer(node: TestingNode, member: Member): Promise<PeerT
 }
 
 /**
- * Asks a member to test its connection to this node. That test is slow, so a quick echo query first finds out whether
- * the member supports it.
+ * Asks a member to test its connection to this node. The test is slow, so a quick echo query first checks that the
+ * member can run the test.
  */
 async function askToVisit(
   node: TestingNode,

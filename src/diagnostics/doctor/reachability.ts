@@ -20,7 +20,7 @@ export interface Reachability {
 /** The packet size to request for a minimal ping, which has no padding. */
 export const smallBytes = 1;
 
-/** Tests TCP and UDP to a member in parallel. Failed tests are in the result. Rejects only if this node stops. */
+/** Tests TCP and UDP to a member in parallel, and returns any failures. Rejects only if this node stops. */
 export async function testReachability(
   node: Pick<FolkmootNode, 'ping'>,
   member: Member,

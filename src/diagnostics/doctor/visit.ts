@@ -1,7 +1,7 @@
 /**
- * Tests the connection to another member on request of that member's `folkmoot doctor`, and reports the result. The
- * request travels by gossip, and other members relay the response. So both arrive even if the direct route is broken in
- * one direction.
+ * Handles requests from another member's `folkmoot doctor`: tests the connection to that member, and reports the
+ * result. The request travels by gossip, and other members relay the response. So both messages arrive even if the
+ * direct route is broken in one direction.
  */
 
 import type { FolkmootNode } from '../../index.ts';
@@ -20,8 +20,8 @@ export interface VisitReport extends Omit<Reachability, 'stream'> {
   /** Why sending a large message by TCP failed; empty if it succeeded. */
   readonly stream: string;
   /**
-   * Whether the reporting member receives UDP packets from the examined node. If this is true while `udp` is 0, only
-   * the direction towards the examined node is blocked.
+   * Whether UDP packets from the examined node reach the reporting member. If they do but `udp` is 0, UDP is blocked
+   * only in the opposite direction.
    */
   readonly hears: boolean;
   /** Whether the member declined the test, because it is already running too many tests for others. */
@@ -72,7 +72,7 @@ async function isEchoed(node: VisitingNode, name: string): Promise<boolean> {
   return responses.length > 0;
 }
 
-/** Parses a member's report. Returns `undefined` if it is invalid, as when another program answers the same query. */
+/** Parses a member's report. Returns `undefined` for an invalid report, which another program may have sent. */
 export function readReport(answer: Uint8Array): VisitReport | undefined {
   let value: unknown;
   try {

@@ -23,7 +23,7 @@ export class AddressBook {
     return (this.#addressesOf.get(name)?.size ?? 0) > 1;
   }
 
-  /** Forgets all addresses of a node. An address that another node has taken over stays mapped to that other node. */
+  /** Forgets the addresses of a node, except for addresses that another node has taken over. */
   forget(name: string): void {
     for (const address of this.#addressesOf.get(name) ?? []) {
       if (this.#names.get(address) === name) this.#names.delete(address);
@@ -36,8 +36,8 @@ export class AddressBook {
   }
 
   /**
-   * Returns the name of the node at an `ip:port`. If no node has that port, returns the only node at that IP address,
-   * if there is exactly one. This is needed because TCP connections come from random source ports.
+   * Returns the name of the node at an `ip:port`. TCP connections come from random source ports, so the port may not
+   * match. In that case the IP address alone decides, if exactly one node has that IP address.
    */
   nameAt(address: string): string | undefined {
     const known = this.#names.get(address);

@@ -6,7 +6,7 @@
 
 import type { Cause, Fact, Grounds } from '../../model/fact.ts';
 
-/** Adds details to the causes of facts (recorded changes). Pass all facts of one node to `complete`, in order. */
+/** Adds details to the causes of membership changes. Pass every change to `complete`, in order. */
 export class Causes {
   /** For each suspected member, the names of the nodes that suspect it. */
   readonly #accusers = new Map<string, readonly string[]>();
@@ -73,7 +73,7 @@ export class Causes {
   #accuse(name: string, before: readonly string[], by: string): Grounds | undefined {
     // `by` is empty if the change was inferred by comparing member lists. The suspecting node is then unknown.
     if (by === '') return undefined;
-    // `by` may be listed already: a node can suspect a member after an on-demand probe, and again after a regular one.
+    // One node can suspect a member twice: after an on-demand probe, and after a regular probe. List it only once.
     const accusers = before.includes(by) ? before : [...before, by];
     this.#accusers.set(name, accusers);
     return { accusers, by };
@@ -96,8 +96,8 @@ export class Causes {
 }
 
 /**
- * Whether a member was removed on request (pruned). A removal with the cause `checkpoint` does not count: it was
- * inferred by comparing two member lists, so its `reason` is only a guess.
+ * Whether a member was removed on request (pruned). The cause `checkpoint` means that the removal was inferred by
+ * comparing two member lists. `reason` is then only a guess, so the function returns `false`.
  */
 function isPrune(fact: Extract<Fact, { kind: 'member-reaped' }>, { kind }: Cause): boolean {
   return fact.reason === 'prune' && kind !== 'checkpoint';

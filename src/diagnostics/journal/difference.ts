@@ -95,14 +95,14 @@ function addChange(facts: NodeFacts, before: Member | undefined, now: Member, at
 }
 
 /**
- * Whether the member joined or rejoined between `before` and `now`. If the member is gone in both records, a different
- * `goneSince` shows that it was back in between.
+ * Whether the member joined or rejoined between the records `before` and `now`. If both records say failed or left, but
+ * `goneSince` differs, the member rejoined and went away again.
  */
 function hasMemberJoined(before: Member | undefined, now: Member): boolean {
   if (!isListed(now)) return false;
   if (before === undefined || !isListed(before)) return true;
   if (!isGone(before)) return false;
-  // Compare `goneSince`, not the state: a forced leave turns `failed` into `left` without a rejoin.
+  // Comparing states would be wrong: a forced leave changes `failed` to `left`, although the member did not rejoin.
   return !isGone(now) || before.goneSince !== now.goneSince;
 }
 
@@ -110,18 +110,18 @@ function hasMemberJoined(before: Member | undefined, now: Member): boolean {
 function hasNodeJoined(before: Member | undefined, now: Member): boolean {
   if (before === undefined) return true;
   if (isUp(before.nodeState)) {
-    // Between two `alive` records, a different `nodeStateSince` is taken as a restart.
+    // If the node is `alive` in both records but `nodeStateSince` differs, assume that the node has restarted.
     const isSame = before.nodeStateSince === now.nodeStateSince;
     return before.nodeState === 'alive' && now.nodeState === 'alive' && !isSame;
   }
   if (isUp(now.nodeState)) return true;
-  // The node was gone and has been forgotten. `hasMemberJoined` detects any rejoin in between.
+  // SWIM has forgotten the node, so this record cannot show a rejoin. `hasMemberJoined` covers that case.
   if (now.nodeState === 'unknown') return false;
   const isSame = before.nodeState === now.nodeState && before.nodeStateSince === now.nodeStateSince;
   return !isSame || !sameDescription(before, now);
 }
 
-/** If a node stayed up but sent a newer alive message, adds `node-refreshed`, or `node-refuted` after a suspicion. */
+/** If the node has sent a newer alive message, adds `node-refreshed`, or `node-refuted` if it was suspected. */
 function addDescription(facts: NodeFacts, now: Member, at: number): void {
   const before = facts.member;
   if (before === undefined || !isUp(before.nodeState)) return;
@@ -130,7 +130,7 @@ function addDescription(facts: NodeFacts, now: Member, at: number): void {
     facts.add({ kind: 'node-refuted', at: now.nodeStateSince, ...descriptionOf(now) });
     return;
   }
-  // If a suspicion, failure or leave follows, that fact sets the new incarnation. So keep the old incarnation here.
+  // If the node also became suspect, failed or left, keep the old incarnation. `addNodeState` sets the new one.
   const isNext = before.nodeState !== now.nodeState && now.nodeState !== 'alive';
   const described = isNext ? { ...now, incarnation: before.incarnation } : now;
   if (!sameDescription(before, described)) {
@@ -157,7 +157,7 @@ function addNodeState(facts: NodeFacts, now: Member): void {
   }
 }
 
-/** Adds the leave or failure of a node that was up and has since been forgotten. `memberState` tells which it was. */
+/** Adds `node-left` or `node-failed` for a node that was up in the old record, but is unknown in the new one. */
 function addDeparture(facts: NodeFacts, now: Member): void {
   if (!isUp(facts.nodeState)) return;
   const at = now.goneSince ?? now.nodeStateSince;

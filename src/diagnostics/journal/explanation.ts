@@ -9,7 +9,7 @@ import type { KnownStatus, NarratedFact } from './narrator.ts';
 /** Maximum number of steps in an explanation. Beyond this, old steps are dropped, but the first step is kept. */
 export const stepsMax = 64;
 
-/** An explanation keeps at most this many name conflicts, and this many refutations by the local node (the latest). */
+/** Maximum number of name conflicts in an explanation. The same limit applies to the local node's refutations. */
 export const asidesMax = 3;
 
 /** One step in the explanation of a member's status. */
@@ -104,7 +104,7 @@ class Story {
     this.refutedBefore = 0;
   }
 
-  /** When a new suspicion or leave begins, removes the steps of the previous one, and counts any refutations. */
+  /** When a new suspicion or leave begins, removes the steps of the earlier suspicion or leave. */
   #forgetWhatIsSettled(fact: Fact): void {
     if (fact.kind === 'node-suspected') {
       this.refutedBefore += this.#drop(suspicionKinds).filter(isRefutation).length;
@@ -123,7 +123,7 @@ class Story {
     if (this.#steps.length > stepsMax) this.#steps.splice(1, 1);
   }
 
-  /** Removes the steps of these kinds and returns their facts. */
+  /** Removes the steps that begin with a change of one of these kinds. Returns all changes of those steps. */
   #drop(kinds: ReadonlySet<Fact['kind']>): readonly Fact[] {
     const isOne = ({ entries }: NarratedFact): boolean => {
       const kind = entries[0]?.fact.kind;

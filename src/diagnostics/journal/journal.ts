@@ -8,9 +8,7 @@ import type { Members } from '../../model/evolve.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 
-/**
- * The default size of the journal. This many entries take a few megabytes, and cover an hour or more of a busy cluster.
- */
+/** The default number of journal entries. They take a few megabytes, and cover an hour or more of a busy cluster. */
 export const journalEntriesMaxDefault = 10_000;
 
 /** A fact (recorded change) and its position in the journal. Positions start at 1 and have no gaps. */
@@ -20,11 +18,11 @@ export interface JournalEntry {
 }
 
 export interface JournalOptions {
-  /** Maximum number of entries to keep, at least 1. Older entries are merged into `base` and dropped. */
+  /** Maximum number of entries to keep, at least 1. Older entries are applied to the member list `base`. */
   readonly journalEntriesMax?: number;
 }
 
-/** Keeps the latest facts (recorded changes). Older facts are merged into the member list `base`, and dropped. */
+/** Keeps the latest membership changes. When a change is dropped, it is first applied to the member list `base`. */
 export class Journal {
   readonly #entriesMax: number;
   /** A ring buffer. Once it is full, the oldest entry is at `#oldest`. */
@@ -48,9 +46,7 @@ export class Journal {
     return this.#entriesMax;
   }
 
-  /**
-   * The time of the newest dropped entry, or `undefined` if none was dropped. {@link Journal.at} works from then on.
-   */
+  /** The earliest time that {@link Journal.at} supports; `undefined` if the journal has dropped no entries. */
   get baseAt(): number | undefined {
     return this.#baseAt;
   }
@@ -80,7 +76,7 @@ export class Journal {
     return entry;
   }
 
-  /** Returns the entries after `index`, oldest first. They begin at `index + 1`, unless that entry was dropped. */
+  /** Returns the entries after `index` that the journal still has, oldest first. */
   since(index: number): readonly JournalEntry[] {
     const wanted = Math.min(this.#ring.length, Math.max(0, this.#lastIndex - index));
     const from = this.#oldest - wanted;
@@ -93,15 +89,15 @@ export class Journal {
     return this.entries.filter((entry) => entry.fact.name === name);
   }
 
-  /** The members right after entry `index` (the latest by default), as a new map. */
+  /** Returns a new map of the members as they were right after entry `index`. Default: the latest entry. */
   replay(index = this.#lastIndex): Members {
     const wanted = this.entries.filter((entry) => entry.index <= index);
     return replay(wanted, this.#base.values());
   }
 
   /**
-   * Returns the members as they were at `time` (Unix ms), in a new map. `time` must not be before
-   * {@link Journal.baseAt}. Each change counts from when it happened, even if it reached the journal later.
+   * Returns a new map of the members as they were at `time` (Unix ms). `time` must not be before
+   * {@link Journal.baseAt}. A change is included if it happened by `time`, even if it was recorded later.
    */
   at(time: number): Members {
     const wanted = this.entries.filter(({ fact }) => fact.at <= time);

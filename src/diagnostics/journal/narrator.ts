@@ -12,7 +12,7 @@ import type { Setting } from './sentences.ts';
 /** A member's status, or else `reaped` (the member has been removed) or `unknown` (nothing is known about it). */
 export type KnownStatus = MemberStatus | 'reaped' | 'unknown';
 
-/** One step of the description: a change, followed by the changes that it caused, and the text for all of them. */
+/** One step of a member's history: a change and its consequences, with an English text that describes them. */
 export interface NarratedFact {
   readonly entries: JournalEntry[];
   text: string;
@@ -31,7 +31,7 @@ export class Narrator {
   readonly #observer: string;
   readonly #book: AddressBook;
   readonly #members: Members = new Map();
-  /** The latest step of the description. If the next change is a consequence of this step, it is added here. */
+  /** The latest step of the description. Changes that result from this step are appended to it. */
   #open: NarratedFact | undefined;
   #suspectedAt: number | undefined;
   #confirmations = 0;
@@ -66,7 +66,7 @@ export class Narrator {
     return this.status === 'unknown' ? undefined : this.#since;
   }
 
-  /** Adds a journal entry to the description. A consequence extends the latest step; any other entry starts a step. */
+  /** Adds a journal entry to the latest step if the entry results from that step. Otherwise starts a new step. */
   narrate(entry: JournalEntry): { readonly narrated: NarratedFact; readonly isNew: boolean } {
     const { fact } = entry;
     const before = this.#members.get(this.#name);
@@ -141,10 +141,7 @@ function follows(entry: JournalEntry, last: JournalEntry | undefined): boolean {
   return isMissed(entry.fact) ? isMissed(last.fact) : isConsequence(entry.fact, last.fact);
 }
 
-/**
- * Whether `fact` is a direct consequence of the previous fact. For example, `node-failed` (SWIM) causes `member-failed`
- * (Serf).
- */
+/** Whether the previous change directly caused `fact`, as `node-failed` causes `member-failed`. */
 function isConsequence(fact: Fact, { kind }: Fact): boolean {
   switch (fact.kind) {
     case 'member-joined':
@@ -174,7 +171,7 @@ function isConsequence(fact: Fact, { kind }: Fact): boolean {
   }
 }
 
-/** Whether this change was missed, and was later inferred from a checkpoint (a copy of all members). */
+/** Whether this change was not observed directly, but inferred later by comparing two member lists. */
 export function isMissed(fact: Fact | undefined): boolean {
   return fact?.cause.kind === 'checkpoint';
 }

@@ -21,7 +21,7 @@ export interface Setting {
   readonly nameAt: (address: string) => string | undefined;
 }
 
-/** Returns the English sentence for a fact (recorded change) that was not caused by another fact. */
+/** Describes a membership change in one English sentence. For a consequence, use `consequenceText` instead. */
 export function sentenceOf(fact: Fact, setting: Setting): string {
   const { observer } = setting;
   const heard = heardText(fact.cause, setting);

@@ -21,7 +21,7 @@ export function timeText(at: number): string {
   return new Date(at).toISOString();
 }
 
-/** Formats the age of the time `at`, such as `12 s ago`. A future time, caused by clock skew, gives `now`. */
+/** Formats the age of the time `at`, such as `12 s ago`. Returns `'now'` if `at` is in the future (clock skew). */
 export function agoText(at: number, now: number): string {
   const ms = now - at;
   return ms < 1 ? 'now' : `${durationText(ms)} ago`;

@@ -6,7 +6,7 @@ import type { HistogramCounts } from '../../model/histogram.ts';
 export const lagTimes = {
   /** Interval at which the delay is measured. */
   intervalMs: 100,
-  /** The timer stops if nobody has read the result for this long. This is longer than usual scrape intervals. */
+  /** How long the timer keeps running after the last read. This is longer than usual scrape intervals. */
   idleMs: 300_000,
 } as const;
 

@@ -53,7 +53,7 @@ export class NodeMetrics {
   }
 }
 
-/** Returns the metrics of a node. Throws `ERR_OPTION` unless `node` is from `createNode` of this copy of Folkmoot. */
+/** Returns a node's metrics. Throws `ERR_OPTION` if `node` was not created by this copy of the package. */
 export function metricsOf(node: FolkmootNode): NodeMetrics {
   const internals = internalsOf(node);
   internals.metrics ??= new NodeMetrics(node);

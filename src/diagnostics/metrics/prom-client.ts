@@ -6,7 +6,7 @@ import type { NodeMetrics } from './node-metrics.ts';
 import { metrics } from './table.ts';
 import type { Metric } from './table.ts';
 
-/** A prom-client `Registry`. `metric` is `never`, because prom-client's metric classes have private members. */
+/** The part of a prom-client `Registry` that Folkmoot uses. `never` avoids importing prom-client's metric types. */
 export interface PromRegistry {
   registerMetric(metric: never): void;
 }
@@ -23,8 +23,8 @@ class Collector {
   readonly #source: NodeMetrics;
 
   constructor({ name, help, type, isOfProcess }: Metric, source: NodeMetrics, isShared: boolean) {
-    // If all processes report the same value, a sum would count it several times, so use `max`. Such values are the
-    // gauges about the cluster, and the counters of a node that the processes share.
+    // Use `max` where all processes report the same value, because a sum would count that value several times. This
+    // applies to gauges about the cluster, and to counters if the processes share one node.
     this.aggregator = isOfProcess !== true && (type === 'gauge' || isShared) ? 'max' : 'sum';
     this.name = name;
     this.help = help;

@@ -12,7 +12,7 @@ import type { Reading, Services } from './reading.ts';
 export interface Metric extends MetricDescription {
   /** Set if each process measures its own value for this metric, even when several processes share one node. */
   readonly isOfProcess?: true;
-  /** Returns the metric's current values. Returns none if its source is missing, for example an open registry. */
+  /** Returns the metric's current values. The array is empty if there is no data, as without an open registry. */
   readonly read: (reading: Reading) => readonly Sample[];
 }
 
@@ -232,7 +232,7 @@ export const metrics: readonly Metric[] = [
 
 const msPerSecond = 1_000;
 
-/** Defines an unlabelled metric whose value comes from the engine's statistics. */
+/** Defines a metric without labels. Its value comes from the engine's statistics. */
 function ofThread(
   type: Metric['type'],
   name: string,
@@ -296,7 +296,7 @@ function instancesByStatus({ instances }: Services): readonly Sample[] {
   });
 }
 
-/** An instance that is draining or in maintenance counts as `maintenance`, whatever its checks report. */
+/** The status label of an instance. `draining` counts as `maintenance`, and both override the health checks. */
 function statusOf({
   mode,
   nodeStatus,

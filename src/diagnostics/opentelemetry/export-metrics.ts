@@ -23,7 +23,7 @@ export function exportMetrics(
   const collect: BatchObservableCallback = async (result) => {
     const values = new Map((await source.read()).map((metric) => [metric.name, metric]));
     for (const { metric, instrument, valueOf } of instruments) {
-      const { labels, samples } = values.get(metric) as MetricValues; // The same table defines both.
+      const { labels, samples } = values.get(metric) as MetricValues; // `instruments` has only known metrics.
       for (const sample of samples) {
         const attributes = Object.fromEntries(
           labels.map((label, index) => [label, sample.labels[index]]),
@@ -47,7 +47,7 @@ interface Instrument {
   readonly valueOf: (sample: Sample) => number;
 }
 
-/** Creates the instruments for a metric. OpenTelemetry has no observable histogram, so a count and a sum are used. */
+/** Creates the instruments for a metric. A histogram becomes a count and a sum, which OpenTelemetry can observe. */
 function instrumentsOf(metric: MetricDescription, meter: Meter): readonly Instrument[] {
   const { name, type, help: description } = metric;
   const base = baseName(name);
@@ -65,7 +65,7 @@ function instrumentsOf(metric: MetricDescription, meter: Meter): readonly Instru
   return [{ metric: name, instrument, valueOf: sumOf }];
 }
 
-/** Turns `folkmoot_received_bytes_total` into `folkmoot.received`. Prometheus exporters restore `_bytes_total`. */
+/** Turns `folkmoot_received_bytes_total` into `folkmoot.received`. A Prometheus exporter adds the suffixes again. */
 function baseName(name: string): string {
   return name
     .replace(/_total$/, '')

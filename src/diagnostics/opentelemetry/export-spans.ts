@@ -16,8 +16,8 @@ const kinds: Readonly<Record<OperationInfo['kind'], SpanKind>> = {
 };
 
 /**
- * Creates spans until you call the returned function. There is a span for each join, event and query, for each query
- * that is answered here, and for each request by `folkmoot/undici`, `folkmoot/http` or `folkmoot/grpc`.
+ * Creates spans until you call the returned function. Each join, event, sent query and answered query gets a span. So
+ * does each request through `folkmoot/undici`, `folkmoot/http` or `folkmoot/grpc`.
  *
  * @param tracer Default: a tracer from the global provider.
  */

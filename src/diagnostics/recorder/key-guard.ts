@@ -11,10 +11,10 @@ import type { Input } from '../../core/input.ts';
 import type { PacketMessage, StreamMessage } from '../../model/message.ts';
 import { isKeyQuery, serfTypes } from '../../wire/message-types.ts';
 
-/** Maximum number of encryption keys to hide. Beyond this, the oldest key is not hidden until it is seen again. */
+/** Maximum number of encryption keys to hide in recordings. Beyond this limit, the oldest key is forgotten. */
 export const guardedKeysMax = 256;
 
-/** Shorter keys are not hidden, because so few bytes would often match other data by chance. */
+/** Minimum length of a key to hide. A shorter key would often match unrelated data by chance. */
 const keyBytesMin = 8;
 
 interface Secret {
@@ -24,11 +24,11 @@ interface Secret {
 
 export class KeyGuard {
   readonly #codec: Codec;
-  /** A secret salt for the dummy values that replace keys. Without it, a recording could confirm a guessed key. */
+  /** A secret salt for deriving each key's dummy value. It stops attackers from testing guesses against a recording. */
   readonly #salt = randomBytes(32);
   /**
-   * The encryption keys to hide. Each key has two entries: one for its raw bytes, and one for its base64 text. The
-   * map's key is `bytes` of the entry, encoded as base64.
+   * The byte strings to hide, indexed by their base64 form. Each encryption key has two entries: its raw bytes and its
+   * base64 text.
    */
   readonly #secrets = new Map<string, Secret>();
 
@@ -36,7 +36,7 @@ export class KeyGuard {
     this.#codec = codec;
   }
 
-  /** Remembers an encryption key, so that it is replaced from now on, both as raw bytes and as base64 text. */
+  /** Adds an encryption key to the keys that are hidden in recordings, both as raw bytes and as base64 text. */
   learn(key: Uint8Array): void {
     if (key.length < keyBytesMin) return;
     const substitute = this.#substitute(key);
@@ -130,7 +130,7 @@ export class KeyGuard {
   #learnText(text: string): void {
     const key = Buffer.from(text, 'base64');
     if (key.toString('base64') === text) return this.learn(key);
-    // The text is not canonical base64, so `learn` would look for a different string. Remember this exact text.
+    // `learn` hides only the canonical base64 form of a key. This text has another form, so hide the text itself.
     const bytes = Buffer.from(text);
     if (bytes.length >= keyBytesMin) this.#remember(bytes, this.#substitute(bytes));
   }
@@ -167,7 +167,7 @@ function mayCarryKeys(payload: Uint8Array): boolean {
   return carriers.has(payload[0]);
 }
 
-/** Returns a copy of `bytes` with `part` replaced by `other`. `other` has the same length (default: zeros). */
+/** Returns a copy of `bytes` in which `part` is overwritten by `other` (same length; zeros by default). */
 function replaced(
   bytes: Uint8Array,
   part: Uint8Array,

@@ -23,7 +23,7 @@ export class RecordedEngine extends Engine {
     const recorded = recorder.begin(input);
     try {
       const outputs = super.step(input, now);
-      // Members restored from saved state cause no facts (change records), so record the whole member list.
+      // The engine reports no changes for members that it restores from saved state, so record the whole list.
       const members =
         input.kind === 'start' && this.#hasResumed ? this.checkpoint().members : undefined;
       recorder.record(recorded, now, { outputs, members, error: undefined });

@@ -47,7 +47,7 @@ export interface RecorderOptions {
   readonly now: number;
 }
 
-/** Old items are removed from `#changes` in batches of this size, because each removal copies the array. */
+/** Number of old items to remove from `#changes` at once. Each removal copies the array, so removals are batched. */
 const movedUpAfter = 1_024;
 
 export class Recorder {
@@ -59,7 +59,7 @@ export class Recorder {
   readonly #tape = new Tape();
   #dropped = 0;
   #changes: Change[] = [];
-  /** How many items at the front of `#changes` are already applied to `#base`, and only wait to be removed. */
+  /** Number of items at the start of `#changes` that are already applied to `#base`, and can be removed. */
   #slack = 0;
   #replies: KeyringReply[] = [];
 
@@ -75,7 +75,7 @@ export class Recorder {
     };
   }
 
-  /** Call this before the engine processes an input. Returns the input to pass to {@link Recorder.record}. */
+  /** Call this before the engine processes an input. Pass the result to {@link Recorder.record} afterwards. */
   begin(input: Input): Input {
     this.#replies = [];
     return this.#guard.inspect(input);
@@ -125,7 +125,7 @@ export class Recorder {
     this.#slack = 0;
   }
 
-  /** Wraps the keyring so that its return values are recorded. A replay needs them, because it has no real keyring. */
+  /** Wraps the keyring to record its return values. A replay has no keyring, and uses the recorded values. */
   #watched(keyring: KeyringAccess): KeyringAccess {
     const guard = this.#guard;
     const replied = <T extends KeyringReply>(reply: T): T => {

@@ -29,7 +29,7 @@ export type KeyringReply = string | readonly string[] | undefined;
 
 /** One input to the engine, and the results of that input. */
 export interface RecordedStep {
-  /** The current time that the engine was given with this input, in Unix milliseconds. */
+  /** The time that was passed to the engine with this input, in Unix milliseconds. */
   readonly at: number;
   readonly input: Input;
   readonly facts: readonly Fact[];
@@ -49,7 +49,7 @@ export interface Recording {
   readonly steps: readonly RecordedStep[];
 }
 
-/** The header of an encoded recording. `steps` is a count, and msgpackr needs `structures` to decode the steps. */
+/** The header of an encoded recording. `steps` is the number of steps. `structures` is msgpackr's key table. */
 interface Header extends Omit<Recording, 'steps'> {
   readonly steps: number;
   readonly structures: readonly (readonly string[])[];

@@ -1,6 +1,6 @@
 /** A queue of byte strings. They are packed into large buffers, so that a small string has little memory overhead. */
 
-/** The size of the big-endian length before each byte string. */
+/** Size in bytes of the length prefix (big-endian) of each byte string. */
 export const lengthBytes = 4;
 
 const blockBytes = 64 * 1024;
@@ -27,7 +27,7 @@ export class Tape {
     return this.#bytes;
   }
 
-  /** The buffers that hold all byte strings, with length prefixes. Copy them to keep them: their memory is reused. */
+  /** The buffers with all byte strings and their length prefixes. The memory is reused, so copy what you keep. */
   get pieces(): readonly Uint8Array[] {
     return this.#blocks.map(({ bytes, begin, end }) => bytes.subarray(begin, end));
   }
