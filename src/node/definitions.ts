@@ -89,7 +89,7 @@ export function nameOf(kind: 'event' | 'query', target: unknown): string {
   throw optionError(kind, target, `Give a name, or the result of ${define}.`);
 }
 
-/** Returns the codec for `payloads`, or JSON by default. The cast is safe: `In` and `Out` are then `unknown`. */
+/** Returns the codec for `payloads`. The default is JSON, and `In` and `Out` are `unknown` in that case. */
 function codecOf<In, Out>(payloads: Payloads<In, Out> | undefined): ResolvedCodec<In, Out> {
   if (payloads !== undefined) return resolveCodec(payloads);
   return jsonCodec as ResolvedCodec<In, Out>;

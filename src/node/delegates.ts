@@ -21,9 +21,9 @@ import { defaultLimits } from './profiles.ts';
  */
 export type DelegateVerdict = boolean | Verdict;
 
-/** Tells the delegate `merge` or `alive` how this node learnt of the nodes that it must accept or refuse. */
+/** Tells the delegate `merge` or `alive` where the information about the candidate members came from. */
 export interface CandidateOrigin {
-  /** `ip:port` of the node that sent the message about the candidates. */
+  /** The `ip:port` of the sender: the node that told this node about the candidate members. */
   readonly via: string;
 }
 
@@ -38,11 +38,11 @@ export interface Delegates {
    * Decides whether this node may merge another node's member list with its own. It is called when this node joins
    * another node, and when another node joins this one. It is not called for the periodic push/pull syncs.
    *
-   * `candidates` are the alive nodes in the other list, which may include this node. If the delegate refuses, this
-   * node's `join` rejects with the reason. As in Serf, the other node is not told of the refusal.
+   * `candidates` are the alive nodes in the other node's list, which may include this node. If the delegate refuses,
+   * this node's `join` rejects with the reason. As in Serf, the other node is not told of the refusal.
    *
-   * If `alive` is not set, `merge` is also called for each single node that gossip announces. Otherwise a refused node
-   * could still get in by gossip.
+   * If you do not set the delegate `alive`, `merge` is also called for each node that gossip announces. This stops a
+   * refused node from getting in through gossip.
    */
   readonly merge?:
     | ((
@@ -63,13 +63,13 @@ export interface Delegates {
     | undefined;
   /** How long to wait for the result of the delegate `merge` or `alive`, in milliseconds. Default 5,000. */
   readonly timeoutMs?: number | undefined;
-  /** The decision if `merge` or `alive` times out. Default `'refuse'`, which is safe because a refused node retries. */
+  /** The decision if `merge` or `alive` times out. Default `'refuse'`; the refused node will try again later. */
   readonly onTimeout?: 'accept' | 'refuse' | undefined;
   /**
-   * Returns how long to keep a member that has failed or left, in milliseconds. `defaultMs` is the value of
-   * `limits.reconnectTimeoutMs` or `limits.tombstoneTimeoutMs`. That default applies if the function throws or returns
-   * an invalid value. The function is called when the member fails or leaves, and again after a restart of the worker
-   * thread.
+   * Returns how long to keep a member that has failed or left, in milliseconds. It is called when the member fails or
+   * leaves, and again after a restart of the worker thread. If the function throws or returns an invalid value,
+   * `defaultMs` applies. `defaultMs` is `limits.reconnectTimeoutMs` for a failed member, and
+   * `limits.tombstoneTimeoutMs` for a member that has left.
    */
   readonly reconnectTimeoutMs?: ((member: Member, defaultMs: number) => number) | undefined;
   /**
@@ -130,7 +130,7 @@ export function resolveDelegates(input: unknown): {
   };
 }
 
-/** Calls the delegate `merge` or `alive` for the engine. Never rejects: a delegate that throws has refused. */
+/** Calls the delegate `merge` or `alive`. Never rejects: if the delegate throws, the result is a refusal. */
 export async function judge(
   delegates: Delegates,
   request: DelegateRequest,

@@ -20,7 +20,7 @@ import type { PayloadInput } from './payload-codec.ts';
 
 /** The options of `node.emit`. */
 export interface EmitOptions extends WaitOptions {
-  /** If `true`, receivers may drop all but the latest event of this name in a burst. Default `false`. */
+  /** If `true`, receivers may merge a burst of events with this name, and keep only the latest. Default `false`. */
   readonly coalesce?: boolean | undefined;
 }
 
@@ -48,8 +48,8 @@ export interface EventApi {
   /** Emits each user event at most once, in the order of arrival, with its payload as bytes. Completes at shutdown. */
   readonly event$: Observable<UserEvent>;
   /**
-   * Emits the events with one name. If `event` is a definition, the payloads are decoded, and events that cannot be
-   * decoded go to `invalid$`. If `event` is a plain name, the payloads are bytes.
+   * Emits the user events that have the given name. If `event` is a definition, the payloads are decoded, and events
+   * that cannot be decoded go to `invalid$`. If `event` is a plain name, the payloads are bytes.
    *
    * @throws FolkmootError `ERR_OPTION` if `event` is neither a name nor a result of `defineEvent`.
    */

@@ -57,7 +57,7 @@ function feed(followers: Followers<Member>, node: FollowedNode): Subscription {
       complete: stop,
     }),
   );
-  // `members$` emits only the result of a batch of changes. `member$` also shows a member that failed and came back.
+  // Also watch `member$`. If a member fails and returns within one batch of changes, `members$` hides the failure.
   subscription.add(
     node.member$.subscribe(({ kind, members }) => {
       if (kind === 'member-join' || kind === 'member-update') return;

@@ -16,7 +16,7 @@ export type Follower<Peer> = ((peer: Peer, signal: AbortSignal) => unknown) | Pe
 export interface PeerHandler<Peer> {
   /** Called for each peer. See {@link Follower} for when `signal` is aborted, and when the call is retried. */
   join(peer: Peer, signal: AbortSignal): unknown;
-  /** Called when the peer goes away, unless its `join` threw. If the peer returns, `join` waits for this call. */
+  /** Called when a peer goes away, unless `join` threw. If the peer comes back, its next `join` waits for `leave`. */
   leave(peer: Peer): unknown;
 }
 
@@ -30,18 +30,18 @@ export interface FollowOptions {
 export interface Following<Peer> extends AsyncDisposable {
   /** The peers that are currently followed. */
   readonly peers: readonly Peer[];
-  /** Aborts the signals of all peers, and resolves when every `leave` has finished. It never rejects. */
+  /** Stops following. Aborts each peer's signal, and waits for all `leave` handlers to finish. Never rejects. */
   stop(): Promise<void>;
 }
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** If the user's function fails after running this long, the back-off restarts from its shortest delay. */
+/** The run time after which a call of the user's function counts as healthy. Such a call resets the back-off. */
 const workedAfterMs = 10_000;
 
 /**
- * The first warning is logged after this many consecutive failures. A few failures are normal, because a peer that
- * shuts down closes its connections before the cluster learns that it has left.
+ * The number of failures in a row at which the first warning is logged. A few failures are normal: a peer that shuts
+ * down closes its connections before the cluster learns that it has left.
  */
 const firstWarnedFailure = 3;
 const warnEveryFailures = 60;
@@ -51,7 +51,7 @@ interface Run<Peer> {
   peer: Peer;
   readonly location: string;
   failures: number;
-  /** The latest call of the user's function, even if it has finished. `undefined` before a call or a retry. */
+  /** The latest call of the user's function, even if finished. `undefined` while a call or a retry is pending. */
   call: { readonly peer: Peer; readonly controller: AbortController } | undefined;
   retry: NodeJS.Timeout | undefined;
 }
@@ -63,7 +63,7 @@ export class Followers<Peer> implements Following<Peer> {
   readonly #leaves = new Map<string, Promise<void>>();
   readonly #stopped = new AbortController();
 
-  /** Throws `ERR_OPTION` if `follower` is invalid. Throws the signal's reason if the signal is already aborted. */
+  /** Throws `ERR_OPTION` if `follower` is invalid. If `signal` is already aborted, throws its abort reason. */
   constructor(follower: Follower<Peer>, { signal }: FollowOptions, log: NodeLogger) {
     this.#handler = handlerOf(follower);
     this.#log = log;
@@ -82,7 +82,7 @@ export class Followers<Peer> implements Following<Peer> {
     else signal.addEventListener('abort', cleanUp);
   }
 
-  /** Calls the user's function if the peer `key` is new. Restarts that call if the peer's `location` has changed. */
+  /** Calls the user's function for a new peer. If a known peer has a new `location`, aborts and repeats the call. */
   present(key: string, location: string, peer: Peer): void {
     if (this.#stopped.signal.aborted) return;
     const known = this.#runs.get(key);

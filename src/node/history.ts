@@ -1,4 +1,4 @@
-/** Reads the journal: past facts (recorded changes), and the member list at an earlier time. */
+/** Reads the journal of membership changes. Lists past changes, and rebuilds the member list of an earlier time. */
 
 import type { Journal, JournalEntry } from '../diagnostics/journal/journal.ts';
 import { timeText } from '../diagnostics/journal/time-text.ts';
@@ -8,7 +8,7 @@ import type { Member } from '../model/member.ts';
 import { shownMap } from '../streams/json.ts';
 import { optionError, refuseUnknown } from './option-values.ts';
 
-/** The filters of `node.history`. A fact (a recorded change) must match all filters. */
+/** The filters of `node.history`. A recorded change is returned only if it matches all filters. */
 export interface HistoryOptions {
   /** Selects only the changes of the node with this name. */
   readonly name?: string | undefined;

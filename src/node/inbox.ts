@@ -43,7 +43,7 @@ export interface NameConflict {
 
 /** Counts the events, queries and answers that the main thread could not handle. Counters never decrease. */
 export interface MessageStats {
-  /** The number of event, query and answer payloads that their codec or schema could not decode. */
+  /** The number of payloads (of events, queries and answers) that could not be decoded. */
   readonly messagesInvalid: number;
   /** The number of messages that `validateMessage` refused. */
   readonly messagesRefused: number;
@@ -89,7 +89,7 @@ export class Inbox {
     return { ...this.#stats };
   }
 
-  /** The number of engine restarts. A query id becomes invalid when this number changes, because ids are reused. */
+  /** The number of engine restarts. A new engine reuses query ids, so ids from before a restart are invalid. */
   get enginesLost(): number {
     return this.#enginesLost;
   }

@@ -17,9 +17,9 @@ import type { RequestTally } from './request-tally.ts';
 import type { Runtime } from '../workers/runtime.ts';
 
 /**
- * The streams from the engine to the service registry. An item arrives after all earlier membership changes. If a
- * command caused the item, the item arrives before the command's reply. During a restart of the worker thread, nothing
- * is emitted, and earlier items stay valid. All streams complete at shutdown.
+ * The streams from the engine to the service registry. They keep the engine's order: a value arrives after all earlier
+ * membership changes, and before the reply to the command that caused it. While the worker thread restarts, nothing is
+ * emitted, and earlier values stay valid. All streams complete at shutdown.
  */
 export interface RegistryFeed {
   /** Emits the name of each member that changed. It emits before the node's public `member$` and `suspicion$`. */
@@ -31,11 +31,11 @@ export interface RegistryFeed {
   readonly paused$: Observable<{ readonly forMs: number; readonly at: number }>;
   /** Emits when the worker thread has restarted. The new thread has no registered services. */
   readonly restored$: Observable<void>;
-  /** Runs a health check that the user wrote as a function. If this field is unset, such checks are critical. */
+  /** Runs a health check that the user wrote as a function. While `runCheck` is unset, these checks report critical. */
   runCheck: ((run: CheckRun) => Promise<CheckRunResult>) | undefined;
 }
 
-/** The progress of the first cluster search. `tried`: all seeds were dialled. `met`: another member is known. */
+/** How far the search for the cluster has come. `tried`: all seeds were dialled. `met`: another member was found. */
 export type SeedStage = 'searching' | 'tried' | 'met';
 
 /** Finds the node's cluster by dialling the seed addresses. */
@@ -56,9 +56,8 @@ export interface NodeInternals {
   readonly log: NodeLogger;
   readonly commands: Commander;
   /**
-   * The runtime's methods that the registry may call. `openCatalogue` and `registrar` keep the process alive while they
-   * run, and reject if the node ends first. `ref` keeps the process alive until a matching `unref`, even if the user
-   * has called `node.unref()`.
+   * The runtime's methods that the registry may call. Calls of `openCatalogue` and `registrar` keep the process alive,
+   * and reject if the node shuts down. `ref` keeps the process alive until `unref`, even after `node.unref()`.
    */
   readonly runtime: Pick<
     Runtime,
@@ -92,8 +91,8 @@ export interface NodeInternals {
 const here = import.meta.url as string | undefined;
 
 /**
- * The folder in which this package is installed. It identifies this copy if a program has two copies. A module-level
- * variable cannot identify the copy, because each entry point of the package has its own modules.
+ * The folder in which this package is installed. If a program has two copies of the package, the folder tells them
+ * apart. A module-level variable cannot do that, because each entry point has its own modules.
  */
 const home = here?.replace(/\/(?:dist|src)\/.*$/, '') ?? '';
 

@@ -26,7 +26,7 @@ export interface SeedStats {
   readonly source: string;
   readonly lookUps: number;
   readonly lookUpFailures: number;
-  /** The number of successful joins through this source. Seeds that are already live members are skipped. */
+  /** The number of successful joins through this source. Seeds that are already live members are not dialled. */
   readonly joins: number;
   readonly joinFailures: number;
   /** The number of seed addresses that the last look-up of this source returned. */

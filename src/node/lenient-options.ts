@@ -1,4 +1,4 @@
-/** Checks options, but tolerates unknown arguments, so that `process.on('SIGTERM', node.leave)` works as in 0.1.0. */
+/** Checks options leniently. `process.on('SIGTERM', node.leave)` must work, though it passes a string as options. */
 
 import { refuseMistyped } from '../model/known-options.ts';
 import type { NodeLogger } from './logger.ts';

@@ -8,12 +8,12 @@ import type Pino from 'pino';
 import type { Note } from '../core/output.ts';
 import { optionError } from '../model/option-error.ts';
 
-/** The part of a pino logger that a node uses. Any object with these four methods works. */
+/** The methods of a pino logger that a node uses. Any object with `debug`, `info`, `warn` and `error` works. */
 export type NodeLogger = {
   readonly [level in Note['level']]: (fields: object, text: string) => void;
 };
 
-/** Maximum size of the log lines that are buffered while standard error cannot be written to. */
+/** Maximum number of log bytes that are buffered while writes to standard error fail. */
 const logHeldBytesMax = 64 * 1024;
 
 /**
@@ -84,8 +84,8 @@ export function resolveLogger(logger: NodeLogger | false | undefined): NodeLogge
 const pinoFields = ['level', 'time', 'pid', 'hostname', 'msg'] as const;
 
 /**
- * Wraps a logger so that no JSON line has duplicate keys. pino allows duplicates, but Elasticsearch refuses such lines.
- * If the logger already adds a field with the same name, Folkmoot's field gets the prefix `folkmoot_`.
+ * Wraps a logger so that no JSON line has duplicate keys, because Elasticsearch refuses such lines. If one of
+ * Folkmoot's fields has the same name as a field that the logger adds, Folkmoot's field gets the prefix `folkmoot_`.
  */
 export function distinctFields(
   logger: NodeLogger,
@@ -115,7 +115,7 @@ export function distinctFields(
   };
 }
 
-/** The fields that a pino logger adds to every line; empty for other loggers, whose fields are unknown. */
+/** The fields that a pino logger adds to every line. For any other kind of logger, returns an empty object. */
 function bindingsOf(logger: NodeLogger): object {
   const { bindings } = logger as { readonly bindings?: unknown };
   const bound: unknown = typeof bindings === 'function' ? bindings.call(logger) : undefined;

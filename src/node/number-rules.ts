@@ -10,7 +10,7 @@ import { optionError, parseChoice } from './option-values.ts';
 import { defaultLimits, profiles } from './profiles.ts';
 
 /**
- * Maximum value of the duration options that do not start a timer: ten years. The other durations have a lower limit,
+ * Maximum value of a duration option that does not start a timer: ten years. Options that start a timer are limited to
  * the longest delay of `setTimeout`.
  */
 const ageMsMax = 10 * 365 * 24 * 60 * 60 * 1_000;
@@ -77,7 +77,7 @@ export function resolveTiming(profile: unknown): ProtocolTiming {
 }
 
 export function resolveLimits(input: unknown): Limits {
-  // These two fields cannot be set through `limits`, because they come from other options.
+  // Users cannot set `allowedCidrs` and `consults` in `limits`. They come from other options.
   const { allowedCidrs, consults, ...defaults } = defaultLimits;
   return { ...resolveSettings('limits', input, defaults, limitRules), allowedCidrs, consults };
 }

@@ -29,8 +29,8 @@ export interface ObservingApi {
    */
   history(options?: HistoryOptions): readonly JournalEntry[];
   /**
-   * Returns `members` as they were at a given time: a `Date`, or Unix milliseconds. Each change counts from the time
-   * when it happened, even if this node learnt of it later. For a time before the node started, the map is empty.
+   * Returns `members` as they were at a given time: a `Date`, or Unix milliseconds. The result includes every change
+   * that had happened by then, even if this node learnt of it later. Before the node started, the map is empty.
    *
    * @throws FolkmootError `ERR_OPTION` if the time is older than the journal. `details.reachesBackTo` is the earliest
    * time that the journal covers; raise `journalEntriesMax` to cover more.
@@ -43,11 +43,11 @@ export interface ObservingApi {
    */
   why(name: string): Explanation;
   /**
-   * Returns the data of the flight recorder (option `recorder`), as input for `replay` from `folkmoot/testing`. It
-   * contains names, addresses, tags and payloads unencrypted, but no encryption keys.
+   * Returns a recording of the protocol's latest inputs (option `recorder`). `replay` from `folkmoot/testing` can run
+   * it. The recording contains unencrypted names, addresses, tags and payloads, but no encryption keys.
    *
-   * @throws FolkmootError `ERR_OPTION` if the recorder is off. `ERR_STATE` after shutdown, or for `'lost'` if no engine
-   * has crashed. `ERR_WORKER` while the engine is restarting.
+   * @throws FolkmootError `ERR_OPTION` if the recorder is off. `ERR_STATE` after shutdown, or if you pass `of: 'lost'`
+   * and no engine has crashed. `ERR_WORKER` while the engine is restarting.
    */
   recording(options?: RecordingOptions): Promise<Uint8Array>;
 }

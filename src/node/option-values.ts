@@ -25,7 +25,7 @@ const { labelBytesMax } = limits;
 /** Maximum length of a node name. Serf has the same limit if its name validation is on. */
 const nameBytesMax = 128;
 
-/** Maximum number of encryption keys. A packet that matches no key costs one decryption attempt per key. */
+/** Maximum number of encryption keys. It limits CPU use, because a node may have to try every key on a packet. */
 const keysMax = 64;
 
 const keySizes: readonly number[] = [16, 24, 32];
@@ -137,7 +137,7 @@ export function parseKey(option: string, input: unknown): Uint8Array {
   // Trim the key, because a key that was read from a file ends with a line break.
   const text = typeof input === 'string' ? input.trim() : undefined;
   const bytes = text === undefined ? input : Buffer.from(text, 'base64');
-  // `Buffer.from` skips invalid characters, so only a round trip shows that the string was valid base64.
+  // Check the base64 by encoding the bytes again, because `Buffer.from` silently skips invalid characters.
   const isText = text === undefined || Buffer.from(text, 'base64').toString('base64') === text;
   if (!(bytes instanceof Uint8Array) || !isText) throw optionError(option, '(hidden)', remedy);
   if (keySizes.includes(bytes.length)) return Uint8Array.from(bytes);

@@ -108,10 +108,9 @@ export interface NodeOptions {
    */
   readonly keyringFile?: string | undefined;
   /**
-   * The path of a snapshot file, with which a restarted node rejoins its cluster. The file has Serf's format, and
-   * stores the known members and the Lamport times. After a restart, the node does not emit old events again. It does
-   * not rejoin if it had left the cluster. Pass a {@link SnapshotInput} for more settings. Default: none. More:
-   * docs/SNAPSHOT.md.
+   * The path of a snapshot file, which lets a restarted node rejoin its cluster. The file has Serf's format. It stores
+   * the known members, and the Lamport times so that old events are not emitted again. A node that has left the cluster
+   * does not rejoin. Pass a {@link SnapshotInput} for more settings. Default: none. More: docs/SNAPSHOT.md.
    */
   readonly snapshot?: string | SnapshotInput | undefined;
   /**

@@ -1,4 +1,4 @@
-/** Recognises a node's own addresses, so that a join can skip them. All machines can then use the same seed list. */
+/** Recognises this node's own addresses, so that a join skips them. A seed list may then include the node itself. */
 
 import { networkInterfaces } from 'node:os';
 
@@ -21,7 +21,7 @@ export function ownAddresses(
   const own = isWildcard(bound.ip) ? ipsOf(interfaces) : new Set([unmapIp(bound.ip)]);
   const isHere = (ip: string): boolean => {
     if (own.has(ip)) return true;
-    // Dialling `0.0.0.0` or `::` reaches this machine, and so does every address in 127.0.0.0/8.
+    // A connection to `0.0.0.0`, `::` or any address in 127.0.0.0/8 goes to this machine.
     if (isWildcard(ip)) return isWildcard(bound.ip) || isLoopback(bound.ip);
     return isWildcard(bound.ip) && isLoopback(ip);
   };

@@ -5,9 +5,9 @@ import { FolkmootError } from '../model/error.ts';
 
 /** Your own encoding for the payloads of an event or a query. */
 export interface PayloadCodec<In, Out = In> {
-  /** Encodes a value; a string is sent as UTF-8. Default: JSON. */
+  /** Encodes a value. If the result is a string, it is sent as UTF-8. Default: JSON. */
   encode?(value: In): Uint8Array | string;
-  /** Decodes a payload from the network. Throw if the payload is invalid; the message then goes to `invalid$`. */
+  /** Decodes a received payload. If this function throws, the message is reported on `invalid$`. */
   decode(payload: Uint8Array): Out;
 }
 

@@ -1,4 +1,4 @@
-/** Runs the commands of a node. A command waits until the node accepts commands, and rejects if the node ends. */
+/** Runs a node's commands. Each command waits until the node can accept it, and rejects if the node shuts down. */
 
 import type { Command } from '../core/input.ts';
 import type { CommandValue } from '../core/output.ts';

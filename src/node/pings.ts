@@ -13,8 +13,8 @@ export interface PingOptions extends WaitOptions {
   /** The transport: `'udp'` (default), as used by gossip, or `'tcp'`, as used by push/pull syncs. */
   readonly over?: 'udp' | 'tcp' | undefined;
   /**
-   * The size of the ping in bytes, from 1 to 65,000. The ping is padded to this size, so a very small value has no
-   * effect. A UDP ping is limited to `limits.packetBytesMax`. Default: `limits.packetBytesMax` (1,400).
+   * The size of the ping in bytes, from 1 to 65,000. The size is reached by padding, so it cannot make the ping
+   * smaller. A UDP ping is limited to `limits.packetBytesMax`. Default: `limits.packetBytesMax` (1,400).
    */
   readonly bytes?: number | undefined;
   /** How long to wait for the ack, in milliseconds. Default 2,000. */
@@ -32,11 +32,11 @@ export interface PingResult {
   readonly fault: PingFault | undefined;
 }
 
-/** The method of a node for pinging a member. */
+/** The API of `node.ping`. */
 export interface PingApi {
   /**
-   * Pings one member, which may be a Serf agent. The ack is small, however large the ping is. The result never changes
-   * the member's status.
+   * Pings one member, which may be a Serf agent. Only the ping is padded; the ack is always small. The result never
+   * changes the member's status.
    *
    * @throws FolkmootError `ERR_OPTION` for an unknown member or an invalid option. `ERR_OVERLOAD` if 256 pings are
    * already running.

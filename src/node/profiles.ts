@@ -85,5 +85,5 @@ export const defaultLimits: Omit<ProtocolLimits, 'packetOverheadBytes'> = Object
   consults: Object.freeze({ merge: false, alive: false, timeoutMs: 5_000, acceptOnTimeout: false }),
 });
 
-/** Default size of the UDP receive buffer. It holds 2,000 full packets, enough for a process pause of 2.5 s. */
+/** Default size of the UDP receive buffer. It holds the 2,000 full packets that may arrive during a 2.5 s pause. */
 export const receiveBufferBytesDefault = 4 * 1024 * 1024;

@@ -1,4 +1,4 @@
-/** Outgoing queries: sends them, and collects their answers. */
+/** Sends queries to the cluster, and collects their answers. */
 
 import { observed } from '../system/operations.ts';
 import type { OperationInfo } from '../system/operations.ts';
@@ -13,7 +13,7 @@ import type { QueryOptions } from './query-options.ts';
 import { AskedQuery } from './running-query.ts';
 import type { RunningQuery } from './running-query.ts';
 
-/** The method of a node for sending queries. See docs/MESSAGING.md for the guarantees. */
+/** The API of `node.query`. See docs/MESSAGING.md for the guarantees. */
 export interface QueryApi {
   /**
    * Sends a query to all members, including this node. The options `nodes` and `tags` select fewer members. The result
@@ -67,7 +67,7 @@ interface QueryCall<T> {
   readonly options: QueryOptions;
 }
 
-/** Sends a query, and passes its answers to the object `asked` until the query ends. */
+/** Sends a query, and passes each answer to `asked` (the running query) until the query ends. */
 async function send<T>(
   { commands, inbox }: NodeParts,
   asked: AskedQuery<T>,

@@ -19,7 +19,7 @@ export class Readiness {
     };
   }
 
-  /** Resolves when the node is ready, that is, when nothing blocks readiness through `hold`. */
+  /** Resolves when the node is ready, which is when every `hold()` has been released. */
   async reached(): Promise<void> {
     await firstValueFrom(this.#holds.pipe(filter((holds) => holds === 0)));
   }

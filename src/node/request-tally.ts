@@ -5,7 +5,7 @@ export class RequestTally {
   readonly http = new Map<string, number>();
   /** The number of DNS responses by response code. */
   readonly dns = new Map<string, number>();
-  /** One function per open HTTP server. It returns how many blocking queries (long polls) wait on that server. */
+  /** Functions that count the waiting blocking queries (long polls). Each open HTTP server adds one function. */
   readonly waiting = new Set<() => number>();
 
   answered(by: 'http' | 'dns', code: string): void {

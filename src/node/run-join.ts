@@ -31,7 +31,7 @@ export async function runJoin(
     const others = targets.filter(({ target }) => !isOwn(target));
     isListed ||= others.length < targets.length;
     if (others.length === 0) return;
-    // The node may have been shut down during the DNS look-up.
+    // `admit` throws if the node was shut down during the DNS look-up.
     await commands.admit('join', signal);
     const command = {
       kind: 'join',

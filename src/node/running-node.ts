@@ -57,13 +57,13 @@ import { stopTimeoutMsDefault, stopTimeoutOf, windDown } from './stopping.ts';
 
 type LeaveCommand = Extract<Command, { kind: 'leave' }>;
 
-/** Timeout for a new node to appear in its own member list. It normally needs only a few milliseconds. */
+/** How long a new node may take to appear in its own member list. Normally this takes a few milliseconds. */
 const arrivalTimeoutMs = 10_000;
 
-/** `await using` waits this much longer than the timeouts of the leave, before it shuts the node down anyway. */
+/** The extra time that `await using` adds to the timeouts for leaving. After that, it shuts the node down anyway. */
 const disposeSlackMs = 1_000;
 
-/** Starts a node on a runtime, and resolves when the node is in its own member view. */
+/** Starts a node, and resolves when the node appears in its own member list. */
 export async function startNode(
   options: ResolvedOptions,
   startRuntime: StartRuntime,

@@ -5,7 +5,7 @@ import { Deferred } from '../model/deferred.ts';
 import { shownRecord } from '../streams/json.ts';
 import { BoundedQueue } from './bounded-queue.ts';
 
-/** Maximum number of unread answers per query. Unread acks have the same limit. Anything beyond it is dropped. */
+/** Maximum number of unread answers per query. Unread acks have the same limit. The excess is dropped. */
 export const answersWaitingMax = 16_384;
 
 /** One member's answer. */
@@ -94,7 +94,7 @@ export class AskedQuery<T> implements RunningQuery<T> {
   /** Stores the id that the engine has given to this query. */
   numbered(id: number): void {
     this.#id = id;
-    // The query was ended before it had an id. Defer `endQuery`, so that it reaches the engine after the query itself.
+    // If the query has ended already, tell the engine. The microtask lets the query itself reach the engine first.
     if (this.#hasEnded) queueMicrotask(() => this.#options.endQuery(id));
   }
 

@@ -16,11 +16,11 @@ export interface RestingCost {
   /** The resident memory of a process that runs only a Folkmoot node. */
   readonly memoryMb: number;
   readonly cpuMsPerMinute: number;
-  /** Bytes sent per second, without IP headers and compression. The node receives the same amount. */
+  /** Bytes sent per second, before compression and without IP headers. The node receives the same amount. */
   readonly bytesPerSecond: number;
 }
 
-/** The cost of one run of each periodic task. It includes one reply to another member that runs the same task. */
+/** The cost of one run of each periodic task. Each cost also covers replying once to another member's run. */
 const probe = { bytes: 240, cpuMs: 1.9 };
 const gossipInterval = { bytes: 28, cpuMs: 0.15 };
 const pushPullPerMember = { bytes: 240, cpuMs: 0.03 };

@@ -16,13 +16,13 @@ export interface SnapshotInput {
    */
   readonly rejoinAfterLeave?: boolean | undefined;
   /**
-   * Maximum delay until a change is written, in milliseconds, from 10 ms to one hour. A `kill -9` loses at most the
-   * changes of this period. Default 500, as in Serf.
+   * Maximum delay until a change is written, in milliseconds, from 10 ms to one hour. After a `kill -9`, only the
+   * changes that were not written yet are lost. Default 500, as in Serf.
    */
   readonly flushIntervalMs?: number | undefined;
 }
 
-/** The allowed range of `flushIntervalMs`. A shorter interval would block the thread with one write per change. */
+/** The allowed range of `flushIntervalMs`. Below the minimum, nearly every change would cause a blocking write. */
 const flushRule = { min: 10, max: 60 * 60 * 1_000 };
 
 /** Parses the option `snapshot`. A plain string is taken as the path. */
@@ -38,7 +38,7 @@ export function parseSnapshot(input: unknown): SnapshotSettings {
   };
 }
 
-/** Makes the path absolute at once, so that a restarted worker thread opens the same file even after a `chdir`. */
+/** Validates the path, and makes it absolute. A restarted worker thread then opens the same file after a `chdir`. */
 function parsePath(path: unknown): string {
   if (typeof path === 'string' && path !== '' && !path.includes('\0')) return resolve(path);
   throw optionError('snapshot.path', path, 'Give the path of a file.');

@@ -25,7 +25,7 @@ export function runtimeStarter(
       return async (options, listener) => {
         // Import lazily, because the main thread does not need the engine's code if the engine runs in a worker.
         const { startInline } = await import('../workers/inline-host.ts');
-        // Called for its side effect: in a single-file bundle, `threadCode` makes the RE2 regex library available.
+        // Call `threadCode` only for its side effect. In a single-file bundle, it makes the RE2 library available.
         await threadCode();
         return startInline(options, listener, transport === undefined ? {} : { transport });
       };

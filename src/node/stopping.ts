@@ -12,12 +12,12 @@ export type BeforeLeave = (deadline: AbortSignal) => Promise<void>;
 /** The default `timeoutMs` of `stop`. It is below the 30 s after which Kubernetes kills a terminating pod. */
 export const stopTimeoutMsDefault = 25_000;
 
-/** Maximum time that `stop` reserves for leaving the cluster. The steps before the leave cannot use this time. */
+/** Maximum part of `stop`'s timeout that is reserved for leaving the cluster, so that slow tasks cannot use it up. */
 const leaveReserveMsMax = 1_000;
 
 /** Validates the options of `stop`, and returns the timeout. Throws `ERR_OPTION`. */
 export function stopTimeoutOf(options: { readonly timeoutMs?: number | undefined }): number {
-  // Tolerate unknown arguments, except typos. As a signal handler, `stop` gets the signal's name as `options`.
+  // Refuse only typos, not all unknown options. If `stop` is a signal handler, `options` is the signal's name.
   refuseMistyped(options, ['timeoutMs'], 'stop');
   const timeoutMs = options.timeoutMs ?? stopTimeoutMsDefault;
   return parseInteger('timeoutMs', timeoutMs, { min: 0, max: timerMsMax });

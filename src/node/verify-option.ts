@@ -1,4 +1,4 @@
-/** The options `encryptVerify` and `labelVerify`, which let a running cluster adopt a key or a label in stages. */
+/** Parses `encryptVerify` and `labelVerify`. These options let you add a key or a label to a running cluster. */
 
 import { fieldsOf } from '../model/known-options.ts';
 import type { Stage } from '../wire/security.ts';
@@ -13,7 +13,7 @@ import { optionError } from './option-values.ts';
 export interface VerifyInput {
   /** Whether incoming messages must be encrypted (`encryptVerify`) or labelled (`labelVerify`). Default `true`. */
   readonly incoming?: boolean | undefined;
-  /** Whether to encrypt or label outgoing messages. Default `true`. `false` requires `incoming: false` too. */
+  /** Whether to encrypt or label outgoing messages. Default `true`. To set `false`, also set `incoming: false`. */
   readonly outgoing?: boolean | undefined;
 }
 
@@ -26,7 +26,7 @@ export function parseStages(
 ): Stages {
   const keyStage = stageOf('encryptVerify', options.encryptVerify);
   const labelStage = stageOf('labelVerify', options.labelVerify);
-  // As in Consul, these options are ignored until a key or a label is set. You can therefore deploy them first.
+  // As in Consul, ignore these options until a key or a label is set. Operators can then deploy the options earlier.
   return {
     ...(keyStage !== undefined && keys.length > 0 && { keyStage }),
     ...(labelStage !== undefined && label !== '' && { labelStage }),

@@ -28,7 +28,7 @@ export class Explanation implements Reasons {
     this.journalSince = reasons.journalSince;
   }
 
-  /** Formats the reasons in English, one step per line. Each step's age is relative to `now` (Unix ms). */
+  /** Formats the reasons in English, one step per line. Each line says how long before `now` (Unix ms) it happened. */
   explain(now: number = processNow()): string {
     return explanationText(this, now);
   }

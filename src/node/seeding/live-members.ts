@@ -7,7 +7,7 @@ import type { Member } from '../../model/member.ts';
 import type { StatusChange } from '../../model/status-change.ts';
 import { isLive } from '../../model/status-change.ts';
 
-/** When this fraction of the members has failed, the node suspects a partition and looks up the seeds sooner. */
+/** The fraction of failed members at which the node suspects a partition. It then looks up the seeds sooner. */
 const lostShare = 0.25;
 
 export interface MemberSource {
@@ -23,8 +23,8 @@ export class LiveMembers {
   #addresses: ReadonlySet<string> | undefined;
 
   /**
-   * Calls `changed` when the number of live members changes. Its argument `isLoss` is `true` if many members have
-   * failed, or if this node is left alone.
+   * Calls `changed` when the number of live members changes. `isLoss` is `true` if many members have failed, or if no
+   * other live member remains.
    */
   constructor({ members, status$ }: MemberSource, changed: (isLoss: boolean) => void) {
     this.#members = members;
@@ -33,7 +33,7 @@ export class LiveMembers {
       this.#addresses = undefined;
       if (isLive(from) === isLive(to)) return;
       this.#count += isLive(to) ? 1 : -1;
-      // Each join lowers the failure count by one, so that a rolling deployment does not look like a partition.
+      // Let each join offset one failure. Otherwise a rolling deployment would look like a network partition.
       if (to === 'failed') this.#failed += 1;
       else if (isLive(to)) this.#failed = Math.max(0, this.#failed - 1);
       const isMany = this.#failed >= lostShare * (this.#count + this.#failed);

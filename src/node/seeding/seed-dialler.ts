@@ -22,15 +22,15 @@ export interface Candidate extends ResolvedTarget {
 export interface DiallerSetting {
   /** How long to wait for an answer before the next wave (batch) of seeds is dialled. */
   readonly waveMs: number;
-  /** Called when a dial has ended, or when waiting addresses were dropped. */
+  /** Called when a dial has ended, and after each delayed batch of dials has started. */
   readonly changed: () => void;
 }
 
 const firstWave = 2;
 
 /**
- * Each wave (batch) of dials is this many times larger than the previous wave. With fast growth, few waves are needed,
- * so each wave can wait longer for an answer.
+ * The factor by which each wave (batch) of dials is larger than the previous wave. A large factor keeps the number of
+ * waves small, which leaves each wave more time to wait for an answer.
  */
 const growth = 4;
 
@@ -45,12 +45,12 @@ export class SeedDialler {
     this.#setting = setting;
   }
 
-  /** Whether any seed is waiting for its first dial. */
+  /** Whether some seed has not been dialled yet and is waiting in the queue. */
   get hasNewWaiting(): boolean {
     return hasNew(this.#waiting);
   }
 
-  /** Whether the first dial of any seed is still running. */
+  /** Whether some seed is being dialled for the first time right now. */
   get hasNewRunning(): boolean {
     return hasNew(this.#running);
   }

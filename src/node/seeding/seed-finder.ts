@@ -43,7 +43,7 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
       const resolver = openResolver(signal);
       const [before, live] = [known, setting.liveAddresses()];
       known = new Map();
-      // Reuse the known IPs of an SRV target that is a live member. This saves one DNS query per member and look-up.
+      // If the SRV target is already a live member, reuse its IPs from the last look-up. This saves a DNS query.
       const lookUpTarget = async (host: string, port: number): Promise<readonly string[]> => {
         const kept = before.get(host) ?? [];
         const isMember = kept.some((ip) => live.has(formatAddress({ ip, port })));
@@ -65,8 +65,8 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
 export const snapshotSource = 'snapshot';
 
 /**
- * Creates a seed source from the members in the snapshot. It returns those that this node does not know yet. After
- * `forMs`, it returns nothing.
+ * Creates a seed source from the members in the snapshot. The source returns the members that this node does not know
+ * yet. Once `forMs` has passed, the source returns no members.
  */
 export function snapshotFinder(
   remembered: readonly JoinTarget[],
@@ -92,7 +92,7 @@ export function snapshotFinder(
   };
 }
 
-/** Shortens and escapes an invalid seed for the log, because it may be long or contain control characters. */
+/** Shortens and escapes an invalid seed for the log. The seed may be long or contain control characters. */
 function clipped(text: string): string {
   return JSON.stringify(text.slice(0, 80));
 }

@@ -89,7 +89,7 @@ function functionSource(find: SeedFunction): SeedSource {
   };
 }
 
-/** Appends a number to duplicate source names, because the name is used as a label in the metrics. */
+/** Makes the names of seed sources unique by appending a number. The metrics use these names as labels. */
 function withUniqueNames(sources: readonly SeedSource[]): readonly SeedSource[] {
   const counts = new Map<string, number>();
   return sources.map((source) => {

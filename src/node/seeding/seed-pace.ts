@@ -4,7 +4,7 @@ import { backOffMs } from '../../model/back-off.ts';
 import type { Random } from '../../model/random.ts';
 
 export interface Situation {
-  /** How often this seed source has been looked up. The count restarts when the node loses many members. */
+  /** The number of look-ups of this seed source so far. The count restarts when many members fail. */
   readonly lookUps: number;
   /** The number of live members, including this node. */
   readonly members: number;
@@ -16,13 +16,13 @@ export interface Situation {
 const alone = { firstMs: 20, maxMs: 10_000 };
 
 /**
- * The first back-off delay between seed look-ups once the node is in a cluster: a minimum, and a time per member. A
- * larger cluster waits longer, so that its nodes do not flood the seed source when they start together.
+ * The first delay between seed look-ups once the node is in a cluster: 10 ms per member, but at least 100 ms. The delay
+ * grows with the cluster, so that many nodes starting together do not flood the seed source.
  */
 const clusterFirstMsMin = 100;
 const clusterFirstMsPerMember = 10;
 
-/** The time until the next look-up of the seeds. `Infinity` means no look-up until the node is alone again. */
+/** The delay until the next look-up of the seeds. With `Infinity`, look-ups pause until the node is alone again. */
 export function nextLookUpMs({ lookUps, members, intervalMs }: Situation, random: Random): number {
   if (members <= 1) {
     const maxMs = Math.min(alone.maxMs, intervalMs === 0 ? Infinity : intervalMs / 2);
@@ -30,7 +30,7 @@ export function nextLookUpMs({ lookUps, members, intervalMs }: Situation, random
   }
   if (intervalMs === 0) return Infinity;
   const firstMs = Math.max(clusterFirstMsMin, clusterFirstMsPerMember * members);
-  // At the full interval, jitter only adds time. Look-ups are then never more frequent than `seedIntervalMs`.
+  // The back-off has reached `seedIntervalMs`. Add only positive jitter, so that the delay never falls below it.
   if (firstMs * 2 ** (lookUps - 1) >= intervalMs) return intervalMs * (1 + random() / 4);
   return backOffMs(lookUps, { firstMs, maxMs: intervalMs }, random);
 }
@@ -46,7 +46,7 @@ export function waveMsOf(probeTimeoutMs: number, startMs: number): number {
 /** Roughly how many members of a cluster retry a seed address that has failed before. */
 const retriersPerCluster = 8;
 
-/** Decides at random whether this look-up retries failed seeds, so that only a few members of a cluster do so. */
+/** Decides at random whether this node retries failed seeds in this look-up. Only a few members should retry. */
 export function mayRetry(members: number, random: Random): boolean {
   return members <= retriersPerCluster || random() < retriersPerCluster / members;
 }

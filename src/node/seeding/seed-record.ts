@@ -21,7 +21,7 @@ const refusals: ReadonlySet<Reason> = new Set([
   'vetoed',
 ]);
 
-/** The join failures that do not show whether a cluster exists. A proxy without a backend causes them too. */
+/** The join failures that leave it unclear whether a cluster exists. Even a proxy with no backend causes them. */
 const doubts: ReadonlySet<Reason> = new Set(['closed', 'unreadable', 'overload']);
 
 export class SeedRecord {
@@ -32,7 +32,7 @@ export class SeedRecord {
   #unknown: readonly FailedAddress[] = [];
   #error: string | undefined;
   #isAnswerInDoubt = false;
-  /** The latest join failure for each seed address. An entry is removed when the source drops its address. */
+  /** The latest join failure for each seed address. Addresses that the source stops returning are removed. */
   readonly #failures = new Map<string, FailedAddress>();
   #logged: string | undefined;
 
@@ -46,7 +46,6 @@ export class SeedRecord {
     return this.#found;
   }
 
-  /** The reason of the latest failure, for each address. */
   get #reasons(): readonly Reason[] {
     return Array.from(this.#failures.values(), ({ reason }) => reason);
   }

@@ -1,4 +1,4 @@
-/** Looks up one seed source repeatedly. Passes the addresses to the dialler, except those of live members. */
+/** Looks up one seed source repeatedly. Addresses that do not belong to a live member are passed to the dialler. */
 
 import type { JoinTarget } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -28,9 +28,9 @@ export interface SearchSetting {
     target: JoinTarget,
     isByName: boolean,
   ) => Promise<Extract<CommandValue, { kind: 'join' }>>;
-  /** Whether to skip the look-up, because this node is shared and another of its processes looks up the seeds. */
+  /** Whether to skip the look-up. This is the case if processes share the node, and another process does look-ups. */
   readonly isLeftToOthers: () => boolean;
-  /** Called after a successful join at the address `target`. `source` names the seed source of that address. */
+  /** Called after a successful join at the address `target`. `source` is the seed source that gave the address. */
   readonly joined: (source: string, target: JoinTarget) => void;
   /** Called when a look-up has ended. */
   readonly answered: () => void;
@@ -62,8 +62,8 @@ export class SeedSearch {
 
   /** Whether a cluster at one of these seed addresses has refused to let this node join. */
   get isRefused(): boolean {
-    // An address from the snapshot (`isByName`) may belong to another cluster by now. A refusal from there, such as a
-    // wrong key, therefore proves nothing. Only `name-taken` counts.
+    // An address from the snapshot (`isByName`) may belong to another cluster by now. So ignore refusals from such an
+    // address, such as a wrong key. The exception is `name-taken`: a member already uses this node's name.
     return this.#finder.isByName ? this.record.hasFailed('name-taken') : this.record.isRefused;
   }
 
@@ -157,7 +157,7 @@ export class SeedSearch {
     if (this.#isClosed || live.addresses.has(address)) return false;
     if (live.isAlone) return true;
     if (this.#aliases < aliasesPerLookUpMax) return this.#dials < dialsPerLookUpMax;
-    // Skip this address. Several other addresses from this source were aliases of known members, so this one likely is.
+    // Skip this address. This source has returned several aliases of known members, so this is probably one more.
     this.#tried.add(address);
     return false;
   }

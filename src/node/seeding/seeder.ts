@@ -34,7 +34,7 @@ export class Seeder implements NodeSeeder {
   /** The function that marks the node as ready. The field becomes `undefined` once the function has been called. */
   #release: (() => void) | undefined;
   #startedAt = 0;
-  /** When the search last made progress: a seed was dialled for the first time, or the first join succeeded. */
+  /** When the search last made progress. Progress is the first dial of a seed, or the first successful join. */
   #progressedAt = 0;
   #hasJoined = false;
   #timer: NodeJS.Timeout | undefined;
@@ -123,7 +123,7 @@ export class Seeder implements NodeSeeder {
       ownAddresses: () => ownAddresses(runtime, options.host.interfaces),
       // Use `runtime.command`, not `commands.run`, which would keep the process alive even after `node.unref()`.
       join: async (target, isByName) => {
-        // A join from the snapshot (`isByName`) never ignores old events. The node needs the events that it missed.
+        // Never ignore old events when rejoining from the snapshot (`isByName`). The node must catch up on them.
         const ignoreOld = options.seeding.ignoreOld && !isByName && this.#stage.value !== 'met';
         const value = await runtime.command({
           kind: 'join',
@@ -152,7 +152,7 @@ export class Seeder implements NodeSeeder {
     this.#joined.next(source);
   }
 
-  /** Updates the stage of the search. Marks the node as ready once it has joined a cluster, or has found none. */
+  /** Updates the stage of the search. Marks the node as ready once it has joined a cluster, or if no seed answers. */
   #consider(): void {
     if (this.#setting === undefined || this.#isClosed) return;
     const { live, dialler } = this.#setting;

@@ -18,9 +18,9 @@ export interface AccessOptions {
   readonly readToken?: string;
   /** The token for read and write access. Default: everyone with read access may also write. */
   readonly writeToken?: string;
-  /** Host names that requests without a token may use, besides `localhost` and IP addresses. */
+  /** The host names that a request may use without a token, in addition to `localhost` and IP addresses. */
   readonly hosts?: readonly string[];
-  /** Let clients register checks that run a script on this machine. Default false. */
+  /** Whether clients may register checks that run a script on this machine. Default false. */
   readonly scriptChecks?: boolean;
 }
 
@@ -60,8 +60,8 @@ export function refusalOf(request: Asking, access: Access): Refusal | undefined 
   const { headers, method } = request;
   const { readToken, writeToken } = access;
   const given = tokenOf(request);
-  // Check the host name to prevent DNS rebinding, in which a web page points its own host name at this machine to send
-  // requests from a visitor's browser. Such a page has no token, so a request with a valid token skips this check.
+  // Check the host name to prevent DNS rebinding. In that attack, a web page points its host name at this machine, and
+  // sends requests from a visitor's browser. The page has no token, so a request with a valid token may use any name.
   const { host = '' } = headers;
   if (!isKnownHost(host, access) && !isAmong(given, [readToken, writeToken])) {
     const text = `The host name ${hostOf(host)} is not among those that may be used here without a token (http_hosts)`;
@@ -85,7 +85,7 @@ function isKnownHost(header: string, access: Access): boolean {
   return isKnown;
 }
 
-/** The lower-case host name in a `Host` header. An invalid header is returned as it is, and matches no known host. */
+/** The lower-case host name in a `Host` header. If the header cannot be parsed, returns the whole header. */
 function hostOf(header: string): string {
   return (parseHostPort(header)?.host ?? header).toLowerCase();
 }

@@ -43,7 +43,7 @@ async function register({ body }: ApiRequest, cluster: ConsulCluster): Promise<v
   await said(() => registry.own.putCheck(serviceId, check));
 }
 
-/** Removes a check. It is idempotent. Removing Consul's maintenance pseudo-check ends the maintenance mode. */
+/** Removes a check, if it exists. Consul shows maintenance mode as a check, so removing that check ends the mode. */
 async function deregister(_: ApiRequest, { registry }: ConsulCluster, id: string): Promise<void> {
   const [, serviceId] = /^_service_maintenance:(.+)$/s.exec(id) ?? [];
   await said(async () => {
@@ -83,6 +83,6 @@ async function report(
     throw new ConsulError(500, `CheckID ${JSON.stringify(id)} does not have associated TTL`);
   }
   await said(() => registration.report(name, status, output));
-  // A change of only the output is not gossiped, so nothing else would wake the blocking queries.
+  // Wake the blocking queries if the check's output has changed. Outputs are not gossiped, so nothing else does this.
   if (outputOf() !== before) cluster.ownChanged(registration, keysOfHealth);
 }

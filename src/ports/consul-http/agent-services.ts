@@ -40,7 +40,7 @@ export const agentServiceRoutes: Routes<AgentRoute> = {
   ...agentCheckRoutes,
 };
 
-/** The service instances of this node, as every node in the cluster sees them. */
+/** This node's own service instances, in the form in which they are gossiped. */
 export function ownInstances({ node, registry }: ConsulCluster): readonly ServiceInstance[] {
   return [...registry.registrations.values()].flatMap(({ instance }) =>
     instance?.node === node.name ? [instance] : [],
@@ -95,7 +95,7 @@ async function register({ body, query }: ApiRequest, cluster: ConsulCluster): Pr
   });
 }
 
-/** Turns a service's maintenance mode on or off. If it is already on, its first reason is kept, as in Consul. */
+/** Turns a service's maintenance mode on or off. As in Consul, turning it on twice keeps the first reason. */
 async function maintain(
   { query }: ApiRequest,
   { registry }: ConsulCluster,

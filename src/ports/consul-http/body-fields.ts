@@ -11,8 +11,8 @@ import { ConsulError } from './consul-request.ts';
 export type Fields = ReadonlyMap<string, unknown>;
 
 /**
- * Parses a JSON body. Any Unicode encoding is accepted, because users often send files that they have edited, as in
- * `curl --data-binary @web.json`.
+ * Parses a JSON body in any Unicode encoding. The body is often a file that the user's editor has saved, as with `curl
+ * --data-binary @web.json`.
  *
  * @throws ConsulError 400
  */
@@ -31,8 +31,8 @@ export function fieldName(key: string): string {
 }
 
 /**
- * Returns the fields of an object, and refuses fields that are not in `known`. Empty fields are dropped without an
- * error, because typed clients send every field that their Consul version has.
+ * Returns the fields of an object, and refuses fields that are not in `known`. An empty field is ignored even if it is
+ * unknown, because many client libraries send every field of their Consul version.
  */
 export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   if (!isObject(value)) {
@@ -57,7 +57,7 @@ const keepsItsKeys: ReadonlySet<string> = new Set(['meta', 'taggedaddresses']);
 /** Maximum nesting depth of Consul's service and check definitions. */
 const nestingMax = 8;
 
-/** Whether a value is empty (a Go zero value), or an object of empty values. Checks at most `depth` levels. */
+/** Whether a value is empty (a Go zero value), or an object with only empty fields. Looks `depth` levels deep. */
 function isZero(value: unknown, depth: number): boolean {
   if (depth === 0) return false;
   if (Array.isArray(value)) return value.length === 0;

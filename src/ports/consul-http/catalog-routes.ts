@@ -23,10 +23,10 @@ export const catalogRoutes: Routes<ReadRoute> = {
     };
   },
   'catalog/services': (_, query, cluster) => ({
-    // With `?node-meta`, the response also depends on which nodes run each service, so wake on every change.
+    // With `?node-meta`, wake on every change, because the response then depends on where each service runs.
     key: query.has('node-meta') ? 'all' : 'services',
     read: () => {
-      // Consul lists its own servers as the service `consul`, and some clients rely on that.
+      // List the service `consul`, because some clients expect it. In Consul, it stands for the Consul servers.
       const hasServers = cluster.members.some(({ tags }) => hasMeta(tags, query));
       const tagsByName = new Map<string, Set<string>>(hasServers ? [['consul', new Set()]] : []);
       for (const { service, tags } of cluster.allInstances().filter(isIn(cluster, query))) {

@@ -59,7 +59,7 @@ const checkFields: readonly string[] = [
   'ScriptArgs',
   'AliasNode',
   'AliasService',
-  // These two fields are ignored, because they only apply to kinds of checks that Folkmoot refuses.
+  // Accept but ignore the next two fields. They apply only to check types that Folkmoot does not support.
   'Shell',
   'H2PingUseTLS',
   // These fields are ignored, because Folkmoot has no ACLs and only one namespace.
@@ -79,10 +79,10 @@ const consulTimeoutMs = { script: 30_000, others: 10_000 };
 const consulHeaders = { 'User-Agent': 'Consul Health Check', Accept: 'text/plain, text/*, */*' };
 
 /**
- * Converts a check definition from `agent/check/register` or a configuration file. The service id is `''` for a check
- * of the node.
+ * Converts a check definition from Consul's format to the registry's. The definition comes from `agent/check/register`
+ * or a configuration file. The returned `serviceId` is `''` for a node-level check.
  *
- * @throws ConsulError 400, with Consul's message if there is one
+ * @throws ConsulError 400, with the message that Consul gives for the same mistake, if any.
  */
 export function checkOfDefinition(
   value: unknown,
@@ -94,15 +94,15 @@ export function checkOfDefinition(
   const serviceId = textAt(fields, 'ServiceID');
   const check = converted(fields, { id: title, title }, rules);
   if (serviceId !== '') return { serviceId, check };
-  // As in Consul, a failing node-level check never deregisters anything.
+  // Drop `deregisterCriticalAfterMs`. As in Consul, that setting has no effect on a node-level check.
   const { deregisterCriticalAfterMs: _never, ...ofNode } = check;
   return { serviceId, check: ofNode };
 }
 
 /**
- * Converts the non-empty checks in a service definition. If two have the same id, the last one wins.
+ * Converts the checks in a service definition, and skips empty checks. If two have the same id, the last one wins.
  *
- * @throws ConsulError 400, with Consul's message if there is one
+ * @throws ConsulError 400, with the message that Consul gives for the same mistake, if any.
  */
 export function checksOfService(
   values: readonly unknown[],
@@ -120,7 +120,7 @@ export function checksOfService(
   return [...new Map(checks.map((check) => [check.name, check])).values()];
 }
 
-/** Whether a check definition has any content. `0s` does not count, because typed clients send it for "unset". */
+/** Whether a check definition has any non-empty field. `0s` counts as empty, because clients send it for "unset". */
 function saysAnything(fields: Fields): boolean {
   const zeros = durationFields.filter(
     (name) => fields.has(name.toLowerCase()) && durationAt(fields, name) === undefined,
@@ -153,7 +153,7 @@ function converted(
   };
 }
 
-/** Reads the action of a health check, such as an HTTP request, and the check's timing options. */
+/** Reads what a health check does (such as an HTTP request), and how often it runs. */
 function behaviourOf(fields: Fields, rules: CheckRules): CheckInput {
   const [intervalMs, ttlMs] = [timeAt(fields, 'Interval'), timeAt(fields, 'TTL')];
   const alias = { node: textAt(fields, 'AliasNode'), service: textAt(fields, 'AliasService') };
@@ -200,8 +200,8 @@ function thresholdsOf(fields: Fields): Pick<CheckOptions, 'rise' | 'fall' | 'fal
 }
 
 /**
- * Reads the action of a health check, such as an HTTP request; `undefined` if the check has no action. If several
- * actions are given, Consul's order of precedence decides.
+ * Reads what a health check does to test the service, such as an HTTP request. Returns `undefined` if no test is given.
+ * If several tests are given, picks the test that Consul would pick.
  */
 function probeOf(fields: Fields): CheckInput | undefined {
   const servername = textAt(fields, 'TLSServerName');

@@ -11,7 +11,7 @@ export type HealthCheck = ReturnType<typeof checkShape>;
 /**
  * The checks of a node: `serfHealth`, which shows whether the node is alive, plus {@link nodeRecordChecks}.
  *
- * @param isKept Whether to show a failed member as passing, because the registry still offers its services.
+ * @param isKept If `true`, a failed member is shown as passing. Used while the registry still lists its services.
  */
 export function nodeChecks(
   member: Member,
@@ -33,7 +33,7 @@ export function nodeChecks(
   return [serf, ...nodeRecordChecks(member.name, context)];
 }
 
-/** The checks that were registered for the node itself, plus a maintenance check while it is in maintenance. */
+/** The checks that were registered for the node itself. A node in maintenance mode gets one extra check. */
 export function nodeRecordChecks(node: string, context: ShapeContext): readonly HealthCheck[] {
   const record = context.nodeRecord(node);
   if (record === undefined) return [];
@@ -46,7 +46,7 @@ export function nodeRecordChecks(node: string, context: ShapeContext): readonly 
   return checks.map((check) => checkShape(check, context.index(`node/${node}`)));
 }
 
-/** The checks of an instance, plus a maintenance check while it is draining or in maintenance. */
+/** The checks of an instance. An instance that is draining or in maintenance mode gets one extra check. */
 export function serviceChecks(
   instance: ServiceInstance,
   context: ShapeContext,
@@ -63,7 +63,7 @@ export function serviceChecks(
 
 const out = { status: 'critical', type: 'maintenance' } as const;
 
-/** Converts a check to Consul's format. Only the node that runs a check knows its output. */
+/** Converts a check to Consul's format. The output is empty for other nodes' checks, because it is not gossiped. */
 function shown(check: CheckSummary, instance: ServiceInstance, { own }: ShapeContext): Check {
   const { name, status, id = name, title, notes = '', kind = '' } = check;
   const last = own.outputOf(instance, name);
@@ -85,7 +85,7 @@ function titleOf(check: string, { id, service }: ServiceInstance): string {
   return isUnnamed ? `Service '${service}' check` : check;
 }
 
-/** The reason for an instance's maintenance. `undefined` if it is serving, or only its node is in maintenance. */
+/** Why an instance is out of service. `undefined` if it is in service, or if its node's maintenance is the cause. */
 function maintenanceReason(instance: ServiceInstance, context: ShapeContext): string | undefined {
   const { mode, node, maintenanceReason: reason } = instance;
   if (mode === 'serving') return undefined;

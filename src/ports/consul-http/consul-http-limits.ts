@@ -23,8 +23,8 @@ export const consulHttpLimits = {
   /** Maximum length of a filter expression in characters. */
   filterLengthMax: 4_096,
   /**
-   * Maximum work to compile and run the regular expressions of one request, in steps of about 50 ns (at most 1 µs). The
-   * steps of one match are the size of the compiled expression multiplied by the length of the string.
+   * Maximum work for the regular expressions of one request, counted in steps. A step takes about 50 ns (at most 1 µs).
+   * Compiling counts too. One match costs (size of the compiled expression) × (length of the string) steps.
    */
   filterStepsMax: 2_000_000,
   /** Maximum number of bytes that are buffered for a slow client of a streamed response, such as the log. */

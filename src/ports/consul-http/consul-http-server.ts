@@ -23,7 +23,7 @@ export interface ServerSetting {
 /** The listen backlog. It is large, because all clients reconnect at once after a restart. The OS may cap it. */
 const backlog = 4_096;
 
-/** How many connections beyond the connection limit get a 429 response. Any further connection is closed at once. */
+/** Maximum number of excess connections that get a 429 response. Any further connection is closed at once. */
 const surplusMax = 100;
 
 export class ConsulHttpServer implements AsyncDisposable {
@@ -55,8 +55,8 @@ export class ConsulHttpServer implements AsyncDisposable {
       headersTimeout: headerMsMax,
       requestTimeout: requestMsMax,
       handshakeTimeout: headerMsMax,
-      // How often Node.js checks the two timeouts above. The check is cheap even with many blocking queries, because it
-      // skips requests that were fully received.
+      // How often Node.js checks `headersTimeout` and `requestTimeout`. Many blocking queries do not slow this check,
+      // because Node.js skips requests that were fully received.
       connectionsCheckingInterval: 1_000,
     };
     this.#server =
@@ -65,7 +65,7 @@ export class ConsulHttpServer implements AsyncDisposable {
         : createTlsServer({ ...options, ...tls, requestCert: tls.ca !== undefined });
     this.#server.maxConnections = connectionsMax + surplusMax;
     this.#server.on('connection', (socket: Socket) => {
-      // Refuse the connection if the process is almost out of file descriptors. The node needs the remaining ones.
+      // Refuse the connection if the process is almost out of file descriptors. Gossip needs the last few descriptors.
       if (isAmongLast(socket)) socket.destroy();
     });
     this.#server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) =>
@@ -99,7 +99,7 @@ export class ConsulHttpServer implements AsyncDisposable {
     if (!(this.#server instanceof TlsServer) || before === undefined) {
       throw optionError('tls', '(hidden)', 'This server has no TLS: open another one with it.');
     }
-    // Refuse to add or remove `ca`. Node.js cannot change whether a running server asks for client certificates.
+    // Refuse to add or remove `ca`. Node.js cannot turn client certificates on or off while a server is running.
     if ((context.ca === undefined) !== (before.ca === undefined)) {
       const remedy =
         'Whether clients need a certificate is decided when a server opens: open another one.';

@@ -6,7 +6,7 @@ import { Answer, json } from './answer.ts';
 import type { AgentRoute, ReadRoute, Routes } from './route.ts';
 
 export const coordinateRoutes: Routes<ReadRoute> = {
-  // Coordinates change constantly, so a blocking query returns only when the members change or `wait` expires.
+  // Coordinates change all the time, so a blocking query ignores them. It wakes only when the members change.
   'coordinate/nodes': (_, __, cluster) => ({
     key: 'coordinates',
     read: async () => {
@@ -34,7 +34,7 @@ export const agentCoordinateRoutes: Routes<AgentRoute> = {
   },
 };
 
-/** Returns a member's coordinate in an array, because Consul has one coordinate for each network segment. */
+/** Returns a member's coordinate. The result is an array, because in Consul each network segment has a coordinate. */
 function placesOf(view: CoordinateView, name: string): readonly object[] {
   const coordinate = view.get(name);
   return coordinate === undefined

@@ -18,7 +18,7 @@ interface EntryText {
   /** A comma followed by the instance's JSON, so that a list can be built by concatenation. */
   readonly bytes: Buffer;
   readonly isPassing: boolean;
-  // Instances are immutable, so the cached JSON becomes stale only when one of these two fields changes.
+  // The cached JSON is stale when `basis` or `revision` changes. The instance itself is immutable.
   readonly basis: NodeBasis;
   readonly revision: number;
 }
@@ -43,15 +43,15 @@ export class EntryTexts {
     this.#context = context;
   }
 
-  /** Returns the current instances as a JSON array. With `passing`, omits those that do not pass all checks. */
+  /** Returns the current service instances as a JSON array. If `passing` is set, only healthy instances are listed. */
   async listOf(current: () => readonly ServiceInstance[], passing: boolean): Promise<ReadyBody> {
     const entries = await this.#queue.resultOf(this.#read(current));
     return joined(entries.filter((entry) => entry.isPassing || !passing));
   }
 
   /**
-   * Returns the JSON of all instances, and serialises those that are not cached. It yields to the event loop from time
-   * to time. If it has yielded, it reads the list a second time, because the list may have changed.
+   * Returns the JSON of all instances, from the cache where possible. Pauses now and then to let the event loop run.
+   * The instances may change during a pause, so after any pause the list is read once more at the end.
    */
   *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];

@@ -33,13 +33,13 @@ export function eventShape({ name, payload, time }: FiredEvent) {
 
 /**
  * Derives the ID of an event. Consul's clients XOR the two halves of the ID to get the event's index. The second half
- * is chosen so that this index grows with the Lamport time. After a lower index, Consul's watch would repeat old
- * events.
+ * is chosen so that the index grows with the Lamport time. If the index ever went down, `consul watch` would report old
+ * events again.
  */
 function eventId(content: string, time: LamportTime): string {
   const hash = createHash('sha256').update(content).digest();
   const first = hash.readBigUInt64BE(0);
-  // The low 20 bits separate events with the same Lamport time. The index stays below 2^53, for JavaScript clients.
+  // The low 20 bits distinguish events with the same Lamport time. JavaScript clients need an index below 2^53.
   const index = ((BigInt(time) + 1n) << 20n) | (hash.readBigUInt64BE(8) >> 44n);
   hash.writeBigUInt64BE(BigInt.asUintN(64, first ^ index), 8);
   return hash.toString('hex', 0, 16).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');

@@ -195,8 +195,8 @@ function unknown([group = '', kind = '']: readonly string[]): Answer {
 }
 
 /**
- * Reads the body, and refuses it as soon as it is too long. The rest of the body is then discarded. The connection is
- * not closed, because the client might then fail to read the response.
+ * Reads the request body, and rejects as soon as it is too long. The rest of a long body is discarded. The connection
+ * stays open, so that the client can still read the error response.
  *
  * @throws ConsulError 413
  */

@@ -1,9 +1,9 @@
 /**
- * The indexes of Consul's blocking queries. A key, such as `health/web`, names the data of a response, ignoring case.
+ * The indexes of Consul's blocking queries. A case-insensitive key, such as `health/web`, names the data of a response.
  * Each change raises the key's index. A client sends the last index that it saw, and waits for a higher one.
  *
- * An index is made of the time of the change and a hash of the agent's name (the agent number). The time keeps indexes
- * growing across restarts. The agent number reveals an index from another agent, which is not comparable.
+ * An index combines the time of the change with a hash of this agent's name. Because of the time, indexes keep growing
+ * across restarts. Because of the hash, this agent can recognise an index that another agent has issued.
  */
 
 import { createHash } from 'node:crypto';
@@ -11,10 +11,10 @@ import { createHash } from 'node:crypto';
 import { nameKey } from '../../model/service.ts';
 import type { Wait } from './consul-request.ts';
 
-/** Each index contains an agent number below this limit. A higher limit would push indexes beyond 2^53. */
+/** The range of the hash of the agent name in each index. A larger range would push indexes beyond 2^53. */
 const agentsMax = 1_024;
 
-/** Each index contains the time that has passed since this date, the start of 2020. */
+/** The epoch of the timestamp in each index: the start of 2020. */
 const firstTime = Date.UTC(2020, 0);
 
 /** Maximum number of keys with their own index. Without a limit, keys of old events and services would pile up. */
@@ -48,14 +48,14 @@ export class Indexes {
   touch(keys: Iterable<string>): void {
     this.#last = this.#next();
     for (const key of Array.from(keys, nameKey)) {
-      // Do not delete the key before setting it. In V8, deleted `Map` entries stay in place and slow down look-ups.
+      // Overwrite the entry in place. Deleting and adding it again would slow down `Map` look-ups in V8.
       this.#byKey.set(key, this.#last);
       for (const wake of this.#waiters.get(key) ?? []) wake();
     }
     if (this.#byKey.size > keysMax) this.#forget();
   }
 
-  /** Drops the older half of the keys. The dropped keys then share `#others`, the highest of their indexes. */
+  /** Drops the older half of the keys. From then on, they all report the highest dropped index (`#others`). */
   #forget(): void {
     for (const [key, index] of [...this.#byKey].sort(([, a], [, b]) => a - b)) {
       if (this.#byKey.size <= keysMax / 2) return;
@@ -65,8 +65,8 @@ export class Indexes {
   }
 
   /**
-   * Resolves when the key's index exceeds `after`, when `waitMs` has passed, or when `signal` is aborted. Resolves at
-   * once if `after` comes from another agent, or from before this agent's last restart.
+   * Waits until the key's index exceeds `after`, `waitMs` has passed, or `signal` is aborted. Does not wait if the
+   * index `after` was issued by another agent, or before this agent's last restart.
    */
   passes(asked: string, { after, waitMs }: Wait, signal: AbortSignal): Promise<void> {
     const key = nameKey(asked);

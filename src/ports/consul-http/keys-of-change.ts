@@ -1,6 +1,6 @@
 /**
- * Finds the blocking queries that a change of a service instance must wake. As in Consul, a change of health does not
- * wake queries on `catalog/…`.
+ * Finds the blocking queries to wake when a service instance changes. As in Consul, queries on `catalog/…` do not wake
+ * if only the instance's health has changed.
  */
 
 import { isDeepStrictEqual } from 'node:util';

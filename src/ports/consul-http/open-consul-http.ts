@@ -20,7 +20,7 @@ import { handle } from './handler.ts';
 import { isProbe, probeAnswer } from './readiness.ts';
 import { send } from './send.ts';
 
-/** A body up to this size does not count towards the memory limit, because the kernel's buffer takes it at once. */
+/** The largest body that does not count towards the memory limit. Such a body fits in the kernel's send buffer. */
 const smallBodyBytes = 16_384;
 
 export interface ConsulApiOptions extends Access {
@@ -41,7 +41,7 @@ export function consulHandler(
   actions?: AgentActions,
 ): ConsulHandler {
   const { openRegistry, requests } = internalsOf(node);
-  const registry = openRegistry as ServiceRegistry; // Set by the open registry.
+  const registry = openRegistry as ServiceRegistry; // Safe cast: `createRegistry` sets this field.
   const cluster = new ConsulCluster(node, registry, {
     datacenter: options.datacenter,
     now: () => Date.now(),
@@ -85,7 +85,7 @@ export function consulHandler(
   return Object.assign(answer, { close });
 }
 
-/** @throws FolkmootError `ERR_BIND`; `ERR_OPTION` if other machines can reach the address and no write token is set. */
+/** @throws FolkmootError `ERR_BIND`. `ERR_OPTION` if `listen` is not loopback and there is no write token. */
 export async function openConsulHttp(
   node: FolkmootNode,
   { listen, tls }: Omit<ServerSetting, 'connectionsMax'>,

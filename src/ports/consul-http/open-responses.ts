@@ -38,7 +38,7 @@ export class OpenResponses {
     return true;
   }
 
-  /** Counts `bytes` as in use until the response closes. At the memory limit, closes the oldest connections. */
+  /** Counts `bytes` towards the memory limit until the response closes. To make room, closes old connections. */
   hold(response: ServerResponse, bytes: number, sharedBody: object = {}): void {
     if (bytes === 0 || response.closed || response.req.socket.destroyed) return;
     let held = this.#held.get(sharedBody);
@@ -70,7 +70,7 @@ export class OpenResponses {
     this.#held.delete(key);
   }
 
-  /** Emits `close` on all queued responses when the socket closes. Node.js itself closes only the active response. */
+  /** When the socket closes, emits `close` on its queued responses. Node.js notifies only the active response. */
   #follow(socket: Socket): Set<ServerResponse> {
     const responses = new Set<ServerResponse>();
     this.#pipelined.set(socket, responses);

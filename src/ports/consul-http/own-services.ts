@@ -23,8 +23,8 @@ interface Reported {
 const outputsAgeMsMax = 1_000;
 
 /**
- * Maximum number of unchanged services whose check outputs are fetched per refresh. The limit leaves the engine's
- * thread time for gossip. The remaining services wait for a later refresh.
+ * Maximum number of unchanged services whose check outputs are fetched per refresh. The remaining services wait for a
+ * later refresh. Without this limit, fetching could delay gossip, which runs on the same thread.
  */
 const outputsTurnMax = 64;
 
@@ -56,7 +56,7 @@ export class OwnServices {
     return reported?.outputs.find(({ name }) => name === check);
   }
 
-  /** Notes which local services need a refresh. `services` holds the service changes of the whole cluster. */
+  /** Marks the local services that need a refresh. `services` lists the changes on all nodes, not just this node. */
   changed(services: ServiceChanges): void {
     for (const changes of services.values()) {
       for (const { before, now } of changes) {
@@ -68,7 +68,7 @@ export class OwnServices {
     }
   }
 
-  /** Drops the cached check outputs of a service. Call it when an output may have changed without a new status. */
+  /** Drops the cached check outputs of a service. Call it when a check's output changes but its status does not. */
   forgetOutputs(id: string): void {
     this.#reported.delete(id);
     this.#changed.add(id);
@@ -85,8 +85,8 @@ export class OwnServices {
   }
 
   /**
-   * Whether the cached check outputs are fresh enough for a response. Also starts a background refresh before they
-   * become too old, so that frequent requests never have to wait.
+   * Whether the cached check outputs are fresh enough for a response. If the outputs will soon be too old, this method
+   * also starts a background refresh. Frequent requests then never have to wait.
    */
   isCurrent(): boolean {
     if (this.#isIdle) return true;
@@ -124,7 +124,7 @@ export class OwnServices {
     this.#revisions.delete(id);
   }
 
-  /** The ids of the services to refresh: all that changed, and once a second those with the oldest outputs. */
+  /** The ids of the services to refresh: all changed services, plus (once a second) those with the oldest outputs. */
   #toAsk(): readonly string[] {
     const { own } = this.#registry;
     const isDue = processNow() - this.#askedAt >= outputsAgeMsMax;
@@ -134,7 +134,7 @@ export class OwnServices {
       for (const id of this.#reported.keys())
         if (own.get(id) === undefined) this.#reported.delete(id);
     }
-    // A periodic refresh (`isDue`) looks at all services, so that failed fetches are retried.
+    // A periodic refresh (`isDue`) examines all services, not just the changed ones. This retries failed fetches.
     const changed = [...(isDue ? own.all.map(({ id }) => id) : this.#changed)].filter(
       (id) => this.#reported.get(id)?.instance !== own.get(id)?.instance,
     );

@@ -19,7 +19,7 @@ export function targetsOf(query: URLSearchParams, { registry }: ConsulCluster): 
         __meta_folkmoot_service_id: instance.id,
         __meta_folkmoot_node: instance.node,
         __meta_folkmoot_zone: instance.zone,
-        // The tag list has a comma at both ends, so that every tag can be matched in the same way, as in `,v1,`.
+        // Put a comma at both ends of the list, so that a pattern such as `,v1,` also matches the first or last tag.
         __meta_folkmoot_tags: `,${instance.tags.join(',')},`,
       },
     }));

@@ -14,7 +14,7 @@ const unready = 'Not ready: this node does not have the members and services of 
 /**
  * Waits briefly for the registry to become ready.
  *
- * @throws ConsulError 503 if it is still not ready. On this status, clients keep their current data.
+ * @throws ConsulError 503 if it is still not ready. Consul's clients keep their current data when they get a 503.
  */
 export async function whenReady({ registry }: ConsulCluster): Promise<void> {
   if (registry.isReady) return;

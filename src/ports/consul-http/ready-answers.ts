@@ -11,9 +11,9 @@ import type { Indexes } from './indexes.ts';
 import type { OwnServices } from './own-services.ts';
 import { headersOf, send } from './send.ts';
 
-/** The versions of the data in a cached response. The response is stale as soon as one of these versions changes. */
+/** The versions of the data that a cached response was built from. If one of them changes, the response is stale. */
 interface Basis {
-  /** The key of the change index that the response depends on. */
+  /** The blocking-query key of the response's data, such as `health/web`. */
   readonly key: string;
   readonly index: number;
   /** The revision of local data that is not gossiped, such as check outputs. */
@@ -37,7 +37,7 @@ interface Asked {
 const answersMax = 256;
 const bytesMax = 32 * 1024 * 1024;
 
-/** Matches the blocking-query keys whose responses may be cached. Every change to their data raises their index. */
+/** Matches the blocking-query keys of cacheable responses. For these keys, every data change raises the index. */
 const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
 export class ReadyAnswers {
@@ -58,7 +58,7 @@ export class ReadyAnswers {
     this.#own = own;
   }
 
-  /** Answers a request at once if a valid response is cached. Returns the body that it sent, or `undefined`. */
+  /** Sends the cached response to a request, if it is up to date. Returns the body sent, or else `undefined`. */
   serve(request: IncomingMessage, response: ServerResponse): ReadyBody | undefined {
     const kept = request.method === 'GET' ? this.#byUrl.get(request.url ?? '') : undefined;
     if (kept === undefined || !this.#own.isCurrent() || !this.#isTrue(kept)) return undefined;
@@ -73,7 +73,7 @@ export class ReadyAnswers {
       (one) => one !== undefined && this.#isTrue(one),
     );
     if (known !== undefined) return known.answer;
-    // Read the index and revision before the build, so that a change during the build makes the response stale.
+    // Read the index and revision before building. If the data changes meanwhile, the response then counts as stale.
     const basis = { key, index: this.#indexes.of(key), revision: this.#revision };
     const making = { ...basis, answer: this.#inTurn(() => make(basis.index)) };
     this.#making.set(url, making);
@@ -118,7 +118,7 @@ export class ReadyAnswers {
     }
   }
 
-  /** The sum of two counters that only increase. The sum therefore changes whenever one of the counters does. */
+  /** A number that increases when a check output changes, or when a client changes a local service. */
   get #revision(): number {
     return this.#own.revision + this.#changes;
   }

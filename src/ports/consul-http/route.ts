@@ -23,8 +23,8 @@ export interface Readable {
   /** The name of the data in the response, such as `nodes`. A blocking query wakes when this data changes. */
   readonly key: string;
   /**
-   * Returns a custom index for blocking queries, which is used instead of the index of `key`. A request blocks only if
-   * its `?index=` equals this value.
+   * Returns this endpoint's own blocking-query index, which replaces the index of `key`. A request waits only if its
+   * `?index=` equals the returned value.
    */
   readonly index?: () => string;
   /** Returns the current answer, or a promise of it. */

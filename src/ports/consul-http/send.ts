@@ -1,4 +1,4 @@
-/** Writes responses. A complete body is compressed if the client accepts gzip, and an observable is streamed. */
+/** Writes HTTP responses. A body is either sent at once (gzipped if the client accepts that) or streamed. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';

@@ -50,9 +50,9 @@ const serviceFields: readonly string[] = [
 ];
 
 /**
- * Converts a service definition from `agent/service/register` or a configuration file.
+ * Converts a service definition from `agent/service/register` or a configuration file to the registry's format.
  *
- * @throws ConsulError 400, with Consul's message if there is one
+ * @throws ConsulError 400, with the message that Consul gives for the same mistake, if any.
  */
 export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedService {
   const fields = fieldsOf(value, serviceFields);

@@ -13,15 +13,15 @@ export interface ShapeContext {
   readonly datacenter: string;
   /** Looks up the member that offers an instance; `undefined` if that member is gone. */
   readonly member: (name: string) => Member | undefined;
-  /** Returns the pseudo-instance that holds a node's own checks and maintenance mode, if the node has either. */
+  /** Returns a node's own checks and maintenance mode as a pseudo-instance, or `undefined` if there are none. */
   readonly nodeRecord: (name: string) => ServiceInstance | undefined;
   /**
-   * Whether a failed member's services are kept in the catalog. The registry keeps them while the member restarts, and
-   * when many members have failed at once.
+   * Whether a failed member's services are still listed. The registry keeps a member's services while that member
+   * restarts, and after many members have failed at once.
    */
   readonly isKept: (name: string) => boolean;
   readonly index: (key: string) => number;
-  /** Returns the blocking-query index at which the current version of an instance was first seen. */
+  /** Returns the blocking-query index of an instance. The index is assigned when this version is first seen. */
   readonly indexOf: (instance: ServiceInstance) => number;
   readonly own: OwnServices;
 }
@@ -38,8 +38,8 @@ const statusNumbers: Readonly<Record<MemberStatus, number>> = {
 };
 
 /**
- * A member in the format of `agent/members`. Consul's clients use certain tags to tell servers from client agents. If
- * the member lacks those tags, it gets the values of a client agent.
+ * A member in the format of `agent/members`. Consul's clients read certain tags to learn whether a member is a server.
+ * Where those tags are missing, they are filled in so that the member looks like a client agent.
  */
 export function memberShape(member: Member, datacenter: string): object {
   const { name, ip, port, tags, status, versions } = member;
@@ -76,7 +76,6 @@ export function nodeId({ name, tags }: Pick<Member, 'name' | 'tags'>): string {
   return uuidOf(name);
 }
 
-/** Derives a UUID from a text. */
 function uuidOf(text: string): string {
   const digits = createHash('sha256').update(text).digest('hex');
   const parts = [digits.slice(0, 8), digits.slice(8, 12), `4${digits.slice(13, 16)}`];
@@ -95,7 +94,7 @@ export function metaOf(tags: Tags): Readonly<Record<string, string>> {
   return { 'consul-network-segment': '', ...ownTags(tags) };
 }
 
-/** The tags of a member, without the service registry's internal tag. That tag changes with each restart. */
+/** The tags of a member, except for the service registry's internal tag, which changes with each restart. */
 function ownTags(tags: Tags): Readonly<Record<string, string>> {
   return Object.fromEntries([...tags].filter(([key]) => key !== registryTag));
 }
@@ -121,7 +120,7 @@ interface ServiceAddress {
   readonly Port: number;
 }
 
-/** The tagged addresses of a service. As in Consul, `lan_ipv4`, `wan_ipv4` and so on default to the service's IP. */
+/** The `TaggedAddresses` of a service. As in Consul, the `lan_…` and `wan_…` entries default to the service's IP. */
 function taggedAddresses(
   instance: ServiceInstance,
 ): Readonly<Record<string, ServiceAddress>> | undefined {

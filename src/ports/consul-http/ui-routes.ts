@@ -54,8 +54,8 @@ export const uiRoutes: Routes<ReadRoute> = {
 };
 
 /**
- * A route that returns an empty list, for features that Folkmoot lacks. Without this response, Consul's web interface
- * cannot show a service or a node.
+ * Returns a route that always answers with an empty list. It stands in for features that Folkmoot lacks. Consul's web
+ * UI requests these lists, and cannot show a service or a node without them.
  */
 function none(): ReturnType<ReadRoute> {
   return { key: 'none', read: () => [] };

@@ -4,16 +4,16 @@ import { ipFromBytes } from '../../model/address.ts';
 
 export type Target =
   /**
-   * A service: `[tag.]name.service[.where]`. The RFC 2782 forms are `_name._tcp[.service][.where]` and
-   * `_name._tag[.service][.where]`.
+   * A service: `[tag.]name.service[.where]`. The label `where` is a zone or the datacenter. The RFC 2782 forms are
+   * `_name._tcp[.service][.where]` and `_name._tag[.service][.where]`.
    */
   | {
       readonly kind: 'service';
       readonly service: string;
       readonly tag: string | undefined;
-      /** Whether to ignore `tag` if no instance has it. It is set for `_udp`, which may be a tag or a protocol. */
+      /** Whether to ignore `tag` if no instance has that tag. Used for `_udp`, which may just mean the protocol. */
       readonly isTagOptional?: boolean;
-      /** The zone to search in, from the DNS name. The datacenter's name means all zones. */
+      /** The zone (location) that the DNS name selects. If this is the datacenter's name, all zones are searched. */
       readonly where: string | undefined;
     }
   /** A member. Its name may contain dots. */
@@ -25,7 +25,7 @@ export type Target =
   | { readonly kind: 'address'; readonly ip: string; readonly where: string | undefined }
   /** The name of this DNS server itself: `ns.<domain>`. */
   | { readonly kind: 'server' }
-  /** A name that has subdomains but no records: `service`, `node`, `addr`, a zone or the datacenter. */
+  /** A name that exists only as a parent of other names: `service`, `node`, `addr`, a zone or the datacenter. */
   | { readonly kind: 'between'; readonly where: string | undefined }
   | { readonly kind: 'nothing' };
 
@@ -41,7 +41,7 @@ export function targetOf(name: string): Target {
   if (name === 'ns') return { kind: 'server' };
   const labels = name.split('.');
   const last = labels.length - 1;
-  // The kind (`service`, `node` or `addr`) is the last label, or the label before a zone or datacenter.
+  // Find the label `service`, `node` or `addr`. It comes last, unless a zone or the datacenter follows it.
   const places = [
     { at: last, where: undefined },
     { at: last - 1, where: labels[last] },
@@ -51,7 +51,7 @@ export function targetOf(name: string): Target {
     if (read === undefined) continue;
     return at === 0 ? { kind: 'between', where } : read(labels.slice(0, at), where);
   }
-  // Names in the RFC 2782 form may omit `service`.
+  // An RFC 2782 name may omit the label `service`, as in `_web._tcp`.
   for (const { at, where } of places) {
     if (labels[at]?.startsWith('_') === true) return readService(labels.slice(0, at + 1), where);
   }

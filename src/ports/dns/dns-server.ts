@@ -105,7 +105,7 @@ export class DnsServer implements AsyncDisposable {
     const isIpv6 = address.ip.includes(':');
     const socket = createSocket({
       type: isIpv6 ? 'udp6' : 'udp4',
-      // Replace the async DNS look-up of Node.js, which would delay each response. The target is always an IP address.
+      // Skip the DNS look-up that Node.js does before each send. It adds delay, and the client's IP is already known.
       lookup: (ip, _, found) => found(null, ip, isIpv6 ? 6 : 4),
     });
     socket.on('message', (bytes, from) => this.#hear(socket, bytes, from));

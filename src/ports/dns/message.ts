@@ -69,7 +69,7 @@ export interface DnsQuery {
   readonly id: number;
   readonly opcode: number;
   readonly isRecursionDesired: boolean;
-  /** The question of the query. `undefined` unless the query has exactly one question, and that one is readable. */
+  /** The query's only question. `undefined` if the query has no question, several, or a malformed one. */
   readonly question: DnsQuestion | undefined;
   /** The question's bytes as received. The response copies them, because some resolvers check the letter case. */
   readonly questionBytes: Uint8Array;

@@ -24,7 +24,7 @@ export async function openDns(
   const internals = internalsOf(node);
   // Look up the registry for each query, because a program may close its registry and open another.
   const registry = (): ServiceRegistry | undefined =>
-    internals.openRegistry as ServiceRegistry | undefined; // Set by the open registry.
+    internals.openRegistry as ServiceRegistry | undefined; // Safe cast: `createRegistry` sets this field.
   const resolve = ((service: string) => registry()?.resolve(service) ?? []) as Registry['resolve'];
   const listed = (service: string): readonly ServiceInstance[] =>
     registry()?.listed(service) ?? none;

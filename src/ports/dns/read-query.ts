@@ -11,7 +11,7 @@ const recursionDesiredFlag = 0x0100;
 const limits = { bytesMax: queryBytesMax, recordsMax: queryRecordsMax };
 const noBytes = new Uint8Array(0);
 
-/** Decodes a query. Returns `undefined` for a message that must get no response, not even an error. */
+/** Decodes a DNS query. Returns `undefined` if the message must be dropped silently. */
 export function readQuery(bytes: Uint8Array): DnsQuery | undefined {
   if (bytes.length < dnsHeaderBytes) return undefined;
   // Read the header without the decoder, because even a malformed query gets a response.
@@ -39,8 +39,8 @@ export function readQuery(bytes: Uint8Array): DnsQuery | undefined {
 }
 
 /**
- * The offset after the question's name. Returns `undefined` if the decoded name differs from the name that was sent.
- * For example, `web\.service` has a dot inside a label, and must not be answered as `web.service`.
+ * The offset at which the question's name ends. Returns `undefined` if the labels in `bytes` do not match `name`. This
+ * happens if a label contains a dot: the single label `web\.service` must not be answered as `web.service`.
  */
 function endOfName(name: string, bytes: Uint8Array): number | undefined {
   let at = dnsHeaderBytes;

@@ -19,7 +19,7 @@ interface ReadyRecord {
   readonly additionals: readonly Uint8Array[];
 }
 
-/** The offset of the target in an SRV record: name pointer (2 bytes), fixed fields (10), priority, weight, port (6). */
+/** The offset of the target name in an SRV record: 2 (name) + 10 (fixed fields) + 6 (priority, weight and port). */
 const srvTargetAt = 18;
 const recordBytesMax = 1_024;
 
@@ -62,7 +62,7 @@ export class ReadyAnswer implements ReadyRecords {
   fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled {
     let at = start;
     let answers = 0;
-    /** For each SRV target: maps its address records to the offset of its name in the response. */
+    /** Maps the address records of each SRV target to the offset at which the response has the target's name. */
     const targets = new Map<readonly Uint8Array[], number>();
     for (const group of this.#groups) {
       for (let index = 0; index < group.length; index += 1) {

@@ -24,7 +24,7 @@ export function whenReady(
   };
   return (question) => {
     const found = answer(question);
-    // A query for a domain that this server does not serve need not wait.
+    // Answer at once if the node is ready, or if this server does not serve the domain (`REFUSED`).
     if (source().isReady || found.rcode === 'REFUSED') return found;
     return waiting < unreadyQueriesMax ? later(question) : refusal('SERVFAIL');
   };

@@ -16,7 +16,7 @@ import type { Found } from './service-records.ts';
 export interface ZoneOptions {
   /** The domains to answer for, in lower case, such as `folkmoot` and `consul`. */
   readonly domains: readonly string[];
-  /** The label that selects the whole cluster instead of one zone, as in `web.service.dc1.consul`. */
+  /** The DNS label that selects the whole cluster instead of one zone, such as `dc1` in `web.service.dc1.consul`. */
   readonly datacenter: string;
   /** How long resolvers may cache an answer, in seconds. */
   readonly ttl: number;
@@ -106,12 +106,12 @@ export class Zone {
     };
     if (target.kind !== 'service' || ranks === undefined) return answer;
     const made = { ...answer, ready: new ReadyAnswer(answer, (record) => ranks.get(record) ?? 0) };
-    // Skip the cache if the answer has the addresses of other DNS names. The cache would not notice when they change.
+    // Do not cache an answer that includes addresses looked up under another name. They could change unnoticed.
     if (ofTargets === undefined) this.#keep(`${type} ${name}`, target.service, made, source);
     return made;
   }
 
-  /** Appends the records of CNAME targets in this server's domains. Stub resolvers do not follow CNAMEs. */
+  /** Follows CNAMEs in this server's domains and appends their records, because stub resolvers do not do this. */
   #followed(records: readonly DnsRecord[], type: number, source: ZoneSource): readonly DnsRecord[] {
     if (!followedTypes.has(type)) return records;
     const chain = [...records];
@@ -125,7 +125,7 @@ export class Zone {
     return chain;
   }
 
-  /** The address records of SRV targets that are in this server's domains; `undefined` if there are no such targets. */
+  /** Looks up the A and AAAA records of the SRV targets. `undefined` if no target needs a look-up in this server. */
   #addressesOfTargets(
     records: readonly DnsRecord[],
     known: readonly DnsRecord[],
@@ -142,7 +142,7 @@ export class Zone {
     );
   }
 
-  /** The records of `name`, which a CNAME or SRV record points to. `undefined` if this server lacks that name. */
+  /** The records of `name`, the target of a CNAME or SRV record. `undefined` if this server does not know the name. */
   #recordsOf(name: string, type: number, source: ZoneSource): readonly DnsRecord[] | undefined {
     const lower = name.toLowerCase();
     const domain = this.#domainOf(lower);

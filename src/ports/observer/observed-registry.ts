@@ -81,7 +81,7 @@ export function observedRegistry(
   });
 }
 
-/** Always throws. It stands in for the methods that observers lack, which plain JavaScript could still call. */
+/** Always throws. It replaces the registry methods that an observer lacks, in case untyped code calls them. */
 function refuse(): never {
   const message =
     "An observer's registry only finds services. For all else, create a node and its registry.";

@@ -47,7 +47,7 @@ export class ObserverLink {
         await this.#poll();
       } catch (error) {
         await this.#turnToNext();
-        // No back-off is needed here, because a starting member already delays its "not ready" answer.
+        // Retry without a delay. A member that is still starting waits a while before it answers "not ready".
         failures = isNotReady(error) ? 0 : failures + 1;
         const isOver = failures === 0 ? processNow() >= deadline : failures === length;
         if (isOver) throw explained(error);

@@ -26,8 +26,8 @@ export interface ClusterObserver
     AsyncDisposable {
   readonly registry: ObservedRegistry;
   /**
-   * Emits the name of the member that the observer reads from, at once and after each change. `undefined` means that no
-   * member answers, so the observer's data is stale.
+   * Emits the name of the member that the observer reads from: on subscription, and after each change. The value is
+   * `undefined` while no member answers. The observer's data is then stale.
    */
   readonly source$: Observable<string | undefined>;
   /** Closes the observer and completes its observables. The last known state can still be read. */
@@ -53,8 +53,8 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   });
   await link.open();
   const { members, members$, member$, status$, suspicion$, changed$ } = view;
-  // Create the service view only after the first response. Otherwise the view would see all earlier failures at once,
-  // mistake them for a mass failure, and stop removing the services of failed members.
+  // Create the service view only after the first response, which lists all past failures at once. The view would
+  // mistake those for a mass failure, and would then keep the services of failed members.
   const services = new ServiceView({
     ...resolved.registry,
     self: '',
@@ -83,7 +83,7 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   };
 }
 
-/** Removes the services of members that are in `store` but not in `states`, by adding an empty state for each. */
+/** Adds an empty service list for each member in `store` that `states` lacks. This removes the member's services. */
 function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): readonly OwnerDelta[] {
   const present = new Set(states.map(({ owner }) => owner));
   const gone = [...store.owners].filter((owner) => !present.has(owner));
@@ -91,8 +91,8 @@ function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): rea
 }
 
 /**
- * Whether the received services of a member are older than the stored ones. This can happen after the observer fails
- * over to a member that lags behind.
+ * Whether the service list received for a member is older than the stored list. This can happen after the observer has
+ * switched to an RPC server that lags behind.
  */
 function isBehind({ owner, epoch, to }: OwnerDelta, store: CatalogueStore): boolean {
   const part = store.part(owner);

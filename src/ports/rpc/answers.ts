@@ -13,14 +13,14 @@ export interface RpcKeyReport {
   readonly responses: number;
 }
 
-/** A key operation's result, as a backend returns it. As in Serf, `keys` is `null` except for the operation `list`. */
+/** The result of an operation on the encryption keys. As in Serf, only `list` sets `keys`; otherwise it is `null`. */
 export interface BackendKeyReport extends Omit<RpcKeyReport, 'keys'> {
   /** The error message; empty if the operation succeeded on all members. */
   readonly error: string;
   readonly keys: RpcKeyReport['keys'] | null;
 }
 
-/** Builds the RPC response to an operation on the encryption keys. `given` is `undefined` if the operation threw. */
+/** Builds the RPC response to an operation on the encryption keys. Pass `undefined` if the operation threw. */
 export function keyResponse(given: BackendKeyReport | undefined): KeyOperationResponse {
   const report = given ?? none;
   return {

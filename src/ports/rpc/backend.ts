@@ -8,7 +8,7 @@ import type { BackendKeyReport } from './answers.ts';
 import type { LogLevel } from './log-level.ts';
 import type { MemberEventKind } from './event-filter.ts';
 
-/** An event on an RPC stream. As in Serf, bursts of member events, and of coalescable user events, are merged. */
+/** An event on an RPC stream. As in Serf, member events are coalesced, and so are user events sent with `coalesce`. */
 export type AgentEvent =
   | { readonly kind: MemberEventKind; readonly members: readonly Member[] }
   | {
@@ -52,13 +52,11 @@ export interface BackendAnswer {
 export interface RpcBackend {
   /** A counter that increases whenever `members` changes, so that the server can cache the encoded member list. */
   readonly revision: number;
-  /** Lists the members. A changed member must be a new object, because the server caches each object's encoding. */
+  /** Lists the members. Return a new object for a changed member, because the server caches encodings by object. */
   members(): Iterable<Member>;
   /** Joins the cluster through these addresses. Resolves to the number of members that were reached. */
   join(addresses: readonly string[], replay: boolean): Promise<number>;
-  /**
-   * Leaves the cluster. Afterwards the server responds to the client and calls `shutdown`, even if leaving has failed.
-   */
+  /** Leaves the cluster. Even if this fails, the server then responds to the client and calls `shutdown`. */
   leave(): Promise<void>;
   shutdown(): void;
   forceLeave(name: string, prune: boolean): Promise<void>;

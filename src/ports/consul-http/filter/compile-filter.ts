@@ -29,7 +29,7 @@ export function compileFilter(text: string, fields: FilterFields): Test {
 }
 
 /**
- * Counts the work (steps) of all regular expressions in one request. RE2 runs in linear time, so a limit on the steps
+ * Counts the work of all regular expressions in one request, in steps. RE2 runs in linear time, so limiting the steps
  * also limits how long a request can block the process.
  */
 class Steps {
@@ -140,7 +140,7 @@ function leafTest(type: FieldType, match: Match, steps: Steps): Test {
     : test;
 }
 
-/** Returns the predicate for a comparison, ignoring any negation: `Not Equal` is treated as `Equal`. */
+/** Returns the predicate for the positive form of a comparison. For example, `Not Equal` is tested as `Equal`. */
 function positiveTest({ kind }: FieldType, match: Match, steps: Steps): Test {
   const { operator, value: wanted } = match;
   if (operator === 'Is Empty' || operator === 'Is Not Empty') {

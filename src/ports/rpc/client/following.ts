@@ -19,7 +19,7 @@ export interface FollowOptions<T> {
   ended(this: void, error: unknown): void;
   /** Called when the client is closed. */
   closed(this: void): void;
-  /** Whether the agent supports `stop` for this stream. Other streams are not restarted after a reconnection. */
+  /** Whether the agent's command `stop` can end this stream. Only such streams restart after a reconnection. */
   readonly isStoppable: boolean;
 }
 
@@ -59,8 +59,8 @@ export class Following<T> {
       const connection = await this.#link.connected();
       if (this.#hasEnded) return;
       const lost = (error: FolkmootError): void => this.#lost(error);
-      // Records may arrive in the same TCP segment as the agent's response, so this listener may run before the `await`
-      // below returns.
+      // This listener may get records before the `await` below returns, because the first records can arrive in the
+      // same TCP segment as the agent's response.
       const listener = { shape, record: (value: T) => this.#record(value), lost };
       const seq = await connection.open(call(), listener);
       this.#agree();
