@@ -43,7 +43,7 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   readonly givenAddress?: string;
   /** Additional addresses by name. */
   readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
-  /** The metadata. With a service definition, it is the output of the definition's schema. */
+  /** The instance's metadata. If you look up with a service definition, the definition's schema has parsed it. */
   readonly meta: Meta;
   /** The worst status among the checks of the instance and of its node. */
   readonly status: CheckStatus;
@@ -57,9 +57,9 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
    * is frozen (for example after a mass failure), and during `restartGraceMs`.
    */
   readonly isStale: boolean;
-  /** Identifies the current run of the instance's node. The value increases when that node restarts. */
+  /** A number that increases each time the instance's node restarts. */
   readonly epoch: number;
-  /** The sequence number of the instance's last change. Each node numbers its service changes anew in each `epoch`. */
+  /** The sequence number of the instance's last change. The node restarts this numbering with each new `epoch`. */
   readonly version: number;
   /** The Lamport time of the instance's last change, for display only. It comes from the node's user event clock. */
   readonly time: number;
@@ -67,7 +67,7 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
 
 /** The options of `resolve` and `pick`: which instances to return, and in which order. */
 export interface ResolveOptions {
-  /** Only instances that have this tag, or all of these tags. The comparison ignores letter case. */
+  /** Only instances that have this tag. With an array, they must have all the tags. Letter case is ignored. */
   readonly tag?: string | readonly string[];
   /** Only instances in this zone. */
   readonly zone?: string;
@@ -135,7 +135,7 @@ export interface WaitForOptions extends ResolveOptions {
 
 /** The instance counts and tags of one service, as `services` and `services$` list them. */
 export interface ServiceSummary {
-  /** The name of the service. If instances differ in its letter case, the first instance's spelling is used. */
+  /** The name of the service. If instances spell it in different letter case, the first instance decides. */
   readonly service: string;
   /** The number of all known instances. */
   readonly instances: number;
@@ -213,7 +213,7 @@ export interface Served extends AsyncDisposable {
    * @throws FolkmootError the errors of `register`. `ERR_STATE` if the server is closed first.
    */
   readonly registered: Promise<Registration>;
-  /** The registration of the server, or `undefined` until it is registered. */
+  /** The server's registration; `undefined` until the server is registered. */
   readonly registration: Registration | undefined;
   /** A signal that is aborted when the drain is over. Use it to end event streams, WebSockets and long polls. */
   readonly signal: AbortSignal;
@@ -239,7 +239,7 @@ export interface RegistryStats extends CatalogueStats {
   readonly metasRefused: number;
 }
 
-/** Helps a client that gets no response: it can test whether the instance is only slow, or its machine is gone. */
+/** Lets a client that gets no response test whether the instance is only slow, or whether its machine is gone. */
 export interface Reachability {
   /** Call `isSilent` after this many milliseconds without a response. The value is 150 with the profile `lan`. */
   readonly quietMs: number;
@@ -287,9 +287,9 @@ export interface Registry extends AsyncDisposable {
     options: DefinedServiceOptions<MetaIn>,
   ): Promise<Registration>;
   /**
-   * Registers a server from `node:http`, `https`, `http2` or `net` as soon as it listens, and adds health checks. The
-   * service is drained before the server closes, whether you call `server.close()` or stop the registry or its node. If
-   * the server is already listening, the call resolves after the registration. Otherwise it resolves at once.
+   * Registers a server from `node:http`, `https`, `http2` or `net` as soon as it listens, and adds health checks.
+   * The service is drained before the server closes. This applies to `server.close()`, and to stopping the registry or
+   * its node. If the server is already listening, the call resolves after the registration; otherwise at once.
    *
    * @throws FolkmootError the errors of `register`.
    */

@@ -41,7 +41,7 @@ export class CatalogueReadiness {
     await abortable(this.#first, signal);
   }
 
-  /** Waits until this node has received the services of every current member, or knows that it cannot get them. */
+  /** Waits until this node has the services of all current members. Skips members whose services it cannot get. */
   async catchUp(signal?: AbortSignal): Promise<void> {
     const { node, catalogue, internals } = this.#options;
     let heads = await abortable(this.#headsOfEngine(), signal);
@@ -92,7 +92,10 @@ export class CatalogueReadiness {
     return isAhead(head, this.#options.catalogue.store.part(head.owner) ?? noVersion);
   }
 
-  /** The id of a member's current run. `undefined` for this node, and for a member that is gone or has no registry. */
+  /**
+   * Returns a member's epoch, a number that rises at each restart. Returns `undefined` if the member is this node, has
+   * failed or left, or has no registry.
+   */
   #epochOf(name: string): number | undefined {
     const { node } = this.#options;
     const member = node.members.get(name);

@@ -11,7 +11,7 @@ export interface KnownService {
   readonly record: ServiceRecord;
 }
 
-/** The services of one member (their owner), as of the given version. `epoch` identifies the run of that member. */
+/** All services of one member, at `version`. `epoch` identifies the member's process, and rises at each restart. */
 export interface OwnerPart {
   readonly epoch: number;
   readonly version: number;
@@ -36,7 +36,7 @@ export class CatalogueStore {
   readonly #parts = new Map<string, MutablePart>();
   #recordsUnreadable = 0;
 
-  /** `onUnreadable` is called for the first undecodable service record of a member (`owner`). */
+  /** `onUnreadable` is called when a member first sends a service record that cannot be decoded. */
   constructor(decode: DecodeRecord, onUnreadable?: (owner: string, id: string) => void) {
     this.#onUnreadable = onUnreadable;
     this.#decode = decode;
@@ -70,9 +70,8 @@ export class CatalogueStore {
   }
 
   /**
-   * Applies one delta, and returns whether anything changed. Skips deltas that were applied before, which the engine
-   * may repeat after a restart. `from === 0` marks a full state. A full state with epoch 0 removes the member's
-   * services.
+   * Applies one delta, and returns whether anything changed. Skips duplicates, which the engine may send after a
+   * restart. A delta with `from === 0` replaces all of the member's services. If its epoch is also 0, it removes them.
    */
   #take(delta: OwnerDelta): boolean {
     const { owner, epoch, from, to } = delta;
@@ -90,7 +89,7 @@ export class CatalogueStore {
     return true;
   }
 
-  /** Replaces all services of a member. Unchanged services keep their objects, because full states often repeat. */
+  /** Replaces all services of a member. Unchanged services keep their objects, so they need no decoding. */
   #replace({ owner, epoch, to, entries }: OwnerDelta, before: OwnerPart | undefined): void {
     const part: MutablePart = {
       epoch,

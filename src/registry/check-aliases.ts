@@ -24,15 +24,18 @@ export interface AliasTargets {
 }
 
 /**
- * Updates each alias check whenever the status of its target changes, until the streams complete. `aliased` contains
- * the registrations that have alias checks. `aliased$` emits when the checks of such a registration change.
+ * Keeps alias checks up to date: each alias check copies the status of another service or node (its target).
+ * `aliased` holds the registrations with alias checks. `aliased$` emits when one of them gets new checks.
  */
 export function followAliases(
   aliased: ReadonlySet<LocalRegistration>,
   aliased$: Observable<unknown>,
   targets: AliasTargets,
 ): void {
-  /** The last outcome sent to each alias check. A service update creates new keys, so its outcomes are sent again. */
+  /**
+   * The last outcome sent to each alias check. Updating a service creates new `Alias` objects, so the outcomes of its
+   * checks are sent again.
+   */
   const told = new WeakMap<Alias, string>();
   merge(aliased$, targets.changed$).subscribe(() => {
     for (const registration of aliased) {
@@ -43,14 +46,14 @@ export function followAliases(
         const text = `${outcome.status} ${outcome.output}`;
         if (told.get(probe) === text) continue;
         told.set(probe, text);
-        // If the report fails, forget that it was sent, so that the next change sends it again.
+        // If sending fails, remove the entry from `told`, so that the next change causes a retry.
         registration.tell(name, outcome).catch(() => told.delete(probe));
       }
     }
   });
 }
 
-/** The worst status among the checks of the target and its node, as in Consul. Ignores the alias check `itself`. */
+/** Returns the worst status among the checks of the target and its node, as Consul does. Skips the check `itself`. */
 function aliasOutcome(
   alias: Alias,
   { self, isAlive, instance, nodeRecord }: AliasTargets,

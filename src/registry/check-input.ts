@@ -9,8 +9,8 @@ export interface CheckOptions {
   /** A name that is unique within the service. Default: the kind of check, numbered if there are several. */
   readonly name?: string;
   /**
-   * An id that is unique on the node, like Consul's `CheckID`. Default: `name`, if you set it and no other check has
-   * that id. Otherwise `service:SERVICE_ID`, with the suffix `:CHECK_NAME` if the service has several checks.
+   * An id that is unique on the node, like Consul's `CheckID`. Default: the check's `name`, if you set it and it is not
+   * in use as an id. Otherwise the id is `service:SERVICE_ID`, plus `:CHECK_NAME` if the service has several checks.
    */
   readonly id?: string;
   /** A human-readable name of the check. It is visible on all nodes. */
@@ -23,15 +23,15 @@ export interface CheckOptions {
   readonly intervalMs?: number;
   /** The timeout of one run. Default 5,000, or the interval if that is shorter. */
   readonly timeoutMs?: number;
-  /** The random variation of the interval, as a fraction of it. This spreads the load. Default 0.1. */
+  /** How much the interval varies at random to spread the load, as a fraction of `intervalMs`. Default 0.1. */
   readonly jitter?: number;
   /** How many good results in a row make a critical check recover. Default 2; for `ttl` 1. */
   readonly rise?: number;
   /** How many bad results in a row make a check critical. Default 3; for `ttl` 1. */
   readonly fall?: number;
-  /** How many bad results in a row make a passing check `warning`. Must not exceed `fall`. Default: never. */
+  /** How many bad results in a row turn a passing check into `warning`. Must not exceed `fall`. Default: never. */
   readonly fallToWarning?: number;
-  /** The status until the first result, which then applies without `rise` or `fall`. Default `critical`. */
+  /** The status before the first result; that result applies at once, without `rise` or `fall`. Default `critical`. */
   readonly initialStatus?: CheckStatus;
   /**
    * Deregisters the service when the check has been critical for this long. A critical `initialStatus` does not start
@@ -112,7 +112,7 @@ export const checkDefaults: CheckTiming = Object.freeze({
   deregisterCriticalAfterMs: undefined,
 });
 
-/** The defaults of `ttl` and alias checks: a single report, or a single missed report, changes the status. */
+/** The defaults of TTL and alias checks. Their status changes at the first report, or the first missed report. */
 export const ttlDefaults = Object.freeze({ rise: 1, fall: 1 });
 
 export const eventLoopDefaults = Object.freeze({

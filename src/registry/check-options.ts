@@ -107,7 +107,7 @@ function timingOf(option: string, given: CheckInput): CheckTiming {
   const { intervalMs = defaults.intervalMs, jitter = jitterDefault } = given;
   parseInteger(`${option}.intervalMs`, intervalMs, { min: intervalMsMin, max: checkTimeMsMax });
   const { timeoutMs = Math.min(timeoutDefault, intervalMs) } = given;
-  // A function check times out through one `setTimeout`, so the maximum delay of `setTimeout` is its limit.
+  // The timeout of a function check is a single `setTimeout`, so it cannot exceed `timerMsMax`.
   const max = 'run' in given ? timerMsMax : checkTimeMsMax;
   parseInteger(`${option}.timeoutMs`, timeoutMs, { min: 1, max });
   if (!(typeof jitter === 'number' && jitter >= 0 && jitter <= 1)) {
@@ -116,7 +116,7 @@ function timingOf(option: string, given: CheckInput): CheckTiming {
   return { intervalMs, timeoutMs, jitter, ...verdictRules(option, given, checkDefaults) };
 }
 
-/** The timing of a TTL or alias check. Such a check never runs, so `intervalMs` is the deadline for a report. */
+/** The timing of a TTL or alias check. These checks only receive reports, so `intervalMs` is the report deadline. */
 function reportTiming(option: string, given: CheckInput, probe: CheckProbe): CheckTiming {
   const ttlMs = probe.kind === 'ttl' ? probe.ttlMs : checkTimeMsMax;
   const remedy =
@@ -170,7 +170,7 @@ function descriptionOf(
   };
 }
 
-/** Returns the check's given name, or else its kind. A number is appended to the kind if that name is in use. */
+/** Returns the name that the user gave. The default is the check's kind, numbered if necessary: `http`, `http-2`. */
 function nameOf(
   option: string,
   given: string | undefined,

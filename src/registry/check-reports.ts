@@ -47,7 +47,7 @@ export class CheckReports {
     return known?.output === output;
   }
 
-  /** Returns the checks' state for saving across a restart. `verdicts` holds the current status of each check. */
+  /** Returns the state of the checks, to be saved for a restart. `verdicts` has each check's current status. */
   saved(verdicts: readonly CheckSummary[]): Pick<SavedService, 'reports' | 'statuses'> {
     const all = verdicts.map(({ name: check, status }) => ({ check, status }));
     return {

@@ -3,7 +3,7 @@
 import { processNow } from '../system/process-now.ts';
 
 export interface Clock {
-  /** The time in Unix milliseconds, on the clock of the node's journal. Setting the system time has no effect. */
+  /** Monotonic time in Unix milliseconds. The node's journal uses the same clock. */
   now(): number;
   /** Calls `run` once after `ms`, without keeping the process alive. Returns a function that cancels the call. */
   after(ms: number, run: () => void): () => void;

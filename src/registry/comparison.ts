@@ -19,7 +19,7 @@ export interface Difference {
   readonly service: string;
   readonly address: string;
   readonly port: number;
-  /** `missing` if only the first registry has the instance, `extra` if only the second has it, otherwise `differs`. */
+  /** `missing`: only in the first registry. `extra`: only in the second. `differs`: in both, but not equal. */
   readonly kind: 'missing' | 'extra' | 'differs';
   /** The fields that differ, by name. Empty unless `kind` is `differs`. */
   readonly fields: Readonly<Record<string, FieldDifference>>;
@@ -95,7 +95,7 @@ function compareTexts(a: string, b: string): number {
   return a < b ? -1 : 1;
 }
 
-/** Keeps one instance per `endpointKey`. Duplicates can occur briefly, such as an instance and its mirrored copy. */
+/** Keeps one instance per `endpointKey`. An instance and its mirrored copy, for example, have the same key. */
 export function byEndpoint(
   instances: readonly ServiceInstance[],
 ): ReadonlyMap<string, ServiceInstance> {
@@ -111,7 +111,7 @@ export function byEndpoint(
 
 const statusRank = { passing: 0, warning: 1, critical: 2 } as const;
 
-/** Breaks a tie between two instances with the same endpoint: whether to keep `a`. Input order does not matter. */
+/** Of two instances with the same endpoint, whether to keep `a`. Swapping the arguments keeps the same instance. */
 function isPreferred(a: ServiceInstance, b: ServiceInstance): boolean {
   const rank = (one: ServiceInstance): readonly number[] => [
     isCopy(one) ? 1 : 0,

@@ -63,7 +63,7 @@ export async function openRegistry(
   const giveBack = catalogue.take(() => view?.end());
   try {
     await internals.commands.admit('open a registry', undefined);
-    // The current time is the epoch, which identifies this run of the node. It must be an integer.
+    // The epoch is an integer that must rise at each restart of the node, so use the current time.
     await catalogue.open(resolved, Math.floor(clock.now()));
     const coordinates = new CoordinateCache(() => internals.runtime.coordinates(), clock);
     await coordinates.refresh();

@@ -46,7 +46,7 @@ export interface Disagreement {
   readonly service: string;
   /** The method that was called, such as `resolve` or `register`. */
   readonly call: string;
-  /** The differences between the two results. In each, `from` is from the registry `read`, and `to` from `shadow`. */
+  /** How the two results differ. `from` values come from the registry `read`, and `to` values from `shadow`. */
   readonly differences: readonly Difference[];
   /** The error from the shadow registry, or `undefined` if the call succeeded there. */
   readonly error: unknown;
@@ -262,7 +262,7 @@ interface RegistrationTools {
   ended(this: void): void;
 }
 
-/** One service's registrations in both registries. `second` is missing if the shadow registry refused the service. */
+/** A service that is registered in both registries. `#second` is `undefined` if the shadow registry refused it. */
 class TwoRegistrations implements Registration {
   readonly #first: Registration;
   readonly #second: Registration | undefined;
@@ -311,7 +311,7 @@ class TwoRegistrations implements Registration {
     return this.deregister();
   }
 
-  /** Runs `work` on both registrations concurrently. In sequence, a drain would take twice as long. */
+  /** Runs `work` on both registrations concurrently, so that a drain does not take twice as long. */
   async #both(call: string, work: (registration: Registration) => Promise<void>): Promise<void> {
     const second = this.#second;
     await Promise.all([

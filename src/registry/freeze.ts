@@ -10,7 +10,7 @@ import type { FreezeEvent, FreezeOptions } from '../machines/freeze-machine.ts';
 import type { Freeze } from './api.ts';
 import type { Clock } from './clock.ts';
 
-/** The registry freezes if this process was paused for at least this long. Shorter pauses are normal under load. */
+/** The shortest pause of this process that freezes the registry. Shorter pauses are normal under load. */
 export const pauseMsMin = 1_000;
 
 interface Failure {
@@ -30,8 +30,8 @@ export interface FreezeGuardOptions extends FreezeOptions {
 const steady: Freeze = { isFrozen: false };
 
 /**
- * Decides for which failed members the registry keeps ("holds") the services. The methods that return names return the
- * members whose `isHeld` has changed. The caller must update those members' services, and then call `emitState`.
+ * Decides which failed members are "held", which means that the registry keeps their services. Several methods return
+ * the members whose `isHeld` has changed. The caller must update those members' services, and then call `emitState`.
  */
 export class FreezeGuard {
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
@@ -74,7 +74,7 @@ export class FreezeGuard {
     return this.#held.has(name);
   }
 
-  /** Records that a member failed at the time `at`. `members` counts the live members just before the failure. */
+  /** Records that a member failed at the time `at`. `members` is the number of live members before the failure. */
   memberFailed(name: string, at: number, members: number): readonly string[] {
     this.#forgetBefore(at - this.#options.freezeWindowMs);
     this.#failures.set(name, { at, members });
@@ -93,7 +93,7 @@ export class FreezeGuard {
     return added;
   }
 
-  /** If the registry is frozen, keeps this failed member's services. The failure never starts a freeze itself. */
+  /** Keeps a failed member's services if the registry is already frozen. Never starts a freeze. */
   holdIfFrozen(name: string): readonly string[] {
     if (!this.isFrozen) return [];
     this.#held.add(name);
@@ -110,7 +110,7 @@ export class FreezeGuard {
     return [name, ...released];
   }
 
-  /** Records that a suspected member is no longer suspected, and has not failed. */
+  /** Records that a suspicion ended without a failure, usually because the member refuted it. */
   memberRefuted(): readonly string[] {
     return this.isFrozen ? this.#fewerFailed() : [];
   }
@@ -128,7 +128,7 @@ export class FreezeGuard {
     if (this.#freeze.value !== this.#next) this.#freeze.next(this.#next);
   }
 
-  /** Stops the timer and completes `freeze$`. If the registry is frozen, it keeps the failed members' services. */
+  /** Stops the timer and completes `freeze$`. A frozen registry stays frozen. */
   close(): void {
     this.#isClosed = true;
     this.#cancelTimer();
@@ -136,7 +136,7 @@ export class FreezeGuard {
     this.#freeze.complete();
   }
 
-  /** Forgets the failures before `time`. They are normally in time order, so the loop stops at the first newer one. */
+  /** Forgets the failures before `time`. The loop can stop early, because failures are normally in time order. */
   #forgetBefore(time: number): void {
     for (const [name, { at }] of this.#failures) {
       if (at >= time) return;
@@ -160,7 +160,7 @@ export class FreezeGuard {
     });
   }
 
-  /** Ends the freeze if enough members have recovered. Returns the failed members whose services it stops keeping. */
+  /** Ends the freeze if enough members have recovered. Returns the members whose services are no longer kept. */
   #fewerFailed(): readonly string[] {
     this.#send({ type: 'returned', failed: this.#held.size + this.#options.suspects() });
     return this.isFrozen ? [] : this.#thaw();

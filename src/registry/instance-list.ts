@@ -18,7 +18,7 @@ export class InstanceList {
     return this.#instances;
   }
 
-  /** The name of the service. If instances differ in its letter case, the first instance's spelling is used. */
+  /** The name of the service. If instances spell it in different letter case, the first instance decides. */
   get name(): string {
     return this.#instances[0]?.service ?? '';
   }
@@ -27,7 +27,7 @@ export class InstanceList {
     return this.#instances.length;
   }
 
-  /** The number of instances that can be used. */
+  /** The number of healthy instances. */
   get healthy(): number {
     return this.#healthy;
   }
@@ -45,7 +45,7 @@ export class InstanceList {
     const old = instances[index];
     const isKnown = old !== undefined && byNodeAndId(old, instance) === 0;
     instances.splice(index, isKnown ? 1 : 0, instance);
-    // Count the new instance first. Otherwise a tag of both versions would briefly reach 0 and invalidate `#tags`.
+    // Add the new tags before removing the old tags. An unchanged tag then never drops to 0, so `#tags` stays cached.
     this.#count(instance, 1);
     if (isKnown) this.#count(old, -1);
   }

@@ -1,4 +1,4 @@
-/** One service of this node. Its changes go in order to the registrar, which runs checks and publishes services. */
+/** One service of this node. Sends each change, in order, to the registrar, which publishes and checks services. */
 
 import type { CheckSpec, CheckStart, ModeState, RegistrationSpec } from '../checks/check-spec.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
@@ -76,14 +76,14 @@ export type NamedService = Omit<ServiceInput, 'checks'> & {
   readonly checks: readonly NamedCheck[];
 };
 
-/** Extra input for creating or editing a registration: the checks' initial states, and which checks are added. */
+/** Extra input for creating or editing a registration. `starts` has the initial states of the checks. */
 export interface CheckChanges {
   readonly starts?: readonly CheckStart[];
-  /** The names of the checks that a client of the agent is adding. They are saved in `SavedService.added`. */
+  /** The checks that an API client is adding, by name. They are saved in `SavedService.added`. */
   readonly added?: readonly string[];
 }
 
-/** The state that a new registration inherits from the registration it replaces, or from before a restart. */
+/** The initial state of a new registration. It comes from a replaced registration, or from before a restart. */
 export interface Earlier extends CheckChanges {
   readonly state?: Omit<SavedService, 'input'> | undefined;
 }
@@ -100,13 +100,13 @@ export class LocalRegistration implements Registration {
   readonly #setting: RegistrationSetting;
   #input: ServiceInput;
   #resolved: ResolvedService;
-  /** The new options while they are being sent to the registrar, which may already call their check functions. */
+  /** The new options during an update. The registrar may call the new check functions before the update finishes. */
   #next: ResolvedService | undefined;
   #mode: OwnMode;
   readonly #reports = new CheckReports();
   #added: readonly string[] = [];
   #saved: { readonly from: readonly unknown[]; readonly value: SavedService } | undefined;
-  /** `#wasKnown`: the service was ever registered. `#isKnown`: the registrar has not restarted since then. */
+  /** `#wasKnown`: the service was registered at some time. `#isKnown`: the current registrar has the service. */
   #wasKnown = false;
   #isKnown = false;
   #hasEnded = false;
@@ -155,12 +155,12 @@ export class LocalRegistration implements Registration {
     const isOfNode = this.service === nodeRecordService;
     const maintenance = isOfNode ? this.#setting.nodeMaintenance() : this.#mode.maintenance;
     const verdicts = this.instance?.checks;
-    // The cache key of `#saved`. It covers the options too, because changing them increases `#reports.revision`.
+    // The cache key of `#saved`. The options are not needed here, because changing them raises `#reports.revision`.
     const from = [this.#mode, maintenance, verdicts, this.#reports.revision];
     if (this.#saved?.from.every((part, index) => part === from[index])) return this.#saved.value;
     const { mode, ...input } = this.input;
     const value = {
-      // Save `draining` only if the option `mode` set it. A drain from a graceful stop must end with the restart.
+      // Save `draining` only if the user set it with the option `mode`. Other drains must not survive a restart.
       input: mode === 'draining' && this.#mode.isDraining ? { ...input, mode } : input,
       added: this.#added,
       ...(maintenance !== undefined && { maintenance }),
@@ -203,7 +203,7 @@ export class LocalRegistration implements Registration {
     await this.edit({ input: () => ({ ...this.#input, ...given(change) }), mode: change.mode });
   }
 
-  /** Replaces the options of the service. `input` computes the new options after all earlier calls have finished. */
+  /** Replaces the options of the service. Waits for all earlier calls, then calls `input` to get the new options. */
   async edit({ input: edited, mode, ...changes }: Edit): Promise<void> {
     await this.#inOrder(async () => {
       this.#demandLive('update');
@@ -245,7 +245,7 @@ export class LocalRegistration implements Registration {
     const { graceMs = drainGraceMsDefault, signal } = options;
     parseInteger('graceMs', graceMs, { min: 0, max: timerMsMax });
     admitSignal(signal);
-    // Return the broadcast's promise inside an object, so that the queue does not await it and block later calls.
+    // Wrap the broadcast's promise in an object. Otherwise the queue would await it, which would block later calls.
     const begun = this.#inOrder(async () => {
       this.#demandLive('drain');
       this.#mode = { ...this.#mode, isDraining: true };
@@ -297,7 +297,7 @@ export class LocalRegistration implements Registration {
     return this.deregister();
   }
 
-  /** Deregisters the service without updating the saved state. With `awaitSpread`, also waits for the broadcast. */
+  /** Deregisters the service, but does not save that change. With `awaitSpread`, also waits for the broadcast. */
   async remove(awaitSpread: boolean): Promise<void> {
     this.#deregistration ??= this.#remove(awaitSpread).catch((error: unknown) => {
       this.#deregistration = undefined;
@@ -377,7 +377,7 @@ export class LocalRegistration implements Registration {
       },
     );
     if (this.#hasEnded) {
-      // The service expired while this request was in flight, so undo the registration.
+      // The service was deregistered automatically while this request was in flight. Undo the registration.
       await this.#sendDeregistration(false);
       this.#demandLive('register');
     }

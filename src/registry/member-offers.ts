@@ -37,8 +37,8 @@ export function memberOffers({
 }
 
 /**
- * Whether `part` holds services from before the member's latest restart. The caller hides such services at once,
- * instead of waiting for the catalogue to remove them.
+ * Whether `part` (a member's service list) dates from before the member's latest restart. The caller hides these
+ * outdated services at once, even though the catalogue still has them.
  */
 function isOfFormerEpoch(part: OwnerPart, { tags }: Member): boolean {
   const epoch = capableEpoch(tags);

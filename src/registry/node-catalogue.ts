@@ -42,8 +42,8 @@ export class NodeCatalogue {
   }
 
   /**
-   * Reserves the catalogue for one registry, and returns a function that ends the reservation. The callback `release`
-   * runs later, when the next registry reserves the catalogue. It must disconnect the old registry.
+   * Reserves the catalogue for one registry. Returns a function that ends the reservation.
+   * `release` must disconnect that registry from the catalogue. It is called when the next registry calls `take`.
    *
    * @throws FolkmootError `ERR_STATE` if another registry has reserved the catalogue.
    */

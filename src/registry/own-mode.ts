@@ -1,4 +1,4 @@
-/** Computes the mode of a local service from its drain, its own maintenance and the node's maintenance. */
+/** Computes a local service's mode from three inputs: draining, service maintenance and node maintenance. */
 
 import type { ModeState } from '../checks/check-spec.ts';
 import type { ServiceMode } from '../model/service.ts';
@@ -7,7 +7,7 @@ import { optionError } from '../node/option-values.ts';
 
 export interface OwnMode {
   readonly isDraining: boolean;
-  /** Why the service itself, rather than its node, is in maintenance; `undefined` if it is not. */
+  /** The reason for this service's own maintenance; `undefined` if there is none. Node maintenance is separate. */
   readonly maintenance: string | undefined;
 }
 

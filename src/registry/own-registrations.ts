@@ -39,7 +39,7 @@ export class OwnRegistrations {
     followAliases(registrations.aliased, registrations.aliased$, {
       self: tools.node,
       isAlive: (node) => {
-        // Consul, etcd and ZooKeeper give the registry no member list, so a node counts as alive if it has services.
+        // On Consul, etcd and ZooKeeper there is no member list. There, a node counts as alive if it has services.
         if (host?.node === undefined) return index.offeredBy(node).length > 0;
         const { status = 'left' } = host.node.members.get(node) ?? {};
         return status !== 'left' && status !== 'failed';
@@ -50,7 +50,7 @@ export class OwnRegistrations {
     });
   }
 
-  /** Sets the listener that runs when {@link saved} changes. The method that made the change awaits the listener. */
+  /** Sets a listener for changes of {@link saved}. Each method that changes the state waits for this listener. */
   set onChange(listener: ChangeListener | undefined) {
     this.#parts.registrations.onChange = listener;
   }
@@ -95,7 +95,7 @@ export class OwnRegistrations {
     return registrations.register(input, resolveNodeRecord, { state: rest });
   }
 
-  /** Finds a check by id, or else by a name that only one check has. Releases before 0.3.0 used names as ids. */
+  /** Finds a check by id. Also accepts a check's name if it is unique, because names were the ids before 0.3.0. */
   check(id: string): OwnCheck | undefined {
     const byId = this.#checkById(id);
     if (byId !== undefined) return byId;
@@ -106,9 +106,9 @@ export class OwnRegistrations {
   }
 
   /**
-   * Registers a service, or replaces the service with the same id. A replaced service stays in maintenance if it was.
-   * With `keepChecks`, it also keeps the old checks that `service` does not list. A check that is listed again keeps
-   * its status, and its TTL restarts.
+   * Registers a service, or replaces the service with the same id. Replacing a service does not end its maintenance.
+   * A check that is listed again keeps its status, and its TTL restarts. The other old checks are removed, unless
+   * `keepChecks` is set.
    *
    * @throws FolkmootError the same errors as `register`. Nothing changes if the service is invalid.
    */
@@ -190,7 +190,7 @@ export class OwnRegistrations {
     return registration && spec && { registration, name: spec.name };
   }
 
-  /** Removes checks with these ids from all services except `target`. Returns the states to start `checks` with. */
+  /** Prepares to move `checks` to `target`: removes them from other services, and returns their initial states. */
   async #takeOver(
     checks: readonly NamedCheck[],
     target: LocalRegistration | undefined,
@@ -229,7 +229,7 @@ export class OwnRegistrations {
 
 const nodeInput: NamedService = { service: nodeRecordService, id: nodeRecordId, checks: [] };
 
-/** Merges `checks` into `before`. A check replaces an old check with the same id or name, or else is appended. */
+/** Merges `checks` into `before`. A new check replaces the old check with the same id or name. Others are appended. */
 function withChecks(
   before: readonly NamedCheck[],
   checks: readonly NamedCheck[],

@@ -1,4 +1,4 @@
-/** A faster `pick` for clients that pick an instance for every request. Caches the options and the matches. */
+/** A faster `pick`, for clients that call it on every request. Caches the parsed options and matching instances. */
 
 import type { ResolveOptions, ServiceInstance, ServiceMeta } from './api.ts';
 import { ranked } from './ranking.ts';
@@ -9,7 +9,7 @@ import { orderContext } from './resolve.ts';
 import type { ResolveTools } from './resolve.ts';
 import { firstInOrder, inOrder } from './strategies.ts';
 
-/** A reusable `pick`. Each call checks whether the service has changed, so there is no subscription to dispose of. */
+/** A reusable `pick`. It needs no disposal: it looks for changes at each call, instead of subscribing to them. */
 export class PreparedQuery {
   readonly #target: ReadTarget<ServiceMeta>;
   readonly #request: ResolveRequest;
@@ -20,7 +20,7 @@ export class PreparedQuery {
   /** The matching instances with the best health. The strategy chooses among these. */
   #best: readonly ServiceInstance[] | undefined;
 
-  /** For the strategy `random`: the shuffled instances that are still to be picked before any is repeated. */
+  /** For the strategy `random`: the instances that have not yet been picked in this round, in random order. */
   #round: ServiceInstance[] = [];
   /** For the strategy `round-robin`: the number of earlier picks. */
   #turns = 0;
@@ -45,8 +45,8 @@ export class PreparedQuery {
   }
 
   /**
-   * Picks an instance. The strategy `random` picks every instance once, in random order, before it repeats any. This
-   * saves connections: purely random picks would often hit a busy instance, which needs an extra connection.
+   * Picks an instance. The strategy `random` picks every instance once, in random order, before it repeats any.
+   * Fully random picks would often hit an instance that is still busy, and the client would need a second connection.
    */
   pick(): ServiceInstance | undefined {
     this.#refresh();

@@ -208,7 +208,7 @@ function parseMatch(option: string, input: unknown): string {
   try {
     if (isText(input) && compileMatch(input)) return input;
   } catch {
-    // The error below also covers an expression that does not compile.
+    // Ignore the compile error. The function throws a clearer error below.
   }
   const remedy = "Give a regular expression in RE2's syntax (no backreferences), not too large.";
   throw optionError(option, input, remedy);

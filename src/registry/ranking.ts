@@ -15,10 +15,10 @@ export interface Ranking<T> {
   readonly others: Levels<T>;
 }
 
-/** Maximum number of cached rankings per service: one for each set of filters. A full cache is cleared. */
+/** Maximum number of cached rankings per service. Each set of filters needs one. At the limit, all are dropped. */
 const rankingsMax = 100;
 
-/** The cached rankings, keyed by a service's instance array. They never go stale: any change creates a new array. */
+/** The cached rankings, keyed by a service's instance array. Each change creates a new array, and so a new key. */
 const rankings = new WeakMap<readonly unknown[], Map<string, Ranking<unknown>>>();
 
 export function ranked<T extends ServiceInstance<unknown>>(

@@ -13,10 +13,10 @@ import type { Selection } from './selection.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 import { watch } from './watch.ts';
 
-/** The service that a look-up asks for. If it was given as a definition, the definition parses the metadata. */
+/** The service that a look-up asks for. If the caller passed a service definition, metadata is parsed with it. */
 export interface ReadTarget<Meta> {
   readonly service: string;
-  /** The default minimum number of instances: from the service definition, or else from the registry's options. */
+  /** The default `minHealthy`. It comes from the service definition, or else from the registry's options. */
   readonly minHealthy: number;
   /** All instances whose metadata matches the definition, ordered by node and id. */
   read(): readonly ServiceInstance<Meta>[];

@@ -10,8 +10,8 @@ import type { NodeInternals } from '../node/internals.ts';
 export const registrarTriesMax = 3;
 
 /**
- * Sends a request to the registrar, which runs the health checks. `what` names the request in error messages, such as
- * "register a service". `prepare` runs before each attempt, to restore any state that a restarted registrar has lost.
+ * Sends a request to the registrar (the scheduler of checks). `what` describes the request for error messages, such as
+ * "register a service". `prepare` runs before each attempt: if the registrar has restarted, it resends the lost state.
  */
 export type AskRegistrar = (
   what: string,

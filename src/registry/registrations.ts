@@ -47,7 +47,7 @@ export class Registrations {
   readonly #expired = new Subject<Expired>();
   /** The heartbeat of the main thread. It runs while any event-loop check is registered. */
   #beat: MainBeat | undefined;
-  /** The value of `#beat` that was last sent to the registrar (the scheduler of checks). Reset when it restarts. */
+  /** The last `#beat` that was sent to the registrar (the scheduler of checks). Reset if the registrar restarts. */
   #beatKnown: MainBeat | undefined;
   #maintenanceReason: string | undefined;
   #isClosed = false;
@@ -91,7 +91,7 @@ export class Registrations {
     return id === undefined ? undefined : this.get(id);
   }
 
-  /** Registers a service. The callback `resolve` validates the service now and at each update, and may throw. */
+  /** Registers a service. `resolve` validates the service, now and at each update. It throws for invalid input. */
   async register(
     input: ServiceInput,
     resolve: (input: ServiceInput) => ResolvedService,
@@ -133,7 +133,7 @@ export class Registrations {
     this.#expired.next({ service: registration.service, id, check });
   }
 
-  /** Call this after the engine's thread restarts. Registers all services again, and removes leftover services. */
+  /** Call this after the engine's thread restarts. Registers the current services again, and removes all others. */
   restore(): void {
     this.#beatKnown = undefined;
     const { ask, log, ownIds } = this.#options;
@@ -177,7 +177,7 @@ export class Registrations {
     this.#expired.complete();
   }
 
-  /** Warns if a service has a loopback address, which other machines cannot reach. Many servers default to one. */
+  /** Warns if a service has a loopback address, as many servers do by default. Other machines cannot reach it. */
   #warnOfLoopback({ service, id, instance }: LocalRegistration): void {
     const { log, nodeAddress } = this.#options;
     const address = instance?.address ?? nodeAddress;

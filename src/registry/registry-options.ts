@@ -59,7 +59,7 @@ export interface ResolvedRegistryOptions extends FreezeOptions {
   readonly limits: RegistryLimits;
   /** The size limits to assume for nodes that run a Folkmoot release before 0.3.0. */
   readonly narrow: NarrowLimits;
-  /** The option `minHealthy` of each service, keyed by the {@link nameKey} of the service's name. */
+  /** The option `minHealthy` of each service, keyed by the service's lower-case name ({@link nameKey}). */
   readonly minHealthy: ReadonlyMap<string, number>;
 }
 
@@ -137,7 +137,7 @@ export function parseZone(option: string, zone: unknown): string {
   return parseText(option, zone, { bytesMin: 0, bytesMax: zoneBytesMax });
 }
 
-/** Throws unless `input` is an object. Otherwise a number or a string would be silently ignored. */
+/** Throws if `input` is not an object. Without this test, a number or a string would be silently ignored. */
 function demandObject(option: string, input: unknown, example: string): void {
   if (isObject(input)) return;
   throw optionError(option, input, `Give an object such as ${example}.`);
@@ -154,8 +154,8 @@ function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
 }
 
 /**
- * The limits to assume for nodes that run a release before 0.3.0. These are the defaults of those releases. If this
- * node has a custom limit, that limit applies instead, because those releases needed equal limits on all nodes.
+ * The limits to assume for nodes that run a release before 0.3.0. Normally, these are the defaults of those releases.
+ * If this node has a custom limit, the old nodes must have it too, because they require equal limits on all nodes.
  */
 function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
   const of = (name: keyof NarrowLimits): number =>

@@ -37,7 +37,7 @@ export interface RegistrySource {
   /** The latest outputs of an instance's checks. */
   outputs(this: void, node: string, id: string): Promise<readonly CheckOutput[]>;
   stats(this: void): Promise<CatalogueStats & Pick<RegistryStats, 'recordsUnreadable'>>;
-  /** Creates the error with which `waitFor` rejects when the registry stops receiving updates. */
+  /** Creates the error for a `waitFor` call that cannot finish, because the registry gets no more updates. */
   ended(this: void, service: string): FolkmootError;
 }
 
@@ -64,11 +64,11 @@ export interface RegistryParts extends ServiceParser {
   readonly readiness?: Pick<Registry, 'isReady' | 'ready'>;
   /** Tests whether a member still answers. Absent if the registry does not run on gossip. */
   readonly reachability?: Registry['reachability'];
-  /** The logger and the node, for `serve`, `follow` and `stop`. Only a registry on gossip has a node. */
+  /** What `serve`, `follow` and `stop` need. `node` is absent if the registry uses a backend such as Consul. */
   readonly host?: Pick<LifetimeParts, 'log'> & { readonly node?: FolkmootNode };
   readonly typed: TypedInstances;
   readonly tools: ResolveTools;
   readonly registrations: Registrations;
-  /** Deregisters all services, so that another registry can be opened. The last known state stays readable. */
+  /** Deregisters all services, so that another registry can be opened. Look-ups still work afterwards. */
   close(this: void): Promise<void>;
 }

@@ -6,7 +6,7 @@ import type { ServiceInstance } from './api.ts';
 const offsets = [0x811c9dc5, 0x9e3779b9] as const;
 const primes = [0x01000193, 0x5bd1e995] as const;
 
-/** The number of possible hash values: the largest for which a double represents `hash + 0.5` exactly. */
+/** The number of possible hash values. With more than 52 bits, a double could not hold `hash + 0.5` exactly. */
 const range = 2 ** 52;
 
 /**
@@ -26,8 +26,8 @@ export function byRendezvous<T extends Pick<ServiceInstance, 'node' | 'id' | 'we
 }
 
 /**
- * The score of an instance for a key: the weight, divided by an exponentially distributed hash. Each instance thus wins
- * a share of the keys that is proportional to its weight. Weight 0 gives a negative score, which ranks last.
+ * Scores an instance for a key: the weight, divided by a hash with an exponential distribution. With this formula, an
+ * instance's share of all keys is proportional to its weight. Weight 0 gives a negative score, which ranks last.
  */
 function score({ node, id, weight }: Pick<ServiceInstance, 'node' | 'id' | 'weight'>, key: string) {
   const share = rendezvousHash([key, node, id]);

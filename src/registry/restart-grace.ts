@@ -8,7 +8,7 @@ import type { KnownService } from './catalogue-store.ts';
 import type { Clock } from './clock.ts';
 import type { InstanceState, Offer } from './service-index.ts';
 
-/** The services of one member, with the `epoch` that identifies the current run of that member. */
+/** The services of one member, plus the member's `epoch`: a number that rises each time the member restarts. */
 export interface EpochOffer extends Offer {
   readonly epoch: number;
 }
@@ -41,7 +41,7 @@ export class RestartGrace {
     this.#options = options;
   }
 
-  /** Starts the grace period of a member's services. Call it before `offer`, which forgets those of a dead member. */
+  /** Starts the grace period of a dead member's services. Call this before `offer`, which discards the services. */
   processEnded(owner: string): void {
     const offer = this.#latest.get(owner);
     this.#latest.delete(owner);
@@ -96,7 +96,7 @@ export class RestartGrace {
       this.#store(owner, new Map([...kept].filter(([, one]) => !isOver(one))));
   }
 
-  /** Remembers the member's services that are in their grace period, and sets a timer for the first to expire. */
+  /** Stores a member's services that are in their grace period. Sets a timer for the earliest end of a period. */
   #store(owner: string, kept: Map<string, Kept>): void {
     const { clock, expired } = this.#options;
     this.#timers.get(owner)?.();

@@ -45,7 +45,7 @@ export function startsOf(
   });
 }
 
-/** Merges two lists of initial check states. A check in `starts` overrides `resumed`, and gets a full new TTL. */
+/** Merges two lists of initial check states. An entry in `starts` wins over `resumed`, and restarts the TTL. */
 export function overridden(
   resumed: readonly CheckStart[],
   starts: readonly CheckStart[],

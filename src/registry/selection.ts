@@ -1,10 +1,10 @@
-/** Selects instances, and rates how reliable they are, before a strategy orders them. */
+/** Filters instances and rates their reliability. Both steps run before a strategy orders the instances. */
 
 import { nameKey } from '../model/service.ts';
 import type { ResolveOptions, ServiceInstance } from './api.ts';
 
 export interface Selection {
-  /** The tags that an instance must have, each normalised with {@link nameKey}. */
+  /** The tags that an instance must have, in lower case ({@link nameKey}). */
   readonly tags: readonly string[];
   /** The zone that an instance must be in. `undefined` selects all zones. */
   readonly zone: string | undefined;
@@ -52,14 +52,14 @@ export function isFit(instance: ServiceInstance<unknown>, { healthy }: Selection
 
 /**
  * Whether an instance can be used: its mode is `serving`, its status is not critical, and its member has not failed.
- * Exception: an instance of a failed member is usable while the registry keeps it on purpose (`isStale`).
+ * A failed member is accepted if the instance has `isStale` set, which means that the registry keeps it on purpose.
  */
 export function isHealthy(instance: ServiceInstance<unknown>): boolean {
   const { mode, status, nodeStatus, isStale } = instance;
   return mode === 'serving' && status !== 'critical' && (nodeStatus !== 'failed' || isStale);
 }
 
-/** Whether this unhealthy instance may be added to reach `minHealthy`. Not if it is draining or in maintenance. */
+/** Whether an unhealthy instance may be added to reach `minHealthy`. Draining and maintenance rule it out. */
 export function mayFillUp({ mode }: ServiceInstance<unknown>): boolean {
   return mode === 'serving';
 }

@@ -25,7 +25,7 @@ export interface Offer {
 export type Offers = (owner: string) => Offer | undefined;
 
 interface Listed {
-  /** The {@link nameKey} of the instance's service. */
+  /** The lower-case name ({@link nameKey}) of the instance's service. */
   readonly key: string;
   readonly known: KnownService;
   readonly instance: ServiceInstance;
@@ -39,12 +39,12 @@ export interface InstanceChange {
   readonly now: ServiceInstance | undefined;
 }
 
-/** The changed instances, by the {@link nameKey} of their service. */
+/** The changed instances, keyed by the lower-case name ({@link nameKey}) of their service. */
 export type ServiceChanges = ReadonlyMap<string, readonly InstanceChange[]>;
 
 export class ServiceIndex {
   readonly #offers: Offers;
-  /** The instances of each service, by its {@link nameKey}. A service without instances is removed. */
+  /** The instances of each service, keyed by lower-case name ({@link nameKey}). An empty list is removed. */
   readonly #services = new Map<string, InstanceList>();
   readonly #byOwner = new Map<string, ReadonlyMap<string, Listed>>();
   #revision = 0;
@@ -58,7 +58,7 @@ export class ServiceIndex {
     return this.#revision;
   }
 
-  /** The {@link nameKey} of each service that has an instance. */
+  /** The lower-case name ({@link nameKey}) of each service that has an instance. */
   get services(): Iterable<string> {
     return this.#services.keys();
   }
@@ -83,7 +83,7 @@ export class ServiceIndex {
       .sort(byNodeAndId);
   }
 
-  /** Corrects the letter case of a node's name. This works only for nodes that offer a service. */
+  /** Returns a node's name in the letter case that the node itself uses. Knows only nodes that offer services. */
   spellingOf(node: string): string {
     return spellingIn(this.#byOwner, node);
   }
@@ -92,7 +92,7 @@ export class ServiceIndex {
     return this.#byOwner.get(node)?.get(id)?.instance;
   }
 
-  /** Reloads the instances of these owners (members that offer services), and returns what has changed. */
+  /** Reloads the instances of the members named in `owners`, and returns the changes. */
   refresh(owners: Iterable<string>): ServiceChanges {
     const changed = new Map<string, InstanceChange[]>();
     for (const owner of owners) this.#refreshOwner(owner, changed);
@@ -154,8 +154,8 @@ export class ServiceIndex {
 }
 
 /**
- * Updates only the `InstanceState` fields of an instance. The other fields are reused for speed, because a mass failure
- * changes thousands of instances at once.
+ * Copies an instance with new `InstanceState` fields. This is faster than rebuilding the instance from its record,
+ * which matters when a mass failure changes thousands of instances at once.
  */
 function inState(listed: Listed, state: InstanceState): Listed {
   if (isAsBefore(listed, state)) return listed;

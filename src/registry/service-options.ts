@@ -249,7 +249,7 @@ function parseMeta(
   throw limitError('metaBytesMax', { value, max }, remedy);
 }
 
-/** A placeholder summary of a check, used only to measure the record's size. Every status has the same size. */
+/** A dummy summary of a check, for measuring the record's size. The status does not affect that size. */
 function asCritical(spec: CheckSpec): ServiceRecord['checks'][number] {
   return summaryOf(spec, 'critical');
 }

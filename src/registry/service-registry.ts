@@ -99,7 +99,7 @@ export class ServiceRegistry implements Registry {
     return this.#summaries.services$;
   }
 
-  /** Emits the changed instances by lower-case service name. The DNS and Consul HTTP servers use this stream. */
+  /** Emits the changed instances, keyed by lower-case service name. Used by the DNS server and the Consul API. */
   get changed$(): Observable<ServiceChanges> {
     return this.#parts.view.changed$;
   }
@@ -122,15 +122,15 @@ export class ServiceRegistry implements Registry {
     return this.#parts.view.index.offeredBy(node);
   }
 
-  /** The pseudo-instance that holds a node's own checks and maintenance state; `undefined` if it has neither. */
+  /** Returns the pseudo-instance that holds a node's own checks and maintenance state, if the node has one. */
   nodeRecord(node: string): ServiceInstance | undefined {
     const records = this.listed(nodeRecordService);
-    // Search by node only, because the record's id has a suffix if several processes share the node.
+    // Search by node name only. The record's id is unknown: it has a suffix if several processes share the node.
     const found = records[positionOf({ node, id: '' }, records)];
     return found?.node === node ? found : undefined;
   }
 
-  /** The network coordinates of the members. While they are in use, they are refreshed every 10 s. */
+  /** The network coordinates of the members. Reading them starts a refresh if they are more than 10 s old. */
   get coordinates(): CoordinateView {
     return this.#parts.tools.coordinates();
   }
@@ -262,7 +262,7 @@ export class ServiceRegistry implements Registry {
         changed$: this.#reader
           .watch(target, selection, 0)
           .pipe(filter(({ instances }) => instances.length >= min)),
-        // Compare `min` with the matching instances only. `resolve` may add unhealthy instances to reach `minHealthy`.
+        // Count only the matching instances. The result of `resolve` may also contain unhealthy ones (`minHealthy`).
         attempt: () =>
           selected(target.read(), selection).length >= min
             ? this.#reader.resolve(target, options)

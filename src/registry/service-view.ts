@@ -25,7 +25,7 @@ export interface ServiceViewOptions extends FreezeOptions {
   readonly members: ReadonlyMap<string, Member>;
   /** Emits the name of each member whose record changed. The view ends when this stream completes. */
   readonly members$: Observable<string>;
-  /** Returns why the member that `members$` is emitting has changed. Used to detect that its process is dead. */
+  /** Returns the cause of the change that `members$` is emitting. It tells whether the member's process is dead. */
   readonly cause?: (() => Cause) | undefined;
   /** Emits the names of the members whose services have changed in `store`. */
   readonly owners$: Observable<ReadonlySet<string>>;
@@ -146,7 +146,7 @@ export class ServiceView {
     this.#commit([name, ...this.#slice(held)]);
   }
 
-  /** Queues these members for an update. Returns the first batch to update now; later ticks update the rest. */
+  /** Queues these members for an update, and returns the batch to update now. Later ticks update the others. */
   #slice(names: readonly string[]): readonly string[] {
     for (const name of names) this.#outdated.add(name);
     if (this.#cancelSlice !== undefined) return [];
@@ -175,16 +175,17 @@ export class ServiceView {
 
   #commit(owners: Iterable<string>): void {
     const services = this.index.refresh(owners);
-    // Order of events: a freeze starts before any instance turns stale, and ends after all instances are updated.
+    // Emit the start of a freeze before the instance changes. Delay its end until all instances are updated.
     if (this.guard.isFrozen || this.#outdated.size === 0) this.guard.emitState();
     if (services.size > 0) this.#changed.next(services);
   }
 }
 
 /**
- * Tells how this node knows that a failed member's process is dead, and not merely unreachable. `seen`: this node has
- * verified it. `hearsay`: another node has verified it, because only then does a dead message arrive without an earlier
- * suspicion. `none`: there is no proof.
+ * Returns the proof that a failed member's process is dead, rather than only unreachable.
+ * - `seen`: this node saw that the process is gone.
+ * - `hearsay`: another node saw it. The sign is a dead message with no suspicion before it.
+ * - `none`: there is no proof.
  */
 function proofOfDeath(
   cause: Cause | undefined,

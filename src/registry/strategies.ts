@@ -18,7 +18,7 @@ export interface OrderContext {
   readonly key: string;
   /** The preferred zone for the strategy `zone-first`. */
   readonly zone: string;
-  /** The member from which round-trip times are measured; `undefined` for `zone-first` without `near`. */
+  /** The member to measure round-trip times from. `undefined` if `zone-first` is used without the option `near`. */
   readonly near: string | undefined;
   readonly coordinates: CoordinateView;
 }
@@ -80,14 +80,14 @@ function drawnByWeight<T extends ServiceInstance<unknown>>(
   let drawn = random() * sum;
   return (
     instances.find((instance) => (drawn -= weightOf(instance)) < 0) ??
-    // Fall back to the last instance with a weight, in case rounding errors keep `drawn` from going below 0.
+    // Rounding errors may keep `drawn` from going below 0. In that case, use the last instance with a positive weight.
     instances.findLast((instance) => weightOf(instance) > 0)
   );
 }
 
 /**
- * Returns a shuffled copy (Fisher–Yates, inside out). Random numbers are the main cost, so each is used twice: after
- * scaling, its integer part picks one position, and its fractional part picks the next.
+ * Returns a shuffled copy (inside-out Fisher–Yates). Random numbers are slow to generate, so each one serves two steps:
+ * the integer part of `drawn` is this step's position, and its fractional part is the next step's random number.
  */
 function atRandom<T>(instances: readonly T[], random: Random): T[] {
   const order = [...instances];
@@ -118,7 +118,7 @@ function byWeight<T extends ServiceInstance<unknown>>(
   // `1 - random()` is never 0, so its logarithm is always finite.
   const timeOf = (weight: number): number =>
     weight > 0 ? -Math.log(1 - random()) / weight : Infinity;
-  // Shuffle before sorting, so that the instances of weight 0, which all tie at `Infinity`, are in random order.
+  // Shuffle first, so that ties end up in random order. All instances of weight 0 tie, with the time `Infinity`.
   return atRandom(instances, random)
     .map((instance) => ({ instance, time: timeOf(weightOf(instance)) }))
     .sort((a, b) => (a.time === b.time ? 0 : a.time - b.time))

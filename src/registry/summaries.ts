@@ -16,7 +16,7 @@ export class ServiceSummaries {
   /** Emits the current summaries on subscription, and again whenever a summary changes. */
   readonly services$: Observable<Summaries>;
 
-  /** Subscribes to `changed$` before anyone else, so that later subscribers see up-to-date `services`. */
+  /** Create this before other subscribers to `changed$`, so that `services` is up to date when they run. */
   constructor(index: ServiceIndex, changed$: Observable<ServiceChanges>) {
     this.#index = index;
     this.#update(index.services);

@@ -9,7 +9,7 @@ type AnyDefinition = ServiceDefinition<never, unknown>;
 interface Typed {
   /** The parsed form of each instance. It is `undefined` if the metadata does not match the definition. */
   readonly instances: WeakMap<ServiceInstance, ServiceInstance<unknown> | undefined>;
-  /** Caches the last argument and the last result of `read`. */
+  /** The argument (`of`) and the result (`read`) of the last call to `read()`. */
   latest?: {
     readonly of: readonly ServiceInstance[];
     readonly read: readonly ServiceInstance<unknown>[];
@@ -30,7 +30,7 @@ export class TypedInstances {
     return this.#refused;
   }
 
-  /** Parses the instances' metadata, and drops those that do not match. Reuses the result for the same array. */
+  /** Returns the instances whose metadata matches the definition, with that metadata parsed. Caches the result. */
   read<Meta>(
     definition: ServiceDefinition<never, Meta>,
     instances: readonly ServiceInstance[],

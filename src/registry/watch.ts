@@ -8,12 +8,12 @@ import type { InstanceChange } from './service-index.ts';
 import { WatchedInstances } from './watched-instances.ts';
 import type { Difference, FindInstance } from './watched-instances.ts';
 
-/** A watch emits a change after at most this many times `settleMs`, even if further changes keep coming. */
+/** The longest delay of a change in a watch, as a multiple of `settleMs`. It applies if changes keep coming. */
 export const settleTimesMax = 10;
 
 export interface WatchSource<Meta> {
   readonly service: string;
-  /** Emits the changes of the service. When it completes, the watch completes. */
+  /** Emits the changes of the service. The watch ends when this stream completes. */
   readonly changed$: Observable<readonly InstanceChange[]>;
   readonly clock: Clock;
   /** How long to wait for further changes before emitting. With 0, each change is emitted at once. */
@@ -46,7 +46,7 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
       cancel();
       cancel = clock.after(Math.max(0, Math.min(settleMs, waitMsMax)), emitChanges);
     };
-    // Subscribe before the first value is emitted. Otherwise a change that the subscriber makes at once is missed.
+    // Subscribe before the first `emit`. The subscriber may react to it with a change, which must not be missed.
     subscriber.add(
       changed$.subscribe((changes) => {
         for (const { before, now } of changes) watched.touch((now ?? before) as ServiceInstance);
@@ -55,7 +55,7 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
       }),
     );
     emit({ added: present, removed: [], changed: [], previous: [] });
-    // Listen for completion only now, so that the first value is emitted even if the registry has already ended.
+    // Listen for completion after the first `emit`, so that even a stopped registry emits its instances once.
     subscriber.add(
       changed$.subscribe({
         complete: () => {

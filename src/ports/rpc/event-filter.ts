@@ -22,7 +22,7 @@ export interface EventFilter {
   readonly name: string | undefined;
 }
 
-/** Parses a comma-separated list of filters; `undefined` if one is invalid. An empty string means all events. */
+/** Parses comma-separated filters. Returns `undefined` if any filter is invalid. An empty string means all events. */
 export function parseEventFilters(text: string): readonly EventFilter[] | undefined {
   const filters: EventFilter[] = [];
   for (const part of new Set((text === '' ? '*' : text).split(','))) {

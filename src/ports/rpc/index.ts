@@ -10,9 +10,9 @@ import { RpcServer } from './server/rpc-server.ts';
 import type { RpcServerLog, RpcServerOptions, RpcServerStats } from './server/rpc-server.ts';
 
 /**
- * Opens an RPC port for the node, for Serf's clients such as the `serf` command and `connectRpc`. The `folkmoot`
- * command works too, but its subcommands for services need an open registry (`createRegistry`). The server closes when
- * the node shuts down.
+ * Opens an RPC port for the node. Any Serf client can use it, including `connectRpc` and the commands `serf` and
+ * `folkmoot`. Requests about services need an open registry (`createRegistry`). The server closes when the node shuts
+ * down.
  *
  * @throws FolkmootError `ERR_OPTION` for a non-loopback address without `authKey`. `ERR_BIND` if binding fails.
  */

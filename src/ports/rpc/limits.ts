@@ -9,11 +9,11 @@ export const rpcLimits = {
   filterTagsMax: 64,
   /** Maximum total length of the regular expressions in one request. Also the maximum length of an event filter. */
   filterLengthMax: 16_384,
-  /** Maximum work for compiling all regular expressions of one request, in steps of about 50 ns. */
+  /** Maximum work for compiling all regular expressions of one request, counted in steps of about 50 ns each. */
   filterCompileStepsMax: 1_000_000,
   /** Maximum number of compiled instructions for each regular expression in a member filter. */
   filterProgramMax: 500,
-  /** Maximum size of a response or record, enough for 100,000 members. If it is exceeded, the client disconnects. */
+  /** Maximum size of a response or record, enough for 100,000 members. A client disconnects if it receives more. */
   responseBytesMax: 64 * 1024 * 1024,
   /** Maximum total number of list items and map entries in one response, such as members, tag names and tag values. */
   responseItemsMax: 2_097_152,
@@ -23,11 +23,11 @@ export const rpcLimits = {
   streamsPerConnectionMax: 128,
   /** Maximum number of bytes buffered for one client that does not read. Beyond this, records are dropped. */
   unsentBytesMax: 1024 * 1024,
-  /** Maximum size of a state snapshot that is exempt from the rate limit. Example: a watched service's instances. */
+  /** Maximum size of a state snapshot, such as a service's instance list, that is sent without a rate limit. */
   promptStateBytesMax: 32 * 1024,
   /**
-   * Maximum rate for sending state snapshots larger than `promptStateBytesMax`. Without this limit, a burst of changes
-   * would make the server encode all instances of a large service again for every change.
+   * Maximum rate for sending state snapshots larger than `promptStateBytesMax`. A snapshot can list all instances of a
+   * large service. Sending a snapshot for each change in a burst would be too expensive.
    */
   stateBytesPerSecondMax: 8 * 1024 * 1024,
   /**
@@ -35,20 +35,20 @@ export const rpcLimits = {
    * largest buffers is closed.
    */
   heldBytesMax: 256 * 1024 * 1024,
-  /** Maximum number of received queries that wait for one client's answer. Beyond this, the oldest is dropped. */
+  /** Maximum number of incoming queries that one client has not yet answered. Beyond this, the oldest is dropped. */
   pendingQueriesMax: 1024,
   /**
-   * Delay between a query's last answer and its `done` record. It matters if all members answer before the deadline.
-   * Without the delay, Serf's Go client would lose answers: on `done`, it drops those that it has not yet delivered.
+   * Delay between a query's last answer and its `done` record. When Serf's Go client reads `done`, it drops the answers
+   * that it has not yet passed to the caller. The delay gives it time to pass them on.
    */
   queryQuietMs: 1_000,
-  /** How long a command about services waits for the node to become ready. After that, the command is refused. */
+  /** How long a registry command waits for the node to become ready. After that, the command is refused. */
   readyWaitMs: 2_000,
   /** Time limit for the handshake, and for authentication if there is an auth key. */
   handshakeTimeoutMs: 10_000,
   /** Maximum number of wrong auth keys per connection. When it is reached, the server closes the connection. */
   wrongKeysMax: 5,
-  /** Time limit for a client to read its responses, once a full output buffer blocks its next request. */
+  /** Time limit for a client to read its responses when its output buffer is full. After that, it is disconnected. */
   writeTimeoutMs: 30_000,
   /** Time limit for clients to read the remaining output when the server or the connection closes. */
   closeGraceMs: 1_000,
@@ -56,7 +56,7 @@ export const rpcLimits = {
   keepAliveMs: 15_000,
   /** Maximum number of requests that one client may have in flight. Further requests fail with `ERR_OVERLOAD`. */
   requestsWaitingMax: 1024,
-  /** A client's first delay before it restarts a stream. Each failure doubles it, up to `reconnectDelayMsMax`. */
+  /** A client's first delay before it restarts a stream. Failures double the delay, up to `reconnectDelayMsMax`. */
   reconnectDelayMsMin: 100,
   reconnectDelayMsMax: 5_000,
 } as const;

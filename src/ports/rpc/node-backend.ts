@@ -16,9 +16,9 @@ import type { AgentEvent, BackendAnswer, BackendQuery, RpcBackend } from './back
 import type { LogLevel } from './log-level.ts';
 import { demandBase64, eventWords, inSerfsWords, sizeWords } from './serf-words.ts';
 
-/** The hooks and settings with which a standalone agent extends its node's RPC commands. */
+/** The hooks and settings that a standalone agent uses to customise the RPC commands. */
 export interface NodeBackendOptions {
-  /** Called with the new tags before they take effect. If it throws, the change is refused. */
+  /** Called with the new tags before they take effect. If this hook throws, the tags stay unchanged. */
   beforeTags?(tags: ReadonlyMap<string, string>): Promise<void> | void;
   /** Emits the latest lines of the log, then new ones. Default: there is no log. */
   monitor?(level: LogLevel): Observable<string>;
@@ -26,7 +26,7 @@ export interface NodeBackendOptions {
   shutdown?(this: void): void;
   /** Returns the configured event handlers, keyed by event. The command `stats` reports them. */
   eventHandlers?(): ReadonlyMap<string, string>;
-  /** Whether the first subscriber to events starts with a join event for all alive members. Default false. */
+  /** Whether the first event subscriber gets an initial join event that lists all alive members. Default false. */
   readonly presentFirst?: boolean;
 }
 
@@ -169,8 +169,8 @@ export class NodeBackend implements RpcBackend {
 }
 
 /**
- * Builds a join event for the members that are alive already: this node, and any members that it rejoined at its start.
- * No client could subscribe in time for their real join events. Serf's agent reports them too.
+ * Builds one join event for the members that are already alive. Their real join events happened at start-up, before any
+ * client could subscribe. Serf's agent also reports these members.
  */
 function arrival({ members }: FolkmootNode): MemberEvent {
   const alive = [...members.values()].filter(({ status }) => status === 'alive');
@@ -178,7 +178,7 @@ function arrival({ members }: FolkmootNode): MemberEvent {
   return { kind: 'member-join', at: processNow(), members: alive, cause };
 }
 
-/** The node's events for RPC clients. As in Serf, member events and user events with `coalesce` are coalesced. */
+/** The node's events for RPC clients. As in Serf, it coalesces member events, and user events that set `coalesce`. */
 function agentEvents(node: FolkmootNode, presentFirst: boolean): Observable<AgentEvent> {
   const member$ = defer(() =>
     presentFirst ? node.member$.pipe(startWith(arrival(node))) : node.member$,
@@ -206,11 +206,11 @@ function agentEvents(node: FolkmootNode, presentFirst: boolean): Observable<Agen
       respond: (payload: Uint8Array) => inSerfsWords(() => query.respond(payload), sizeWords),
     })),
   );
-  // All subscribers share the coalesced events, because Serf's agent also has a single event channel.
+  // All subscribers share one stream of coalesced events, as in Serf's agent.
   return merge<AgentEvent[]>(member$, user$, query$).pipe(share());
 }
 
-/** The error message of an operation on the encryption keys, worded as in Serf; empty if all members succeeded. */
+/** Serf's error message for a keyring operation that failed on some members. Empty if all members succeeded. */
 function keyError(report: {
   readonly nodes: number;
   readonly responses: number;
@@ -227,7 +227,7 @@ function runtimeStats(): ReadonlyMap<string, string> {
   return new Map([
     ['arch', goArchitectures[arch()] ?? arch()],
     ['cpu_count', cpus],
-    // Some programs read `goroutines`, so report the closest equivalent: the number of active resources.
+    // Some programs expect `goroutines`. The closest equivalent in Node.js is the number of active resources.
     ['goroutines', String(process.getActiveResourcesInfo().length)],
     ['max_procs', cpus],
     ['os', platform()],

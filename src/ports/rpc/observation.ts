@@ -9,7 +9,10 @@ import type { Member } from '../../model/member.ts';
 /** Maximum time that a long poll waits for changes. The server then responds anyway, to show that it is alive. */
 export const observeWaitMs = 5_000;
 
-/** How far a client has read the changes of members (`facts`) and services (`owners`). Valid on one connection. */
+/**
+ * A client's position in the logs of member changes (`facts`) and service changes (`owners`).
+ * A cursor is valid only on the connection that returned it.
+ */
 export interface ObserverCursor {
   readonly facts: number;
   readonly owners: number;
@@ -22,11 +25,11 @@ export interface Observation {
   readonly cursor: ObserverCursor;
   /**
    * The complete member list. It is sent only in the first response, and when the client has missed too many changes.
-   * If it is set, `owners` lists the services of all members.
+   * In those responses, `owners` is complete too: it has the services of all members.
    */
   readonly checkpoint: readonly Member[] | undefined;
   readonly facts: readonly Fact[];
-  /** The full service list of each member whose services changed. An entry with epoch 0 removes that member's list. */
+  /** The full service list of each member whose services changed. Epoch 0 means: forget this member's services. */
   readonly owners: readonly OwnerDelta[];
 }
 

@@ -17,7 +17,7 @@ import type { ValueShape, ValueOf } from './shape.ts';
 
 export const protocolVersion = 1;
 
-/** The header before each request. If a field is missing, its value from the previous request applies. */
+/** The header of each request. If a header omits a field, the server reuses the value from the previous header. */
 export const requestHeader = struct({ Command: optional(text), Seq: optional(uint64) });
 
 /** The header before each response and each stream record. Its field `Error` is empty on success. */
@@ -56,8 +56,8 @@ const coordinateShape = struct({
 });
 
 /**
- * The schemas of each command's request body and response body. `undefined` means that only a header is sent. An error
- * response has a body too, except for protocol errors such as a missing handshake.
+ * The schemas of each command's request body and response body. `undefined` means that the message has no body.
+ * A failed command still gets a response body, except after a protocol error such as a missing handshake.
  */
 export const commands = {
   handshake: { request: struct({ Version: int }), response: undefined },
@@ -151,8 +151,8 @@ export const streamRecord = struct({
 });
 
 /**
- * The body of a command that Folkmoot adds to Serf's protocol. Its one field holds JSON. If the command streams, each
- * record has a `Type`: `more` (with a value), `error` (with a message) or `done`.
+ * The body of a command that Folkmoot adds to Serf's protocol. The field `Json` holds the data as JSON text.
+ * Stream records also have a `Type`: `more` (a value), `error` (an error message) or `done`.
  */
 export const extensionBody = struct({ Json: text });
 export const extensionRecord = struct({ Type: text, Json: text });

@@ -1,9 +1,9 @@
-/** Prefixes Folkmoot's error messages with Serf's text for the same error, because scripts search for that text. */
+/** Puts Serf's wording in front of Folkmoot's error messages, because existing scripts search for that wording. */
 
 import { FolkmootError } from '../../model/error.ts';
 import { base64Fault } from './base64-fault.ts';
 
-/** Runs `action`. If a `FolkmootError` is thrown, puts Serf's text (from `words`) in front of its message. */
+/** Runs `action`. If it throws a `FolkmootError`, prefixes the message with the Serf text that `words` returns. */
 export async function inSerfsWords<T>(
   action: () => Promise<T>,
   words: (refusal: FolkmootError) => string | undefined,

@@ -33,13 +33,13 @@ const anywhere = { ip: '127.0.0.1', port: rpcPort };
 const countRule = { min: 1, max: Number.MAX_SAFE_INTEGER };
 
 /**
- * @throws FolkmootError `ERR_OPTION` for an invalid or misspelt option. Without `authKey`, an option such as `token` is
- * refused too: the user probably meant `authKey`, and the port would be left unprotected.
+ * @throws FolkmootError `ERR_OPTION` for an invalid or misspelt option. If `authKey` is missing, names such as `token`
+ * count as misspellings of it. Ignoring them would leave the port unprotected.
  */
 export function resolveServeOptions(
   options: ServeRpcOptions,
 ): RpcServerOptions & NodeBackendOptions {
-  // Refuse an unknown option only if it looks like a typo. Version 0.1.0 let programs pass extra options.
+  // Refuse an unknown option only if it looks like a typo. Programs written for 0.1.0 may pass extra options.
   refuseMistyped(options, names);
   if (!options.authKey) {
     const secrets = Object.keys(options).filter((name) => /auth|key|token|secret|pass/i.test(name));

@@ -10,7 +10,7 @@ import type { MsgpackReader } from '../../wire/msgpack-reader.ts';
 import type { MsgpackWriter } from '../../wire/msgpack-writer.ts';
 
 export interface ValueShape<T> {
-  /** Returns Go's zero value, the default for a field that was not sent. A mutable value is new at each call. */
+  /** Returns the default for a field that was not sent (Go's zero value). Calls never share a mutable object. */
   zero(): T;
   write(writer: MsgpackWriter, value: T): void;
   /** Decodes a value. Throws a `WireError` if the data does not match this schema. */
@@ -64,7 +64,7 @@ export const float: ValueShape<number> = {
   read: (reader) => reader.float(),
 };
 
-/** A field that decodes as `undefined`, instead of the zero value, if it was not sent. */
+/** The schema of an optional field. A missing field is decoded as `undefined`, not as Go's zero value. */
 export function optional<T>(shape: ValueShape<T>): ValueShape<T | undefined> {
   return {
     zero: () => undefined,
@@ -124,7 +124,7 @@ export function struct<T extends object>(shapes: {
   readonly [Name in keyof T]: ValueShape<T[Name]>;
 }): ValueShape<Readonly<T>> {
   const fields = new StructFields(...Object.keys(shapes));
-  // `unknown` loses no safety here, because each field is only ever used with its own schema from `shapes`.
+  // `unknown` is safe here, because each field is always used with its own schema from `shapes`.
   const shapeOf = new Map<string, ValueShape<unknown>>(Object.entries(shapes));
   const get = (name: string): ValueShape<unknown> => shapeOf.get(name) as ValueShape<unknown>;
   const declared = fields.declared.map((name) => ({ name, shape: get(name) }));

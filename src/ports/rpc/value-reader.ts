@@ -60,7 +60,7 @@ export class ValueReader {
     this.#bytes = bytes;
     this.#start = 0;
     this.#end = size;
-    // The scanner's position refers to the old buffer, so scan again. This is rare, as the buffer size doubles.
+    // The scanner's position is invalid in the new buffer, so rescan. The buffer doubles, so rescans are rare.
     this.#scanner = undefined;
   }
 }

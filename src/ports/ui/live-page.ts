@@ -11,12 +11,12 @@ export class LivePage {
   readonly #sink: Writable;
   readonly #flush: () => void;
   readonly #all: () => string;
-  /** The size of the updates that were written since the output buffer filled up. Reset on `drain`. */
+  /** The number of bytes written since the output buffer filled up. The `drain` event resets it. */
   #unreadBytes = 0;
-  /** Whether changes were skipped, so that the page needs the full state again. */
+  /** Whether this page has missed changes. If so, it needs the full state again. */
   #isBehind = false;
 
-  /** The callback `all` returns the full state, which is sent first and whenever the client has missed changes. */
+  /** `all` returns the full state. That state is sent at the start, and again if the client has missed changes. */
   constructor(response: ServerResponse, isCompressed: boolean, all: () => string) {
     this.#response = response;
     this.#all = all;

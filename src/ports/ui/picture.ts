@@ -90,7 +90,7 @@ export class Picture {
     return freeze.isFrozen ? freeze.text : '';
   }
 
-  /** The normalised names of all services, including the pseudo-service that holds node-level checks. */
+  /** The lower-case names of all services, plus the pseudo-service that holds the nodes' own checks. */
   get #services(): readonly string[] {
     return [nodeRecordService, ...Array.from(this.#sources.registry.services.keys(), nameKey)];
   }
@@ -120,7 +120,6 @@ export class Picture {
   }
 }
 
-/** A key that identifies an instance within its service. */
 function placeOf({ node, id }: ServiceInstance): string {
   return JSON.stringify([node, id]);
 }

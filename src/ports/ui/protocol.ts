@@ -17,7 +17,7 @@ export interface ShownNode {
 }
 
 export interface ShownInstance {
-  /** The service name. Empty if this entry is no real instance, but holds a node's own checks and maintenance. */
+  /** The service name. Empty for the pseudo-instance that holds a node's own checks and maintenance state. */
   readonly service: string;
   readonly id: string;
   readonly node: string;
@@ -69,8 +69,8 @@ export interface AllMessage {
 }
 
 /**
- * The changes since the last message. Applying them twice is harmless. One such message is sent at least every
- * {@link beatMs}, even without changes, so that the page notices when the agent is gone.
+ * The changes since the last message. Applying them twice is harmless. The agent sends this message at least every
+ * {@link beatMs}, even if nothing changed. If the messages stop, the page knows that the agent is gone.
  */
 export interface ChangesMessage {
   readonly kind: 'changes';

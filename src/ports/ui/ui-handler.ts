@@ -1,4 +1,4 @@
-/** Serves the web page. Anyone may load its files, but requests for data need the read token if one is set. */
+/** Serves the web page. Its static files are public. Requests for data need the read token, if one is configured. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { gzipSync } from 'node:zlib';

@@ -61,8 +61,8 @@ const noBytes = new Uint8Array(0);
 /**
  * Connects to an agent.
  *
- * @throws FolkmootError `ERR_RPC_CONNECTION` if it cannot be reached; `ERR_RPC` if it refuses the auth
- *   key; `ERR_OPTION`.
+ * @throws FolkmootError `ERR_RPC_CONNECTION` if the agent cannot be reached. `ERR_RPC` if the agent refuses the auth
+ * key. `ERR_OPTION` for an invalid option.
  */
 export async function connectRpc(options: RpcClientOptions = {}): Promise<RpcClient> {
   const client = new RpcClient(parseRpcOptions(options));
@@ -71,9 +71,9 @@ export async function connectRpc(options: RpcClientOptions = {}): Promise<RpcCli
 }
 
 /**
- * A client for an agent's RPC port. All methods reject with a FolkmootError: `ERR_RPC` with the agent's error message;
- * `ERR_RPC_CONNECTION`; `ERR_TIMEOUT`; `ERR_OVERLOAD` if too many requests are waiting; `ERR_STATE` after the client
- * was closed. Observables fail with the same errors.
+ * A client for an agent's RPC port. Its promises and observables fail with a FolkmootError: `ERR_RPC` (the agent
+ * returned an error), `ERR_RPC_CONNECTION`, `ERR_TIMEOUT`, `ERR_OVERLOAD` (too many requests are waiting) or
+ * `ERR_STATE` (the client is closed).
  */
 export class RpcClient implements AsyncDisposable {
   readonly #link: Link;
@@ -164,7 +164,7 @@ export class RpcClient implements AsyncDisposable {
     await this.request('tags', { Tags: new Map(Object.entries(set)), DeleteTags: remove });
   }
 
-  /** Returns an observable that sends the query for each subscriber, and completes when the query is over. */
+  /** Sends a query when you subscribe, once per subscriber. Emits the answers, and completes when the query ends. */
   query(name: string, payload?: Uint8Array, options: RpcQueryOptions = {}): Observable<RpcAnswer> {
     const { nodes, tags, requestAck = false, relayFactor = 0, timeoutMs = 0 } = options;
     const { dispatched } = options;
@@ -200,8 +200,7 @@ export class RpcClient implements AsyncDisposable {
 
   /**
    * Emits the events of the cluster. `filter` has Serf's format, such as `member-join,user:deploy`. Default: all
-   * events.
-   * With `reconnect`, the stream resumes after a lost connection, but misses the events in between.
+   * events. With `reconnect`, the stream resumes after a lost connection, but events during the outage are lost.
    */
   stream(filter = '*'): Observable<StreamEvent> {
     return this.#following<StreamEvent, StreamRecord>((subscriber) => ({

@@ -34,7 +34,7 @@ export interface Call<Body> {
   readonly command: string;
   /** The encoded body; empty if the command has none. */
   readonly request: Uint8Array;
-  /** Decodes the body of the response; `undefined` if the response has no body. */
+  /** The schema of the response's body; `undefined` if the response has no body. */
   readonly response: ValueShape<Body> | undefined;
 }
 
@@ -46,7 +46,7 @@ export interface StreamListener<T> {
   lost(this: void, error: FolkmootError): void;
 }
 
-/** A request that waits for its response. The entry stays after a timeout, because the response may still come. */
+/** A request that has no response yet. It is kept even after its timeout, because the response may still arrive. */
 interface Waiting {
   readonly call: Call<unknown>;
   readonly timer: NodeJS.Timeout;
@@ -94,7 +94,7 @@ export class RpcConnection {
   readonly #running = new Map<number, StreamListener<unknown>>();
   readonly #socket: Socket;
   #lastSeq = 0;
-  /** The handler for the next MessagePack value, which is either a header or the body of the previous header. */
+  /** Handles the next MessagePack value from the agent. Headers and bodies have different handlers. */
   #take: (value: Uint8Array) => void = (value) => this.#takeHeader(value);
   #loss: FolkmootError | undefined;
 
@@ -145,7 +145,7 @@ export class RpcConnection {
     return this.#send(++this.#lastSeq, call);
   }
 
-  /** Starts a stream. Once the agent accepts it, resolves to the stream's sequence number, which `stop` needs. */
+  /** Starts a stream. Resolves when the agent accepts it. The result is the sequence number to pass to `stop`. */
   async open<T>(call: Call<unknown>, listener: StreamListener<T>): Promise<number> {
     const seq = ++this.#lastSeq;
     // Register the listener first, because records may arrive in the same TCP segment as the response.
@@ -221,7 +221,7 @@ export class RpcConnection {
     const seq = Number(Seq);
     const waiting = this.#waiting.get(seq);
     if (waiting !== undefined) return this.#takeResponse(seq, waiting, error);
-    // The header matches no request. Unless it is an error, a stream record follows, even for a stopped stream.
+    // This is not a response. If it has no error, a stream record follows. Read it even if its stream has stopped.
     if (error === '') this.#expect((value) => this.#takeRecord(seq, value));
     return undefined;
   }
@@ -265,7 +265,7 @@ export class RpcConnection {
   }
 
   #end(error: FolkmootError): void {
-    // Notify only the streams that the agent has accepted. For any other stream, the `open` call rejects below.
+    // Notify only the streams that the agent has accepted. The loop below rejects the streams that are still opening.
     const begun = [...this.#running].filter(([seq]) => !this.#waiting.has(seq));
     this.#running.clear();
     for (const { timer, reject } of this.#waiting.values()) {

@@ -17,9 +17,9 @@ import { topCommand } from './top-command.ts';
 import { whyCommand } from './why-command.ts';
 
 export interface ExtensionContext extends RefusalCounters {
-  /** The error message of registry commands if the node has no registry. It tells the user how to open one. */
-  readonly withoutRegistry: string;
   /** The error message that registry commands return if no registry is open. It explains how to open a registry. */
+  readonly withoutRegistry: string;
+  /** Whether the process is a standalone agent, which runs nothing but the node. */
   readonly isAgent?: boolean;
   /** Registers a service for an RPC client. Default: the registry's own `register`. */
   readonly register?: Register | undefined;
@@ -32,7 +32,7 @@ export function nodeExtensions(context: ExtensionContext): RpcExtensions {
   const internals = internalsOf(node);
   // Look up the registry at each call, because a program may open or close its registry at any time.
   const registry = () => internals.openRegistry as ServiceRegistry | undefined; // Set by `createRegistry`.
-  // Share one doctor command among the node's RPC ports. With several, each test query would get several answers.
+  // All RPC ports of a node share one doctor command. Otherwise the node would answer each test query once per port.
   internals.doctor ??= doctorCommand(node, registry, context.isAgent);
   return new Map<ExtensionName, RpcExtension>([
     ...registryCommands(registry, withoutRegistry, context.register),

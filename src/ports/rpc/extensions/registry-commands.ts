@@ -31,7 +31,7 @@ export interface WatchRecord {
 /** A response with all instances of several services, in any state. `folkmoot compare` and `mirror` use it. */
 export interface InstancesAnswer {
   readonly instances: readonly ServiceInstance[];
-  /** Why the instances may be outdated, if the registry is frozen (after a mass failure, say). Otherwise empty. */
+  /** If the registry is frozen (for example after a mass failure): why its data may be outdated. Otherwise empty. */
   readonly outdated: string;
   /** When the agent started, in milliseconds since the Unix epoch. A new agent may not know all instances yet. */
   readonly startedAt: number;
@@ -40,15 +40,15 @@ export interface InstancesAnswer {
 /** How long the command `folkmoot-changes` collects service changes before it sends one notification. */
 const gatherMs = 100;
 
-/** The response to registering, updating or deregistering a service, or to a check report. Names the service. */
+/** The response to a request that registers, updates or deregisters a service, or that reports a check result. */
 export interface RegisteredAnswer {
   readonly service: string;
   readonly id: string;
 }
 
 /**
- * The kinds of checks that an RPC client may register. Script checks are not allowed: they would let any user of the
- * machine run commands as the agent's user, because every user can reach the RPC port.
+ * The kinds of checks that an RPC client may register. Script checks are excluded, because every local user can reach
+ * the RPC port. A script check would let any of them run commands with the agent's permissions.
  */
 const allowedKeys: readonly string[] = Object.values(checkKinds)
   .filter(({ source }) => source === 'network' || source === 'report')
@@ -108,14 +108,14 @@ function listInstances(registry: ServiceRegistry, { services }: BodyFields): Ins
   const keys = new Set(names.map((name) => nameKey(String(name))));
   const listed = [...keys].flatMap((key) => registry.listed(key));
   return {
-    // Also send `nodeHealth` as an entry of `checks`, because `folkmoot mirror` before 0.3.0 ignores `nodeHealth`.
+    // Copy `nodeHealth` into `checks`, because `folkmoot mirror` before 0.3.0 reads only `checks`.
     instances: listed.map((one) => (one.nodeHealth ? { ...one, checks: writtenChecks(one) } : one)),
     outdated: freeze.isFrozen ? freeze.text : '',
     startedAt: Math.round(performance.timeOrigin),
   };
 }
 
-/** Tells the client when to fetch again: emits a counter at the start, and after each batch of service changes. */
+/** Emits a counter once at the start, and after each batch of service changes. The client then fetches again. */
 function changes(registry: ServiceRegistry): Observable<number> {
   const change$ = merge(registry.changed$, registry.freeze$).pipe(auditTime(gatherMs));
   return onceReady(registry, change$.pipe(startWith(undefined))).pipe(map((_, index) => index));

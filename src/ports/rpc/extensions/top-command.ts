@@ -55,11 +55,11 @@ interface TopServices {
   readonly freeze: string;
 }
 
-/** Maximum number of items in each list of a summary. This is more than a terminal can show. */
+/** Maximum number of items in each list of a summary. No terminal has room for more. */
 const shownMax = 100;
 /** How long to collect changes before the next summary is sent. */
 const gatherMs = 200;
-/** Maximum time between two records. They advance the clock in `folkmoot top`, which shows that the agent is alive. */
+/** Maximum time between two summaries. Regular summaries show the user of `folkmoot top` that the agent is alive. */
 const beatMs = 1_000;
 
 export function topCommand(

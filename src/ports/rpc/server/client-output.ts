@@ -2,10 +2,10 @@
 
 import type { Socket } from 'node:net';
 
-/** Responses or stream records. The two kinds never share a socket write, because some clients cannot handle that. */
+/** The kind of output: responses or stream records. Some clients fail if one socket write contains both kinds. */
 export type OutputKind = 'answers' | 'records';
 
-/** Chunks are joined into one buffer if their average size is at most this. Larger chunks are faster to write apart. */
+/** Maximum average chunk size at which chunks are copied into one buffer. Larger chunks are written separately. */
 const joinedPartBytesMax = 1024;
 
 export class ClientOutput {
@@ -49,8 +49,8 @@ export class ClientOutput {
     this.#parts = [];
     this.#partBytes = 0;
     if (parts.length === 0 || socket.destroyed) return;
-    // Join the chunks only if the socket has no queued output. Otherwise the copy would wait in the queue and take
-    // extra memory, whereas the original chunks can be shared between connections.
+    // Join the chunks only if the socket has no queued output. A queued copy would take extra memory for each
+    // connection. The original chunks take none, because connections share them.
     if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
       socket.write(Buffer.concat(parts, bytes), this.#onSent);
       return;

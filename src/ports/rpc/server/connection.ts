@@ -22,7 +22,7 @@ export interface ConnectionOptions extends Omit<
   readonly held: HeldBytes;
   /** Called when a stream record was dropped, because the client is not reading its output. */
   dropped(): void;
-  /** Called when the server disconnects the client for invalid or oversized data, a timeout, or its memory use. */
+  /** Called when the server disconnects the client: for invalid or oversized data, a timeout, or too much memory. */
   refused(reason: string): void;
 }
 
@@ -117,7 +117,7 @@ export class ClientConnection implements Holder {
     try {
       for (let value = this.#next(); value !== undefined; value = this.#next()) {
         const taken = this.#session.take(value);
-        // Await only a promise. A needless `await` would take longer than sending a cached response.
+        // Skip `await` if the result is not a promise. An `await` costs more time than sending a cached response.
         const verdict = typeof taken === 'string' ? taken : await taken;
         if (this.#isOver) break;
         if (verdict === 'close') this.end();
@@ -179,9 +179,9 @@ export class ClientConnection implements Holder {
     this.#account();
   }
 
-  /** Updates the server's count of buffered bytes with this connection's input buffer and unsent output. */
+  /** Adds the change in this connection's buffer sizes (input and output) to the server's total. */
   #account(): void {
-    // When a socket closes, its bytes are subtracted from the total. Do not count them again.
+    // When the socket is destroyed, `#letGo` subtracts its bytes from the total. Do not add them back here.
     if (this.#socket.destroyed) return;
     const heldBytes = this.#values.capacity + this.#output.unsentBytes;
     const more = heldBytes - this.#heldBytes;

@@ -11,7 +11,7 @@ type ExtensionExchange = Exchange<ExtensionBody>;
 
 const nothing: ExtensionBody = { Json: 'null' };
 
-/** Runs an extension command. To keep responses in order, it awaits `before` (the previous response) to reply. */
+/** Runs an extension command. To keep responses in order, it replies only after `before`, the previous response. */
 export async function runExtension(
   exchange: ExtensionExchange,
   extension: RpcExtension,

@@ -14,9 +14,8 @@ export type RpcExtension =
   | {
       follow(body: unknown): Observable<unknown>;
       /**
-       * Whether each value is a complete state that replaces the previous value. With `true`, a slow client skips
-       * values, but always gets the latest value. With `false` (the default), values are dropped while the client is
-       * too slow.
+       * Whether each value is a complete state that replaces the previous value. If so, a slow client may skip values,
+       * but always gets the latest value. Default `false`: a slow client may lose any value, even the latest.
        */
       readonly isState?: boolean;
     };

@@ -173,7 +173,7 @@ async function runKeys(
   }
 }
 
-/** Converts a timeout from nanoseconds to at least 1 ms. For 0 or less, `undefined` selects the default timeout. */
+/** Converts a timeout from nanoseconds to milliseconds (minimum 1). Returns `undefined` (the default) if `ns <= 0`. */
 function timeoutMsOf(ns: number | bigint): number | undefined {
   return ns > 0 ? Math.max(1, Math.round(Number(ns) / 1e6)) : undefined;
 }

@@ -2,7 +2,7 @@
 
 /** An object that holds buffer memory, such as a connection. Closing the object releases that memory. */
 export interface Holder {
-  /** The number of bytes in the holder's buffers at present. */
+  /** The number of bytes in this object's buffers. */
   readonly heldBytes: number;
   /** Closes this object, so that its buffers are released. */
   giveWay(): void;
@@ -22,7 +22,7 @@ export class HeldBytes {
     return this.#bytes;
   }
 
-  /** Adds `bytes` (may be negative) to the total. If it exceeds the limit, closes the holders that use the most. */
+  /** Adds `bytes` (may be negative) to the total. While the total exceeds the limit, closes the largest holder. */
   add(bytes: number): void {
     this.#bytes += bytes;
     if (bytes < 0) return;
@@ -31,7 +31,7 @@ export class HeldBytes {
       if (most === undefined) return;
       const before = this.#bytes;
       most.giveWay();
-      // Stop if closing the holder has released nothing. Exceeding the limit is better than an endless loop.
+      // Stop if closing the holder freed no memory. Otherwise this loop would never end.
       if (this.#bytes >= before) return;
     }
   }

@@ -8,14 +8,14 @@ import { listen } from '../../../system/listen.ts';
 
 /** @throws FolkmootError `ERR_BIND` */
 export function listenOn(server: Server, { ip, port }: Address): Promise<void> {
-  // Without a host, Node.js listens on both address families, as Go does for 0.0.0.0.
+  // For 0.0.0.0, listen on both IPv4 and IPv6, as Go does. Node.js does that if `host` is `undefined`.
   const host = ip === '0.0.0.0' ? undefined : ip;
   return listen('RPC', { ip, port }, server, () => server.listen({ host, port, exclusive: true }));
 }
 
 /**
- * Throws unless an RPC server can listen at `address`. An agent calls this before it joins the cluster. Otherwise, each
- * failed start would look to other members like a join followed by a failure.
+ * Throws if an RPC server cannot listen at `address`. An agent calls this before it joins the cluster, so that other
+ * members do not see it join and then fail at once.
  *
  * @throws FolkmootError `ERR_BIND`
  */

@@ -9,7 +9,7 @@ import type { RequestOf } from '../protocol.ts';
 
 type Matches = (text: string) => boolean;
 
-/** Compiles a member filter, with Serf's anchoring. Returns `undefined` if the filter is invalid or too large. */
+/** Compiles a member filter. Adds `^` and `$`, as Serf does. Returns `undefined` for an invalid or oversized filter. */
 export function memberFilter({
   Name,
   Status,
@@ -44,12 +44,12 @@ export function isFilterTooLarge(
   );
 }
 
-/** Detects a regular expression without special characters, which can be compared as plain text. */
+/** Matches a regular expression that has no special characters. Such an expression is compared as plain text. */
 const literal = /^[\w-]+$/;
 
 /**
- * Compiles `^expression$`. An empty expression matches everything. No parentheses are added, so `a|b` matches any text
- * that begins with `a` or ends with `b`. This copies Serf, so that existing scripts find the same members.
+ * Compiles `^expression$`. An empty expression matches everything.
+ * Like Serf, this adds no parentheses. So `a|b` becomes `^a|b$`, which matches "begins with a" or "ends with b".
  */
 function anchored(expression: string): Matches {
   if (expression === '') return () => true;
@@ -60,7 +60,7 @@ function anchored(expression: string): Matches {
   return (text) => pattern.matcher(text).find();
 }
 
-/** Caches the results of `matches`. Most members have the same values, and a look-up is 100 times faster. */
+/** Caches the results of `matches`. Members often have equal values, and the cache is 100 times faster than RE2. */
 function remembered(matches: Matches): Matches {
   const verdicts = new Map<string, boolean>();
   return (text) => {

@@ -30,7 +30,7 @@ export class MembersCache {
     return this.#body;
   }
 
-  /** Encodes the response with the members that match `isMeant`. Matching can be slow, so it spans several ticks. */
+  /** Encodes a response with only the members that pass `isMeant`. Slow filters are spread over several ticks. */
   bodyOf(isMeant: (member: Member) => boolean): Promise<Uint8Array> {
     return this.#queue.resultOf(this.#select(isMeant));
   }

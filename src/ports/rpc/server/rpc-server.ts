@@ -71,9 +71,9 @@ export interface RpcServerLog {
   requested?(from: string, command: string): void;
   /** Called for each wrong auth key. */
   wrongKey?(from: string): void;
-  /** Called once per client, when it is first too slow and a stream record is dropped. */
+  /** Called when the server drops a stream record because the client is too slow. Called only once per client. */
   dropped?(from: string): void;
-  /** Called when a connection could not be accepted. */
+  /** Called when the server fails to accept a connection. */
   failed?(error: Error): void;
 }
 

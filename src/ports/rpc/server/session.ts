@@ -48,7 +48,7 @@ export interface SessionOptions {
   requested?(this: void, command: string): void;
   /** Called for each wrong auth key. */
   wrongKey?(this: void): void;
-  /** Called for each request that the server refuses to process. A wrong auth key calls `wrongKey` instead. */
+  /** Called for each refused request, except for a wrong auth key (see `wrongKey`). */
   commandRefused?(this: void): void;
   /** Sends one message, given as a list of byte chunks, to the client. */
   send(this: void, parts: readonly Uint8Array[]): void;
@@ -62,7 +62,7 @@ export interface SessionOptions {
 interface Pending {
   readonly command: CommandName | RpcExtension;
   readonly seq: Uint64;
-  /** Why the command is refused. The error is sent after the command's body has been skipped. */
+  /** The error to send if the command is refused. The session first reads and discards the command's body. */
   readonly refusal: string | undefined;
 }
 

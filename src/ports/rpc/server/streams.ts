@@ -117,7 +117,7 @@ export class ClientStreams {
     );
   }
 
-  /** Ends the stream and the log monitor that were started by the request with this sequence number, if any. */
+  /** Ends the stream or log monitor that request number `seq` started. Does nothing if there is none. */
   stop(seq: Uint64): void {
     const key = keyOf(seq);
     this.#streams.get(key)?.unsubscribe();
@@ -153,7 +153,7 @@ export class ClientStreams {
     return { signal, send, end, cancel };
   }
 
-  /** Finds a query that this client may answer, by the id in its stream record. `undefined` after the deadline. */
+  /** Finds a query that this client has received and may answer. Returns `undefined` after the query's deadline. */
   pendingQuery(id: Uint64): QueryEvent | undefined {
     this.#forgetExpired();
     return this.#pending.get(Number(id));
