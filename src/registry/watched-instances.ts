@@ -1,4 +1,4 @@
-/** Tracks the service instances that one `watch` has emitted. Only instances marked by `touch` are read again. */
+/** Tracks the service instances that one `watch` has emitted. An update rereads only those that may have changed. */
 
 import type { ChangeSet, ServiceInstance } from './api.ts';
 import { byNodeAndId, positionOf } from './instance-list.ts';
@@ -6,7 +6,7 @@ import type { InstanceKey } from './instance-list.ts';
 
 export type Difference<Meta> = Pick<ChangeSet<Meta>, 'added' | 'removed' | 'changed' | 'previous'>;
 
-/** Returns the instance with this key if it matches the watch. Returns the same object until the instance changes. */
+/** Looks up an instance that matches the watch, by key. An unchanged instance is always the same object. */
 export type FindInstance<Meta> = (key: InstanceKey) => ServiceInstance<Meta> | undefined;
 
 export class WatchedInstances<Meta> {

@@ -7,7 +7,7 @@ import { killGroup, ownGroup } from '../system/process-group.ts';
 /** Maximum size of the command's output. That is enough for 40,000 addresses. */
 export const execOutputBytesMax = 1024 * 1024;
 
-/** Maximum number of characters from the end of standard error that an error message shows. */
+/** Maximum number of characters of the command's stderr to show in an error message. The end of stderr is shown. */
 const errorCharactersMax = 300;
 
 /** Runs the command with `/bin/sh` (on Windows `cmd`), and resolves to the words of its output. */

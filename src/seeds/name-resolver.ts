@@ -1,6 +1,6 @@
 /**
- * Resolves host names and SRV names. Unlike the system's `getaddrinfo`, these look-ups can be aborted. That matters if
- * a DNS server hangs: one stuck `getaddrinfo` call keeps the process alive, and two block all other look-ups.
+ * Resolves host names and SRV names with look-ups that can be aborted. The system's `getaddrinfo` cannot be aborted. If
+ * a DNS server hangs, one stuck `getaddrinfo` call keeps the process alive, and two stuck calls block all look-ups.
  */
 
 import type { SrvRecord } from 'node:dns';
@@ -24,7 +24,7 @@ export type OpenResolver = (signal: AbortSignal | undefined) => NameResolver;
 
 const queries = { timeout: 2_000, tries: 2 };
 
-/** After one IP family has answered, how long to wait for the other. Some servers never answer AAAA queries. */
+/** How long to wait for the second of the A and AAAA answers. Some DNS servers never answer AAAA queries. */
 const otherFamilyMs = 100;
 
 /** Uses the system's resolver, which cannot look up SRV records. */
@@ -43,8 +43,8 @@ export function isAbsence(error: unknown): boolean {
 
 /**
  * Creates a resolver. On Linux, it tries three sources in order: `/etc/hosts`, DNS with the search domains from
- * `/etc/resolv.conf`, and the system's resolver. Other platforms use only the system's resolver for host names, because
- * their `/etc/resolv.conf` may not list the DNS servers.
+ * `/etc/resolv.conf`, and the system's resolver. On other platforms, host names go straight to the system's resolver,
+ * because `/etc/resolv.conf` may not list the DNS servers there.
  */
 export const openResolver: OpenResolver = (signal) => {
   let dns: Resolver | undefined;
@@ -80,7 +80,8 @@ export const openResolver: OpenResolver = (signal) => {
       const listed = hostsEntries(host, await (hosts ??= textOf('/etc/hosts')));
       if (listed.length > 0) return listed;
       const found = await search(host, bothFamilies).catch((error: unknown) => {
-        // After an error reply, fall back to the system's resolver. It will not hang, as the DNS server responds.
+        // If the DNS server replied with an error, try the system's resolver. A server that replies cannot make it
+        // hang.
         if (errorCode(error) === undefined || signal?.aborted === true) throw error;
         return [];
       });

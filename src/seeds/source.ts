@@ -17,7 +17,7 @@ export interface Seeker {
 export interface SeedSource {
   /** The name of the source in the log, `stats()` and the metrics. It must not contain secrets. */
   readonly name: string;
-  /** Whether the addresses are dynamic. Such an address can move to another host, even one in another cluster. */
+  /** Whether an address from this source may later belong to a different host, possibly in a different cluster. */
   readonly isDynamic: boolean;
   readonly lookUp: (signal: AbortSignal, seeker: Seeker) => Promise<readonly string[]>;
   readonly close?: () => void;

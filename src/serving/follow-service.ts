@@ -16,7 +16,7 @@ import type { Lifetime } from './lifetime.ts';
 export interface FollowedService<Meta> {
   readonly lifetime: Lifetime;
   watch(options: WatchOptions): Observable<ChangeSet<Meta>>;
-  /** Whether this process offers the instance. Other processes that share the same node do not count. */
+  /** Whether this very process offers the instance. `false` if another process on the same node offers it. */
   isOwn(instance: ServiceInstance<Meta>): boolean;
 }
 
@@ -49,7 +49,7 @@ export function followService<Meta>(
   return followers;
 }
 
-/** Whether the instance's member has failed. A stale instance, which the registry still lists, does not count. */
+/** Whether the instance's member has failed. Returns `false` while the registry still keeps the instance as stale. */
 function hasFailed({ nodeStatus, isStale }: ServiceInstance<unknown>): boolean {
   return nodeStatus === 'failed' && !isStale;
 }
@@ -58,7 +58,7 @@ function keyOf({ node, id }: ServiceInstance<unknown>): string {
   return `${encodeURIComponent(node)}/${id}`;
 }
 
-/** Identifies the process behind an instance. `epoch` changes at each restart, even if the address does not. */
+/** Identifies the process that offers an instance. `epoch` detects a restart at the same address. */
 function locationOf({ address, port, epoch }: ServiceInstance<unknown>): string {
   return `${address} ${port} ${epoch}`;
 }

@@ -41,7 +41,7 @@ export class GracefulClose {
   }
 
   /**
-   * Called when a service has drained. If it was the last service, closes the server and waits for running requests.
+   * Called when a service has drained. If no other service uses the server, closes it and waits for running requests.
    *
    * @throws FolkmootError `ERR_TIMEOUT` if requests were cut off at the deadline.
    */
@@ -57,11 +57,11 @@ export class GracefulClose {
 
   async #stopAll(onStopped: (() => void) | undefined): Promise<void> {
     await Promise.all(Array.from(this.#services, (service) => service.stopBy(undefined)));
-    // Use `nextTick`, so that an error in the callback is an uncaught exception, as with the original `close()`.
+    // Use `nextTick`, so that an error in the callback becomes an uncaught exception, as with Node.js's own `close()`.
     if (typeof onStopped === 'function') process.nextTick(onStopped);
   }
 
-  /** Calls the server's original `close`, but keeps idle connections open, because a request may be on its way. */
+  /** Calls the server's original `close`, but leaves idle connections open. A request may be about to arrive. */
   #stopAccepting(onClosed: () => void): void {
     const server: Server & { closeIdleConnections?: () => void } = this.#server;
     if (server.closeIdleConnections === undefined) return void this.#close(onClosed);

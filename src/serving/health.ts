@@ -10,8 +10,8 @@ export type Health = CheckResult;
 export type HealthFunction = () => Health | Promise<Health>;
 
 /**
- * The header that marks requests from the server's built-in health check. Such requests get the server's real health,
- * even while the server is draining or in maintenance.
+ * The header that marks a request from the server's built-in health check. The response to such a request reports the
+ * server's real health, even while the server is draining or in maintenance.
  */
 export const ownCheckHeader = 'x-folkmoot-check';
 
@@ -37,7 +37,7 @@ export async function healthAnswer(question: HealthQuestion): Promise<HealthAnsw
     case 'passing':
       return { code: 200, status: 'ok' };
     case 'warning':
-      // The built-in check reads 429 as a warning. Other clients get 200, because the server is still usable.
+      // Answer 429 to the built-in check, which treats it as a warning. Others get 200, as the server is still usable.
       return { code: isOwnCheck ? 429 : 200, status: text || 'warning' };
     case 'critical':
       return { code: 503, status: text || 'not well' };

@@ -46,7 +46,7 @@ export const deadlineInterceptor: Interceptor = (event, args, next) => {
 
 type Request = Pick<IncomingMessage, 'method' | 'url' | 'headers'>;
 
-/** Extracts the request from a server event. HTTP/2 requests are taken from `stream`, which fires before `request`. */
+/** Extracts the request from a server event. For HTTP/2, uses the `stream` event, which fires before `request`. */
 function requestOf(event: string, [first, second]: readonly unknown[]): Request | undefined {
   if (second instanceof ServerResponse) {
     return requestEvents.includes(event) ? (first as IncomingMessage) : undefined;

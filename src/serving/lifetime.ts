@@ -39,7 +39,7 @@ export function lifetimesOf(registry: unknown): readonly Lifetime[] {
   return isOurs ? (registry[lifetimes] as readonly Lifetime[]) : [];
 }
 
-/** Returns a registry's `Lifetime`. If the registry combines two backends, uses the backend that it reads from. */
+/** Returns a registry's `Lifetime`. If there are two backends, picks the backend that the registry reads from. */
 export function lifetimeOf(registry: unknown): Lifetime {
   const [lifetime] = lifetimesOf(registry);
   if (lifetime !== undefined) return lifetime;
@@ -91,15 +91,15 @@ export class Lifetime {
     return (this.#stop ??= windDown(steps, timeoutMs));
   }
 
-  /** Called when the registry is closed. Stops all followers. The servers keep running, but are not registered. */
+  /** Called when the registry is closed. Stops everything that `follow` started. The servers keep running. */
   closed(): void {
     this.#isClosed = true;
     void this.#stopFollowers(); // Never rejects.
   }
 
   /**
-   * Stops the servers first, and then everything that `follow` started. In this order, requests that are still running
-   * can use the peers that `follow` connected to.
+   * Stops the servers first, and then everything that `follow` started. The order matters: requests that are still
+   * running may need the connections that `follow` opened.
    */
   readonly #windUp = async (deadline: AbortSignal): Promise<void> => {
     this.#isStopping = true;
@@ -111,7 +111,7 @@ export class Lifetime {
     await Promise.all(Array.from(this.#followers, (follower) => follower.stop()));
   }
 
-  /** Adds a server or a follower to `set`. A stopping node stops these items before it leaves the cluster. */
+  /** Adds a server or a follower to `set`, and makes sure that the node stops it before leaving the cluster. */
   #add<T>(set: Set<T>, item: T): () => void {
     const { node } = this.#parts;
     const beforeLeave = node === undefined ? undefined : internalsOf(node).beforeLeave;

@@ -15,8 +15,8 @@ export interface ReadinessAnswer {
 }
 
 /**
- * Tells a readiness probe whether this process should get requests. It is ready if `target.isReady` is true, all
- * servers from `serve` are registered and healthy, and the process is not stopping.
+ * Tells a readiness probe whether this process should get requests. The process is ready if it is not stopping,
+ * `target.isReady` is true, and all servers from `serve` are registered and healthy.
  *
  * @throws FolkmootError `ERR_OPTION` if `target` is neither a node nor a registry.
  */

@@ -39,8 +39,8 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
 export const healthPathDefault = '/health';
 
 /**
- * Validates the options when `serve` is called. The registration happens later, when errors can only be logged. `judge`
- * throws if the registry would refuse the service.
+ * Validates the options early, when `serve` is called. During the later registration, errors could only be logged.
+ * `judge` is a function that throws if the registry would refuse the service.
  *
  * @throws FolkmootError `ERR_OPTION`, or the error from `judge`.
  */

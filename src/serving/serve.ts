@@ -64,10 +64,10 @@ export async function serve(
   for (const interceptor of interceptors) traffic.interceptors.add(interceptor);
   closer.add(served);
 
-  // After `listen(port, ip)`, `server.listening` only becomes true in the next tick.
+  // `listen(port, ip)` sets `server.listening` asynchronously, so wait one tick in case it was just called.
   if (!server.listening) await nextTurn();
   if (!server.listening) {
-    // Register later instead of waiting here. The caller may await `serve` before it calls `listen`.
+    // Do not wait here for the server to listen. The caller may be awaiting `serve` before it calls `listen`.
     server.once('listening', register);
     return served;
   }
@@ -82,7 +82,7 @@ export async function serve(
   }
 }
 
-/** Chooses the built-in health check: an HTTP request if one is sure to reach this process, else a function call. */
+/** Chooses the built-in health check. Uses HTTP if a request is sure to reach this process, else a function call. */
 async function ownCheckOf(server: Server, options: ServeOptions): Promise<OwnCheck> {
   const { healthPath: path = healthPathDefault, health } = options;
   const protocol = protocolOf(server);

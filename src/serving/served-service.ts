@@ -16,7 +16,7 @@ import type { Traffic } from './traffic.ts';
 /** Maximum time to wait for clients to stop sending requests, if `drainGraceMs` is not set. */
 const graceMsMax = 1_000;
 
-/** The inputs of a `ServedService`. Plain Node.js servers and Fastify each supply their own version. */
+/** The inputs of a `ServedService`. They come from `registry.serve` or from the Fastify plugin. */
 export interface ServedParts {
   readonly service: string;
   readonly options: Pick<ServeOptions, 'drainGraceMs' | 'handOver'>;
@@ -81,8 +81,8 @@ export class ServedService implements Served, RunningServer {
   }
 
   /**
-   * Drains the service, and waits until clients have stopped sending requests. With `isPatient`, waits for the whole
-   * default grace period instead, even if no requests arrive. Never rejects.
+   * Drains the service, and waits until clients have stopped sending requests. With `isPatient`, always waits for the
+   * whole default grace period, even if no requests arrive. Never rejects.
    */
   drain({ isPatient = false } = {}): Promise<void> {
     this.#draining ??= this.#drain(isPatient);
@@ -152,7 +152,7 @@ export class ServedService implements Served, RunningServer {
   }
 
   async #announce(graceMs: number | undefined): Promise<void> {
-    // Wait for a pending registration. If it completed after the drain, the service would stay registered.
+    // Let a pending registration finish first. Otherwise it could register the service after the drain.
     await this.#registering?.catch(() => undefined);
     const { signal } = this.#deadline;
     await this.#registration?.drain({ ...(graceMs !== undefined && { graceMs }), signal });

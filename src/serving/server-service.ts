@@ -83,7 +83,7 @@ function probeOf(ownCheck: OwnCheck, listening: AddressInfo): CheckInput {
 
 function localAddress({ address, family }: AddressInfo): string {
   if (!isWildcard(address)) return address;
-  // Check that `::1` exists. In a container with IPv6 turned off, a server can listen on `::` without it.
+  // In a container with IPv6 turned off, a server can listen on `::` although `::1` does not exist. So check first.
   return family === 'IPv6' && hasAddress('::1') ? '::1' : '127.0.0.1';
 }
 

@@ -23,8 +23,8 @@ export interface StopOnSignalsOptions extends StopOptions {
 }
 
 /**
- * The key under which `process` stores the unfinished calls of `stopOnSignals`. A process with several nodes exits only
- * after all of them have stopped.
+ * The key under which `process` stores the unfinished calls of `stopOnSignals`. They are tracked so that a process with
+ * several nodes exits only after every node has stopped.
  */
 const unfinished = Symbol.for('folkmoot.stopOnSignals');
 
@@ -54,12 +54,12 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
       console.error(error);
       process.exitCode = 1;
     }
-    // The signal handlers stay installed. Without them, another signal would kill the process during its exit.
+    // Do not remove the signal handlers here. Otherwise another signal would kill the process while it exits.
     calls.delete(stop);
     if (exit && calls.size === 0) process.exit();
   };
   const forget = processSignals().listen((signal) => {
-    // On a second signal, exit with the shell's code for that signal. Re-raising the signal would not kill PID 1.
+    // On a second signal, exit with the code that a shell would report. Re-raising the signal fails if this is PID 1.
     if (isStopping) process.exit(128 + constants.signals[signal]);
     isStopping = true;
     void stop(); // Never rejects.

@@ -9,7 +9,7 @@ import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promi
 
 import { ownCheckHeader } from './health.ts';
 
-/** After this long without a request, clients are assumed to have stopped sending. */
+/** How long a server must get no requests before it assumes that clients have stopped sending. */
 const quietMs = 250;
 
 const lookEveryMs = 10;
@@ -50,8 +50,8 @@ export class Traffic {
   constructor(server: Server) {
     this.#server = server;
     this.#isHttp = protocolOf(server) !== 'other';
-    // Wrap `emit`, so that a request can be intercepted before the application sees it. A listener could not do that,
-    // and would also change how Node.js treats upgrades and HTTP/2 streams.
+    // Wrap `emit` to intercept each request before the application sees it. An event listener cannot intercept. Adding
+    // a listener would also change how Node.js treats upgrades and HTTP/2 streams.
     const emit = server.emit.bind(server) as (event: string, ...args: unknown[]) => boolean;
     server.emit = (event: string, ...args: unknown[]): boolean => {
       this.#observe(event, args);
@@ -72,7 +72,7 @@ export class Traffic {
     return this.#sockets.size === 0;
   }
 
-  /** Called when a service starts to drain. Once all services are draining, each response closes its connection. */
+  /** Called when a service starts to drain. Once all services are draining, turns off HTTP keep-alive. */
   draining(): void {
     if (![...this.services].every(({ isDraining }) => isDraining)) return;
     this.#drainAt ??= performance.now();
@@ -109,8 +109,8 @@ export class Traffic {
   }
 
   #closeIdle(): void {
-    // `closeIdleConnections` skips connections that never had a request. `#sockets` lacks connections that were opened
-    // before `serve` was called. So both steps are needed.
+    // Both steps are needed. `closeIdleConnections` misses connections that never had a request. The loop over
+    // `#sockets` misses connections that were opened before `serve` was called.
     (this.#server as { closeIdleConnections?(): void }).closeIdleConnections?.();
     for (const socket of this.#sockets) socket.destroy();
   }
@@ -136,7 +136,7 @@ export class Traffic {
   #beginResponse(request: IncomingMessage, response: ServerResponse): void {
     if (this.#drainAt !== undefined) response.shouldKeepAlive = false;
     this.#begin(response, request.headers);
-    // A pipelined response that is still queued emits no `close` if the connection breaks, so watch the socket too.
+    // A queued (pipelined) response does not emit `close` when its connection breaks. So watch the socket too.
     if (response.socket === null)
       request.socket.once('close', () => this.#running.delete(response));
   }

@@ -19,8 +19,8 @@ export interface FileEnd {
 }
 
 /**
- * An append-only file of lines. Each method rejects if the disk fails. The file is then unchanged, except that its last
- * line may be incomplete.
+ * An append-only file of lines. Each method rejects on a disk error. A failed method leaves the file unchanged, except
+ * that the last line may be incomplete.
  */
 export class LogFile {
   readonly #disk: Disk;
@@ -71,7 +71,7 @@ export class LogFile {
     }
   }
 
-  /** Records the state of the file's last line. Call this after reading the file. */
+  /** Tells this object how the file ends: with a complete or an incomplete line. Call it after reading the file. */
   found(end: FileEnd): void {
     this.#bytes = end.wholeBytes;
     this.#isTorn = end.tornBytes > 0;
@@ -112,7 +112,7 @@ export class LogFile {
       await quietly(this.#disk.remove(path));
       throw error;
     }
-    // Ignore errors: some file systems cannot sync a folder. There, a power failure may undo the rename.
+    // Ignore errors, as some file systems cannot sync a folder. On those, a power failure may undo the rename.
     await quietly(this.#disk.syncFolderOf(this.#path));
   }
 

@@ -26,7 +26,7 @@ export const nodeDisk: Disk = {
     throw new Error('it is not a regular file');
   },
   async create(path, mode) {
-    // Remove the old file first. It could be a link that someone else created, and writing would follow that link.
+    // Remove any existing file first. It could be someone else's symbolic link, and a write would follow the link.
     await rm(path, { force: true });
     const handle = await open(path, 'wx', mode);
     try {
@@ -45,7 +45,7 @@ export const nodeDisk: Disk = {
       throw error;
     }
   },
-  // The wrapper delays the use of `rename`, so the bundle loads `node:fs/promises` only if a snapshot is used.
+  // Wrap `rename` in a function, so that the bundle does not load `node:fs/promises` until a snapshot is used.
   rename: (from, to) => rename(from, to),
   remove: (path) => rm(path, { force: true }),
   async syncFolderOf(path) {

@@ -24,16 +24,16 @@ export const flushIntervalMsDefault = 500;
 /** Minimum size of a file before it is compacted. Serf uses the same value. */
 export const compactBytesMinDefault = 128 * 1024;
 
-/** Serf's estimate of the bytes per member. A file is compacted when it grows to twice the estimated size. */
+/** Serf's estimate of the file size per member. A file is compacted at twice its estimated size. */
 const bytesPerNode = 128;
 
-/** Interval for retrying after a disk error (as in Serf), and for checking that the file still exists. */
+/** How long to wait before retrying after a disk error, as in Serf. Also how often to check that the file exists. */
 export const recoveryIntervalMs = 30_000;
 
 /** Maximum size of a snapshot. A larger file is refused, and nothing is appended beyond this size. */
 export const snapshotBytesMax = 1024 * 1024 * 1024;
 
-/** The permissions of a new file, as in Serf. A compacted file keeps the old file's permissions, unlike in Serf. */
+/** The permissions of a new file, as in Serf. Unlike Serf, Folkmoot keeps a file's permissions when compacting it. */
 const fileMode = 0o644;
 
 export interface SnapshotFileOptions extends FoldOptions {
@@ -45,7 +45,7 @@ export interface SnapshotFileOptions extends FoldOptions {
   note(note: Note): void;
   /** Returns the newest Lamport times seen so far, or `undefined` while the protocol engine is not running. */
   clocks(): SnapshotClocks | undefined;
-  /** The interval between writes. With a longer interval, a killed process loses more recent changes. */
+  /** The interval between writes. A killed process loses the changes since the last write. */
   readonly flushIntervalMs?: number;
   readonly compactBytesMin?: number;
 }
@@ -193,8 +193,8 @@ export class SnapshotFile {
   }
 
   /**
-   * The file size that triggers a compaction: Serf's threshold, but at least twice the size after the last compaction.
-   * Without that minimum, a file with long member names would be compacted all the time.
+   * The file size that triggers a compaction. Serf's formula is used, with one addition: the file must have doubled
+   * since the last compaction. Otherwise a file with long member names would be compacted all the time.
    */
   get #bytesMax(): number {
     return Math.max(
@@ -343,7 +343,7 @@ export class SnapshotFile {
   }
 }
 
-/** After this many bytes, reading stops if the file is clearly not a snapshot. */
+/** How many bytes to read before giving up on a file that is clearly not a snapshot. */
 const sniffedBytes = 1024 * 1024;
 
 /** Reads the file. If a read error occurs, the part that was already read is still used, as in Serf. */

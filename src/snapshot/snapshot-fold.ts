@@ -5,7 +5,7 @@ import { portMax } from '../model/default-ports.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import type { SnapshotRecord } from './snapshot-line.ts';
 
-/** The latest Lamport times that this node has seen, or 0 if none. Serf's clocks are these times plus 1. */
+/** The latest Lamport times that this node has seen, or 0 if none. Serf's clocks run 1 ahead of these times. */
 export interface SnapshotClocks {
   readonly memberTime: LamportTime;
   readonly eventTime: LamportTime;
@@ -89,20 +89,20 @@ export class SnapshotFold implements SnapshotClocks {
     }
   }
 
-  /** Whether a record from a line with no line break is safe to apply. A crash may have truncated that line. */
+  /** Whether a record is safe to apply although its line has no line break. A crash may have truncated that line. */
   isSafeIfCut(record: SnapshotRecord): boolean {
     switch (record.kind) {
       case 'alive':
       case 'failed':
-        // The port is complete if one more digit would exceed 65535. So 7946 is safe, but 794 may be truncated.
+        // The port may be truncated (794 from 7946). Accept it only if one more digit would make it exceed 65535.
         return record.address.port * 10 > portMax;
       case 'not-alive': {
-        // The name `web-1` could be a truncated `web-10`.
+        // The name may be truncated (`web-1` from `web-10`). Accept it only if no other known name starts with it.
         const known = [...this.nodes.keys(), ...this.failed.keys()];
         const meant = known.filter((name) => name.startsWith(record.name));
         return meant.length === 1 && meant[0] === record.name;
       }
-      // A truncated Lamport time is too low. Accept the time unless it would move the clock backwards.
+      // A truncated Lamport time would be too low, so accept only a time that does not move the clock backwards.
       case 'clock':
         return record.time >= this.memberTime;
       case 'event-clock':

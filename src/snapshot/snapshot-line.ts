@@ -17,9 +17,9 @@ export type SnapshotRecord =
   | { readonly kind: 'alive'; readonly name: string; readonly address: Address }
   /** The member left or failed. */
   | { readonly kind: 'not-alive'; readonly name: string }
-  /** The member at this address has failed. Written as a comment, so that Serf and older Folkmoot releases skip it. */
+  /** The member at this address has failed. The line is a comment, which Serf and older Folkmoot releases skip. */
   | { readonly kind: 'failed'; readonly name: string; readonly address: Address }
-  /** The latest Lamport time of one clock. Serf has three clocks: for joins and leaves, user events and queries. */
+  /** The latest time of one of Serf's three Lamport clocks: membership, user events or queries. */
   | { readonly kind: ClockKind; readonly time: LamportTime }
   /** This node left gracefully. All earlier lines are ignored, unless `rejoinAfterLeave` is set. */
   | { readonly kind: 'leave' };
@@ -33,7 +33,7 @@ export type ParsedLine =
   | { readonly kind: 'ignored' }
   | { readonly kind: 'faulty'; readonly fault: LineFault };
 
-/** Converts between text and bytes. It preserves names that are not valid UTF-8. See `wire/text.ts`. */
+/** Converts between text and bytes, without corrupting names that are invalid UTF-8. See `wire/text.ts`. */
 export interface TextCodec {
   encode(text: string): Uint8Array;
   decode(bytes: Uint8Array): string;
@@ -44,10 +44,10 @@ const failedPrefix = '# failed: ';
 /** Maximum length of a member name in the file, in UTF-16 units. Serf's own limit is 128 bytes. */
 export const nameUnitsMax = 4_096;
 
-/** Maximum size of a line that is read, without its line break. Every line that Folkmoot writes is shorter. */
+/** Maximum size of a line that can be read, not counting the line break. Folkmoot never writes a line this long. */
 export const lineBytesMax = 3 * nameUnitsMax + 128;
 
-/** Maximum Lamport time in a snapshot. It leaves a clock room to keep counting within the safe integers. */
+/** Maximum Lamport time in a snapshot. It is below `Number.MAX_SAFE_INTEGER`, so that clocks can keep counting. */
 export const snapshotTimeMax = lastLamportTime;
 
 /**
@@ -110,8 +110,8 @@ export function parseAddress(text: string): Address | undefined {
 }
 
 /**
- * Whether a member name is safe to write to the snapshot. A name that contains `alive: ` comes from a damaged file, in
- * which Serf appended a new line to an incomplete one.
+ * Whether a member name is safe to write to the snapshot. Names that contain `alive: ` are refused. Such a name is
+ * really two merged lines: Serf appended a new line to an incomplete line.
  */
 export function isRecordable(name: string): boolean {
   return (

@@ -16,7 +16,7 @@ export interface SnapshotState extends SnapshotClocks, FileEnd {
   readonly nodes: ReadonlyMap<string, Address>;
   /** The most recently failed members, in the order in which they failed. */
   readonly failed: ReadonlyMap<string, Address>;
-  /** Whether the file records that this node left gracefully, with no `alive` line after that. */
+  /** Whether this node left gracefully: the file has a `leave` line, and no `alive` line after it. */
   readonly left: boolean;
   /** The number of occurrences of each warning. */
   readonly warnings: ReadonlyMap<SnapshotWarning, number>;
@@ -75,12 +75,12 @@ export class SnapshotReplay {
     };
   }
 
-  /** Whether the file is not a snapshot at all. This is `false` for a snapshot that is only damaged. */
+  /** Whether the file is some other kind of file than a snapshot. A damaged snapshot still counts as a snapshot. */
   get isForeign(): boolean {
     if (this.#records > 0) return this.#faults > faultsPerRecordMax * this.#records;
     if (this.#faults > 0 || this.#hasComments || this.#tornBytes > tornFileBytesMax) return true;
     if (this.#wholeBytes > 0) return false;
-    // A crash can leave a snapshot that has only a partial first line, or only zero bytes.
+    // After a crash, a snapshot may consist of only a partial first line, or only NUL bytes.
     const head = this.#head.replace(/\0+$/, '');
     const isLineStart = lineStarts.some(
       (start) => start.startsWith(head) || head.startsWith(start),
@@ -105,7 +105,7 @@ export class SnapshotReplay {
     else this.#skip();
   }
 
-  /** Finishes the replay. A last line that has no line break may be truncated, so it is applied only if safe. */
+  /** Finishes the replay. A last line without a line break may be truncated; `isSafeIfCut` decides if it is used. */
   end(): void {
     if (this.#rest.length === 0) return;
     const parsed = this.#parse(this.#options.text.decode(this.#rest));
@@ -141,9 +141,9 @@ export class SnapshotReplay {
   }
 
   /**
-   * Parses a line, and tolerates whitespace that text editors add, such as CR LF. Invalid lines are trimmed and parsed
-   * again. Once trailing whitespace was found that way, all later lines are trimmed too. Until then, valid lines are
-   * not trimmed, because a member name may end with a space.
+   * Parses a line, and tolerates whitespace that text editors add, such as CR LF. A line is normally parsed untrimmed,
+   * because a member name may end with a space. An invalid line is trimmed and parsed again. If trimming its end makes
+   * the line valid, an editor has changed the file, and all later lines are trimmed too.
    */
   #parse(line: string): ParsedLine {
     const exact = parseLine(line);
@@ -166,10 +166,10 @@ export class SnapshotReplay {
   }
 }
 
-/** If a file has more than this many invalid lines for each valid line, it is not treated as a snapshot. */
+/** Maximum number of invalid lines per valid line. A file with more is not treated as a snapshot. */
 const faultsPerRecordMax = 100;
 
-/** A file with no valid line may be a snapshot that a crash damaged, but only up to this size. */
+/** Maximum size of a damaged snapshot that has no valid line. A larger file is not treated as a snapshot. */
 const tornFileBytesMax = 1024 * 1024;
 
 const headBytes = 256;

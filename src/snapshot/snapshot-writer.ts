@@ -14,7 +14,7 @@ import type { ClockKind, SnapshotRecord } from './snapshot-line.ts';
 import type { SnapshotState } from './snapshot-replay.ts';
 
 /**
- * Maximum length of the text that waits to be appended, in UTF-16 units. Beyond this length, the whole file is
+ * Maximum length of the text that waits to be appended, in UTF-16 units. If more text is waiting, the whole file is
  * rewritten (compacted) instead.
  */
 export const pendingUnitsMax = 1024 * 1024;
@@ -22,7 +22,7 @@ export const pendingUnitsMax = 1024 * 1024;
 /** The number of lines in each chunk when a compacted file is written. */
 const linesPerChunk = 512;
 
-/** The contents of a compacted file, while it is being written. */
+/** A compaction in progress: the text of the new file, and a way to undo the compaction. */
 export interface Compaction {
   /** The text of the file, in parts. */
   readonly text: Iterable<string>;
@@ -38,12 +38,11 @@ export class SnapshotWriter {
   readonly #addresses = new Map<string, Address>();
   #pending = '';
   #isIncomplete = false;
-  /** The last recorded Lamport times. Unlike those in `#file`, they are not reset when this node leaves. */
+  /** The last recorded Lamport times. When this node leaves, the times in `#file` are reset, but these are kept. */
   #seen: SnapshotClocks;
   #hasLeft = false;
   #refused = 0;
 
-  /** `state` is the state that was read from the existing file. */
   constructor(state: SnapshotState, options: FoldOptions) {
     this.#options = options;
     this.#file = new SnapshotFold(options);
@@ -55,7 +54,7 @@ export class SnapshotWriter {
     return this.#pending !== '';
   }
 
-  /** Whether lines were dropped because too many were pending. Only a compaction can then correct the file. */
+  /** Whether pending lines were dropped because there were too many. If so, only a compaction can repair the file. */
   get isIncomplete(): boolean {
     return this.#isIncomplete;
   }
@@ -93,7 +92,7 @@ export class SnapshotWriter {
         this.#failed(fact.name);
         return;
       case 'member-reaped':
-        // Unlike Serf, record the removal. Otherwise a member that is removed in the state `leaving` stays for ever.
+        // Record the removal, unlike Serf. Otherwise a member removed while `leaving` would stay in the file for ever.
         if (this.#file.nodes.has(fact.name) || this.#file.failed.has(fact.name)) {
           this.#record({ kind: 'not-alive', name: fact.name });
         }
@@ -113,7 +112,7 @@ export class SnapshotWriter {
     }
   }
 
-  /** Records the Lamport times that have advanced. After this node has left, only the join/leave clock is recorded. */
+  /** Records each Lamport clock that has advanced. Once this node has left, skips the event and query clocks. */
   seen(clocks: SnapshotClocks): void {
     const { memberTime, eventTime, queryTime } = this.#seen;
     this.#seen = {
@@ -138,7 +137,7 @@ export class SnapshotWriter {
     }
   }
 
-  /** Records that this node is leaving. After that, only the Lamport clock for joins and leaves is recorded. */
+  /** Records that this node is leaving. From then on, the event and query clocks are not recorded. */
   leave(): void {
     if (this.#hasLeft) return;
     this.#record({ kind: 'leave' });
@@ -159,7 +158,7 @@ export class SnapshotWriter {
     this.#append(later);
   }
 
-  /** Starts a compaction. Returns the current state, including pending changes, in as few lines as possible. */
+  /** Starts a compaction. The result describes the current state, with pending changes, in the fewest lines. */
   compact(): Compaction {
     const covered = this.take();
     const wasIncomplete = this.#isIncomplete;
@@ -180,14 +179,14 @@ export class SnapshotWriter {
     if (address !== undefined) this.#record({ kind: 'alive', name, address });
   }
 
-  /** Records a failure, but keeps the address. After this node restarts, the member may be the only one reachable. */
+  /** Records a member's failure, but keeps its address. After a restart, this node may have no other peer to join. */
   #failed(name: string): void {
     const address = this.#file.nodes.get(name);
     this.#record({ kind: 'not-alive', name });
     if (address !== undefined) this.#record({ kind: 'failed', name, address });
   }
 
-  /** Records a member's new address. Serf does not do this, and so contacts the old address after a restart. */
+  /** Records a member's new address. Serf does not, so a restarted Serf agent contacts the old address. */
   #moved(name: string, address: Address): void {
     const recorded = this.#file.nodes.get(name);
     if (recorded === undefined || sameAddress(recorded, address)) return;
@@ -214,7 +213,7 @@ export class SnapshotWriter {
   }
 
   #append(line: string): void {
-    // After dropped lines, append nothing more. A file with a gap would describe a state that never existed.
+    // Once lines have been dropped, stop appending. A file with a gap would describe a state that never existed.
     if (this.#isIncomplete) return;
     this.#pending += line;
     if (this.#pending.length <= pendingUnitsMax) return;
@@ -229,7 +228,7 @@ export class SnapshotWriter {
   #wholeFile(): readonly SnapshotRecord[] {
     const { nodes, failed, memberTime, eventTime, queryTime, left } = this.#file;
     const leave: readonly SnapshotRecord[] = left ? [{ kind: 'leave' }] : [];
-    // Without `rejoinAfterLeave`, write the leave line first, because on replay it cancels all earlier lines.
+    // Without `rejoinAfterLeave`, a `leave` line cancels all lines before it. So in that case it must come first.
     const { rejoinAfterLeave } = this.#options;
     return [
       ...(rejoinAfterLeave ? [] : leave),

@@ -30,7 +30,7 @@ export class MemberCoalescer {
     for (const [index, member] of event.members.entries()) {
       const before = this.#latest.get(member.name);
       const tags = event.kind === 'member-update' ? (event.previous[index] ?? noTags) : noTags;
-      // If several updates are combined, report the tags from before the first one.
+      // If several updates are combined, report the tags that the member had before the first update.
       const isSecond = kind === 'member-update' && before?.kind === kind;
       const previous = isSecond ? before.previous : tags;
       this.#latest.set(member.name, { kind, at, cause, member, previous });
@@ -38,7 +38,7 @@ export class MemberCoalescer {
     return true;
   }
 
-  /** Returns one combined event per kind, in order of first appearance, and empties the buffer. */
+  /** Empties the buffer, and returns one combined event per kind. The kinds are in order of first appearance. */
   flush(): readonly MemberEvent[] {
     const groups = new Map<MemberEventKind, Held[]>();
     for (const held of this.#latest.values()) {

@@ -1,4 +1,4 @@
-/** Coalesces user events as Serf does: it keeps the newest events of each name. */
+/** Coalesces user events as Serf does: for each event name, only the newest events are kept. */
 
 import type { LamportTime } from '../model/lamport.ts';
 

@@ -32,12 +32,12 @@ export interface Coalescer<T> {
 export const heldEventsMax = 4_096;
 
 /**
- * An RxJS operator for `member$` that combines a burst of events. It keeps only the last event of each member, and
- * emits one event per kind with all affected members. `at` and `cause` come from the latest combined event. For an
- * update, `previous` has the tags from before the burst.
+ * An RxJS operator for `member$` that combines a burst of events. It keeps only the last event of each member. It then
+ * emits one event per kind, which lists all affected members. `at` and `cause` come from the latest of the combined
+ * events. For an update, `previous` has the tags from before the burst.
  *
- * A member is omitted if its last emitted event had the same kind, unless the kind is `member-update`. Unlike Serf, the
- * operator does not repeat an update in later bursts.
+ * The operator never reports the same kind of event twice in a row for a member, except for `member-update`. Unlike
+ * Serf, the operator does not repeat an update in later bursts.
  */
 export function coalesceMembers(
   options: CoalesceOptions = {},

@@ -6,7 +6,7 @@ import type { Member, Tags } from '../model/member.ts';
 interface EventAbout {
   /** When the event happened, in Unix milliseconds by this node's clock. */
   readonly at: number;
-  /** The affected members, in their new state. For `member-reap`, in their last state. */
+  /** The affected members, as they are after the event. For `member-reap`, as they were before their removal. */
   readonly members: readonly Member[];
   readonly cause: Cause;
 }

@@ -127,8 +127,8 @@ export class MemberView {
       throw new Error('The subscribers of member$ cause member events without end.');
     }
     for (const update of updates) this.#pending.push(update);
-    // If this is a re-entrant call from a subscriber, leave the updates to the outer call. All subscribers then get the
-    // events in the same order.
+    // If a subscriber made this call from its callback, only queue the updates. The outer call applies them later, so
+    // that all subscribers get the events in the same order.
     if (this.#isUpdating) return;
     this.#isUpdating = true;
     try {
@@ -173,12 +173,12 @@ export class MemberView {
   }
 
   #takeCheckpoint(members: readonly Member[], at: number): void {
-    // For unchanged members, pass the stored object itself, so that `factsBetween` can skip them by identity.
+    // Reuse the stored object for each unchanged member. `factsBetween` can then skip that member with a `===` test.
     const records = members.map((member) => this.#knownAs(member) ?? member);
     for (const fact of factsBetween(this.#known, records, at)) this.#takeFact(fact);
     this.#cause = checkpointCause;
     for (const member of records) {
-      // The changes above should have made the stored record equal to the checkpoint's. If not, overwrite it.
+      // The stored record should equal the checkpoint's record at this point. If it still differs, overwrite it.
       if (this.#knownAs(member) !== undefined) continue;
       this.#known.set(member.name, shownRecord(member));
       this.#list(member.name, member);

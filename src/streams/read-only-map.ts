@@ -1,4 +1,4 @@
-/** A read-only view of a map. It shows later changes of the map, but not even a type cast makes it writable. */
+/** A read-only view of a map. The view reflects later changes to the map. Even a type cast cannot make it writable. */
 
 const inspect = Symbol.for('nodejs.util.inspect.custom');
 

@@ -33,7 +33,7 @@ export function stateObservable<T>(
       next: emit,
       complete: () => subscriber.complete(),
     });
-    // Check again, because the subscriber may have changed the value during the first emission.
+    // The subscriber may have changed the value during the first emission. If so, emit the new value.
     emit();
     return subscription;
   });

@@ -8,8 +8,8 @@ import type { LifecycleState, StatusChange } from '../model/status-change.ts';
 /** Converts facts (recorded changes) to changes of status. The facts must be passed in order. */
 export class StatusChanges {
   /**
-   * The previous status of each member that SWIM has just declared dead or left. The status change is delayed until the
-   * Serf layer reports whether that member has left or failed.
+   * Members that SWIM has just marked as dead or left, with their previous status. Their status change is emitted only
+   * once the Serf layer has decided between `left` and `failed`.
    */
   readonly #unsettled = new Map<string, LifecycleState>();
 
@@ -32,7 +32,7 @@ export class StatusChanges {
   }
 }
 
-/** Whether the SWIM layer has declared the member dead or left, but the Serf layer has not caught up yet. */
+/** Whether SWIM has marked the member as dead or left, while the Serf layer still lists it as alive or leaving. */
 function isUnsettled({ nodeState, memberState }: Member): boolean {
   const isUp = nodeState === 'alive' || nodeState === 'suspect';
   return !isUp && (memberState === 'alive' || memberState === 'leaving');

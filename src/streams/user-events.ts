@@ -6,9 +6,9 @@ import type { LamportTime } from '../model/lamport.ts';
 export interface UserEvent<T = Uint8Array> {
   readonly name: string;
   readonly payload: T;
-  /** The event's Lamport time. It is higher than that of all events that the sender had seen before sending. */
+  /** The event's Lamport time. It is higher than the time of every event that the sender had already seen. */
   readonly time: LamportTime;
-  /** Whether a newer event of the same name may replace this event. `false` for events from a push/pull sync. */
+  /** Whether a newer event with the same name may replace this one. `false` if it arrived in a push/pull sync. */
   readonly coalesce: boolean;
   /** When this node received the event, in Unix milliseconds. */
   readonly at: number;

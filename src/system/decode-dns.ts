@@ -9,8 +9,8 @@ export const dnsHeaderBytes = 12;
 const countOffsets = [4, 6, 8, 10];
 
 /**
- * Decodes a DNS message. Returns `undefined` if it is malformed or exceeds a limit. `recordsMax` limits the record
- * counts in the header. The dns-packet library trusts these counts, so a forged 100-byte message could cost 0.3 s.
+ * Decodes a DNS message. Returns `undefined` if it is malformed or exceeds a limit. `recordsMax` is checked before
+ * decoding, because dns-packet trusts the record counts in the header. A forged 100-byte message could take 0.3 s.
  */
 export function decodeDns(
   bytes: Uint8Array,

@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
 /**
- * The number of file descriptors that incoming connections may not use. They are reserved for files, outgoing
- * connections and a new thread. If descriptors ran out, Node.js would close new connections without telling anyone.
+ * The number of file descriptors that are reserved for files, outgoing connections and a new thread. Incoming
+ * connections may not use them. With no descriptors left, Node.js would silently close new connections.
  */
 export const descriptorsKept = 16;
 

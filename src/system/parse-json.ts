@@ -21,7 +21,7 @@ export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
   }
 }
 
-/** Comments are allowed only in JSON up to this length, because removing them takes a lot of memory. */
+/** Maximum length of a JSON text that may contain comments. Removing comments takes a lot of memory. */
 const lenientLengthMax = 4 * 1024 * 1024;
 
 /** Replaces comments, trailing commas and non-JSON whitespace with spaces. Error positions stay the same. */
@@ -50,7 +50,7 @@ function demandShallow(text: string): void {
   }
 }
 
-/** Matches whitespace that JSON forbids, such as no-break spaces. Matches whole strings too, to leave them intact. */
+/** Matches whitespace that JSON forbids, such as no-break spaces. Also matches strings, so that they can be skipped. */
 const textOrBlank = /"[^"\\]*(?:\\.[^"\\]*)*"?|[^\S\t\n\r ]/gs;
 
 function blanked(found: string): string {

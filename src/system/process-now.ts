@@ -1,7 +1,7 @@
 /**
  * A monotonic clock, in Unix milliseconds: the start time of the process plus the elapsed time. Member events get their
- * timestamps from this clock. Compare those timestamps with `processNow()`, because `Date` jumps when the system time
- * changes.
+ * timestamps from this clock. Compare those timestamps with `processNow()`, not with `Date.now()`, which jumps when the
+ * system time changes.
  */
 export function processNow(): number {
   return performance.timeOrigin + performance.now();

@@ -1,4 +1,4 @@
-/** Reads text files in UTF-8 or UTF-16. All files that users write are decoded here. */
+/** Reads text files in UTF-8 or UTF-16. Folkmoot uses this module for every file that a user has written. */
 
 import { isUtf8 } from 'node:buffer';
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
@@ -91,7 +91,7 @@ export function decodeText(bytes: Uint8Array): string {
   }
 }
 
-/** Detects the encoding from the byte-order mark. Without a mark, a zero byte in the first character means UTF-16. */
+/** Detects the encoding from the byte-order mark. Text without a mark is UTF-16 if its first or second byte is 0. */
 function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';

@@ -23,7 +23,7 @@ import { errorCode } from '../model/error-message.ts';
 export function replaceFile(path: string, content: string): void {
   const target = existing(() => realpathSync(path)) ?? path; // Preserve a symbolic link.
   const before = existing(() => statSync(target));
-  // Refuse to replace a device. As root, the rename could replace even /dev/null for the whole machine.
+  // Refuse to replace a device file. Otherwise a process that runs as root could even replace /dev/null.
   if (before !== undefined && !before.isFile() && !before.isDirectory())
     throw new Error(`${path} is not a regular file`);
   // Use an unusual suffix, so that the temporary file does not overwrite a user's file such as `PATH.new`.
@@ -37,7 +37,7 @@ export function replaceFile(path: string, content: string): void {
     rmSync(temporary, { force: true });
     throw error;
   }
-  // Ignore errors: some file systems cannot sync a folder. There, a power failure may bring the old file back.
+  // Ignore errors, as some file systems cannot sync a folder. On those, a power failure may undo the rename.
   quietly(() => syncFolder(dirname(target)));
 }
 
@@ -51,7 +51,7 @@ function writeWhole(path: string, content: string): void {
   }
 }
 
-/** Copies the owner and permissions. Failing to set the owner is ignored, because only root may do that. */
+/** Copies the owner and permissions. Only root may change the owner, so an error in that step is ignored. */
 function inherit(path: string, { mode, uid, gid }: Stats): void {
   quietly(() => chownSync(path, uid, gid));
   chmodSync(path, mode & 0o777);

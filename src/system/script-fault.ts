@@ -5,7 +5,7 @@ import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 /** Maximum number of bytes that Linux reads from a script's first line. */
 const firstLineBytesMax = 256;
 
-/** Tells the user what to fix in a script. Returns `undefined` if it finds no problem or cannot read the file. */
+/** Returns a message that says how to fix a script's `#!` line. `undefined` if the line is fine or unreadable. */
 export function scriptFault(path: string): string | undefined {
   const line = /^#![ \t]*(?<interpreter>[^\s]+)[^\r\n]*(?<lineEnd>\r?)/.exec(beginningOf(path));
   const { interpreter, lineEnd } = line?.groups ?? {};

@@ -9,8 +9,8 @@ export interface Signals {
 }
 
 /**
- * A signal that is repeated within this time is ignored. Under npm, one Ctrl-C arrives twice: once from the terminal,
- * and once forwarded by npm.
+ * How long after a signal a repeat of that signal is ignored. Under npm, one Ctrl-C arrives twice: once from the
+ * terminal, and once forwarded by npm.
  */
 const echoMs = 400;
 

@@ -3,14 +3,14 @@
 /** A job for the queue, written as a generator. The job may be paused at each `yield`. */
 export type SlicedJob = Generator<void, void, void>;
 
-/** Maximum time that jobs may run in one event loop tick. The time starts when a job first yields. */
+/** Maximum time that jobs may run in one event loop tick. It is measured from the first `yield` in that tick. */
 const sliceMs = 5;
 
 export class SlicedQueue {
   readonly #jobs: SlicedJob[] = [];
   #sliceEndsAt: number | undefined;
 
-  /** Queues a job, and starts it at once if the queue was empty. A job's error is rethrown; later jobs still run. */
+  /** Queues a job, and starts it if the queue was empty. An error in a job is rethrown, but later jobs still run. */
   add(job: SlicedJob): void {
     if (this.#jobs.push(job) === 1) this.#run();
   }

@@ -1,6 +1,6 @@
 /** Puts a timeout on the wait for an operation that may never complete, such as disk access. */
 
-/** Waits for `attempt`, but at most `timeoutMs`. A timeout is not an error. Rejects if `attempt` rejects in time. */
+/** Waits for `attempt`, or resolves after `timeoutMs`. Rejects only if `attempt` rejects before the timeout. */
 export async function within(timeoutMs: number, attempt: Promise<unknown>): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<void>((resolve) => {

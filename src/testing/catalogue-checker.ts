@@ -1,7 +1,7 @@
 /**
- * Checks a node's catalogue (its copy of every member's services) after each engine step. Each member's entry must
- * match a state that the member really had, and must never go back to an older state. The catalogue may hold only the
- * services of known members.
+ * Checks a node's catalogue (its copy of every member's services) after each engine step. The copy of a member's
+ * services must match a version that the member really had. The copy must never go back to an older version. The
+ * catalogue may hold only the services of known members.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -18,18 +18,18 @@ import {
 } from './catalogue-history.ts';
 import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
-/** If a catalogue has at most this many members, all of them are checked after every engine step. */
+/** Maximum number of members for which the whole catalogue is checked after every engine step. */
 const ownersSwept = 16;
 /**
- * If a catalogue has more than `ownersSwept` members, all of them are checked only once in this many engine steps. A
- * member whose services have changed is still checked at once.
+ * Number of engine steps between two checks of a whole catalogue, if it has more than `ownersSwept` members. In
+ * between, only the members whose services have changed are checked.
  */
 const stepsPerSweep = 64;
 
-/** The tag that shows that a member has a registry. The part after the colon is the epoch (run id) in base 36. */
+/** The tag that marks a member with a registry. Its value ends with `:` and the epoch (run id) in base 36. */
 const capabilityTag = 'rg';
 
-/** Changes to a node's own services. An entry with a `body` sets a service; `body: null` deletes it. */
+/** Changes to a node's own services. Each entry adds or replaces a service, or deletes it if `body` is `null`. */
 export type PutServices = readonly { readonly id: string; readonly body: Uint8Array | null }[];
 
 /** The node that a checker examines. */
@@ -50,20 +50,20 @@ export class CatalogueChecker {
   readonly #isFull: boolean;
   /** The version of each member's services at the previous check. */
   readonly #seen = new Map<string, OwnerHead>();
-  /** The last version of the services of each member that has left. Removed when the node forgets the member. */
+  /** For each member that has left, the last version of its services. Kept until the node forgets the member. */
   readonly #gone = new Map<string, OwnerHead>();
   /** The services that this node offered at the last check. */
   #own: ReadonlyMap<string, Uint8Array>;
   #ownHead: OwnerHead | undefined;
   #puts: Put[] = [];
-  /** Caches the epoch (the id of a registry's run) for each value of the `rg` tag. */
+  /** Maps each value of the registry tag `rg` to the epoch (run id) parsed from that value. */
   readonly #epochs = new Map<string, number>();
   #steps = 0;
   #problem: string | undefined;
 
   /**
-   * `known` holds the services from before an engine restart. With `isFull`, the services of all members are checked.
-   * Otherwise only the node's own services are checked, and recorded as the reference for the checks on other nodes.
+   * `known` holds the services from before an engine restart. `isFull` selects whether to check the services of all
+   * members, or only this node's own services.
    */
   constructor(
     node: CheckedNode,
@@ -161,7 +161,7 @@ export class CatalogueChecker {
     if (seen !== undefined && isBefore(head, seen)) {
       this.#fail(`went back from ${describeHead(seen)} to ${describeHead(head)}`);
     }
-    // A member that rejoins first appears with no services, in any epoch. Compare versions only once it has services.
+    // A member that has rejoined starts with no services (version 0). Skip this check until the member has services.
     const gone = this.#gone.get(owner);
     if (gone !== undefined && head.version > 0) {
       this.#gone.delete(owner);
@@ -230,7 +230,7 @@ export class CatalogueChecker {
     const state = stateOf(catalogue, head.owner);
     const problem = this.#history.record(head, state);
     if (problem !== undefined) this.#fail(problem);
-    // Apply the pending requests one by one, and stop at the first result that equals the node's current services.
+    // Find out how many pending requests the engine has applied: replay them until the result matches `state`.
     const wanted = new Map(this.#own);
     for (const [index, put] of [undefined, ...this.#puts].entries()) {
       if (put !== undefined) apply(wanted, put.changes);
@@ -242,7 +242,7 @@ export class CatalogueChecker {
     this.#fail(`offers ${describeState(state)} at ${describeHead(head)}, which was not asked for`);
   }
 
-  /** The services that this node will offer once the engine has applied all changes that the user requested. */
+  /** The services that this node will offer after the engine has applied all of the user's pending requests. */
   get wanted(): ReadonlyMap<string, Uint8Array> {
     const wanted = new Map(this.#own);
     for (const { changes } of this.#puts) apply(wanted, changes);

@@ -16,8 +16,8 @@ interface Holder {
 
 /**
  * Describes the first mismatch in the service catalogues of the live nodes, or returns `undefined`. Each node must
- * offer what the user registered, and all other nodes must have an exact copy. Nodes may keep the services of failed
- * members, but not of members that have left.
+ * offer exactly the services that the user registered there. All other nodes must have an exact copy of those services.
+ * A node may keep the services of a failed member, but must drop those of a member that has left.
  */
 export function differenceOfCatalogues(nodes: Iterable<SimulatedNode>): string | undefined {
   const holders = new Map<string, Holder>();
@@ -61,7 +61,7 @@ function differenceOfHeads(holder: Holder, owners: readonly Holder[]): string | 
     const own = owner.catalogue.self;
     const seen = holder.catalogue.head(own.owner);
     if (seen?.epoch === own.epoch && seen.version === own.version) continue;
-    // If the member has no services (version 0), ignore a different epoch (run id).
+    // For a member with no services (version 0), the epoch (the id of its registry's run) may differ.
     if (own.version === 0 && (seen?.version ?? 0) === 0) continue;
     return `${holder.node.id} knows ${describeHead(seen)} of ${describeHead(own)}`;
   }
@@ -78,7 +78,7 @@ function differenceOfStates(holder: Holder, owners: readonly Holder[]): string |
   return undefined;
 }
 
-/** Describes services that a node should have dropped, because their member is gone or has no registry. */
+/** Describes services that a node wrongly keeps: those of a member that is gone or has no registry. */
 function leftover(
   { node, catalogue }: Holder,
   there: { readonly holders: ReadonlyMap<string, Holder>; readonly paused: ReadonlySet<string> },

@@ -48,7 +48,7 @@ export function stateOf(catalogue: CatalogueView, owner: string): OwnerState {
   return new Map(delta.entries.map((entry) => [entry.id, entry]));
 }
 
-/** Whether version `a` is older than `b`. The epoch, which identifies one run of a registry, is compared first. */
+/** Whether version `a` is older than `b`. Compares the epochs (ids of a registry's runs) first, then the versions. */
 export function isBefore(
   a: Pick<OwnerHead, 'epoch' | 'version'>,
   b: Pick<OwnerHead, 'epoch' | 'version'>,

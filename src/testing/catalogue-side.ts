@@ -16,13 +16,13 @@ import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
 /**
  * The probability that the main thread reads the catalogue changes after an engine step. The value is low, so that
- * tests often crash an engine before its changes were read.
+ * unread changes are common when a test crashes an engine.
  */
 const readRate = 0.05;
 
 /**
- * Selects how much of a node's catalogue is checked. `own` checks only the node's own services, and records them as the
- * reference for the checks on other nodes.
+ * Selects how much of a node's catalogue is checked. `own` checks only the node's own services. It still records those
+ * services, so that the copies on other nodes can be compared with them.
  */
 export type CatalogueChecks = 'all' | 'own' | 'none';
 
@@ -64,7 +64,7 @@ export class CatalogueSide {
     return this.#problem ?? this.#checker.problem;
   }
 
-  /** The services that this node will offer once the engine has applied all changes that the user requested. */
+  /** The services that this node will offer after the engine has applied all of the user's pending requests. */
   get wanted(): ReadonlyMap<string, Uint8Array> {
     return this.#checker.wanted;
   }
@@ -75,8 +75,8 @@ export class CatalogueSide {
   }
 
   /**
-   * Returns the settings with which a new process opens its catalogue. `epoch` identifies this run of the process. It
-   * is the current time in ms, plus 1 if the previous run had the same value.
+   * Returns the settings with which a new process opens its catalogue. `epoch` identifies this run of the process. Its
+   * value is the current time in ms, plus 1 if that would repeat the previous run's epoch.
    */
   opening(limits: CatalogueLimits, wallMs: number): CatalogueStart {
     this.#limits = limits;
@@ -92,9 +92,9 @@ export class CatalogueSide {
   }
 
   /**
-   * Returns the state for a restarted engine, taken from the main thread's copy. The old engine may have lost the
-   * latest changes, so the caller must send the returned `services` again in a `put-services` command. `without` lists
-   * the services that the user deregistered while no engine was running.
+   * Returns the start state for a restarted engine, built from the main thread's copy of the catalogue. That copy may
+   * lack the latest changes. So the caller must send the returned `services` in a `put-services` command. `without`
+   * lists the services that the user deregistered while no engine was running.
    */
   resuming(
     without: readonly string[] = [],
@@ -211,7 +211,7 @@ export class CatalogueSide {
     const reported = this.#known.get(owner);
     const head = catalogue.head(owner);
     const state = stateOf(catalogue, owner);
-    // If the member has no services (version 0), the epochs may differ: the engine need not report that change.
+    // For a member with no services (version 0), the engine need not report a new epoch (run id). So ignore the epoch.
     const isNothing = (reported?.head.version ?? 0) === 0 && (head?.version ?? 0) === 0;
     const isSame = reported?.head.epoch === head?.epoch && reported?.head.version === head?.version;
     if ((isSame || isNothing) && sameState(reported?.state ?? nothing, state)) return;
@@ -222,8 +222,8 @@ export class CatalogueSide {
   }
 
   /**
-   * Applies the unread changes in which a member was added, was removed or got a new epoch (restarted its registry). On
-   * a real node, the main thread never lags behind on these, because they arrive together with the membership changes.
+   * Updates the main thread's copy for each member that was added, was removed or restarted its registry (new epoch). A
+   * real node's main thread learns of such changes at once, together with the membership changes.
    */
   #agreeOnEpochs(catalogue: CatalogueView): void {
     for (const owner of this.#unreadMarks) {

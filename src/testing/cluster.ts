@@ -144,8 +144,8 @@ export class Cluster implements World<SimulatedNode> {
   }
 
   /**
-   * Advances virtual time to `time`, and handles all events that are due by then. `isHeldUp` is called after each
-   * event. If it returns `true`, this method stops early and returns `false`.
+   * Advances virtual time to `time`, and handles all events that are due by then. Calls `isHeldUp` after each event. If
+   * `isHeldUp` returns `true`, this method stops early and returns `false`.
    */
   runTo(time: number, isHeldUp: () => boolean = never): boolean {
     const queue = this.#queue;

@@ -23,7 +23,7 @@ export class CommandTable {
   readonly #open = new Map<number, OpenCommand>();
   #last = 0;
 
-  /** Reserves the command ids below `first` for callers that assign their own ids. */
+  /** Makes generated command ids start above `first`. Lower ids stay free for callers that choose their own ids. */
   keepBelow(first: number): void {
     this.#last = Math.max(this.#last, first);
   }

@@ -54,7 +54,7 @@ interface Truth {
   readonly live: ReadonlyMap<string, SimulatedNode>;
   /** For each live node, the member record that the node keeps about itself. */
   readonly own: ReadonlyMap<string, Member>;
-  /** The names of paused nodes. The check accepts any status for them. */
+  /** The names of paused nodes. Other nodes may see a paused node in any status. */
   readonly open: ReadonlySet<string>;
 }
 
@@ -85,7 +85,7 @@ function differenceOf(node: SimulatedNode, truth: Truth): string | undefined {
     const said = describeDifference(seen, self);
     if (said !== undefined) return `${node.id} sees ${name} ${said}`;
   }
-  // Check the listed members that are not live. If the node lists only the live nodes, there are none.
+  // All live nodes are listed correctly. Any other listed member must be paused, or be listed as left or failed.
   if (members.size === truth.own.size) return undefined;
   for (const [name, seen] of members) {
     if (seen.memberState === 'none' || truth.own.has(name) || truth.open.has(name)) continue;

@@ -10,7 +10,7 @@ export const linkRulesMax = 256;
 
 /** The delay before a lost TCP segment is sent again (Linux's minimum). The delay doubles with each further loss. */
 const retransmissionTimeoutMs = 200;
-/** Maximum number of retransmissions of one TCP segment. More are pointless, because the stream has timed out. */
+/** Maximum number of retransmissions of one TCP segment. After this many, the stream has timed out anyway. */
 const retransmissionsMax = 8;
 
 /** A direction of traffic, given as the indexes of the sending and the receiving node. */

@@ -47,7 +47,7 @@ export abstract class NetworkedNode extends ObservedNode {
     return isShared ? this.world.sharedWire : undefined;
   }
 
-  /** Decodes a datagram, and caches the result on it. The result is reused if the encryption keys are the same. */
+  /** Decodes a datagram. The result is cached in `datagram.opened`, and reused by nodes with the same keys. */
   protected open(datagram: Datagram): OpenedPacket {
     const { security } = this;
     const { opened } = datagram;
@@ -67,7 +67,7 @@ export abstract class NetworkedNode extends ObservedNode {
     return readStream({ bytes, cutAt, security, isDialer });
   }
 
-  /** Decodes a datagram, ignoring any cached result. A datagram with `parts` has no bytes, so the parts are used. */
+  /** Decodes a datagram without using the cached result. Reads `parts` if it is set, and otherwise `bytes`. */
   #openAnew({ bytes, parts, checksum }: Datagram): OpenedPacket {
     const { security } = this;
     if (parts === undefined) return openPacket(bytes, security);

@@ -8,7 +8,7 @@ export function quantise(ms: number): number {
   return Math.ceil(ms / timeQuantumMs) * timeQuantumMs;
 }
 
-/** The start time of all clocks: 1 January 2026. A real date tests the calculations with realistic timestamps. */
+/** The start time of all clocks: 1 January 2026. With a real date, the code under test gets realistic timestamps. */
 export const epochMs = Date.UTC(2026, 0, 1);
 
 export class NodeClock {
@@ -23,8 +23,8 @@ export class NodeClock {
   }
 
   /**
-   * The time that the node reads from this clock at virtual time `time`. An engine must never see time go backwards. So
-   * after a backward jump, the result stays the same until the clock has caught up.
+   * The time that the node reads from this clock at virtual time `time`. The result never decreases, as engines
+   * require. After a backward jump, the result stays the same until the clock has caught up.
    */
   read(time: number): number {
     const reading = this.wall(time);
@@ -32,12 +32,12 @@ export class NodeClock {
     return this.#latest;
   }
 
-  /** Forgets the highest reading, so that a restarted process can see an earlier time after a backward jump. */
+  /** Lets {@link read} go back to the clock's raw time. A restarted process may see an earlier time than before. */
   forget(now: number): void {
     this.#latest = this.wall(now);
   }
 
-  /** The clock's uncorrected time. Unlike the result of {@link read}, it decreases when the clock jumps back. */
+  /** The clock's raw time. It decreases when the clock jumps back, whereas {@link read} never decreases. */
   wall(time: number): number {
     return this.#base + (time - this.#since) * this.#rate;
   }

@@ -11,25 +11,25 @@ export interface Datagram {
   readonly sender: string;
   readonly from: Address;
   readonly size: number;
-  /** The encoded datagram. Unused if `parts` is set, which holds the parts of a compound message instead. */
+  /** The encoded datagram. Unused if the datagram is a compound message that is passed in `parts`. */
   readonly bytes: Uint8Array;
   readonly parts: readonly Uint8Array[] | undefined;
   readonly checksum: boolean;
-  /** The decoded packet, cached with the keys that were used. Saves decoding it again for duplicates and checks. */
+  /** The decoded packet and the keys that decoded it. Cached for duplicate deliveries and for invariant checks. */
   opened: { readonly with: Security; readonly packet: OpenedPacket } | undefined;
 }
 
-/** A stream that a node has opened, with its request. */
+/** A TCP connection that a node has opened, together with the request that it sent. */
 export interface SimulatedStream<Node = unknown> {
   readonly dialler: Node;
-  /** How often the connecting node had been started. If it restarts again, the reply is dropped. */
+  /** The connecting node's start count when it opened the stream. If that node restarts, the reply is dropped. */
   readonly diallerEpoch: number;
   readonly listener: Node;
   readonly exchange: number;
   readonly from: Address;
   readonly request: Uint8Array;
   readonly expectsReply: boolean;
-  /** Set if the stream stays open as an idle connection (a tether): the id that the connecting node gave to it. */
+  /** The id that the connecting node gave this stream, if it stays open as a tether (an idle TCP connection). */
   readonly tether: number | undefined;
 }
 
@@ -40,7 +40,7 @@ export type ExchangeOutcome =
 
 interface AtNode<Node> extends Scheduled {
   readonly node: Node;
-  /** The node's number of starts when the event was scheduled. After a restart, the event is ignored. */
+  /** The node's start count when this event was scheduled. The event is ignored if the node has restarted since. */
   readonly epoch: number;
 }
 

@@ -39,7 +39,7 @@ export type Expectation =
 
 /** One step of a scenario. Nodes are identified by id; times are in virtual ms. */
 export type Operation =
-  /** Starts `count` new nodes, continuing the numbering `n1`, `n2`, … They join `via` (default: the first node). */
+  /** Starts `count` nodes, with the next ids of `n1`, `n2`, … They join the node `via` (default: the first node). */
   | {
       readonly kind: 'start-many';
       readonly count: number;

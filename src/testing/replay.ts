@@ -21,7 +21,7 @@ import { codec } from '../wire/codec.ts';
 
 /** One input of a replay, and its effects. */
 export interface ReplayStep {
-  /** The sequence number of the input. The first input that the recorded engine ever processed has number 1. */
+  /** The sequence number of the input, counted from 1 since the recorded engine started. */
   readonly number: number;
   /** The time on the clock of the recorded engine, in ms since the Unix epoch. */
   readonly at: number;
@@ -61,7 +61,7 @@ export interface ReplayResult {
 
 /**
  * Replays a recording from `node.recording()`. The replay is exact if the same Folkmoot version made the recording. If
- * this version behaves differently, the result has the membership changes from the recording, and `mismatchAt` says
+ * the running version behaves differently, the membership changes are copied from the recording, and `mismatchAt` says
  * where the difference starts.
  *
  * @throws FolkmootError `ERR_OPTION` if the bytes are not a recording.
@@ -71,7 +71,7 @@ export function replay(recording: Uint8Array, options: ReplayOptions = {}): Repl
   if (read.dropped > 0) return byFacts(read, options);
   const trial = byEngine(read, {});
   const { mismatchAt, mismatch } = trial;
-  // After a mismatch, the recorded inputs do not fit the new engine, because they answer the old engine's messages. So
+  // After a mismatch, the remaining inputs are useless: they reply to messages that only the recorded engine sent. So
   // take the membership changes (facts) from the recording instead.
   if (mismatch === 'facts' || mismatch === 'outputs')
     return { ...byFacts(read, options), mismatchAt, mismatch };

@@ -17,7 +17,7 @@ export interface ScenarioReport {
   readonly time: number;
   /** The number of packets, streams and timers handled. */
   readonly steps: number;
-  /** How long each `expect` operation waited for its condition, in virtual ms. The order is that of the operations. */
+  /** How long each `expect` operation waited for its condition, in virtual ms and in scenario order. */
   readonly waitsMs: readonly number[];
   readonly simulation: Simulation;
 }
@@ -42,7 +42,7 @@ export function runScenario(scenario: Scenario, options: SimulationOptions = {})
   };
 }
 
-/** Applies the operations of a scenario to an existing simulation, one at a time. Remembers the latest `mark`. */
+/** Applies the operations of a scenario to an existing simulation, one at a time. */
 export class ScenarioRun {
   readonly #simulation: Simulation;
   readonly #waitsMs: number[] = [];

@@ -18,7 +18,7 @@ import type { OpenedPacket } from '../wire/packet.ts';
 /** Maximum number of cached messages. When the cache is full, it is cleared. */
 export const sharedMessagesMax = 262_144;
 
-/** The size of the dummy buffer. A slice of it replaces a compound message, so that no bytes have to be copied. */
+/** The size of the dummy buffer. Slices of this buffer stand in for compound messages, which avoids copying bytes. */
 const blankBytes = 65_536;
 
 const checksumBytes = 5;
@@ -83,8 +83,8 @@ export class SharedWire {
   }
 
   /**
-   * Returns the parts of the compound message that a dummy buffer from {@link SharedWire.codec} stands for. Returns
-   * `undefined` if `message` is a real message, or if its parts were already returned.
+   * Takes a dummy buffer from {@link SharedWire.codec}, and returns the parts of the compound message that it replaces.
+   * This works only once per buffer. Returns `undefined` for later calls, and for a real message.
    */
   partsOf(message: Uint8Array): readonly Uint8Array[] | undefined {
     const parts = this.#compounds.get(message);

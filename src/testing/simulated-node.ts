@@ -36,7 +36,7 @@ import type { SimulatedEngine, World } from './world.ts';
 
 type TetherClosed = Extract<Input, { kind: 'tether-closed' }>;
 
-/** If a node's timer fires more often than this without time advancing, the simulation fails as a livelock. */
+/** Maximum number of times that a node's timer may fire at one virtual time. More is reported as a livelock. */
 const stepsAtOneInstantMax = 1_000;
 /** The first id for commands from the simulator. Lower ids are reserved for commands from the simulated process. */
 const ownCommandsFrom = 2 ** 40;
@@ -119,7 +119,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
 
   take(options: EngineOptions, engine: SimulatedEngine): void {
     this.engine = engine;
-    // If the engine resumes from a checkpoint, `begin` creates the checker, once the first step has loaded the state.
+    // When resuming from a checkpoint, the engine has no state until its first step. So `begin` creates the checker.
     this.#checker = options.resume === undefined ? this.#newChecker(options, engine) : undefined;
     this.#trace('start', `${options.name} at ${formatAddress(options.advertise)}`);
   }
@@ -138,8 +138,8 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   /**
-   * Ends the process abruptly, without a graceful leave. Returns the incoming streams that the kernel closes as a
-   * result. With `host-down`, returns no streams, because the kernel is down too.
+   * Ends the process abruptly, without a graceful leave. Returns the incoming streams that the kernel then closes. If
+   * `reason` is `host-down`, the kernel is down too and closes nothing, so the result is empty.
    */
   stop(reason: DownReason): readonly SimulatedStream<SimulatedNode>[] {
     this.down = reason;
@@ -192,7 +192,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     return pending;
   }
 
-  /** Passes the simulated process's answer to a request from the engine. */
+  /** Gives the engine the answer to one of its requests. The answer comes from the simulated process. */
   answer(answer: Extract<Input, { kind: 'verdict' | 'check-outputs' }>): void {
     this.#step(answer);
   }
@@ -325,7 +325,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#streams.set(stream, connection);
     if (read.kind === 'message') {
       this.#trace('stream', `<- ${dialler.id} ${read.message.kind} (${request.length} B)`);
-      // Deliver the request even if the sender has stopped since, as a real socket does.
+      // Like a real socket, deliver the request even if the sender has stopped in the meantime.
       this.#step({ kind: 'stream-request', stream, from, message: read.message });
       return;
     }

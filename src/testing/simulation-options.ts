@@ -33,7 +33,7 @@ export interface SimulationOptions {
   readonly compression?: boolean;
   /** The order in which a node handles input and timers after its process was paused. Default `draining`. */
   readonly driver?: DriverStyle;
-  /** Which invariants are checked after each step. Default `all`. Use `sampled` for thousands of nodes. */
+  /** Selects which invariants are checked after each step. Default `all`. Use `sampled` for thousands of nodes. */
   readonly checks?: CheckMode;
   /**
    * Whether every packet is really encoded and decoded. If false, messages are passed directly where possible, which is
@@ -52,7 +52,7 @@ export interface SimulationOptions {
 
 /** The options for starting a node. */
 export interface StartOptions {
-  /** The node's id in the simulation. Default: its name, or else the next of `n1`, `n2`, … */
+  /** The node's id in the simulation. Default: `name` if given, otherwise the next of `n1`, `n2`, … */
   readonly id?: string;
   /** The node's name in the cluster. Default: its id. */
   readonly name?: string;
@@ -76,8 +76,8 @@ export interface StartOptions {
 /** The options for starting a stopped node again. */
 export interface RestartOptions {
   /**
-   * What the restarted node remembers. `checkpoint`: the state from when it stopped, as after a restart of the worker
-   * thread. `none` (default): nothing, like a new process with the same name.
+   * What the restarted node remembers. With `none` (default), it remembers nothing, like a new process with the same
+   * name. With `checkpoint`, it keeps the state that it had when it stopped, as when only the worker thread restarts.
    */
   readonly memory?: 'checkpoint' | 'none';
   /** The ids of services that the user deregistered while the node was down. Used only with `memory: 'checkpoint'`. */

@@ -41,8 +41,8 @@ export function answersTo(questions: readonly Question[], service: MdnsService):
 }
 
 /**
- * Encodes a response. A legacy client (RFC 6762, section 6.7) expects the response to repeat the id and the questions
- * of its query. Pass these as `legacy`.
+ * Encodes a response. For a legacy client (RFC 6762, section 6.7), pass the id and the questions of its query as
+ * `legacy`. Such a client expects the response to repeat them.
  */
 export function responseOf(
   answers: readonly Answer[],
@@ -72,7 +72,7 @@ function answersToOne({ name, type }: Question, service: MdnsService): readonly 
     return [{ type: 'PTR', name: all, ttl, data: instance }, ...instanceRecords(service)];
   }
   if (!sameName(name, instance)) return [];
-  // For a PTR question, return all records. Serf's agents ask for PTR whichever record they are missing.
+  // Answer a PTR question with all records. Serf's agents send a PTR question when they lack any record.
   return instanceRecords(service).filter((record) => isAny || record.type === type);
 }
 
@@ -92,7 +92,7 @@ function instanceRecords(service: MdnsService): readonly Answer[] {
   ];
 }
 
-/** Builds this node's mDNS instance name. As in Serf, each dot starts a new DNS label. Long labels are truncated. */
+/** Builds this node's mDNS instance name. As in Serf, dots split the node name into labels. Long labels are cut. */
 function instanceName({ cluster, nodeName }: MdnsService): string {
   const labels = nodeName.split('.').filter((label) => label !== '');
   return [...labels.map(cutLabel), serviceName(cluster)].join('.');

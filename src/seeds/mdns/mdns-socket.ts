@@ -79,8 +79,8 @@ export class MdnsSocket {
 }
 
 /**
- * Returns the address to bind: if possible the multicast address, which keeps out unicast packets from other networks.
- * Returns `undefined` (all addresses) where that is impossible: on Windows, and for IPv6 without an interface name.
+ * Returns the address to bind. Prefers the multicast address, which keeps out unicast packets from other networks. On
+ * Windows, and for IPv6 without an interface name, that cannot be bound. Then returns `undefined` (all addresses).
  */
 function listenAt(family: Family, name: string | undefined): string | undefined {
   if (process.platform === 'win32' || (family === 'IPv6' && name === undefined)) return undefined;

@@ -39,7 +39,7 @@ export interface MdnsStats {
 /** Finds members of the same cluster, and answers other nodes that search for this cluster. */
 export interface Mdns {
   readonly stats: MdnsStats;
-  /** The requested IP families that cannot be used, each with the reason. */
+  /** The IP families that were requested but are unavailable. Each entry includes the reason. */
   readonly missing: readonly string[];
   /** Returns the addresses of the other members that have answered. */
   readonly lookUp: LookUp;

@@ -13,7 +13,7 @@ interface Waiter {
 
 export class Pump {
   readonly #cluster: Cluster;
-  /** Called after a server's code has run. If this function throws, all pending waits reject with the error. */
+  /** A check that runs after a server's code has run. If the check throws, all pending waits reject with its error. */
   readonly #check: () => void;
   readonly #waiters = new Set<Waiter>();
   #hasRun = false;
@@ -75,7 +75,7 @@ export class Pump {
       if (this.#cluster.now < waiter.end && !waiter.isDone()) continue;
       this.#waiters.delete(waiter);
       waiter.resolve();
-      // The test's code resumes here, so let it run before virtual time advances.
+      // Resolving the wait resumes the test's code. Let that code run before virtual time advances.
       this.#hasRun = true;
     }
   }

@@ -21,7 +21,7 @@ export class ReplacedProperties {
     Object.defineProperty(target, key, { value, writable: true, configurable, enumerable });
   }
 
-  /** Replaces a property with a getter. Use it for a value that depends on who reads it. */
+  /** Replaces a property with a getter. Use this when different simulated processes must see different values. */
   replaceGetter(target: object, key: string, get: () => unknown): void {
     const { enumerable } = this.#note(target, key, get);
     Object.defineProperty(target, key, { get, configurable: true, enumerable });
@@ -31,7 +31,7 @@ export class ReplacedProperties {
     const replaced = this.#replaced.toReversed();
     this.#replaced = [];
     for (const { target, key, before, now } of replaced) {
-      // Do not restore a property that other code, such as a test runner's fake timers, has replaced since.
+      // Skip a property that other code has replaced in the meantime, such as a test runner with fake timers.
       if (!isStill(Object.getOwnPropertyDescriptor(target, key), now)) continue;
       if (before === undefined) Reflect.deleteProperty(target, key);
       else Object.defineProperty(target, key, before);

@@ -40,7 +40,7 @@ export interface ServerParts<App> {
   /** The functions of `ProcessWorld` that all servers share. */
   readonly world: Pick<ProcessWorld, 'lookUp' | 'running'>;
   readonly others: () => readonly string[];
-  /** Returns the server to join in attempt number `tried`. If `seed` is `undefined`, there is no automatic join. */
+  /** Picks the server to join. `tried` counts the attempts. Without this function, there is no automatic join. */
   readonly seed: ((tried: number) => string | undefined) | undefined;
   readonly crashed: (error: unknown) => void;
 }

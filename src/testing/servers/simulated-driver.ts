@@ -1,4 +1,4 @@
-/** Does the I/O of an engine on a simulated machine, as {@link ../../workers/driver.ts} does with real sockets. */
+/** Does an engine's I/O on a simulated machine. On a real node, {@link ../../workers/driver.ts} does this. */
 
 import type { CatalogueView } from '../../catalogue/view.ts';
 import type { CoordinateView } from '../../coordinates/proximity.ts';
@@ -109,7 +109,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   }
 
   farewell(): void {
-    // Nothing to do. This call tells peers that a worker thread is ending, and simulated engines have no thread.
+    // Nothing to do. A real driver tells peers here that its worker thread is ending. A simulation has no threads.
   }
 
   /** Simulates closing the node's sockets. */
@@ -129,7 +129,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   heard(output: Output): boolean {
     if (isCarried(output)) return false;
     const emit = (): boolean => this.#emit(output);
-    // A command's result wakes the user's code, so use `run`, which stops virtual time while that code runs.
+    // The user's code continues when a command is answered. Unlike `enter`, `run` stops virtual time for that code.
     return output.kind === 'answered' ? this.#process.run(emit) : this.#process.enter(emit);
   }
 

@@ -53,7 +53,7 @@ export interface UntilOptions {
 export interface SettleOptions {
   /** Virtual ms after which the wait fails. Default 600,000. */
   readonly withinMs?: number;
-  /** Extra virtual ms to run after the servers agree on the members, so that their code can react. Default 10,000. */
+  /** Virtual ms to keep running after the servers agree on the members, so their code can react. Default 10,000. */
   readonly quietMs?: number;
 }
 
@@ -71,7 +71,10 @@ export async function startCluster<App>(
 
 /** A simulated cluster whose servers run your own code. Create it with {@link startCluster}. */
 export class TestCluster<App> {
-  /** Injects partitions, packet loss, delays, pauses and clock errors. Only clock errors survive {@link settle}. */
+  /**
+   * Injects partitions, packet loss, delays, pauses and clock errors. Calling {@link settle} ends these faults, except
+   * for clock errors.
+   */
   readonly faults: Faults;
   readonly #cluster: Cluster;
   readonly #network: LinkConditions;

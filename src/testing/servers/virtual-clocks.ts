@@ -21,7 +21,7 @@ export function virtualDateNow(before: () => number): () => number {
   return () => wallClock() ?? before();
 }
 
-/** Simulates `performance.now`. Adding the result to `performance.timeOrigin` causes no rounding error. */
+/** Simulates `performance.now`. The sum `performance.timeOrigin + performance.now()` has no rounding error. */
 export function virtualPerformanceNow(before: () => number): () => number {
   return () => {
     const process = currentProcess();

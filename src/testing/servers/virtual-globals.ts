@@ -33,7 +33,7 @@ const {
 /** How long the simulated timers and clocks stay installed after their last use. Each reinstall costs 0.1 ms. */
 const lingerMs = 20;
 
-/** Unlike `import`, `require` gives writable module objects. `syncBuiltinESMExports` applies changes to imports. */
+/** Built-in modules can be patched only through `require`. `syncBuiltinESMExports` then updates their ES exports. */
 const require = createRequire(import.meta.url);
 
 const globals = new ReplacedProperties();

@@ -1,4 +1,4 @@
-/** Replaces `lookup` of `node:dns/promises` for simulated processes. It resolves only simulated servers' names. */
+/** Replaces `lookup` of `node:dns/promises` in simulated processes. Only the names of simulated servers resolve. */
 
 import type { lookup } from 'node:dns/promises';
 

@@ -8,7 +8,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Random } from '../../model/random.ts';
 import { VirtualTimer } from './virtual-timer.ts';
 
-/** If a process runs more event loop ticks than this without time advancing, it counts as an endless loop. */
+/** Maximum number of event loop ticks at one virtual time. A process that runs more is in an endless loop. */
 const ticksAtOneInstantMax = 100_000;
 
 /** What a process needs from the simulation. */
@@ -59,7 +59,7 @@ export class VirtualProcess {
     return this.#isOver;
   }
 
-  /** Calls `work` in this process. Virtual time stands still until the code finishes or waits. */
+  /** Calls `work` in this process. Virtual time stands still until `work` finishes or waits. */
   run<T>(work: () => T): T {
     this.world.running();
     return this.enter(work);

@@ -53,7 +53,7 @@ function waited<T>(
   });
 }
 
-/** Simulates the promise version of `setInterval`. Ticks that occur while the consumer is busy are delivered later. */
+/** Simulates the promise version of `setInterval`. While the consumer is busy, ticks are queued. */
 async function* ticks<T>(
   process: VirtualProcess,
   ms: number,
