@@ -1,17 +1,17 @@
 /**
  * Runs a whole cluster in one process, with one seed and a virtual clock, so that every run can be repeated.
  *
- * Only the driver (sockets and timers) is simulated. Each node is a real `Engine` with real packets and streams. One
- * queue, ordered by time and sequence number, decides what happens next. Virtual time is a multiple of 1/64 ms, so
- * adding it to a Unix time is exact. Each node derives its own random generators from the seed and its id. A small
- * change to a scenario therefore leaves most of the run unchanged, so a failing scenario can be shrunk.
+ * Only sockets and timers are simulated. Each node is a real `Engine`. One queue, ordered by time and sequence number,
+ * decides what happens next. Virtual time advances in multiples of 1/64 ms, to avoid rounding errors.
  *
- * Three alternatives were rejected. Worker threads would make the order of events depend on the host. A model of CPU
- * time adds nothing, because pauses are already modelled. Running the real driver on mocked timers and sockets would
- * need a fake for each Node.js API, and would give no control over the order of events.
+ * Each node has its own random generators, seeded from the simulation's seed and the node's id. So a small change to a
+ * scenario leaves most of the run unchanged. This makes it possible to reduce a failing scenario to a minimal one.
+ *
+ * The simulator uses no worker threads, because the order of events would depend on the host. It models pauses, so it
+ * needs no model of CPU time. It does not mock Node.js APIs, because mocks give no control over the order of events.
  *
  * With 1,000 nodes, the engines and the codec take 60 to 70% of the time, and the simulator takes under 7%. Each node
- * stores all other members, so reconsider how `evolve` stores them if clusters of 10,000 become common.
+ * stores all other members. For clusters of 10,000 nodes, `evolve` may need a more compact way to store them.
  */
 
 import { catalogueDefaults } from '../catalogue/settings.ts';
@@ -42,7 +42,7 @@ import type { RestartOptions, SimulationOptions, StartOptions } from './simulati
 
 /** Default timeout when waiting for a condition, in virtual ms. */
 const withinMsDefault = 60_000;
-/** Default interval between two checks of a condition, in virtual time. */
+/** Default interval between two checks of a condition, in virtual ms. */
 const everyMsDefault = 100;
 
 export interface WaitOptions {
@@ -244,7 +244,7 @@ export class Simulation {
     );
   }
 
-  /** Sends any engine command to a node. Later commands can refer to this command by the `id` of the result. */
+  /** Sends any engine command to a node. The result has an `id`, by which later commands can refer to this one. */
   command(id: string, command: Command): PendingCommand {
     return this.#running(id).command(command);
   }
@@ -340,7 +340,7 @@ export class Simulation {
     return this.#cluster.trace.hash();
   }
 
-  /** The latest lines of the trace, oldest first. `trace: 'full'` keeps up to 200,000. Other modes keep far fewer. */
+  /** The latest lines of the trace, oldest first. With `trace: 'full'`, up to 200,000 lines; otherwise far fewer. */
   traceLines(): readonly string[] {
     return this.#cluster.trace.lines();
   }
@@ -388,7 +388,10 @@ export class Simulation {
     if (registry !== false) this.openRegistry(id, registry === true ? {} : registry);
   }
 
-  /** Nodes without keys or their own label share one `Security` object, so they can share decoded packets too. */
+  /**
+   * Returns a node's keys and label. Unencrypted nodes with the default label get the same object, which lets them
+   * share decoded packets.
+   */
   #securityFor({ keys, label }: StartOptions): Security {
     if (keys === undefined && label === undefined && this.#security.keyring === undefined) {
       return this.#security;
@@ -456,7 +459,7 @@ function stateError(id: string, text: string): FolkmootError {
   return new FolkmootError('ERR_STATE', `${id} ${text}`, { id });
 }
 
-/** Whether every packet must be encoded to bytes. A custom engine needs this, because it may inspect those bytes. */
+/** Whether every packet must be encoded to bytes: if all checks are on, or if a custom engine may read the bytes. */
 function isCheckedFully({ checks = 'all', createEngine }: SimulationOptions): boolean {
   return checks === 'all' || createEngine !== undefined;
 }

@@ -172,8 +172,8 @@ export class SimulatedStreams {
 
   #roundTrip(node: SimulatedNode, host: SimulatedNode): number | undefined {
     const there = this.#flight(node, host);
-    // Draw the return latency from the connecting node's random generator too. The listening node's random sequence
-    // then stays unchanged.
+    // Use the connecting node's random generator for both directions. An incoming connection then does not change the
+    // random numbers that the listening node gets.
     const route = { from: host.index, to: node.index };
     const back = this.#network.flight(route, node.networkRandom);
     return there === undefined || back === undefined ? undefined : there + back;

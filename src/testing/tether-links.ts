@@ -39,7 +39,7 @@ export class TetherLinks {
     for (const { node } of link.ends) this.#of(node).add(link);
   }
 
-  /** Called when a node closes a tether (idle connection) on purpose. The peer learns that the close was deliberate. */
+  /** Closes a tether (an idle TCP connection), and tells the peer that the close is intentional. */
   release(node: SimulatedNode, tether: number): void {
     for (const link of this.#of(node)) {
       const own = link.ends.find((end) => end.node === node && end.tether === tether);
@@ -47,7 +47,7 @@ export class TetherLinks {
     }
   }
 
-  /** Called when a process has died. Closes its tethers (idle connections), unless the machine is down too. */
+  /** Closes the tethers (idle TCP connections) of a dead process. If its machine is down too, peers are not told. */
   sever(node: SimulatedNode, isHostDown: boolean): void {
     for (const link of this.#of(node)) {
       const own = link.ends.find((end) => end.node === node);
@@ -64,8 +64,8 @@ export class TetherLinks {
   }
 
   /**
-   * Tells the node at the other end that the tether (idle connection) has closed. If the network is cut, that node is
-   * not notified, and has to rely on its failure detector.
+   * Tells `node` that its peer has closed their tether (an idle TCP connection). If the network between them is cut,
+   * `node` is not told, and must rely on its failure detector.
    */
   #close({ node, epoch, tether }: End, from: SimulatedNode, hasParted: boolean): void {
     const route = { from: from.index, to: node.index };

@@ -61,7 +61,7 @@ export class Trace {
     return this.#hash.digest();
   }
 
-  /** Returns the last `last` lines of the trace, oldest first. */
+  /** Returns the most recent lines of the trace, oldest first. `last` limits the number of lines. */
   lines(last = Infinity): readonly string[] {
     const lines = this.#lines;
     const ordered =

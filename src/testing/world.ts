@@ -28,9 +28,9 @@ export type EngineFactory = (
 ) => SimulatedEngine;
 
 /**
- * The order in which a node handles input and timers after its process was paused. `draining` works like a real
- * Folkmoot node: it reads all waiting input before it checks any deadline, and tells the engine the length of the
- * pause. `naive` runs the timers first, which is the normal order in Node.js.
+ * The order in which a node handles input and timers after its process was paused.
+ * - `draining`: input first, then timers, like a real Folkmoot node. The engine is told how long the pause was.
+ * - `naive`: timers first, which is the normal order in Node.js.
  */
 export type DriverStyle = 'draining' | 'naive';
 

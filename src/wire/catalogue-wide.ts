@@ -1,14 +1,14 @@
 /**
- * Splits the entries of a delta (a list of service changes) into two lists, and joins them again. Every Folkmoot
- * version reads the first list. The second list has the "wide" entries, which exceed the limits of versions before
- * 0.3.0 (docs/internals/REGISTRY-PROTOCOL.md#wide-entries).
+ * Splits a member's service changes into two lists, and joins them again. Every Folkmoot version reads the first list.
+ * The second list has the "wide" entries, which are too large for versions before 0.3.0
+ * (docs/internals/REGISTRY-PROTOCOL.md#wide-entries).
  */
 
 import { wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 import { reservedIdPrefix } from '../model/service.ts';
 
-/** An entry that is invalid on purpose. A node older than 0.3.0 cannot read it, and so reports a missing record. */
+/** A deliberately invalid entry. It makes nodes older than 0.3.0 report that they cannot read some service record. */
 const notice: CatalogueEntry = {
   id: `${reservedIdPrefix}wide`,
   version: wideVersion,
@@ -17,8 +17,8 @@ const notice: CatalogueEntry = {
 };
 
 /**
- * Splits the entries of a delta into a list of normal entries and a list of wide (large) entries. The second list is
- * omitted if the member has never had a wide entry, or if the delta is marked `isNarrowed`.
+ * Splits a member's service changes into two lists: normal entries, and "wide" entries (too large for versions before
+ * 0.3.0). Returns only one list if the member has never had a wide entry, or if `delta.isNarrowed` is set.
  */
 export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry[])[] {
   const { from, to, entries, isNarrowed = false } = delta;
@@ -27,7 +27,7 @@ export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry
   const wide: CatalogueEntry[] = [];
   for (const entry of entries) {
     (entry.isWide === true ? wide : narrow).push(entry);
-    // Nodes older than 0.3.0 cannot read a wide (large) entry. Send them a deletion, so that they drop any old copy.
+    // Nodes before 0.3.0 cannot read a large ("wide") entry. Send them a deletion, so they drop their outdated copy.
     if (entry.isWide === true && from > 0) narrow.push({ ...entry, body: null });
   }
   return [narrow.sort(byVersion), wide];

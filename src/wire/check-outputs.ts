@@ -12,7 +12,7 @@ import { textBytes } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
 const usPerMs = 1000;
-/** The bytes reserved per health check for its name, numbers and msgpack headers, but not for its output text. */
+/** The bytes reserved for each health check's name, numbers and msgpack headers. The output text is extra. */
 const headerBytesPerOutput = 256;
 
 const kind: Shape<string> = {

@@ -1,4 +1,4 @@
-/** Estimates the work of compiling a regular expression. Even a small compiled program can take a lot of work. */
+/** Estimates the work of compiling a regular expression. Compiling can be slow even if the result is small. */
 
 const ignoresCase = /\(\?[A-Za-z-]*i/;
 /** Matches the upper end of anything that looks like a character range, such as the `z` in `a-z`. */
@@ -12,7 +12,7 @@ const foldedMax = 0x1_e9_43;
 
 /**
  * Estimates the work of compiling a regular expression, in steps of about 50 ns. A case-insensitive expression costs
- * more: for a range such as `a-z`, RE2 looks up the upper or lower case of every character.
+ * more, because RE2 looks up the other case of every character in a range such as `a-z`.
  */
 export function compilingSteps(expression: string): number {
   let steps = (expression.match(unicodeClass)?.length ?? 0) * unicodeClassSteps;

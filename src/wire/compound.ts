@@ -41,8 +41,7 @@ export function encodeCompound(parts: readonly Uint8Array[]): Uint8Array {
 
 /**
  * Reads the compound message in `bytes[start, end)`, which includes the type byte. Calls `part` for each complete part.
- * Returns the number of parts that are missing because the packet is truncated. Throws a `WireError` if even the list
- * of lengths is truncated.
+ * Returns how many parts were cut off by the end of the packet. Throws a `WireError` if the header is incomplete.
  */
 export function readCompound(
   bytes: Uint8Array,

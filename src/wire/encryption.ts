@@ -6,7 +6,7 @@ import { nonceBytes } from './keyring.ts';
 import type { Keyring } from './keyring.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
-/** Selects the encryption format. Version 0 (memberlist protocol 1) pads the plaintext with PKCS#7, and 1 does not. */
+/** The encryption format. Version 0 (memberlist protocol 1) pads the plaintext with PKCS#7. Version 1 does not. */
 export type EncryptionVersion = 0 | 1;
 
 const tagBytes = 16;

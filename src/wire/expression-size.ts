@@ -2,7 +2,7 @@
 
 import { compilingSteps } from './compiling-steps.ts';
 
-/** Maximum work for compiling a regular expression (about 25 ms). An expression that needs more counts as too large. */
+/** Maximum cost of compiling a regular expression, in steps. The value corresponds to about 25 ms. */
 const compilingStepsMax = 500_000;
 
 const counted = /\{(\d+)(?:,(\d*))?\}/y;

@@ -2,7 +2,7 @@
 
 import { encodeText } from './text.ts';
 
-/** The field names of a Go struct. Go sorts them by name when it writes a map, but not when it writes an array. */
+/** The field names of a Go struct. Go writes a map in sorted order, and an array in order of declaration. */
 export class StructFields<Name extends string> {
   readonly declared: readonly Name[];
   readonly sorted: readonly Name[];
@@ -34,7 +34,7 @@ export function encodeHead(type: number, entries: number, firstKey: string): Uin
   return Uint8Array.of(type, 0x80 | entries, ...encodeKey(firstKey));
 }
 
-/** The number of fields in a struct, given the result of `MsgpackReader.struct`. */
+/** The number of fields in a struct. `shape` is the value that `MsgpackReader.struct` returned. */
 export function fieldCount(shape: number): number {
   return shape < 0 ? -1 - shape : shape;
 }

@@ -26,10 +26,10 @@ const readTagFilter = goStruct({ tag: ['Tag', readText, ''], expression: ['Expr'
 const expressionKey = encodeKey('Expr');
 const tagKey = encodeKey('Tag');
 
-/** The cost of compiling one regex instruction, measured in matching steps (one instruction on one character). */
+/** The cost of compiling one regex instruction, in steps. A step is running one instruction on one character. */
 const stepsPerInstruction = 50;
 
-/** The node that the filters of a query are matched against. */
+/** The name and tags of a node. They decide whether the node matches a query's filters. */
 export interface FilterSubject {
   readonly name: string;
   readonly tags: Tags;
@@ -81,9 +81,8 @@ export class FilterMatcher {
   }
 
   /**
-   * Whether the node `subject` matches all filters of a query. A filter never matches if it is unreadable, has an
-   * unknown type, or has an invalid regular expression. `budget` limits the CPU work: once it is used up, new regular
-   * expressions count as not matching.
+   * Whether the node `subject` matches all filters of a query. An unreadable or invalid filter never matches.
+   * `budget` limits the CPU work. Once it is used up, any regular expression that has not run yet fails to match.
    */
   matches(
     filters: readonly Uint8Array[] | null,
@@ -113,8 +112,8 @@ export class FilterMatcher {
     if (budget === undefined) return find();
     const key = JSON.stringify([expression, subject]);
     if (!budget.results.has(key) && budget.steps > 0) {
-      // Charge the compile cost even for a cached expression. Otherwise the result would depend on the state of the
-      // cache, and a replay of recorded inputs could differ.
+      // Deduct the cost of compiling from the budget, even if the expression is cached. The result must not depend on
+      // the cache, so that replaying recorded inputs gives the same result.
       const size = Math.min(expressionSize(expression), limits.filterProgramMax);
       budget.steps -= compilingSteps(expression) + size * (stepsPerInstruction + subject.length);
       budget.results.set(key, find());

@@ -11,7 +11,7 @@ type Read<T> = (reader: MsgpackReader) => T;
 /** Describes a struct field: its name in Go, the function that reads it, and its default if the message omits it. */
 type Field<T> = readonly [name: string, read: Read<T>, zero: T];
 
-/** Builds a struct reader. `table` must keep Go's order of declaration, because Go may send a struct as an array. */
+/** Builds a struct reader. List the fields in Go's order of declaration, because Go may send a struct as an array. */
 export function goStruct<T extends object>(table: {
   readonly [Key in keyof T]: Field<T[Key]>;
 }): Read<T> {

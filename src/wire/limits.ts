@@ -10,13 +10,13 @@ export const limits = {
   /** Maximum size of a packet. UDP cannot carry more, and memberlist's receive buffer has the same size. */
   packetBytesMax: 64 * kibibyte,
   /**
-   * Maximum size of a packet after decompression. Serf sends packets of 1,400 bytes, and LZW can expand data about
-   * 2,000 times.
+   * Maximum size of a packet after decompression. The limit stops decompression bombs: LZW data can expand about 2,000
+   * times. For scale, Serf sends packets of 1,400 bytes.
    */
   packetDecompressedBytesMax: mebibyte,
   /** Maximum nesting depth of `compound` and `compress` messages. Serf itself uses at most two levels. */
   packetNestingMax: 8,
-  /** Maximum number of messages in a packet, valid or not. For scale, Serf queues up to 1,024 of each kind. */
+  /** Maximum number of messages in a packet, valid or not. For scale, Serf's receive queues hold 1,024 messages. */
   packetPartsMax: 4096,
   compoundPartsMax,
   /** Maximum size of one part of a compound message. The part's length must fit into two bytes. */
@@ -32,20 +32,20 @@ export const limits = {
   /** Maximum number of nodes in one push/pull message. */
   streamNodesMax: 262_144,
   /**
-   * A push/pull message with fewer compressed bytes per node is rejected as a decompression bomb. Real messages need at
-   * least 7 bytes per node, even with no tags and with sequential names and addresses.
+   * Minimum number of compressed bytes per node in a push/pull message. A message with fewer is rejected as a
+   * decompression bomb. Real messages have at least 7 bytes per node.
    */
   packedNodeBytesMin: 2,
   /**
-   * Maximum total number of list and map items in one message. A map entry counts as two items. Serf's push/pull state
-   * is the message that needs the most items.
+   * Maximum total number of list and map items in one message. A map entry counts as two items. The limit is sized for
+   * Serf's push/pull state, which has the most items.
    */
   messageItemsMax: 524_288,
   /** Maximum length of a regular expression in a query filter. Serf sends queries of at most 1,024 bytes. */
   filterExpressionLengthMax: 1024,
   /**
-   * Maximum number of instructions in a filter's compiled regular expression. A larger expression matches nothing.
-   * Typical expressions have under 100. At the limit, matching a 512-byte tag takes tens of milliseconds.
+   * Maximum number of instructions in a filter's compiled regular expression. A larger expression matches nothing. A
+   * typical expression has under 100 instructions. At the limit, matching a 512-byte tag takes tens of milliseconds.
    */
   filterProgramMax: 2000,
   /** Maximum length of the tag value that a filter is matched against. Longer values are truncated. */

@@ -9,8 +9,8 @@ const noEnd = new WireError('compression', 'the compressed data has no end');
 const initialBytes = 1024;
 /** Strings up to this length are copied in a loop. For longer strings, `copyWithin` is faster. */
 const copyByHandMax = 64;
-// The LZW string table that all decoders share. Sharing is safe because decoders never run concurrently, and each
-// decoder reads only the entries that it has written since the last table reset (clear code).
+// The LZW string table, shared by all decoders. This is safe, because decoders never run concurrently, and a decoder
+// reads only entries that it wrote itself.
 const startsScratch = new Uint32Array(lzw.codesMax);
 const lengthsScratch = new Uint16Array(lzw.codesMax);
 
@@ -53,9 +53,8 @@ function unpack(
 }
 
 /**
- * Keeps the LZW string table. Each entry is a string that already appears in the output: the previous code's string
- * plus the byte after it. So an entry is stored as a position and a length in the output, instead of the usual chain of
- * prefix codes.
+ * Holds the LZW string table. Every string in the table already appears in the output. So each table entry is only a
+ * position and a length in the output, instead of the usual chain of prefix codes.
  */
 class LzwDecoder {
   /** Width of the next code in bits. */
@@ -67,7 +66,7 @@ class LzwDecoder {
   #used = 0;
   /** The highest value that the next LZW code may have. Right after a table reset, this is `lzw.end`. */
   #high: number = lzw.end;
-  /** Start and length of the previous code's string in the output. With length 0, the next code adds no entry. */
+  /** Where the previous code's string is in the output. If `#lastLength` is 0, the next code adds no table entry. */
   #lastStart = 0;
   #lastLength = 0;
 
@@ -94,8 +93,7 @@ class LzwDecoder {
   #append(code: number): void {
     const start = this.#used;
     const lastLength = this.#lastLength;
-    // Add the new table entry before looking up the code, because the code may refer to this new entry. In that case,
-    // the entry's last byte equals its first byte.
+    // Add the new table entry first, because `code` may refer to that entry.
     if (lastLength > 0) {
       this.#starts[this.#high] = this.#lastStart;
       this.#lengths[this.#high] = lastLength + 1;
@@ -125,7 +123,7 @@ class LzwDecoder {
       from += length - 1;
       to = end - 1;
     }
-    // Copy forwards, byte by byte. The ranges can overlap: the last byte to read may be the first byte just written.
+    // Copy forwards, byte by byte, because the last source byte may be the first byte that this copy writes.
     while (to < end) bytes[to++] = bytes[from++] as number;
     this.#used = end;
     return length;

@@ -43,7 +43,7 @@ const pushPullHead = encodeHead(messageTypes.pushPull, 3, 'Join');
 const nodeEntryHead = Uint8Array.of(0x87, ...encodeKey('Addr'));
 const userHead = encodeHead(messageTypes.user, 1, 'UserMsgLen');
 
-/** The number of fields that every ping has. The fields of the reply address are omitted when they are empty. */
+/** The number of fields that every ping has. A ping with a reply address has more fields. */
 const pingFieldsMin = 2;
 const indirectPingFieldsMin = 5;
 

@@ -33,7 +33,7 @@ export const serfTypes = {
   relay: 9,
   /** Messages that replicate the service catalogue. This Folkmoot extension is never sent to Serf agents. */
   catalogue: 200,
-  /** A report that a node refuses connections. It is a Folkmoot extension. */
+  /** A Folkmoot extension: one node reports that another node refuses connections. */
   refusalReport: 201,
 } as const;
 

@@ -1,4 +1,4 @@
-/** Helpers that read msgpack lists, maps and single items. The item readers can be passed as callbacks. */
+/** Helper functions that read msgpack lists and maps, and callbacks that read their items. */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';

@@ -136,7 +136,7 @@ export class MsgpackReader {
     return value;
   }
 
-  /** Reads a signed 64-bit integer. A larger unsigned value wraps around to a negative one, as in Go. */
+  /** Reads a signed 64-bit integer. As in Go, an unsigned value of 2^63 or more wraps around to a negative value. */
   int64(): Uint64 {
     const value = this.#integer();
     return typeof value === 'number' ? value : byValue(BigInt.asIntN(64, value));
@@ -185,7 +185,7 @@ export class MsgpackReader {
     return length;
   }
 
-  /** Reads a string of at most `max` bytes. Throws for nil. Also throws for a longer string, without decoding it. */
+  /** Reads a string of at most `max` bytes. Throws if the value is nil or too long. */
   textAtMost(max: number): string {
     const length = this.#rawLength(this.#take());
     if (length < 0 || length > max) throw wireErrors.malformed;

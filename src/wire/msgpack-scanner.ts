@@ -6,8 +6,8 @@
 import { wireErrors } from './wire-error.ts';
 
 /**
- * Scans one value of any type. The scanner keeps only a count of the values that remain, and no stack. So it uses
- * constant memory, even for deep nesting or a huge length in a header.
+ * Scans one value of any type, using constant memory. The scanner needs no stack for nested values, because it only
+ * counts how many values remain.
  */
 export class MsgpackScanner {
   #position: number;
@@ -17,7 +17,7 @@ export class MsgpackScanner {
     this.#position = position;
   }
 
-  /** The index after the scanned value. During a scan, the input must reach this index before the scan continues. */
+  /** The index after the bytes scanned so far. It can be beyond the input, if a value's data has not all arrived. */
   get position(): number {
     return this.#position;
   }
@@ -50,7 +50,8 @@ const lengthBytesOf = [
   0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4,
 ] as const;
 
-// The fixed data size for each msgpack type tag from 0xc0 to 0xdf, or 0. A fixext's size includes its type byte.
+// The data size of each fixed-size msgpack type, for the tags 0xc0 to 0xdf. Other types have 0.
+// For the `fixext` types, the size includes the byte that names the extension.
 const fixedBytesOf = [
   0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 0, 0, 0, 0, 0, 0, 0,
 ] as const;

@@ -7,8 +7,8 @@ import { textBytes, writeText } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
 /**
- * Selects how signed fields with values of 128 or more are encoded. Serf up to 0.10.1 writes them as unsigned integers
- * (`old`), and later versions as signed integers (`new`). All versions read both.
+ * Selects how a value of 128 or more is encoded in a signed field. `old` writes an unsigned integer, like Serf up to
+ * 0.10.1. `new` writes a signed integer, like later versions. All Serf versions read both.
  */
 export type Dialect = 'old' | 'new';
 
@@ -30,7 +30,7 @@ export class MsgpackWriter {
   #block = new ArrayBuffer(0);
   #taken = blockBytes;
 
-  /** Use the dialect `rpc` for Serf's RPC port. It allows `str 8` headers, and writes byte strings as `bin`. */
+  /** The dialect `rpc` is for Serf's RPC port. That dialect also uses the newer msgpack types `str 8` and `bin`. */
   constructor(dialect: Dialect | 'rpc' = 'old') {
     this.#isOld = dialect !== 'new';
     this.#isRpc = dialect === 'rpc';
@@ -50,9 +50,8 @@ export class MsgpackWriter {
   }
 
   /**
-   * Like {@link finish}, but faster: the result may share one memory block with other messages, which saves an
-   * allocation. (In V8, allocating more than 64 bytes takes as long as writing a whole message.) The result keeps the
-   * whole block in memory, so use this only for messages that are sent soon or wait in a bounded queue.
+   * Like {@link finish}, but faster, because several messages may share one memory block. Use it only for messages that
+   * are sent soon or wait in a bounded queue: one message keeps its whole block in memory.
    */
   finishMessage(): Bytes {
     const length = this.#position;

@@ -70,7 +70,7 @@ const readKeyResponseFields = goStruct<Omit<KeyResponse, 'kind'>>({
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
-/** Reads a query. Throws a `WireError` for a query that would crash a Serf agent, so Folkmoot never forwards one. */
+/** Reads a query. Throws a `WireError` if forwarding the query would crash a Serf agent. */
 export function readQuery(reader: MsgpackReader): Query {
   const query: Mutable<Query> = {
     kind: 'query',

@@ -5,9 +5,9 @@ import type { Keyring } from './keyring.ts';
 import { labelBytes, labelledBytes } from './label.ts';
 
 /**
- * The stages of turning on encryption or a cluster label in a running cluster. In both stages, the node accepts
- * messages with and without the feature. In stage `accepted`, the node sends without the feature. In stage `sent`, it
- * sends with the feature.
+ * The stages of enabling encryption in a running cluster. A cluster label is enabled in the same way.
+ * - `accepted`: the node accepts both plain and encrypted messages, and sends plain messages.
+ * - `sent`: the node still accepts both, but sends encrypted messages.
  */
 export type Stage = 'accepted' | 'sent';
 
@@ -16,13 +16,13 @@ export interface Security {
   readonly keyring: Keyring | undefined;
   /** The cluster's label, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
-  /** The stage of turning on encryption. If it is unset, a node with a keyring accepts only encrypted messages. */
+  /** The stage of the encryption rollout. If unset, a node with a keyring accepts only encrypted messages. */
   readonly keyStage?: Stage | undefined;
-  /** The stage of turning on the cluster label. If it is unset, all messages must have the label. */
+  /** The stage of the cluster label's rollout. If unset, all messages must have the label. */
   readonly labelStage?: Stage | undefined;
 }
 
-/** Returns the keyring and label for outgoing messages. Omits either one while its rollout stage is `accepted`. */
+/** Returns the keyring and label for outgoing messages. A keyring or label in the stage `accepted` is left out. */
 export function outgoing(security: Security): Security {
   const { keyring, label, keyStage, labelStage } = security;
   if (keyStage !== 'accepted' && labelStage !== 'accepted') return security;

@@ -26,8 +26,8 @@ import { readState } from './serf-state-reader.ts';
 import { wireErrors } from './wire-error.ts';
 
 /**
- * Maximum nesting depth of relay messages. Serf never nests them. If a nested one arrives, Folkmoot still reads it to
- * check that its content is safe to forward.
+ * Maximum nesting depth of relay messages. Serf never nests them, but an attacker could. Folkmoot reads the inner
+ * messages to check that they are safe to forward.
  */
 const relayNestingMax = 2;
 
@@ -51,7 +51,7 @@ const readRelayHeader = goStruct({
 
 /**
  * Reads one Serf message, starting with its type byte. Bytes after the message are ignored, as in Serf. Throws a
- * `WireError` if the message is invalid or would crash a Serf agent. Such a message is therefore never forwarded.
+ * `WireError` if the message is invalid, or if forwarding it would crash a Serf agent.
  */
 export function readSerfMessage(bytes: Uint8Array, relayNesting = 0): SerfMessage {
   if (bytes.length === 0) throw wireErrors.empty;

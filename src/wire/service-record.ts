@@ -58,8 +58,8 @@ function mapOf<T>(value: Shape<T>): Shape<ReadonlyMap<string, T>> {
 }
 
 /**
- * The number that encodes "no port". Folkmoot versions before 0.3.0 reject this number and skip the service record. If
- * 0 meant "no port", those versions would try to connect to port 0.
+ * The number that encodes "no port". It is not 0, because Folkmoot versions before 0.3.0 would then try to connect to
+ * port 0. With this number, those versions skip the service record.
  */
 const noPort = portMax + 1;
 
@@ -120,7 +120,7 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
   checks: list(check, bodyBytesMax, 'checks'),
   /** Optional `text`: present while the service is in maintenance. */
   maintenanceReason: optional(text),
-  /** Optional `text`: present while its node is in maintenance. */
+  /** Optional `text`: present while the service's node is in maintenance. */
   nodeMaintenanceReason: optional(text),
   /** Optional `count` up to 65,535. */
   warningWeight: optional(uintUpTo(weightMax)),
@@ -137,8 +137,8 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
 const writer = new MsgpackWriter();
 
 /**
- * Encodes a service record. If the record would exceed `bytesMax`, the maintenance reasons are left out, and only
- * `mode` shows the maintenance. So a service that fits when it is registered also fits in every later state.
+ * Encodes a service record. If the record would exceed `bytesMax`, the texts that explain a maintenance are left out.
+ * Starting maintenance therefore never makes a registered service too large.
  *
  * Throws a `RangeError` for a record that no reader would accept.
  */

@@ -81,8 +81,8 @@ export class StreamBody {
   }
 
   /**
-   * Decodes the node entries of a push/pull message, once all have arrived. Decoding them earlier could exhaust memory:
-   * the limit for unfinished streams counts only received bytes, and a decoded entry can be a hundred times larger.
+   * Decodes the node entries of a push/pull message. This happens only after all have arrived, so that unfinished
+   * streams use little memory. A decoded entry can be a hundred times larger than its bytes.
    */
   #nodes(bytes: Uint8Array, count: number): NodeEntry[] {
     const nodes: NodeEntry[] = [];

@@ -65,7 +65,7 @@ export class StreamReader {
   #start = 0;
   /** Whether `#bytes` is the result of decryption or decompression. If so, no more bytes can be added. */
   #isWhole = false;
-  /** The buffer of the decompressed message. It is kept until `release`, because the message may point into it. */
+  /** The decompressed bytes. The decoded message may share this buffer, so the buffer is kept until `release`. */
   #unfolded: Uint8Array | undefined;
   #result: StreamRead = more;
 
@@ -106,8 +106,8 @@ export class StreamReader {
   }
 
   /**
-   * Frees the message's buffer for the next decompression. Do not use any part of the message afterwards. Without this
-   * reuse, a flood of messages could fill the memory faster than the garbage collector frees it.
+   * Lets the next decompression reuse the message's buffer. Do not use any part of the message afterwards. Reuse
+   * matters during a flood of messages, when the garbage collector cannot free buffers fast enough.
    */
   release(): void {
     if (this.#result.kind === 'message') this.#result = released;
@@ -233,7 +233,7 @@ export class StreamReader {
     this.#isWhole = true;
   }
 
-  /** Appends a chunk. The first chunk becomes the buffer, without a copy. A full buffer doubles in size. */
+  /** Appends a chunk to the buffer, which doubles in size when full. The first chunk is used without copying. */
   #append(chunk: Uint8Array): void {
     const needed = this.#used + chunk.length;
     if (needed > limits.streamBytesMax) throw wireErrors.tooLarge;

@@ -10,9 +10,8 @@ import type { MsgpackWriter } from './msgpack-writer.ts';
 import { assertSendable, WireError, wireErrors } from './wire-error.ts';
 
 /**
- * Reads a struct that must have at least `required` fields. The callback `read` reads up to `known` fields, and any
- * further fields are skipped. Use this function for frequent messages: it needs more code than {@link struct}, but is
- * twice as fast.
+ * Reads a struct, and throws if it has fewer than `required` fields. The callback `read` reads the first `known`
+ * fields. Any other fields are skipped. Use this for frequent messages, because it is twice as fast as {@link struct}.
  */
 export function readStruct<T>(
   reader: MsgpackReader,
@@ -60,7 +59,7 @@ export function struct<T extends object>(fields: {
   if (shapes.slice(0, required).some((shape) => 'isOptional' in shape)) {
     throw new Error('a required field after an optional one');
   }
-  // Each decoded struct starts as a copy of this template. That is faster, because V8 then knows the object's shape.
+  // Each decoded struct starts as a copy of this template. That is fast, because all copies share one V8 hidden class.
   const blank = Object.fromEntries(names.slice(0, required).map((name) => [name, undefined])) as T;
   const readFields = (reader: MsgpackReader, length: number): T => {
     const value = { ...blank };

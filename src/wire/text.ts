@@ -13,8 +13,8 @@ interface Slices {
   readonly latin1Slice: (this: Uint8Array, start: number, end: number) => string;
   readonly utf8Slice: (this: Uint8Array, start: number, end: number) => string;
 }
-// Internal functions of Node.js that decode bytes to strings. They take 55 ns for a name, half the time of a
-// TextDecoder. They have no type declarations.
+// Undocumented Node.js functions that decode bytes to strings. On a node name, they are twice as fast as `TextDecoder`
+// (55 ns). They have no type declarations.
 const { latin1Slice, utf8Slice } = Buffer.prototype as unknown as Slices;
 
 /** Decodes `bytes[start, end)` to a string, and never fails. {@link encodeText} restores the same bytes. */
@@ -25,7 +25,10 @@ export function decodeText(bytes: Uint8Array, start: number, end: number): strin
   return start === end ? '' : latin1Slice.call(bytes, start, end);
 }
 
-/** Encodes a string as UTF-8. U+DC80…U+DCFF become the raw bytes 0x80…0xFF. Other lone surrogates become U+FFFD. */
+/**
+ * Encodes a string as UTF-8. The lone surrogates U+DC80…U+DCFF stand for invalid bytes, and are written as the bytes
+ * 0x80…0xFF. Any other lone surrogate becomes U+FFFD.
+ */
 export function encodeText(text: string): Uint8Array {
   if (text === '') return empty;
   const length = textBytes(text);
@@ -49,7 +52,7 @@ export function textBytes(text: string): number {
   return length;
 }
 
-/** Writes a text at `start`, and returns its end index. `bytes` must have room for {@link textBytes} bytes. */
+/** Writes `text` into `bytes` at `start`, and returns the end index. {@link textBytes} gives the space needed. */
 export function writeText(text: string, bytes: Uint8Array, start: number): number {
   let to = start;
   for (let at = 0; at < text.length; at += 1) {
@@ -71,9 +74,9 @@ export function writeText(text: string, bytes: Uint8Array, start: number): numbe
   return to;
 }
 
-/** Replaces each lone surrogate (an invalid byte) with U+FFFD, which is how Go's regular expressions see that byte. */
+/** Replaces each lone surrogate with U+FFFD. Surrogates stand for invalid bytes, which Go's regexes see as U+FFFD. */
 export function replaceInvalid(text: string): string {
-  // The first alternative of the regex matches valid surrogate pairs. The second matches the remaining lone surrogates.
+  // The regex matches valid surrogate pairs too, so that their halves are not mistaken for lone surrogates.
   return text.replaceAll(/[\ud800-\udbff][\udc00-\udfff]|[\ud800-\udfff]/g, (units) =>
     units.length === 2 ? units : '\ufffd',
   );
@@ -103,12 +106,12 @@ function writeThree(point: number, bytes: Uint8Array, to: number): number {
 
 function decodeWide(bytes: Uint8Array, start: number, end: number): string {
   const text = utf8Slice.call(bytes, start, end);
-  // Node.js decodes invalid bytes as U+FFFD. If that character appears, decode again with the slower function that
-  // preserves invalid bytes. The result is also correct if the sender wrote a real U+FFFD.
+  // Node.js replaces invalid bytes with U+FFFD. So if the text contains U+FFFD, decode it again with the slower
+  // function that preserves invalid bytes.
   return text.includes('\ufffd') ? decodeEscaping(bytes, start, end) : text;
 }
 
-/** Maximum number of UTF-16 code units per call of `fromCharCode`, because the number of arguments is limited. */
+/** Maximum number of UTF-16 code units per `fromCharCode` call. Too many arguments would overflow the stack. */
 const unitsMax = 4096;
 
 function decodeEscaping(bytes: Uint8Array, start: number, end: number): string {

@@ -38,7 +38,7 @@ export function dropReasonOf(error: unknown): DropReason {
   throw error;
 }
 
-/** Throws a `RangeError` unless `condition` is true. It guards outgoing values, so a failure is a bug in Folkmoot. */
+/** Checks a value before it is sent. Throws a `RangeError` if `condition` is false, which means a bug in Folkmoot. */
 export function assertSendable(condition: boolean, text: string): asserts condition {
   if (!condition) throw new RangeError(`not sendable: ${text}`);
 }

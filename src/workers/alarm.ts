@@ -6,26 +6,26 @@
  * (docs/internals/adr/0004-drain-before-judge.md).
  */
 
-/** Maximum number of event loop ticks to spend reading sockets. After that, the alarm checks the deadlines. */
+/** Maximum number of event loop ticks that the alarm waits for sockets to be read, before it checks the deadlines. */
 export const drainTicksMax = 256;
 
 /**
- * Maximum time between two firings of the timer. A process pause is measured by how late the timer fires, so the
- * measured pause can be too short by up to this time.
+ * Maximum time between two firings of the timer. Regular firings detect pauses of the process: a pause makes the timer
+ * late. The measured pause can be up to `heartbeatMs` shorter than the real pause.
  *
  * The value equals the probe interval of the `lan` profile, so an idle node needs no extra wake-ups.
  */
 export const heartbeatMs = 1_000;
 
-/** If the timer is late by more than this many milliseconds, the process is assumed to have been paused. */
+/** The timer delay in ms above which the process is assumed to have been paused. */
 export const pauseThresholdMs = 200;
 
 export interface AlarmOptions {
   /** Returns the time in milliseconds. The time must never go backwards. */
   now(): number;
-  /** A counter that increases with everything read from the network. */
+  /** Returns the number of network events so far, such as received packets and stream chunks. */
   reads(): number;
-  /** Handles all due deadlines, and returns the next one. `pausedMs` is how long the process was paused, or 0. */
+  /** Handles all due deadlines, and returns the next deadline. `pausedMs` is how long the process was paused, or 0. */
   judge(pausedMs: number): number;
 }
 
@@ -52,8 +52,8 @@ export class Alarm {
   }
 
   /**
-   * Sets the next deadline. The timer fires at that deadline, or after `heartbeatMs` if that is sooner. If the deadline
-   * only moves later, the running timer is kept.
+   * Sets the next deadline. The timer fires at that deadline, or after `heartbeatMs` if that is sooner. A running timer
+   * is restarted only if it would fire too late.
    */
   set(deadline: number): void {
     if (this.#isStopped || this.#isDraining) return;

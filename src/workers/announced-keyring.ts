@@ -3,8 +3,8 @@
 import type { KeyringAccess } from '../core/keyring.ts';
 
 /**
- * Calls `changed` after each attempt to change the keys. This includes failed attempts, because the keys in memory may
- * have changed even if the file could not be written.
+ * Calls `changed` after each attempt to change the keys, even a failed attempt. If only saving the keyring file failed,
+ * the keys in memory have still changed.
  */
 export function announcedKeyring(access: KeyringAccess, changed: () => void): KeyringAccess {
   const announced = (change: (key: Uint8Array) => string | undefined) => (key: Uint8Array) => {

@@ -29,8 +29,8 @@ export interface DispatcherParts {
 }
 
 /**
- * Delivers batches of engine outputs to the listener. The result of a health check or user callback goes only to the
- * engine that asked for it. A restarted engine reuses the request ids, and would take an old result for a new one.
+ * Delivers batches of engine outputs to the listener. The result of a health check or user callback goes back to the
+ * engine that requested it. A restarted engine must not get such a result, because it reuses the request ids.
  */
 export class BatchDispatcher {
   readonly #listener: RuntimeListener;
@@ -44,9 +44,9 @@ export class BatchDispatcher {
   }
 
   /**
-   * Delivers a batch in the order documented at {@link Batch}. Errors thrown by the listener propagate.
+   * Delivers a batch in the order documented at {@link Batch}. Does not catch the listener's errors.
    *
-   * @param known The members that the listener already knows. Used only if the batch begins with a checkpoint.
+   * @param known The members that the listener already knows. Used only if the batch contains the full state.
    */
   *dispatch(batch: Batch, instance: EngineInstance, known: ReadonlyMap<string, Member>): SlicedJob {
     const listener = this.#listener;
@@ -65,8 +65,8 @@ export class BatchDispatcher {
   }
 
   /**
-   * Compares a checkpoint (a full copy of the state) with the known members, and delivers each difference as a separate
-   * change. The work is split into small steps, so that a large checkpoint does not block the event loop.
+   * Prepares the listener for a large checkpoint (a full copy of the state), so that applying it does not block the
+   * event loop. Compares the checkpoint with the known members, and delivers the differences in small steps.
    */
   *#approach(members: readonly Member[], known: ReadonlyMap<string, Member>): SlicedJob {
     if (members.length <= membersPerStep) return;

@@ -1,4 +1,4 @@
-/** Opens the node's catalogue (its copy of all services) once, and reopens it in every restarted engine. */
+/** Opens the node's catalogue (its copy of the cluster's services). Reopens the catalogue after an engine restart. */
 
 import type { CatalogueStart } from '../catalogue/settings.ts';
 import type { CommandValue } from '../core/output.ts';
@@ -30,8 +30,8 @@ export class CatalogueOpening {
   }
 
   /**
-   * Opens the catalogue. If the engine crashes meanwhile, the call is repeated on the next engine. If the engine
-   * refuses, the call rejects with the engine's error, and `open` may be called again.
+   * Opens the catalogue. If the engine crashes meanwhile, retries with the next engine. If the engine refuses to open
+   * the catalogue, rejects with the engine's error. After a rejection, `open` may be called again.
    */
   async open(start: CatalogueStart): Promise<void> {
     if (this.#start !== undefined) {
@@ -54,7 +54,7 @@ export class CatalogueOpening {
       if (this.#isGivenToInstance) return;
       try {
         const value = await this.#runtime.open(start);
-        // Use the epoch (run id) that the engine returns. Another process that shares the node may have set it first.
+        // Keep the engine's epoch (the id of this run of the node). Another process may have chosen it earlier.
         if (value.kind === 'open-catalogue') this.#start = { ...start, epoch: value.epoch };
         return;
       } catch (error) {

@@ -13,7 +13,7 @@ interface OwnerState {
 export class CatalogueReplica {
   readonly #owners = new Map<string, OwnerState>();
 
-  /** Applies service changes from the engine. The deltas (lists of changes) of a member must arrive in order. */
+  /** Applies service changes from the engine. The changes of each member must arrive in order. */
   apply(deltas: readonly OwnerDelta[]): void {
     for (const delta of deltas) this.#apply(delta);
   }
@@ -30,9 +30,8 @@ export class CatalogueReplica {
   }
 
   /**
-   * Like {@link states}, but for restarting the engine. It also increases the catalogue version of the local node
-   * (`own`), so that no version number is reused. The previous engine may have gossiped versions that the main thread
-   * never saw.
+   * Like {@link states}, but for a restarted engine. Also makes the version of the local node (`own`) jump ahead. The
+   * jump avoids reusing version numbers that the crashed engine sent to peers but not to the main thread.
    */
   statesForNextInstance(own: Pick<OwnerDelta, 'owner' | 'epoch'>): readonly OwnerDelta[] {
     const known = this.#owners.get(own.owner);
@@ -43,7 +42,7 @@ export class CatalogueReplica {
   }
 
   #apply({ owner, epoch, from, to, entries }: OwnerDelta): void {
-    // `epoch` identifies one run of the member. The value 0 means that the engine has forgotten the member.
+    // An `epoch` (the id of the member's current run) of 0 means that the engine has forgotten the member.
     if (epoch === 0) {
       this.#owners.delete(owner);
       return;

@@ -187,9 +187,9 @@ class Exchange {
   readonly startedAt: number;
   readonly reader: StreamReader;
   connection: Connection | undefined;
-  /** Set if the connection is kept open to detect the peer's death. This listener then receives all its events. */
+  /** Receives the connection's events after the exchange, if the connection stays open to detect the peer's death. */
   heldBy: ConnectionListener | undefined;
-  /** The number of reply bytes received so far. */
+  /** The number of bytes of the reply that have arrived so far. */
   bytes = 0;
   isFinished = false;
 
@@ -217,7 +217,7 @@ const closedEarly: ExchangeFailure = {
   text: 'the peer closed the connection without an answer',
 };
 
-/** Maps each reason for dropping a reply to the failure that is reported. Other reasons become `unreadable`. */
+/** Maps the reason why a reply was dropped to the failure that the engine gets. The fallback is `unreadable`. */
 const failureReasons: ReadonlyMap<DropReason, ExchangeFailure['reason']> = new Map([
   ['undecryptable', 'undecryptable'],
   ['not-encrypted', 'undecryptable'],

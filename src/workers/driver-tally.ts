@@ -13,7 +13,7 @@ export interface RuntimeMeasures extends EngineMeasures {
   readonly gossipMs: Samples;
   /** Durations of push/pull exchanges in ms. Joins and failed exchanges are included. */
   readonly pushPullMs: Samples;
-  /** Sizes in bytes of the sent push/pull messages. `stateBytesReceived` has the sizes of the received messages. */
+  /** Sizes of the sent push/pull messages, in bytes. `stateBytesReceived` is the same for received messages. */
   readonly stateBytesSent: Samples;
   readonly stateBytesReceived: Samples;
 }

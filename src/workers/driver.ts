@@ -226,7 +226,7 @@ export class Driver {
     };
   }
 
-  /** Tells peers that only this thread is ending. Otherwise the closed connections would look like a dead node. */
+  /** Tells peers that only this thread is ending. Otherwise peers would report the node dead when its sockets close. */
   farewell(): void {
     this.#tethers.farewell();
   }
@@ -308,7 +308,7 @@ export class Driver {
     return this.#deadline;
   }
 
-  /** Logs that the process was paused, at most once a minute. Under a CPU quota, pauses are frequent. */
+  /** Logs that the process was paused. Logs at most once a minute, because a CPU quota can cause frequent pauses. */
   #notePause(pausedMs: number): void {
     const unsaid = this.#pauseThrottle.suppressed('paused', this.#tick());
     if (unsaid === undefined) return;

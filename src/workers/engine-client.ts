@@ -1,6 +1,6 @@
 /**
- * Serves one main thread, from inside the engine's thread. A client handles that main thread's requests, queues its
- * outputs (in an outbox), and runs its health checks (in a registrar).
+ * Represents one main thread inside the engine's thread. An `EngineClient` handles the requests of that main thread,
+ * queues the engine's outputs for it, and runs the health checks of its services.
  */
 
 import type { Command } from '../core/input.ts';
@@ -39,7 +39,7 @@ export interface EngineClientOptions {
     SessionDriver,
     'verdict' | 'checkpoint' | 'memberCount' | 'catalogue' | 'clocks' | 'coordinates' | 'stats'
   >;
-  /** Passes a command to the engine. The result arrives at {@link EngineClient.answered}. */
+  /** Passes a command to the engine. The result is later passed to {@link EngineClient.answered}. */
   readonly command: (id: number, command: Command) => void;
   readonly recording: () => Uint8Array | undefined;
   readonly post: (message: ToHost) => void;

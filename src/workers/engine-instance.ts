@@ -1,6 +1,6 @@
 /**
- * The main thread's handle to one engine, which runs in a worker thread or on the main thread itself. If the engine is
- * lost (ends unexpectedly), the supervisor starts a new instance.
+ * The main thread's handle to one engine, which runs in a worker thread or on the main thread. If the engine crashes,
+ * the supervisor starts a new instance.
  */
 
 import { errorMessage } from '../model/error-message.ts';
@@ -19,8 +19,8 @@ export interface Loss {
 export interface InstanceListener {
   message(message: ToHost): void;
   /**
-   * If defined, this is called instead of `message` for a worker thread's messages. It lets the listener postpone the
-   * decoding: `decode` returns the message.
+   * If defined, this method receives a worker thread's messages instead of `message`. The listener calls `decode` to
+   * get the message, and can therefore postpone the work of decoding.
    */
   encodedMessage?(decode: () => ToHost): void;
   /**
@@ -40,7 +40,7 @@ export interface EngineInstance {
   unref(): void;
 }
 
-/** Starts an engine instance. The listener receives `started` or `lost`. */
+/** Starts an engine instance. The listener then gets a `started` message, or a `lost` call if the start fails. */
 export type Launch = (options: RuntimeOptions, listener: InstanceListener) => EngineInstance;
 
 export function lossOf(cause: unknown): Loss {

@@ -131,7 +131,7 @@ export class EngineSession {
     // When processes share a node, only the process that has bound the port may open the snapshot file.
     const bound = await this.#driver.open(this.#isShared ? openSnapshot : undefined);
     if (this.#hasResumed) {
-      // Start the engine first, and then send the full state. The start restores members without reporting them.
+      // Start the engine before sending the full state, because starting restores members without reporting them.
       this.#driver.start();
       outbox.sendCheckpoint();
     } else {
@@ -152,7 +152,7 @@ export class EngineSession {
   receive(message: ToEngine): void {
     if (this.#isClosing) return;
     if (message.kind === 'port-free') this.#goOn?.();
-    // Never rejects: closing sockets does not fail.
+    // This promise never rejects, because closing sockets cannot fail.
     else if (message.kind === 'close') void this.#closeForOther();
     else this.#audience.receive(message);
   }
@@ -238,7 +238,7 @@ function securityOf(options: RuntimeOptions): Security {
   return { keyring, label, keyStage, labelStage };
 }
 
-/** Lets Serf's key queries use the keyring. Each change is sent to the main thread before the query is answered. */
+/** Gives Serf's key queries access to the keyring. Calls `changed` after each change, before the query is answered. */
 function accessTo(
   { keyring, keyStage }: Security,
   file: string | undefined,

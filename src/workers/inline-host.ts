@@ -125,9 +125,9 @@ class InlineInstance implements EngineInstance {
   #lose(error: unknown): void {
     if (this.#isOver || this.#isLost) return;
     this.#isLost = true;
-    // Report the crash after the engine's earlier messages have arrived. A worker thread gives the same order.
+    // Report the crash asynchronously, so that the engine's earlier messages arrive first, as with a worker thread.
     setImmediate(() => {
-      if (!this.#isOver) void this.#end(error); // Rejects only if the listener throws. That rejection stays unhandled.
+      if (!this.#isOver) void this.#end(error); // Rejects only if the listener throws; deliberately not caught.
     });
   }
 

@@ -15,7 +15,7 @@ const reasons = {
 /**
  * Returns the operations that read and change a keyring. Each change is also saved to the file at `path`, if given.
  *
- * If saving fails, the error is reported but the change is kept, as in Serf. Other members may already use the key.
+ * If saving fails, the error is reported. As in Serf, the change stays, because other members may already use the key.
  */
 export function keyringAccess(keyring: Keyring, path?: string): KeyringAccess {
   const changed = (change: KeyringChange): string | undefined => {

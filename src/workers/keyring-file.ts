@@ -25,9 +25,9 @@ export function loadKeyringFile(path: string): readonly Uint8Array[] {
 }
 
 /**
- * Parses the text of a keyring file; `path` is used in errors.
+ * Parses the text of a keyring file. `path` is used only in error messages.
  *
- * @throws FolkmootError `ERR_OPTION` as {@link loadKeyringFile}.
+ * @throws FolkmootError `ERR_OPTION` if the text is not a valid keyring. See {@link loadKeyringFile}.
  */
 export function parseKeyring(json: string, path: string): readonly Uint8Array[] {
   const entries = parsed(path, json);

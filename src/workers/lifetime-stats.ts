@@ -41,7 +41,7 @@ export class LifetimeStats {
   /** The engine instance that `#latest` came from. */
   #instance: object | undefined;
   #latest: DriverStats | undefined;
-  /** The counter totals of earlier engines. Each engine's counts are included only up to its last `stats` reply. */
+  /** The summed counters of earlier engines. Anything an engine counted after its last `stats` reply is missing. */
   #earlier: DriverStats | undefined;
 
   /** Adds the totals of earlier engines to the statistics of the engine `instance`. */

@@ -1,8 +1,8 @@
 /**
  * Collects an engine's outputs into batches for the main thread (see {@link Batch}).
  *
- * Memory use is bounded even if the main thread is blocked. If a batch is full and cannot be sent, its facts (recorded
- * changes) are dropped. When the main thread continues, it gets a checkpoint (the full state) instead.
+ * Memory use is bounded even if the main thread is blocked. If a full batch cannot be sent, its member changes are
+ * dropped. The main thread later gets the full state (a checkpoint) instead.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -24,8 +24,8 @@ import { RegistryOutbox } from './registry-outbox.ts';
 export const notesPerBatchMax = 64;
 
 /**
- * Once this many batches are unacknowledged, the outbox sends only full batches. The number of unacknowledged batches
- * is limited, so half-empty batches would waste capacity.
+ * The number of unacknowledged batches at which the outbox starts to send only full batches. Only a few batches may be
+ * unacknowledged at a time, so the outbox must not waste them on little data.
  */
 const batchesUntakenEager = 2;
 
@@ -54,7 +54,7 @@ export class Outbox {
   #notes: Note[] = [];
   #notesDropped = 0;
   #nameLost: Batch['nameLost'];
-  /** Whether the next batch must start with the full state. True for the first batch, and after dropping changes. */
+  /** Whether the next batch must contain the full state: at the start, or after member changes were dropped. */
   #hasGap = false;
   #lastBatch = 0;
   #isScheduled = false;
@@ -68,7 +68,7 @@ export class Outbox {
     });
   }
 
-  /** Whether changes were dropped, and the full state (a checkpoint) has not yet been sent in their place. */
+  /** Whether member changes were dropped. If so, the next batch carries the full state instead. */
   get hasGap(): boolean {
     return this.#hasGap;
   }
@@ -95,8 +95,8 @@ export class Outbox {
   }
 
   /**
-   * Queues a message. It is delivered after all facts that were queued earlier. If the main thread is blocked for too
-   * long, new messages are dropped.
+   * Queues a message, to be delivered after all member changes that are already queued. If the main thread is blocked
+   * for too long, new messages are dropped.
    */
   message(message: EngineMessage): void {
     if (this.#messages.length >= messagesPerBatchMax && this.#hasCredit()) this.#post();
@@ -109,8 +109,8 @@ export class Outbox {
   }
 
   /**
-   * Queues the result of a command. It is delivered after all facts that were queued earlier. This queue needs no limit
-   * of its own, because the number of pending commands is limited.
+   * Queues the result of a command, to be delivered after all member changes that are already queued. Results are never
+   * dropped. The limit on pending commands keeps the queue small.
    */
   answered(id: number, result: CommandResult): void {
     this.#answers.push({ id, result });
@@ -133,7 +133,7 @@ export class Outbox {
     if (this.#isEmpty()) return;
     if (!this.#mayPost()) {
       this.#options.receipts.await();
-      // Check again, because an acknowledgement that came just before `await()` causes no notification.
+      // Check again: an acknowledgement may have arrived just before `await()`, and then no notification will come.
       if (!this.#mayPost()) return;
     }
     this.#post();
@@ -173,7 +173,7 @@ export class Outbox {
     return this.#untaken < batchesUntakenMax;
   }
 
-  /** Whether the batch is full of member changes (facts), and few enough batches are unacknowledged to send it. */
+  /** Whether a full batch of member changes is ready, and the limit on unacknowledged batches allows sending it. */
   #mayPostFacts(): boolean {
     if (this.#facts.length < factsPerBatchMax) return false;
     const facts = this.#options.memberCount() * factsUntakenPerMember;

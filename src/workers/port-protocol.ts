@@ -1,7 +1,7 @@
 /**
  * The messages between the main thread and an engine's thread. All are plain data. Messages from the engine are encoded
- * by {@link ./port-codec.ts}, and messages to the engine are cloned. Processes that share a node exchange the same
- * messages, so a change here may need a new version number in `sharing/protocol.ts`.
+ * by {@link ./port-codec.ts}. Messages to the engine are cloned.
+ * Processes that share a node also use these messages. If you change one, check the version in `sharing/protocol.ts`.
  */
 
 import type {
@@ -32,8 +32,8 @@ export const messagesPerBatchMax = 256;
 export const batchesUntakenMax = 16;
 
 /**
- * Raises the limit on unacknowledged batches in a large cluster, to this many changes (facts) per member. Otherwise,
- * when many members change at once, even a slightly slow main thread would lose changes and need a full state copy.
+ * The number of unacknowledged member changes allowed per member. In a large cluster, this allows more batches than
+ * `batchesUntakenMax`. Without the extra batches, a burst of changes would often force a copy of the full state.
  */
 export const factsUntakenPerMember = 4;
 
@@ -48,7 +48,7 @@ export type EngineMessage = Extract<
   }
 >;
 
-/** A message with its position in a batch. `facts` is the number of member changes that come before the message. */
+/** A message with its position in a batch. `facts` is the number of the batch's member changes that precede it. */
 export interface PositionedMessage {
   readonly facts: number;
   readonly message: EngineMessage;
@@ -64,7 +64,7 @@ export interface RegistrarAnswer {
   readonly reply: RegistrarReply;
 }
 
-/** Updates about services. They are delivered in the order of these fields. */
+/** The service updates in a batch. The fields are delivered in the order in which they are declared here. */
 export interface RegistryUpdates {
   /** The service changes: at most one delta (list of changes) per member, relative to the previous batches. */
   readonly catalogue: readonly OwnerDelta[];
@@ -96,7 +96,7 @@ export interface Batch {
 /** Messages from the engine. */
 export type ToHost =
   | Batch
-  /** The engine has started. The first batch, with the initial state and the startup outputs, was already sent. */
+  /** The engine has started. This message follows the first batch, which contains the initial state. */
   | {
       readonly kind: 'started';
       readonly bound: Address;
@@ -113,8 +113,8 @@ export type ToHost =
       readonly coordinates: CoordinateView;
     }
   /**
-   * The engine's recorded inputs. `bytes` is undefined if recording is off. After a crash, this message is sent without
-   * a request, and `id` is 0.
+   * The engine's recorded inputs. `bytes` is undefined if recording is off. The engine's thread also sends this message
+   * on its own after a crash, with `id` 0.
    */
   | {
       readonly kind: 'recording';
@@ -122,8 +122,8 @@ export type ToHost =
       readonly bytes: Uint8Array | undefined;
     }
   /**
-   * The keys after a keyring change. The main thread keeps them for the next engine restart. `version` counts the key
-   * changes, and is set only if several processes share the node.
+   * The keys after a keyring change. The main thread stores them, to pass them to a restarted engine. `version` is the
+   * number of key changes so far. It is set only if several processes share the node.
    */
   | { readonly kind: 'keys'; readonly keys: readonly Uint8Array[]; readonly version?: number };
 
@@ -139,19 +139,17 @@ export type ToEngine =
       readonly names: readonly string[] | undefined;
     }
   | { readonly kind: 'recording'; readonly id: number }
-  /** A request to the registrar, which manages local services. The reply arrives after the resulting changes. */
+  /** A request to the registrar, which manages local services. Any service changes are sent before the reply. */
   | { readonly kind: 'registrar'; readonly id: number; readonly request: RegistrarRequest }
   /** The result of a health check function that ran on the main thread. */
   | { readonly kind: 'check-ran'; readonly result: CheckRunResult }
-  /** The main thread acknowledged a batch. Sent only if the engine asked for it through {@link Receipts}. */
+  /** The main thread acknowledged a batch. Sent only if the engine asked to be notified. See {@link Receipts}. */
   | { readonly kind: 'taken' }
-  /** The main thread has closed the socket that held the port, so the engine can bind it. */
+  /** The main thread has released the gossip port, so the engine can bind the port. */
   | { readonly kind: 'port-free' }
   /** Tells the engine's thread to close its sockets, and then the message port. */
   | { readonly kind: 'close' };
 
-/**
- * The result of starting an engine. The error is plain data, as an `Error` loses its class and code between threads.
- */
+/** The result of starting an engine. The error is plain data, because cloning an `Error` loses its class and code. */
 export type StartResult =
   { readonly ok: true } | { readonly ok: false; readonly error: ErrorRecord };

@@ -25,7 +25,7 @@ export class ReadModel {
     this.#catalogue.apply(deltas);
   }
 
-  /** The members by name. A checkpoint (full state) replaces this `Map` object. Other changes update it in place. */
+  /** The members by name. Changes update this `Map` in place, but receiving a full state creates a new `Map`. */
   get members(): ReadonlyMap<string, Member> {
     return this.#members;
   }

@@ -7,7 +7,7 @@ const taken = 0;
 const isAwaited = 1;
 
 export class Receipts {
-  /** The shared memory, from which the other thread creates its own `Receipts`. */
+  /** The shared memory. Pass it to the `Receipts` constructor in the other thread. */
   readonly shared: SharedArrayBuffer;
   readonly #cells: BigInt64Array;
 
@@ -23,7 +23,7 @@ export class Receipts {
 
   /**
    * Acknowledges all batches up to and including the number `batch`. The main thread calls this method.
-   * @returns whether the engine has asked to be notified
+   * @returns whether the engine has asked to be notified of this acknowledgement
    */
   take(batch: number): boolean {
     Atomics.store(this.#cells, taken, BigInt(batch));
@@ -31,8 +31,8 @@ export class Receipts {
   }
 
   /**
-   * Asks to be notified of the next acknowledgement. The engine calls this method, and must then read {@link taken}
-   * again: an acknowledgement that came just before the call causes no notification.
+   * Asks for a notification when the main thread next acknowledges a batch. After this call, the engine must read
+   * {@link taken} again, in case an acknowledgement arrived just before the call.
    */
   await(): void {
     Atomics.store(this.#cells, isAwaited, 1n);

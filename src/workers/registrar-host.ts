@@ -19,7 +19,7 @@ import type { RegistryOutbox } from './registry-outbox.ts';
 import { within } from '../system/within.ts';
 
 export interface RegistrarHostOptions {
-  /** Passes a command to the engine. The result arrives at {@link RegistrarHost.answered}. */
+  /** Passes a command to the engine. The result is later passed to {@link RegistrarHost.answered}. */
   command(id: number, command: Command): void;
   readonly outbox: Pick<RegistryOutbox, 'checkDue' | 'expired' | 'replied'>;
   note(note: Note): void;
@@ -28,19 +28,19 @@ export interface RegistrarHostOptions {
   readonly create?: CreateRegistrar | undefined;
 }
 
-/** The methods of a registrar that its host calls. */
+/** The methods of the registrar (the manager of local services) that `RegistrarHost` calls. */
 export type DrivenRegistrar = Pick<Registrar, 'request' | 'ran' | 'outputs' | 'close'>;
 
 export type CreateRegistrar = (options: RegistrarOptions) => Promise<DrivenRegistrar>;
 
-/** Timeout for stopping all health checks. It is long enough to give a check script one second after SIGTERM. */
+/** Timeout for stopping all health checks. It allows for the one second that a script gets to exit after SIGTERM. */
 export const registrarCloseTimeoutMs = 1_500;
 
 export class RegistrarHost {
   readonly #options: RegistrarHostOptions;
   /** The registrar's pending `put-services` commands, by command id. */
   readonly #puts = new Map<number, (result: CommandResult) => void>();
-  /** The id of the registrar's last command. These ids are negative, so they never collide with user command ids. */
+  /** The id of the registrar's last command. The registrar uses negative ids, and the main thread positive ids. */
   #lastPut = -1;
   #loading: Promise<DrivenRegistrar> | undefined;
   #registrar: DrivenRegistrar | undefined;
@@ -64,7 +64,7 @@ export class RegistrarHost {
     return this.#registrar?.outputs(id) ?? null;
   }
 
-  /** Receives the result of a command. Returns whether the registrar had sent that command. */
+  /** Receives the result of a command. Returns `true` if the command came from the registrar. */
   answered(id: number, result: CommandResult): boolean {
     const resolve = this.#puts.get(id);
     this.#puts.delete(id);
@@ -130,7 +130,7 @@ export class RegistrarHost {
     const id = this.#lastPut;
     return new Promise((resolve) => {
       this.#puts.set(id, resolve);
-      // Call the engine outside the promise executor. An engine error must crash the thread, not reject the promise.
+      // Use `setImmediate`, so that an engine error crashes the thread instead of only rejecting this promise.
       setImmediate(() => {
         if (this.#puts.has(id)) {
           this.#options.command(id, { kind: 'put-services', services, awaitSpread });

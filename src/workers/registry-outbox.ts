@@ -1,7 +1,6 @@
 /**
- * Queues service updates for the main thread. For catalogue changes, the queue stores only the names of the members
- * that changed. Their services are read when a batch is sent. So the queue stays small while the main thread is
- * blocked, and the main thread then gets the latest state of each member.
+ * Queues service updates for the main thread. The queue stays small even if the main thread is blocked, because it
+ * stores only the names of the members whose services changed. The services themselves are read when a batch is sent.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -31,7 +30,7 @@ type Known = Pick<OwnerHead, 'epoch' | 'version'>;
 
 export class RegistryOutbox {
   readonly #options: RegistryOutboxOptions;
-  /** The names of the members whose service changes have not been sent yet. */
+  /** The names of the members whose services have changed since they were last sent to the main thread. */
   readonly #changed = new Set<string>();
   readonly #sent = new Map<string, Known>();
   /** The health checks that are due to run on the main thread. Only the latest run of each check is kept. */
@@ -62,7 +61,7 @@ export class RegistryOutbox {
     this.#options.wake();
   }
 
-  /** Queues a health check for the main thread. If an earlier run is still queued, it has timed out and is replaced. */
+  /** Queues a run of a health check for the main thread. Replaces any queued run of the same check as timed out. */
   checkDue(run: CheckRun): void {
     this.#runs.set(`${run.id.length} ${run.id} ${run.check}`, run);
     this.#options.wake();
@@ -73,7 +72,7 @@ export class RegistryOutbox {
     this.#options.wake();
   }
 
-  /** Queues a reply. The reply is delivered after the changes to local services that its request caused. */
+  /** Queues the reply to a request. Any service changes that the request caused are delivered before the reply. */
   replied(id: number, reply: RegistrarReply): void {
     this.#replies.push({ id, reply });
     this.#options.wake();

@@ -44,7 +44,7 @@ export interface RuntimeOptions {
   readonly snapshot?: SnapshotSettings;
   /** The label that separates clusters on one network, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
-  /** The rollout stage of encryption in a running cluster. `labelStage` is the same for the cluster label. */
+  /** The stage of the encryption rollout in a running cluster. `labelStage` is the stage of the label rollout. */
   readonly keyStage?: Stage;
   readonly labelStage?: Stage;
   /** Messages of at least this many bytes are compressed. `Infinity` turns compression off. */
@@ -59,11 +59,11 @@ export interface RuntimeOptions {
 
 /** The settings with which this process shares its node with other processes. */
 export interface Sharing {
-  /** The path of the Unix socket on which the primary (the process that runs the engine) listens. */
+  /** The path of the Unix socket through which other processes reach the process that runs the engine. */
   readonly path: string;
   /** A random id for this process. */
   readonly process: string;
-  /** The ids of the processes that share the node (as last known), in the order in which they take over the engine. */
+  /** The ids of the processes that can take over the engine, first candidate first. The list may be out of date. */
   readonly successors: readonly string[];
   /** How many times the node's keys have changed, as far as this process knows. Default 0. */
   readonly keysVersion?: number;
@@ -78,13 +78,13 @@ export interface RuntimeStats extends EngineStats {
   readonly bytesReceived: number;
   readonly bytesSent: number;
   readonly sendErrors: number;
-  /** The number of connections rejected because too many were open or file descriptors were running out. */
+  /** The number of rejected incoming connections. The cause is too many connections or too few file descriptors. */
   readonly acceptErrors: number;
   readonly streamsServed: number;
   readonly streamsDialled: number;
   /** The size of the UDP receive buffer that the kernel granted. */
   readonly receiveBufferBytes: number;
-  /** The longest delay of the driver's timer or event loop, in ms. */
+  /** The longest time for which the engine's timer or event loop was delayed, in ms. */
   readonly pausedMsMax: number;
   readonly restarts: number;
   /** Statistics of the snapshot file since the engine last started. Absent if there is no snapshot file. */
@@ -93,52 +93,48 @@ export interface RuntimeStats extends EngineStats {
   readonly wireDrops: Readonly<Partial<Record<DropReason, number>>>;
 }
 
-/** The statistics of one engine, from its start to its end. They therefore have no `restarts` counter. */
+/** The statistics of a single engine. They end when that engine ends, so they have no `restarts` counter. */
 export type DriverStats = Omit<RuntimeStats, 'restarts'>;
 
 /**
- * Receives a runtime's events on the main thread, in the order in which they happened. The first event arrives before
- * the promise that starts the runtime resolves. If a listener throws, the error becomes an uncaught exception and the
- * runtime continues.
+ * Receives a runtime's events on the main thread, in order. The first event arrives while the runtime is still
+ * starting. If a listener throws, the error becomes an uncaught exception, but the runtime continues.
  */
 export interface RuntimeListener {
-  /** Receives member changes (facts) in order. None is missing since the previous call or {@link checkpoint}. */
+  /** Receives member changes in order, with no gaps. They continue from the previous call or {@link checkpoint}. */
   facts(facts: readonly Fact[]): void;
   /**
-   * Receives a full copy of the state, which replaces all known state. It is called at the start, after an engine
-   * restart, and after the main thread was blocked for so long that facts were dropped.
+   * Receives the engine's full state, which replaces the listener's state. Called at the start and after an engine
+   * restart. Also called if member changes were dropped because the main thread was blocked.
    */
   checkpoint(checkpoint: Checkpoint): void;
   /**
-   * Receives a user event. User events and member changes arrive in their original order. An event is lost only if the
-   * main thread was blocked for a long time.
+   * Receives a user event. Events and member changes are delivered in the order in which they happened. Events are
+   * dropped only if the main thread is blocked for a long time.
    */
   userEvent?(event: ReceivedEvent): void;
-  /** Receives a query. Answer it with a `respond` command. Ordering and loss are as for {@link userEvent}. */
+  /** Receives a query, to be answered with a `respond` command. The guarantees of {@link userEvent} apply. */
   query?(query: ReceivedQuery): void;
   /**
-   * Asks a delegate (a user's callback) for a decision. Called only for the request kinds in the engine's `consults`
-   * option. If the promise rejects or takes too long, the engine makes its own decision when the deadline passes.
+   * Asks a delegate (a user's callback) for a decision. The engine's `consults` option lists which decisions are
+   * requested. If the promise rejects or is late, the engine waits until the deadline and then decides by itself.
    */
   askDelegate?(request: DelegateRequest): Promise<Verdict>;
   /**
-   * Receives changes of the service catalogue, with at most one delta (list of changes) per member. Earlier member
-   * changes are delivered first. If the main thread was blocked, it still receives the latest services of each member.
+   * Receives changes of the service catalogue, as one list of changes per member. Member changes that happened earlier
+   * are delivered first. If the main thread was blocked, it gets only the latest state of each service.
    */
   catalogue?(deltas: readonly OwnerDelta[]): void;
-  /** Runs a health check function that is due. The caller enforces a timeout, so the promise may stay pending. */
+  /** Runs a health check function that is due. The promise need not settle, because the engine applies a timeout. */
   runCheck?(run: CheckRun): Promise<CheckRunResult>;
   /** A service instance was deregistered because one of its checks had been critical for too long. */
   expired?(expiry: Expiry): void;
-  /** Reports that the process was paused for `forMs` ms. Pauses and member changes arrive in their original order. */
+  /** Reports that the process was paused for `forMs` ms. Member changes from before the pause are delivered first. */
   paused?(pause: { readonly forMs: number; readonly at: number }): void;
   note(note: Note): void;
   /** Another member has the same name as this node, and won the cluster's vote on it. The runtime is closing. */
   nameLost(vote: { readonly matching: number; readonly responses: number }): void;
-  /**
-   * Reports that the engine has ended unexpectedly (`lost`), runs again (`restored`), or will not be restarted
-   * (`given-up`). `restarts` is the number of restarts so far.
-   */
+  /** This node lost a name conflict: the cluster voted for another member with the same name. The runtime closes. */
   supervision(event: {
     readonly kind: 'lost' | 'restored' | 'given-up';
     readonly restarts: number;
@@ -186,8 +182,8 @@ export interface Runtime {
   openCatalogue(start: CatalogueStart): Promise<void>;
   /**
    * Sends a request to the registrar, which manages local services in the engine's thread. Resolves once the resulting
-   * catalogue changes have been delivered. Rejects with `ERR_STATE` after a shutdown. Rejects with `ERR_WORKER` if the
-   * engine is restarting or ends before it answers. The registrar does not survive an engine restart.
+   * catalogue changes have been delivered. After an engine restart, a new registrar starts with no services.
+   * Rejects with `ERR_STATE` after a shutdown, and with `ERR_WORKER` if the engine crashes or is restarting.
    */
   registrar(request: RegistrarRequest): Promise<RegistrarReply>;
   /**

@@ -14,12 +14,12 @@ export interface SealedOptions {
 }
 
 /**
- * Messages above this size are compressed only if they would otherwise be too large to send. Compression is slow: 1 MB
- * blocks the thread for 50 ms.
+ * The largest message size that is normally compressed. Compression is slow: 1 MB blocks the thread for 50 ms. A larger
+ * message is compressed only if it would otherwise be too large to send.
  */
 export const compressedBytesMax = 2 * 1024 * 1024;
 
-/** Messages above this size are compressed, because they would otherwise exceed the limit for encrypted messages. */
+/** Messages above this size must be compressed, to fit within the size limit for encrypted messages. */
 const plainBytesMax = limits.streamEncryptedBytesMax - 1024;
 
 /** Encodes and encrypts a message. Returns `undefined` if it is larger than any peer accepts. */

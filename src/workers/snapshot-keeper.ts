@@ -52,7 +52,7 @@ export class SnapshotKeeper {
   #openAt = Infinity;
   #failures = 0;
   #hasLeft = false;
-  /** The log entries that wait for the engine to start. `undefined` once the engine has started. */
+  /** Log entries, buffered until the engine starts. `undefined` once the engine has started. */
   #notes: Note[] | undefined = [];
   #closed: Promise<void> | undefined;
 
@@ -61,9 +61,8 @@ export class SnapshotKeeper {
   }
 
   /**
-   * Opens the file, and returns the initial Lamport clocks. If opening fails at the node's first start, the call
-   * rejects with `ERR_OPTION`. If opening fails after an engine restart, the engine runs without the file and retries
-   * later.
+   * Opens the file, and returns the initial Lamport clocks. At the node's first start, a failure rejects with
+   * `ERR_OPTION`. After an engine restart, a failure is not fatal: the engine runs, and opening is retried later.
    */
   async open(): Promise<Clocks | undefined> {
     if (this.#options.resume === undefined) await this.#open();

@@ -25,7 +25,7 @@ type ReplyOutput = Extract<Output, { kind: 'stream-reply' }>;
 export interface StreamServerOptions {
   readonly security: Security;
   readonly compressedBytesMin: number;
-  /** A stream that is not finished after this long is closed. */
+  /** Maximum time for serving one stream. After that, the stream is closed. */
   readonly timeoutMs: number;
   now(): number;
   readonly tally: DriverTally;
@@ -38,7 +38,7 @@ export interface StreamServerOptions {
 export class StreamServer {
   readonly #options: StreamServerOptions;
   readonly #streams = new Map<number, Stream>();
-  /** Limits the time per event loop tick for decoding requests. A small request can decompress to a large one. */
+  /** Limits the time spent on decoding requests in each event loop tick. Even a small request can be slow to decode. */
   readonly #budget: TickBudget;
   /** Caches encoded replies, because nodes that join at the same time get the same reply. */
   readonly #sealedReplies = new WeakMap<StreamMessage, Uint8Array>();
@@ -80,8 +80,8 @@ export class StreamServer {
   /**
    * Sends the engine's reply (if `message` is not null), and closes the stream.
    *
-   * If a `tether` id is given, the stream stays open as a tether: an idle connection that detects the peer's death. If
-   * the stream has already closed, nothing is sent, and the tether is reported as lost.
+   * With a `tether` id, the stream stays open instead, to detect the peer's death. If the stream has already closed,
+   * nothing is sent, and the engine is told that this connection is lost.
    */
   reply({ stream: id, message, tether }: Omit<ReplyOutput, 'kind'>): void {
     const stream = this.#streams.get(id);
@@ -92,7 +92,7 @@ export class StreamServer {
     if (message !== null) {
       const { compressedBytesMin, tally } = this.#options;
       const security = stream.reader.replySecurity;
-      // While a cluster label is being rolled out, each reply uses the label of its request, so replies are not cached.
+      // Cache only replies that use the node's normal label. During a label rollout, a reply uses its request's label.
       const isShared = security === this.#options.security;
       const bytes =
         this.#sealedReplies.get(message) ??
@@ -125,7 +125,7 @@ export class StreamServer {
 
   #data(stream: Stream, chunk: Uint8Array): void {
     if (!stream.isReading) return;
-    // Check the size here, and not only in `StreamReader`, because chunks may pile up in a queue before they are read.
+    // `StreamReader` also checks the size, but too late: chunks can pile up in a queue before they reach the reader.
     const isTooLarge = stream.bytes + chunk.length > limits.streamBytesMax;
     if (isTooLarge || this.#requestBytes + chunk.length > requestBytesMax) {
       this.#options.countDrop(isTooLarge ? 'too-large' : 'overload');
@@ -141,7 +141,7 @@ export class StreamServer {
     if (stream.isReading) this.#read(stream, () => stream.reader.end());
   }
 
-  /** Removes a closed stream, after any of its chunks that are still queued have been read. */
+  /** Removes a closed stream. The removal is queued, so that the stream's waiting chunks are read first. */
   #closed(stream: Stream): void {
     if (!this.#budget.run(() => this.#forget(stream))) this.#forget(stream);
   }
@@ -208,10 +208,10 @@ class Stream {
   readonly connection: Connection;
   readonly deadline: number;
   readonly reader: StreamReader;
-  /** The number of request bytes received so far. */
+  /** The number of bytes of the request that have arrived so far. */
   bytes = 0;
   isReading = true;
-  /** Set if the connection is kept open to detect the peer's death. This listener then receives all its events. */
+  /** Receives the connection's events after the reply, if the connection stays open to detect the peer's death. */
   heldBy: ConnectionListener | undefined;
 
   constructor(id: number, connection: Connection, deadline: number, security: Security) {

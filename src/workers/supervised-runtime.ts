@@ -45,7 +45,7 @@ export const supervisionDefaults: SupervisionOptions = {
   backoffMsMax: 5_000,
 };
 
-/** An engine that has not started after this time is treated as crashed. */
+/** Maximum time for an engine to start. After that, the engine is treated as crashed. */
 export const startTimeoutMs = 30_000;
 
 export interface SupervisedOptions {
@@ -78,7 +78,7 @@ export class SupervisedRuntime implements Runtime {
   readonly #recordings = new PendingRequests<Uint8Array | undefined>();
   readonly #registrar = new PendingRequests<RegistrarReply>();
   readonly #dispatcher: BatchDispatcher;
-  /** Queues all engine messages. A batch is delivered in several steps, and later messages must wait for it. */
+  /** Queues the engine's messages to keep them in order, because delivering one batch can take several ticks. */
   readonly #reports = new SlicedQueue();
   readonly #opening: CatalogueOpening;
   /** The recorded inputs (flight recording) of the last engine that crashed. */
@@ -238,7 +238,7 @@ export class SupervisedRuntime implements Runtime {
     this.#startTimer(startTimeoutMs, () => void this.#startTookTooLong(instance)); // Never rejects.
   }
 
-  /** The options for the next engine. It listens on the same port, and resumes from the main thread's state. */
+  /** The options for the next engine, which uses the same port and resumes from the main thread's saved state. */
   #instanceOptions(): RuntimeOptions {
     const { runtime } = this.#options;
     const start = this.#opening.forNextInstance();

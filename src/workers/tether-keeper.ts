@@ -34,7 +34,7 @@ export class TetherKeeper {
     };
   }
 
-  /** Reports that a connection closed before {@link hold} could be called for it. `tether` is the connection's id. */
+  /** Tells the engine that the connection with the id `tether` closed before it could be passed to {@link hold}. */
   lost(tether: number): void {
     this.#report({ kind: 'tether-closed', tether, hasParted: false });
   }

@@ -24,7 +24,7 @@ export class TextPool extends EventEmitter<{ error: [unknown] }> {
     this.#options = options;
   }
 
-  /** Starts a thread with the task. Rejects with the error that ended the thread, or when the signal aborts. */
+  /** Runs the task in a new thread. Rejects if the thread fails with an error, or if `signal` is aborted. */
   async run(
     task: StartTask,
     { transferList, signal }: { transferList: TransferListItem[]; signal: AbortSignal },

@@ -28,10 +28,10 @@ function fileBesideThis(): URL | undefined {
   // `import.meta.url` is undefined in programs that were bundled as CommonJS.
   const here = import.meta.url as string | undefined;
   if (!here?.startsWith('file:')) return undefined;
-  // Give up if the program was bundled with webpack, which replaces `import.meta.url` with the path at build time.
+  // Detect a webpack bundle, in which `import.meta.url` is a path from build time and cannot be trusted.
   if (import.meta.dirname !== dirname(fileURLToPath(here))) return undefined;
-  // Compute the file name, so that bundlers cannot detect the file and copy it without its imports. The extension is
-  // `.cjs` in the published package. In the source tree, it is this module's own extension.
+  // Build the file name at run time, to hide the file from bundlers. They would copy it without its imports.
+  // The extension is `.cjs` in the published package, and `.ts` in the source tree.
   const files = ['.cjs', extname(here)].map(
     (end) => new URL(`../workers/folkmoot-thread${end}`, here),
   );

@@ -1,4 +1,4 @@
-/** Starts the thread for an engine. It has few imports, so the thread can start before the rest of Folkmoot loads. */
+/** Starts an engine's thread. This module has few imports, so the thread can start before all of Folkmoot loads. */
 
 import { createRequire } from 'node:module';
 import type { ResourceLimits } from 'node:worker_threads';

@@ -48,7 +48,7 @@ export interface TransportCounters {
   packetsSent: number;
   bytesReceived: number;
   bytesSent: number;
-  /** The part of `bytesReceived` that came over streams. Likewise, `streamBytesSent` is a part of `bytesSent`. */
+  /** The bytes received over streams. The stream counters are included in `bytesReceived` and `bytesSent`. */
   streamBytesReceived: number;
   streamBytesSent: number;
   /** The number of packets that could not be handed to the network. */

@@ -221,7 +221,7 @@ function ignore(): void {
 
 async function bindUdp(udp: UdpSocket, bind: Address): Promise<number> {
   const listening = once(udp, 'listening');
-  // With `exclusive`, the workers of `node:cluster` do not share the socket. Each worker is a separate node.
+  // `exclusive` gives each `node:cluster` worker its own socket, because each worker is a separate node.
   udp.bind({ address: bind.ip, port: bind.port, exclusive: true });
   await listening;
   return udp.address().port;

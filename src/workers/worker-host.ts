@@ -20,7 +20,7 @@ import type { ThreadPool } from './thread-pool.ts';
 import type { Transport } from './transport.ts';
 import { within } from '../system/within.ts';
 
-/** The thread is terminated if closing its sockets takes longer than this. */
+/** Maximum time for the thread to close its sockets. After that, the thread is terminated. */
 export const closeTimeoutMs = 2_000;
 
 /**

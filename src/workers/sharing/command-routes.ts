@@ -1,4 +1,4 @@
-/** Gives each command a unique id in a shared engine. The original ids can collide, as each process counts from 1. */
+/** Renumbers the commands of processes that share an engine. Each process counts from 1, so their ids would collide. */
 
 import type { Command } from '../../core/input.ts';
 import type { CommandResult } from '../../core/output.ts';
@@ -21,7 +21,7 @@ export class CommandRoutes {
     this.#send = send;
   }
 
-  /** Sends a command to the engine. The result goes to the process in `route`, or is dropped if there is no route. */
+  /** Sends a command to the engine. The result goes to the process in `route`. Without `route`, it is discarded. */
   send(command: Command, route?: CommandRoute): void {
     this.#lastId += 1;
     if (route !== undefined) this.#routes.set(this.#lastId, route);

@@ -30,8 +30,8 @@ import { SharedTags } from './shared-tags.ts';
 import type { TagsChange } from './shared-tags.ts';
 
 /**
- * When the engine moves to this process, the other processes have this long to reconnect. The services of any process
- * that has not reconnected by then are deregistered.
+ * The time that other processes have to reconnect after the engine has moved to this process. If a process misses this
+ * deadline, its services are deregistered.
  */
 const reattachMs = 3_000;
 
@@ -45,11 +45,11 @@ interface Leave {
 interface Sharer {
   readonly process: string;
   readonly client: EngineClient;
-  /** How far this client process's clock is ahead of the clock of the engine's process. */
+  /** How many ms the clock of `process` is ahead of the clock of the process that runs the engine. */
   readonly aheadMs: number;
   /**
-   * Whether the process has a service registry. Only such processes get catalogue changes. A process without a registry
-   * would drop them, and each later change depends on the earlier ones.
+   * Whether the process has opened a service registry. Catalogue changes are sent only after that, because the registry
+   * must not miss any change.
    */
   hasRegistry: boolean;
 }
@@ -68,12 +68,12 @@ export class Hub implements EngineAudience {
   /** All processes that are connected, including the primary. */
   readonly #sharers = new Map<string, Sharer>();
   readonly #links = new Map<string, SecondaryLink>();
-  /** The processes that used the engine before it moved to this process, and that have not reconnected yet. */
+  /** The processes that must still reconnect, after the engine has moved to this process. */
   readonly #expected: Set<string>;
   #expectedTimer: NodeJS.Timeout | undefined;
   #started: Started | undefined;
   #limits: CatalogueLimits | undefined;
-  /** This process's own leave command. It waits until the processes in `#expected` have reconnected or timed out. */
+  /** This process's leave command, postponed until the other processes have reconnected or timed out. */
   #waitingLeave: Leave | undefined;
   #isEnding = false;
 
@@ -196,8 +196,8 @@ export class Hub implements EngineAudience {
       return undefined;
     if (keys !== undefined) this.#keys.adopt(keys);
     this.#tags.adopt(tagsChange);
-    // The connecting process's catalogue versions may differ from this engine's. Reset them to 0, so that the process
-    // gets the complete catalogue.
+    // Mark the catalogue of the connecting process as version 0, so that the process gets the complete catalogue. Its
+    // version numbers came from an earlier engine, and may not match those of this engine.
     const catalogueSent = catalogue?.resume?.map((delta) => ({ ...delta, to: 0 }));
     const sharer = this.#add(
       process,
@@ -262,7 +262,7 @@ export class Hub implements EngineAudience {
   #receive({ client }: Sharer, message: ClientRequest): void {
     if (message.kind !== 'registrar' || message.request.kind !== 'outputs')
       return client.receive(message);
-    // Look up the health check output in all processes, because the service may belong to another process.
+    // Search all processes for the health check output, because another process may have registered the service.
     const bytes = this.outputsOf(message.request.id);
     const outputs = bytes === null ? undefined : decodeCheckOutputs(bytes);
     if (outputs === undefined) return client.receive(message);
@@ -274,8 +274,8 @@ export class Hub implements EngineAudience {
     if (command.kind === 'open-catalogue') this.#openCatalogue(sharer, id, command.start);
     else if (command.kind !== 'leave') this.#routes.send(command, { client: sharer.client, id });
     else if (sharer === this.#primary) this.#leaveAsPrimary({ id, command });
-    // If this process (the primary) is ending, it ignores the leave commands of other processes. They resend the
-    // command to the next primary, so the last process always leaves the cluster gracefully.
+    // Ignore a leave command while this process is ending. The sender repeats the command on the next engine. This
+    // ensures that the last process to end makes the node leave the cluster gracefully.
     else if (!this.#isEnding) {
       this.#remove(sharer);
       sharer.client.answered(id, hasLeft);
@@ -316,7 +316,7 @@ export class Hub implements EngineAudience {
   #followCatalogue(sharer: Sharer, start: CatalogueStart): void {
     const { driver } = this.#base;
     sharer.hasRegistry = true;
-    // The engine's service catalogue is still closed if this process has no service registry. Open it in that case.
+    // Open the engine's catalogue if it is still closed. That happens if the engine's own process has no registry.
     if (driver.catalogue === undefined) {
       this.#limits = start.limits;
       this.#routes.send({ kind: 'open-catalogue', start });
@@ -326,7 +326,7 @@ export class Hub implements EngineAudience {
   }
 }
 
-/** Converts the deadline of a query to the clock of the process that will answer it. */
+/** Shifts a query's deadline by `aheadMs`, to match the clock of the process that will answer the query. */
 function onClock(message: EngineMessage, aheadMs: number): EngineMessage {
   if (message.kind !== 'query') return message;
   return {

@@ -40,8 +40,8 @@ export class MessageSocket<In, Out> {
     try {
       for (let next = this.#read(); next !== undefined; next = this.#read()) receive(next);
     } catch (error) {
-      // Schedule another read, in case the program survives the error. The `readable` event does not fire again for
-      // messages that are already buffered.
+      // `receive` threw, but the program may survive the error. Schedule another read, because the `readable` event
+      // does not fire again for messages that are already buffered.
       setImmediate(() => this.#drain(receive));
       throw error;
     }
@@ -75,7 +75,7 @@ export class MessageSocket<In, Out> {
 export async function connectToPrimary(path: string): Promise<Socket | undefined> {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) return undefined;
-  // Refuse another user's socket, because the primary process is trusted to supply keys and service addresses.
+  // Refuse a socket that belongs to another user, because this process trusts the keys and addresses it gets there.
   if (!found.isSocket() || found.uid !== process.geteuid?.()) {
     throw optionError(
       'sharedSocket',

@@ -1,6 +1,6 @@
 /**
- * Lets other processes see that this process is alive and holds the state of a shared node. A newly started process
- * knows neither the members nor the current keys. So it must not start the engine while an older process is alive.
+ * Lets other processes see that this process is alive. A new process must not start a shared node's engine while an
+ * older process is alive, because only the older process knows the members and the current keys.
  *
  * Each process listens on its own Unix socket, in the folder of the shared socket. The kernel accepts connections to
  * this socket even while the process is blocked, and refuses them once the process has died.
@@ -15,10 +15,10 @@ import { systemCode } from '../bind-error.ts';
 import type { Sharing } from '../runtime.ts';
 import { KeptSocket } from './kept-socket.ts';
 
-/** The maximum length in bytes of a Unix socket's path, on Linux and on other systems. */
+/** The maximum length of a Unix socket's path, in bytes. */
 const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 
-/** Matches the suffix of a process's own socket path: a dot and Folkmoot's random id for that process. */
+/** Matches the end of the socket path that each process has for itself: a dot, then the process's random id. */
 const suffix = /^\.[\da-f]{8}$/;
 
 /**

@@ -27,11 +27,11 @@ export interface Hello {
   readonly kind: 'hello';
   readonly process: string;
   readonly identity: NodeIdentity;
-  /** The sender's current time. Process clocks can differ, because each reads the system time only at its start. */
+  /** The sender's current time. Clocks differ between processes, because a process reads the system time only once. */
   readonly now: number;
-  /** The sender's `tags` option. `undefined` if the sender is reconnecting after the engine moved. */
+  /** The sender's `tags` option. `undefined` if the sender was connected before, to an engine that has since ended. */
   readonly tags: Tags | undefined;
-  /** The sender's copy of the service catalogue. It came from the process that last ran the engine. */
+  /** The sender's copy of the service catalogue, as received from the process that previously ran the engine. */
   readonly catalogue: CatalogueStart | undefined;
   /** The current encryption keys of the sender. Absent if the keys never changed, or the sender is older than 0.3.0. */
   readonly keys?: VersionedKeys;
@@ -51,7 +51,7 @@ export type ToSecondary =
   | ToHost
   | { readonly kind: 'refused'; readonly error: ErrorRecord }
   | { readonly kind: 'tags'; readonly change: TagsChange }
-  /** The ids of the processes that do not run the engine, in the order in which they would take it over. */
+  /** The ids of the processes that can take over the engine, first candidate first. */
   | { readonly kind: 'successors'; readonly processes: readonly string[] };
 
 export function identityOf({ engine, bind, label, keys }: RuntimeOptions): NodeIdentity {
@@ -64,7 +64,7 @@ export function identityOf({ engine, bind, label, keys }: RuntimeOptions): NodeI
   };
 }
 
-/** The suffix for the service ids of a process. It keeps the ids unique when several copies of a program run. */
+/** The suffix that a process adds to its service ids. It keeps the ids unique when several copies of a program run. */
 export function idSuffix(process: string): string {
   return `@${process}`;
 }

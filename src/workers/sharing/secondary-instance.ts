@@ -11,7 +11,7 @@ import { MessageSocket } from './message-socket.ts';
 import type { Hello, ToPrimary, ToSecondary } from './protocol.ts';
 
 export interface SecondaryListener extends InstanceListener {
-  /** Receives the state that this process will need if it becomes the primary. */
+  /** Receives the state that this process will need if it later takes over the engine. */
   remember(known: Partial<Sharing>): void;
 }
 
@@ -65,8 +65,8 @@ export class SecondaryInstance implements EngineInstance {
   #startBeat(intervalMs: number): void {
     const beat = (): void => this.#messages.send({ kind: 'beat', intervalMs });
     beat();
-    // Use `setImmediate`, so that a process that was blocked reads the socket before it writes the heartbeat. The other
-    // process may have ended meanwhile. A write would then destroy the socket, and unread messages would be lost.
+    // `setImmediate` makes this process read the socket before it writes the heartbeat. The order matters if the other
+    // process has ended: the write then destroys the socket, and any unread messages are lost.
     this.#beat ??= setInterval(() => setImmediate(beat), intervalMs).unref();
   }
 }

@@ -128,8 +128,8 @@ export class SecondaryServer {
 }
 
 /**
- * Replaces the heartbeat buffer in a `watch-main` request with a buffer of this process. The sender's own buffer is
- * shared memory, which cannot be sent over a socket.
+ * Makes a `watch-main` request use a heartbeat buffer that belongs to this process. The sender cannot supply the
+ * buffer, because shared memory cannot be sent over a socket.
  */
 function withBeat(message: ClientRequest, beat: BeatWriter | undefined): ClientRequest {
   if (message.kind !== 'registrar' || message.request.kind !== 'watch-main') return message;

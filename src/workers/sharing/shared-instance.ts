@@ -25,17 +25,17 @@ import { SecondaryInstance } from './secondary-instance.ts';
 import type { SecondaryListener } from './secondary-instance.ts';
 
 /**
- * When the engine's process ends, the other processes try to start the engine in turn, with this delay between them.
- * Without the delay, all of them would start a thread at once.
+ * The delay between the turns of the processes that try to take over an ended engine. Without the delay, all of these
+ * processes would start a thread at once.
  */
 const precedenceMs = 500;
 
 const connectEveryMs = 20;
 
-/** Maximum attempts to bind the gossip port. After that, the port is assumed to belong to another program. */
+/** Maximum number of attempts to bind the gossip port. If all fail, another program is assumed to own the port. */
 const bindsMax = 4;
 
-/** Maximum time that a new process waits for an older process to run the engine. After that, the start fails. */
+/** Maximum time that a new process waits for an older process to take over the engine. After that, the start fails. */
 const takeoverMsMax = 20_000;
 
 const presenceEveryMs = 200;
@@ -92,14 +92,14 @@ export class SharedInstance implements EngineInstance {
     this.#inner?.unref();
   }
 
-  /** Connects to the running engine, or starts one. Resolves with the reason when the engine ends or is unavailable. */
+  /** Connects to the running engine, or starts one. Resolves with the cause when the engine ends or cannot start. */
   async #run(): Promise<Loss | undefined> {
     const { sharing, runtime } = this.#options;
     const { path } = sharing;
     const isNew = runtime.engine.resume === undefined;
     const beganAt = performance.now();
     let bindAt = beganAt + predecessorsOf(sharing) * precedenceMs;
-    // If the socket's folder is missing, it may just have been deleted. Give running processes time to recreate it.
+    // If the socket's folder is missing, other processes may still be running. Give them time to recreate the socket.
     if (isNew && !existsSync(dirname(path))) bindAt += 2 * lookEveryMs;
     for (let binds = 0; ;) {
       const socket = await connectToPrimary(path);
@@ -121,7 +121,7 @@ export class SharedInstance implements EngineInstance {
         if (loss.error?.code !== 'ERR_BIND' || binds === bindsMax) return loss;
         bindAt = performance.now() + precedenceMs;
       }
-      // This timer need not keep the process alive, because the start timeout in `SupervisedRuntime` does so.
+      // The timer can be unreferenced, because the start timeout in `SupervisedRuntime` keeps the process alive.
       await pause(connectEveryMs, undefined, { ref: false });
     }
   }
@@ -181,9 +181,9 @@ function predecessorsOf({ process, successors }: Sharing): number {
 }
 
 /**
- * Increases the catalogue version of the node's services, so that no version number is reused. Other processes (the
- * `predecessors`) may have run the engine without this process noticing. Each of them skipped `resumeVersionSkip`
- * versions twice, and then used fewer than that many versions. Hence the factor 3.
+ * Makes the version of the node's services jump ahead, so that no version number is reused. Up to `predecessors` other
+ * processes may have run the engine unnoticed. Each can have raised the version by up to 3 × `resumeVersionSkip`: two
+ * jumps of `resumeVersionSkip`, plus its ordinary changes.
  */
 function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
   const { catalogue, name } = runtime.engine;

@@ -1,7 +1,7 @@
 /**
- * Tracks the encryption keys of a node that several processes share. Each key change increases a version number. A
- * process can miss changes while it is blocked or starting, and later take over the engine. That process then adopts
- * the keys of any process that has a higher version.
+ * Keeps the encryption keys equal in all processes that share a node. Each key change increases a version number. A
+ * process may take over the engine with outdated keys, because it was blocked or still starting. It then copies the
+ * keys from any process that has a higher version.
  */
 
 import type { KeyringAccess } from '../../core/keyring.ts';
@@ -18,7 +18,7 @@ export class SharedKeys {
   #present: VersionedKeys;
   #isAdopting = false;
 
-  /** The caller must call {@link changed} whenever `keyring` changes. Without a keyring, the keys cannot change. */
+  /** The caller must call {@link changed} after each change of `keyring`. Without `keyring`, the keys are fixed. */
   constructor(
     first: VersionedKeys,
     keyring: KeyringAccess | undefined,

@@ -1,4 +1,4 @@
-/** Runs a node that several processes share. If the process with the engine ends, that counts as an engine crash. */
+/** Runs a node that several processes share. If the engine's process ends, the other processes see an engine crash. */
 
 import type { Command } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -21,8 +21,8 @@ import { showPresence } from './presence.ts';
 import { SharedInstance } from './shared-instance.ts';
 
 /**
- * Allows many engine restarts, without back-off. During a rolling restart of the program, the engine moves to another
- * process each time its process ends, and each move counts as a restart.
+ * Allows many engine restarts, without back-off. In a rolling restart of the program, the engine can move from process
+ * to process many times, and each move counts as an engine restart.
  */
 const supervision: Partial<SupervisionOptions> = {
   restartsMax: 120,
@@ -47,8 +47,8 @@ export async function startShared(
     runtime: options,
     listener,
     launch: (resumed, instanceListener) => {
-      // Recreate the socket that shows that this process is alive, in case its file was deleted. A new process that
-      // finds this socket waits, instead of starting the engine itself.
+      // Other processes use this socket to see that this process is alive. Recreate its file, in case the file was
+      // deleted. Otherwise a new process could start the engine without knowing the members.
       void presence?.then((socket) => socket?.keep());
       const message = (told: ToHost): void => {
         if (told.kind === 'keys') remember({ keysVersion: told.version ?? 0 });
@@ -78,7 +78,7 @@ class SharedRuntime extends SupervisedRuntime {
     return command.kind === 'leave' ? this.#leave(command) : super.command(command, listener);
   }
 
-  /** Runs the leave command, and retries if the engine's process ends first. Processes often leave at the same time. */
+  /** Runs the leave command. Retries if the process with the engine ends first, as when all processes stop at once. */
   async #leave(command: Command): Promise<CommandValue> {
     for (;;) {
       await this.running();

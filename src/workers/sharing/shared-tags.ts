@@ -1,6 +1,6 @@
 /**
- * Tracks the latest `setTags` call on a node that several processes share. A blocked process can miss a call and later
- * take over the engine. That process applies the missed tags as soon as a process that knows them connects.
+ * Tracks the latest `setTags` call on a node that several processes share. A process may take over the engine with
+ * outdated tags, because it was blocked. It then gets the latest tags from the other processes when they connect.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -11,8 +11,8 @@ import type { Tags } from '../../model/member.ts';
 export interface TagsChange {
   readonly tags: Tags;
   /**
-   * The time of the `setTags` call, which decides which change is the newest. A counter would not work, because a
-   * process that missed some calls would reuse their numbers.
+   * The time of the `setTags` call. The change with the latest time wins. A counter would not work here, because a
+   * process may have missed some calls.
    */
   readonly at: number;
 }
