@@ -8,7 +8,7 @@ import type { RunContext, Samples, Scenario } from '../scenario.ts';
 import { median, sum } from '../statistics.ts';
 import { cpuMs, memoryOf } from '../usage.ts';
 
-/** Joins are gossiped out, and V8 has compiled what they made busy: it takes 20 s for that. */
+/** After this time, gossip about the joins has ended. V8 still optimises some functions for about a minute more. */
 const settleMs = 30_000;
 const measuredMs = 30_000;
 
@@ -16,11 +16,12 @@ export const idle: Scenario = {
   name: 'idle',
   title: 'At rest: CPU and memory of an agent',
   about:
-    'The measurement lasts 30 s, and begins 30 s after all agents have joined. "The first minute" begins at that join. Proportional memory (PSS) divides shared pages, such as the binary of Node or Serf, among the processes. "Bare Node" is one process with an idle thread and idle sockets.',
+    'The measurement lasts 30 s, and begins 30 s after all agents have joined. "The first minute" begins at that join, and "the second minute" follows it. Proportional memory (PSS) divides shared pages, such as the binary of Node or Serf, among the processes. "Bare Node" is one process with an idle thread and idle sockets.',
   kinds: ['go', 'released', 'ours', 'bare'],
   figures: {
     'CPU per agent and minute': { unit: 'ms', better: 'lower' },
     'CPU in the first minute': { unit: 'ms', better: 'lower' },
+    'CPU in the second minute': { unit: 'ms', better: 'lower' },
     'resident memory': { unit: 'MB', better: 'lower' },
     'proportional memory': { unit: 'MB', better: 'lower' },
   },
@@ -43,9 +44,12 @@ function measureAgents(context: RunContext): Promise<Samples> {
     const used = pids.map((pid, index) => cpuMs(pid) - (before[index] ?? 0));
     const minutes = (performance.now() - startedAtMs) / 60_000;
     const memory = pids.map(memoryOf);
+    const afterMinuteMs = sum(before) + sum(used);
+    await pause(context.isQuick ? 200 : 60_000);
     return {
       'CPU per agent and minute': sum(used) / pids.length / minutes,
-      'CPU in the first minute': (sum(before) + sum(used) - atJoinMs) / pids.length,
+      'CPU in the first minute': (afterMinuteMs - atJoinMs) / pids.length,
+      'CPU in the second minute': (sum(pids.map(cpuMs)) - afterMinuteMs) / pids.length,
       'resident memory': median(memory.map(({ residentMb }) => residentMb)),
       'proportional memory': median(memory.map(({ proportionalMb }) => proportionalMb)),
     };
