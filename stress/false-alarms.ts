@@ -106,7 +106,10 @@ export default stressScenario({
           'false failures',
           'UDP packets a second',
         ];
-        return { ok: faults.length === 0, lines: [...tableLines(head, rows), ...losses, ...faults] };
+        return {
+          ok: faults.length === 0,
+          lines: [...tableLines(head, rows), ...losses, ...faults],
+        };
       }),
     ),
 });

@@ -9,7 +9,7 @@ describe('a metrics server that goes down', () => {
 
   it('is logged once, however long it stays down', async () => {
     const complain = vi.fn<(error: unknown) => void>();
-    let cut: ((error: unknown) => void) | undefined;
+    let cut: ((error: Error) => void) | undefined;
     const sink = new MetricSink({
       address: { host: '127.0.0.1', port: 8125 },
       complain,
