@@ -8,6 +8,7 @@
  * constant churn of several per cent.
  */
 
+import { backOffMs } from '../model/back-off.ts';
 import type { StepScope } from './step-scope.ts';
 
 /** Minimum growth of the cluster since the last push/pull, as a fraction, that triggers an extra push/pull. */
@@ -21,7 +22,8 @@ const delayMsPerNode = 2;
 
 export class EarlySync {
   #nodesAtSync = 1;
-  #delayMs = delayMsMin;
+  /** The number of extra push/pulls since the last quiet period. */
+  #syncs = 0;
   #isArmed = false;
   #lastAt = 0;
   /** Whether gossip seems to have missed some nodes. Cleared when a push/pull finds no new node. */
@@ -38,12 +40,13 @@ export class EarlySync {
     if (this.#isArmed || !this.isGrowing(ctx)) return;
     const { pushPullIntervalMs } = ctx.options;
     if (pushPullIntervalMs === 0) return;
-    if (ctx.now - this.#lastAt > pushPullIntervalMs) this.#delayMs = delayMsMin;
+    if (ctx.now - this.#lastAt > pushPullIntervalMs) this.#syncs = 0;
     this.#isArmed = true;
-    const delayMs = Math.max(this.#delayMs, delayMsPerNode * ctx.roster.size);
+    this.#syncs += 1;
+    const pauseMs = backOffMs(this.#syncs, { firstMs: delayMsMin, maxMs: pushPullIntervalMs });
+    const delayMs = Math.max(pauseMs, delayMsPerNode * ctx.roster.size);
     // Waits a random 50 to 100 % of the delay, so that nodes that joined together do not sync at the same moment.
     ctx.arm(delayMs * (0.5 + ctx.random() / 2), { kind: 'early-sync' });
-    this.#delayMs = Math.min(delayMs * 2, pushPullIntervalMs);
   }
 
   /** Called when an extra push/pull is due. Returns whether the push/pull is still needed. */
