@@ -13,8 +13,16 @@ export interface ChosenOptions extends ClientRequestArgs {
   folkmootInstance?: ServiceInstance | undefined;
 }
 
-/** The suffix that the chosen instance adds to the agent's pool key (`getName`). */
-export function nameOfChosen(options: ChosenOptions | undefined): string {
+/** The latest pool key of each instance. Node's agent finds the pool faster with a string that it has seen before. */
+const poolKeys = new WeakMap<ServiceInstance, { readonly nodeKey: string; readonly key: string }>();
+
+/** Returns the pool key of a request: the key from Node's `getName`, plus the address of the chosen instance. */
+export function poolKeyOf(nodeKey: string, options: ChosenOptions | undefined): string {
   const instance = options?.folkmootInstance;
-  return instance === undefined ? '' : `:${addressOf(instance)}`;
+  if (instance === undefined) return nodeKey;
+  const known = poolKeys.get(instance);
+  if (known?.nodeKey === nodeKey) return known.key;
+  const key = `${nodeKey}:${addressOf(instance)}`;
+  poolKeys.set(instance, { nodeKey, key });
+  return key;
 }

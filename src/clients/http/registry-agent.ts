@@ -6,7 +6,7 @@ import type { Duplex } from 'node:stream';
 
 import type { ServiceReader } from '../client-options.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { nameOfChosen } from './chosen-instance.ts';
+import { poolKeyOf } from './chosen-instance.ts';
 import { answer } from './connection-slot.ts';
 import type { OnSocket } from './connection-slot.ts';
 import { ServiceSockets } from './service-sockets.ts';
@@ -43,7 +43,7 @@ export class RegistryAgent extends Agent {
   }
 
   override getName(options?: Parameters<Agent['getName']>[0]): string {
-    return super.getName(options) + nameOfChosen(options);
+    return poolKeyOf(super.getName(options), options);
   }
 
   override createConnection(

@@ -7,7 +7,7 @@ import type { Duplex } from 'node:stream';
 
 import type { ServiceReader } from '../client-options.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { nameOfChosen } from './chosen-instance.ts';
+import { poolKeyOf } from './chosen-instance.ts';
 import { answer } from './connection-slot.ts';
 import type { OnSocket } from './connection-slot.ts';
 import { agentDefaults } from './registry-agent.ts';
@@ -38,7 +38,7 @@ export class RegistryHttpsAgent extends Agent {
   }
 
   override getName(options?: RequestOptions): string {
-    return super.getName(options) + nameOfChosen(options);
+    return poolKeyOf(super.getName(options), options);
   }
 
   override createConnection(
