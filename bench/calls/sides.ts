@@ -57,6 +57,7 @@ function httpSides(registry: Registry): Sides {
   return {
     'by address': callOf(new HttpAgent({ keepAlive: true }), inTurn(registry)),
     floor: callOf(new HttpAgent({ keepAlive: true, timeout: 5_000 }), inTurn(registry)),
+    shuffled: callOf(new HttpAgent({ keepAlive: true }), shuffled(registry)),
     'by name': callOf(new RegistryAgent(registry), byName),
     guarded: callOf(new RegistryAgent(registry, guarded), byName),
   };

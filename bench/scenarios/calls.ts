@@ -9,6 +9,9 @@ import type { Case, Figure, Samples, Scenario } from '../scenario.ts';
 
 const program = fileURLToPath(new URL('../calls-process.mjs', import.meta.url));
 const baseline = 'by address';
+const warmUpRequests = 6_000;
+/** With fewer requests, one major garbage collection decides the result of the side that it happens to hit. */
+const measuredRequests = 30_000;
 
 const clients = [
   {
@@ -21,7 +24,7 @@ const clients = [
     client: 'node:http',
     protocol: 'http',
     requestsPerRound: 1_000,
-    sides: ['floor', 'by name', 'guarded'],
+    sides: ['floor', 'shuffled', 'by name', 'guarded'],
   },
   { client: 'gRPC', protocol: 'grpc', requestsPerRound: 300, sides: ['by name', 'guarded'] },
 ] as const;
@@ -48,9 +51,12 @@ export const calls: Scenario = {
   cases: [caseOf(10), caseOf(1_000)],
   quickCases: [caseOf(10)],
   async run({ isQuick, case: { nodes } }) {
-    const rounds = isQuick ? { warmUpRounds: 0, rounds: 1 } : { warmUpRounds: 6, rounds: 20 };
     const samples: Samples[] = [];
     for (const { client, protocol, requestsPerRound } of clients) {
+      const rounds = {
+        warmUpRounds: isQuick ? 0 : warmUpRequests / requestsPerRound,
+        rounds: isQuick ? 1 : measuredRequests / requestsPerRound,
+      };
       samples.push(await measure({ client, requestsPerRound, ...rounds }, protocol, nodes));
     }
     return Object.assign({}, ...samples) as Samples;
