@@ -46,7 +46,7 @@ export class NodeClock {
   timeOf(reading: number, now: number): number {
     if (reading === Infinity) return Infinity;
     let time = Math.max(now, quantise(this.#since + (reading - this.#base) / this.#rate));
-    // Rounding may give a time at which the clock has not reached `reading` yet. If so, move the time later.
+    // Rounding can make `time` slightly too early. If so, advance `time` until this clock shows `reading`.
     while (this.wall(time) < reading) {
       if (this.#latest >= reading) break;
       time += timeQuantumMs;
