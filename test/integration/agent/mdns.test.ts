@@ -3,9 +3,9 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { decode, encode } from 'dns-packet';
+import { createNode } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
-import { createNode } from '../../../src/index.ts';
 import { openMdns } from '../../../src/seeds/mdns/mdns.ts';
 import type { MdnsOptions } from '../../../src/seeds/mdns/mdns.ts';
 import { mdnsLimits } from '../../../src/seeds/mdns/mdns-limits.ts';
@@ -156,13 +156,18 @@ describe('an answer', () => {
     socket.on('message', () => (answers += 1));
     const questions = [{ name: `_serf_${cluster}._tcp.local`, type: 'PTR' }] as const;
     const question = encode({ type: 'query', id: 77, questions: [...questions] });
-    const ask = (): boolean => {
-      socket.send(question, 5353, '224.0.0.251');
-      return answers >= 2;
+    const askUntil = (describe: string, isDone: () => boolean): Promise<unknown> => {
+      const ask = (): boolean => {
+        socket.send(question, 5353, '224.0.0.251');
+        return isDone();
+      };
+      return waitFor(ask, { describe, everyMs: 20 });
     };
-    await waitFor(ask, { describe: 'answers in two seconds', everyMs: 20 });
+    await askUntil('a question gets no answer', () => a.mdns.stats.unanswered > 0);
+    const before = Math.max(1, answers);
+    await askUntil('a later second has an answer', () => answers > before);
     socket.close();
-    expect(a.mdns.stats.unanswered).toBeGreaterThan(0);
+    expect(answers).toBeGreaterThan(1);
   });
 });
 
