@@ -95,6 +95,7 @@ export class Engine {
       deathChecks: this.#deathChecks,
       addressChecks: this.#addressChecks,
       failedMembers: this.#failedMembers,
+      leaving: this.#leaving,
       queries: this.#queries,
       catalogue: this.#catalogue,
     };

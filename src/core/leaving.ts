@@ -4,11 +4,13 @@
  */
 
 import type { Cause } from '../model/fact.ts';
+import type { Member } from '../model/member.ts';
 import type { Context } from './context.ts';
 import { isLive } from './context.ts';
 import { sendMessages, wrapUserMessage } from './gossip.ts';
 import { handleLeaveIntent, nodeGone } from './members.ts';
 import { broadcastMessage } from './nodes.ts';
+import { pingFor } from './prober.ts';
 
 /** Maximum cluster size at which a leaving node notifies every live node directly, in addition to gossip. */
 const farewellsMax = 64;
@@ -23,7 +25,7 @@ const farewellRepeats = 2;
  * The stages of leaving. A quick leave in a small cluster notifies every node directly. It uses the stage `farewell`
  * instead of `dead`, and skips the wait in `propagate`.
  */
-type Stage = 'intent' | 'intent-sent' | 'dead' | 'farewell' | 'propagate';
+type Stage = 'intent' | 'intent-acks' | 'intent-sent' | 'dead' | 'farewell' | 'propagate';
 
 const cause: Cause = { kind: 'command', command: 'leave' };
 
@@ -35,6 +37,8 @@ export class Leaving {
   #isQuick = false;
   #farewell: readonly Uint8Array[] = [];
   #repeatsLeft = farewellRepeats;
+  /** The sequence numbers of the unanswered pings that were sent together with the leave intent. */
+  readonly #pings = new Set<number>();
 
   /** Starts to leave the cluster. A second call while the node is leaving waits for the same result. */
   start(ctx: Context, command: number, isQuick: boolean): void {
@@ -51,9 +55,23 @@ export class Leaving {
     if (!ctx.hasPeers) return this.#broadcastDead(ctx);
     const encoded = ctx.codec.encodeSerf(intent);
     this.#intent = encoded;
-    if (sendToEach(ctx, [wrapUserMessage(encoded)])) this.#enter(ctx, 'intent-sent', farewellMs);
+    // A Go agent that has fallen behind handles its newest messages first, so the dead message could overtake the
+    // intent. Each member therefore gets a ping with the intent, and the dead message waits for the acks.
+    const intentAndPing = (member: Member): readonly Uint8Array[] => {
+      const sequence = ctx.nextSequence();
+      this.#pings.add(sequence);
+      return [wrapUserMessage(encoded), ctx.codec.encode(pingFor(ctx, member, sequence))];
+    };
+    if (sendToEach(ctx, intentAndPing))
+      this.#enter(ctx, 'intent-acks', ctx.options.gossipIntervalMs);
     else this.#enter(ctx, 'intent', ctx.options.broadcastTimeoutMs);
     ctx.intentBroadcasts.add(encoded, undefined, () => this.#proceed(ctx, 'intent', true));
+  }
+
+  /** Handles an ack. When every member has answered the ping that came with the leave intent, the leave goes on. */
+  acknowledged(ctx: Context, sequence: number): void {
+    if (this.#pings.delete(sequence) && this.#pings.size === 0)
+      this.#proceed(ctx, 'intent-acks', true);
   }
 
   /** Called when a stage of leaving the cluster has timed out. Ends that stage. */
@@ -75,6 +93,9 @@ export class Leaving {
         // Waits one more gossip interval, so that the last receivers can forward the intent.
         if (ctx.hasPeers) return this.#enter(ctx, 'intent-sent', ctx.options.gossipIntervalMs);
         return this.#broadcastDead(ctx);
+      case 'intent-acks':
+        if (ctx.hasPeers) return this.#enter(ctx, 'intent-sent', farewellMs);
+        return this.#broadcastDead(ctx);
       case 'intent-sent':
         return this.#broadcastDead(ctx);
       case 'dead': {
@@ -82,7 +103,7 @@ export class Leaving {
         return this.#enter(ctx, 'propagate', isWaiting ? ctx.options.leavePropagateDelayMs : 0);
       }
       case 'farewell':
-        sendToEach(ctx, this.#farewell);
+        sendToEach(ctx, () => this.#farewell);
         this.#repeatsLeft -= 1;
         if (this.#repeatsLeft > 0) return this.#enter(ctx, 'farewell', farewellMs);
         return this.#enter(ctx, 'propagate', 0);
@@ -105,7 +126,7 @@ export class Leaving {
     if (this.#intent !== undefined) {
       this.#farewell = [wrapUserMessage(this.#intent), ctx.codec.encode(dead)];
     }
-    const hasToldAll = this.#farewell.length > 0 && sendToEach(ctx, this.#farewell);
+    const hasToldAll = this.#farewell.length > 0 && sendToEach(ctx, () => this.#farewell);
     if (hasToldAll && this.#isQuick) this.#enter(ctx, 'farewell', farewellMs);
     else this.#enter(ctx, 'dead', ctx.options.broadcastTimeoutMs);
     broadcastMessage(ctx, dead, () => this.#proceed(ctx, 'dead', true));
@@ -132,10 +153,10 @@ export class Leaving {
  * order: a Go agent would forward the dead message before the leave intent.
  * @returns whether the cluster was small enough
  */
-function sendToEach(ctx: Context, messages: readonly Uint8Array[]): boolean {
+function sendToEach(ctx: Context, messagesFor: (member: Member) => readonly Uint8Array[]): boolean {
   if (ctx.liveNodes > farewellsMax) return false;
   for (const member of ctx.members.values()) {
-    if (isLive(member) && !ctx.isSelf(member.name)) sendMessages(ctx, member, messages);
+    if (isLive(member) && !ctx.isSelf(member.name)) sendMessages(ctx, member, messagesFor(member));
   }
   return true;
 }

@@ -21,6 +21,7 @@ import {
 import type { AddressChecks } from './address-checks.ts';
 import type { DemandProbes } from './demand-probes.ts';
 import type { FailedMembers } from './failed-members.ts';
+import type { Leaving } from './leaving.ts';
 import { joinKey } from './backlog.ts';
 import { handleJoinIntent, handleLeaveIntent } from './members.ts';
 import { aliveOf, applyAlive, applyDead, applySuspect } from './nodes.ts';
@@ -44,6 +45,7 @@ export interface Receivers {
   readonly deathChecks: DeathChecks;
   readonly addressChecks: AddressChecks;
   readonly failedMembers: FailedMembers;
+  readonly leaving: Leaving;
   readonly queries: Queries;
   readonly catalogue: CatalogueSync;
 }
@@ -79,6 +81,7 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
         receivers.deathChecks.acknowledged(sequence);
         receivers.addressChecks.acknowledged(sequence);
         receivers.failedMembers.acknowledged(ctx, sequence);
+        receivers.leaving.acknowledged(ctx, sequence);
         const isRelayed = receivers.relays.acknowledged(ctx, sequence);
         if (!isRelayed) receivers.userPings.acknowledged(ctx, sequence);
       }

@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: a3323c587eb85eaa",
-        "seed 20260801: d34847b9b7ee0666",
-        "seed 4294967295: 5e61e4e0e16307ba",
+        "seed 1: b337b163148d656e",
+        "seed 20260801: c3d108b8c41ebf63",
+        "seed 4294967295: 8b60ceed27e720a2",
       ]
     `);
   });
