@@ -16,7 +16,7 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export const logFormats = ['serf', 'json', 'journald'] as const;
 export type LogFormat = (typeof logFormats)[number];
 
-/** The log of an agent. The `component` field of an entry names its source, such as `agent.ipc` or `serf`. */
+/** The log of an agent. Each entry's `component` field names the part that wrote it, such as `agent.ipc`. */
 export interface AgentLog {
   readonly logger: NodeLogger;
   /** Emits the recent log lines and then all new ones, in Serf's format. Skips lines below `level`. */
@@ -42,7 +42,7 @@ export interface AgentLogOptions {
 
 /** Runs the user's scripts when cluster events occur. */
 export interface EventHandlers {
-  /** Runs the event's scripts, or puts the event in a bounded queue if they must wait. Never throws or blocks. */
+  /** Queues the event, and runs its scripts as soon as possible. The queue is bounded. Never throws or blocks. */
   handle(event: AgentEvent): void;
   /** Replaces the handlers. If any of `specs` is invalid, throws `ERR_OPTION` and keeps the old handlers. */
   reload(specs: readonly string[]): void;
@@ -94,8 +94,8 @@ export interface MetricsOptions {
 }
 
 /**
- * Factory functions for the parts of an agent. If one fails, it throws a FolkmootError that names the configuration key
- * and says how to fix the problem.
+ * Factory functions for the parts of an agent. A function that fails throws a FolkmootError. The error names the
+ * configuration key and says how to fix the problem.
  */
 export interface AgentParts {
   openLog(options: AgentLogOptions): Promise<AgentLog>;

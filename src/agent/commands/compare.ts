@@ -85,7 +85,7 @@ interface Shown {
   readonly settleMs: number;
 }
 
-/** The longest wait for the registries to stop changing is this number times the `-settle` duration. */
+/** Maximum time to wait for the registries to stop changing, as a multiple of the `-settle` duration. */
 const settleTimesMax = 10;
 
 async function once(

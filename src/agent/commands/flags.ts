@@ -65,7 +65,10 @@ export function tagsOf(pairs: readonly string[]): Record<string, string> {
   return Object.fromEntries(entries);
 }
 
-/** Throws `ERR_OPTION` for an invalid regular expression. If it were sent, the agent would disconnect silently. */
+/**
+ * Throws `ERR_OPTION` for an invalid regular expression. An agent that receives such an expression closes the
+ * connection without an error message.
+ */
 export function checkExpressions(expressions: Readonly<Record<string, string | undefined>>): void {
   for (const [flag, expression = ''] of Object.entries(expressions)) {
     if (expression === '') continue;

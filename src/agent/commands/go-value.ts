@@ -1,4 +1,4 @@
-/** Formats values like Go's `%#v`, because existing programs parse the output of `serf monitor`. */
+/** Formats values like Go's `%#v`. `serf monitor` prints this format, and existing programs parse that output. */
 
 /** The values that Serf's Go client produces when it decodes data of an unknown type. */
 export type GoValue =
@@ -11,8 +11,8 @@ export type GoValue =
   | ReadonlyMap<string, GoValue>;
 
 /**
- * Formats a value like Go's `%#v`. Set `isInner` for a value inside an array or map. Go names the type of such inner
- * bytes `[]uint8` instead of `[]byte`.
+ * Formats a value like Go's `%#v`. Set `isInner` for a value inside an array or map. In that position, Go prints the
+ * type of a byte array as `[]uint8` instead of `[]byte`.
  */
 export function goValue(value: GoValue, isInner = false): string {
   if (typeof value === 'string') return goQuoted(value);
@@ -31,8 +31,8 @@ export function goValue(value: GoValue, isInner = false): string {
 }
 
 /**
- * Formats a number as Serf's Go client prints it: decimal below 128, hexadecimal from 128 up. (Go decodes the larger
- * numbers as unsigned integers, and `%#v` prints unsigned integers in hexadecimal.)
+ * Formats a number as Serf's Go client prints it: decimal below 128, hexadecimal from 128 up. Go decodes the larger
+ * numbers as unsigned integers, and `%#v` prints unsigned integers in hexadecimal.
  */
 function goNumber(value: number | bigint): string {
   return value < 128 ? String(value) : `0x${value.toString(16)}`;
@@ -52,7 +52,7 @@ function goQuoted(text: string): string {
     if (named !== undefined) return named;
     if (/^[ \p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(character)) return character;
     const point = character.codePointAt(0) ?? 0;
-    // A byte of invalid UTF-8, which the decoder has turned into a lone surrogate.
+    // The decoder turns each byte of invalid UTF-8 into a lone surrogate. Print the original byte.
     if (point >= 0xdc80 && point <= 0xdcff) return `\\x${hex(point & 0xff, 2)}`;
     if (point < 0x20 || point === 0x7f) return `\\x${hex(point, 2)}`;
     return point < 0x1_0000 ? `\\u${hex(point, 4)}` : `\\U${hex(point, 8)}`;

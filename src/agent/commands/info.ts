@@ -43,7 +43,7 @@ export const infoSubcommand: SubcommandSpec<InfoFlags> = {
   },
 };
 
-/** Prints the agent's statistics, sorted by name as Go prints maps. Returns the exit code. */
+/** Prints the agent's statistics, and returns the exit code. Sorts the entries by name, as Go does for a map. */
 function show(context: CommandContext, unsorted: Sections, format: string): number {
   const sections = sorted(
     Array.from(unsorted, ([name, values]) => [name, sorted(values)] as const),

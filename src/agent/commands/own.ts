@@ -30,7 +30,7 @@ export async function askOwn(
   });
 }
 
-/** Reports an error, and resolves to the exit code. For an unknown command, says what kind of agent answered. */
+/** Reports an error, and resolves to the exit code. If the agent lacks the command, names the kind of agent. */
 export async function ownFailure(context: CommandContext, error: unknown): Promise<number> {
   const isUnknown =
     FolkmootError.is(error) && error.details['error'] === rpcErrors.unsupportedCommand;
@@ -42,8 +42,8 @@ export async function ownFailure(context: CommandContext, error: unknown): Promi
 }
 
 /**
- * Whether the agent is Serf's Go agent, according to the runtime version in its stats. This function opens a new
- * connection, because the Go agent closes the connection after an unknown command.
+ * Whether the agent is Serf's Go agent, according to the runtime version in its stats. The caller has just sent an
+ * unknown command, which makes a Go agent disconnect. This function therefore opens a new connection.
  */
 async function isGoAgent(context: CommandContext): Promise<boolean> {
   try {

@@ -1,4 +1,4 @@
-/** Makes text from the network safe for a terminal, because names may contain control sequences or line breaks. */
+/** Makes text from the network safe for a terminal. For example, a name may hold escape sequences or line breaks. */
 
 import { stripVTControlCharacters } from 'node:util';
 
@@ -21,7 +21,7 @@ export function printableLines(text: string): string {
 /** The unsafe characters that `JSON.stringify` does not escape. */
 const leftInJson = /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g;
 
-/** Escapes the unsafe characters that `JSON.stringify` leaves, as `\uXXXX`. Keeps line breaks and colour codes. */
+/** Writes `\uXXXX` for each unsafe character that `JSON.stringify` misses. Keeps line breaks and colour codes. */
 export function escapedAsJson(text: string): string {
   return text.replaceAll(leftInJson, unicodeEscape);
 }
@@ -30,7 +30,7 @@ export function unicodeEscape(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
-/** Makes the text {@link printable} if it goes to a terminal. */
+/** Applies {@link printable} to the text if the output goes to a terminal. */
 export function shownOn(terminal: Terminal | undefined, text: string): string {
   return terminal === undefined ? text : printable(text);
 }

@@ -17,9 +17,9 @@ export interface SubcommandSpec<Flags> {
   readonly summary: string;
   /** The usage text after the subcommand's name, such as `[flags] <name> [payload]`. */
   readonly usage: string;
-  /** The text that completes the help's sentence `Exit code 1 if …`. Omit usage errors and an unreachable agent. */
+  /** Completes the help's sentence `Exit code 1 if …`. Name only failures that are specific to this subcommand. */
   readonly failure?: string;
-  /** Completes the help's sentence `Exit code 1 if …`. Name only the failures that are specific to this subcommand. */
+  /** Additional text that the subcommand's help prints below the summary. */
   readonly details?: string;
   /** Example command lines, each with a description of its effect. */
   readonly examples: readonly (readonly [line: string, effect: string])[];
@@ -30,7 +30,7 @@ export interface SubcommandSpec<Flags> {
   readonly run: (context: CommandContext, given: Given<Flags>) => Promise<number>;
 }
 
-/** A subcommand with flags of any type. Each subcommand's flags are type-checked where it is defined. */
+/** A subcommand with flags of any type. This type does not check the flags; each subcommand's definition does. */
 export type Subcommand = SubcommandSpec<never>;
 
 /** Reports a usage error with a pointer to `--help`, and returns the exit code. */

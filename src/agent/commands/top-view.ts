@@ -9,7 +9,7 @@ import { clipped, wrapped } from './wrapped.ts';
 
 interface TopViewOptions {
   readonly colour: boolean;
-  /** The size of the terminal window. If it is absent, the output is not truncated to fit. */
+  /** The size of the terminal window. The output is truncated to fit only if this size is given. */
   readonly window?: { readonly rows: number; readonly columns: number };
 }
 
@@ -17,7 +17,7 @@ interface TopViewOptions {
 const stepsMax = 12;
 /** Maximum number of lines for one history entry in a window. */
 const stepLinesMax = 4;
-/** Maximum length of a name in a terminal window. Longer names would leave no room for the rest of the line. */
+/** Maximum length of a name when the output goes to a terminal. The limit leaves room for the rest of the line. */
 const nameMax = 30;
 /** The fractions of the window's height for unhealthy members and for the event history. Services get the rest. */
 const illShare = 0.2;

@@ -10,7 +10,10 @@ import type { CompletedSubcommand } from './command-table.ts';
 import { fishCompletion } from './fish.ts';
 import { zshCompletion } from './zsh.ts';
 
-/** Creates the `completion` subcommand. `commands` is a callback, because the list includes `completion` itself. */
+/**
+ * Creates the `completion` subcommand. The list of all subcommands includes `completion`, so the list is still
+ * incomplete during this call. `commands` is therefore a callback that returns the list later.
+ */
 export function completionSubcommand(commands: () => readonly Command[]): SubcommandSpec<object> {
   return {
     name: 'completion',

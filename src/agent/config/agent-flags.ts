@@ -10,7 +10,7 @@ import { meantKey } from './meant-key.ts';
 import { parseScalar } from './parse-scalar.ts';
 import { parseTag } from './parse-tag.ts';
 
-/** The parsed command line. It is kept, because each reload of the configuration applies it again. */
+/** The parsed command line. The agent applies these flags again each time it reloads the configuration. */
 export interface AgentFlags {
   /** Configuration files and directories, in the order given. */
   readonly files: readonly string[];

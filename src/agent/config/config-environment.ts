@@ -39,7 +39,7 @@ export function wrappedVariables(environment: Variables): readonly string[] {
 
 function wrappingOf(name: ConfigName, text: string): 'quotes' | 'blanks' | undefined {
   const { kind } = configKeys[name];
-  // Do not warn about quotes around an event handler, because the shell removes the quotes.
+  // An event handler may have quotes around it. The shell that runs the handler removes the quotes.
   if (name === 'eventHandlers' || !['text', 'texts', 'tags'].includes(kind)) return undefined;
   if (/^(?<quote>["']).*\k<quote>$/s.test(text)) return 'quotes';
   // Do not warn about spaces around array items, because parsing removes them.
@@ -63,7 +63,8 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
   const { kind } = configKeys[name];
   switch (kind) {
     case 'texts': {
-      // Text that starts with `["` or `[]` is a JSON array. A bare `[` is not enough, because `[::1]` is an address.
+      // Text that starts with `["` or `[]` is a JSON array. Other text that starts with `[` may be an IPv6 address,
+      // such as `[::1]`.
       if (/^\[\s*(?:"|\])/.test(text)) return decodeKey(name, parseText(text, where, false), where);
       if (name === 'retryJoin') return partsOf(text, '\n').flatMap(seedsOf);
       // Split event handlers at line breaks only, because one handler can contain commas between its filters.
@@ -88,8 +89,8 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
 }
 
 /**
- * Splits a line of addresses to join at commas. An address provider such as `exec=…` is not split: it extends to the
- * end of the line, and may contain commas.
+ * Splits a line at commas into seeds. An address provider such as `exec=…` may contain commas, so the provider extends
+ * to the end of the line.
  */
 function seedsOf(line: string): readonly string[] {
   const equals = line.indexOf('=');

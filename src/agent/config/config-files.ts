@@ -36,7 +36,7 @@ export async function readConfigFiles(paths: readonly string[]): Promise<readonl
       if (bytes > configBytesMax) {
         throw configError(path, `the configuration files have more than ${configBytesMax} bytes.`);
       }
-      // Reject HCL syntax. A file with an HCL extension is accepted if its content is JSON.
+      // The agent cannot parse HCL. It accepts a file with an HCL extension only if the content is JSON.
       if (isHcl(file) && !/^\{/m.test(text.trimStart())) throw configError(file, hclRemedy(file));
       sources.push({ where: file, config: decodeConfig(text, file) });
     }
@@ -44,7 +44,7 @@ export async function readConfigFiles(paths: readonly string[]): Promise<readonl
   return sources;
 }
 
-/** Warns about files in a configuration folder that look like configuration files but are not read. */
+/** Warns about each file that is in a configuration folder and looks like configuration, but is not read. */
 export async function overlookedFiles(paths: readonly string[]): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const path of paths) {

@@ -80,7 +80,8 @@ function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
     case 'duration':
       return decodeDuration(demand(where, 'a duration such as "30s"', value, isText), where);
     case 'texts':
-      // Do not quote a value that contains `=` in the error. It may be a join provider or script that holds a secret.
+      // A value that contains `=` may be a join provider or a script, and both can hold secrets. The error message must
+      // not show such a value.
       if (isTexts(value) || !JSON.stringify(value).includes('=')) {
         return demand(where, 'an array of strings', value, isTexts);
       }
@@ -98,7 +99,7 @@ function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
   }
 }
 
-/** Returns `undefined` for an empty string, which counts as not set, as in Serf. Throws `ERR_OPTION`. */
+/** Parses a duration. As in Serf, an empty string means "not set" and gives `undefined`. Throws `ERR_OPTION`. */
 export function decodeDuration(text: string, where: string): number | undefined {
   if (text === '') return undefined;
   const milliseconds = parseGoDuration(text);

@@ -30,7 +30,7 @@ const keyOfOption: ReadonlyMap<string, ConfigName> = new Map<string, ConfigName>
   ).map((name) => [name, name] as const),
 ]);
 
-/** Matches an API option's name in a message. A word next to a quote or slash is user input, and is not matched. */
+/** Matches an API option's name in a message. Skips words next to a quote or slash, because those are user input. */
 const optionWord = new RegExp(
   String.raw`(?<=^|[ (])(?:limits\.)?(${[...keyOfOption.keys()].join('|')})(?=$|[ ,;)]|[.:](?: |$))`,
   'g',
@@ -41,7 +41,7 @@ export function inKeys(text: string): string {
   return text.replaceAll(optionWord, (_, option: string) => keyName(option));
 }
 
-/** Replaces API option names with configuration keys in a log entry's fields `limit`, `limits` and `reason`. */
+/** Rewrites the log fields `limit`, `limits` and `reason`: API option names become configuration keys. */
 export function fieldsInKeys(fields: object): object {
   const entries = Object.entries(fields).map(([name, value]: [string, unknown]) => {
     if (name === 'limits' && typeof value === 'object' && value !== null) {

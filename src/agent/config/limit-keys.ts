@@ -67,7 +67,7 @@ export const registryLimitKeys = Object.fromEntries(
   }),
 ) as Readonly<Record<RegistryLimitName, LimitKey>>;
 
-/** Adds the prefix `registry` to a limit's name, to tell it apart from the node's limits with similar names. */
+/** Adds the prefix `registry` to the name of a registry limit, because some node limits have similar names. */
 export function registryLimitName(limit: RegistryLimit): RegistryLimitName {
   return `registry${limit.replace(/^./, (first) => first.toUpperCase())}` as RegistryLimitName;
 }

@@ -30,7 +30,7 @@ function merge(base: AgentConfig, over: AgentConfig, boolean: MergeBoolean): Age
   return Object.fromEntries(merged);
 }
 
-/** Whether a value counts as not set: an empty string, 0, or a negative protocol version. */
+/** Whether a value means "not set": `''`, a negative protocol version, or 0 for a key without `isZeroValid`. */
 function saysNothing(name: ConfigName, value: unknown): boolean {
   const { isZeroValid = false }: ConfigKey = configKeys[name];
   if (value === '' || (value === 0 && !isZeroValid)) return true;

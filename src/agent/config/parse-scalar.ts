@@ -7,7 +7,7 @@ import { decodeDuration } from './decode-config.ts';
 /** The kinds of configuration keys that hold a single value. */
 export type ScalarKind = Extract<KeyKind, 'text' | 'bool' | 'integer' | 'duration'>;
 
-/** Parses a text as the key's type. Returns `undefined` if the value counts as not set. Throws `ERR_OPTION`. */
+/** Parses a text as a value of the given kind. Returns `undefined` for an empty duration. Throws `ERR_OPTION`. */
 export function parseScalar(
   kind: ScalarKind,
   text: string,

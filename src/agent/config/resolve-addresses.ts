@@ -129,13 +129,16 @@ function ownAddress(ips: readonly string[], interfaces: Interfaces): string | un
   const own = Object.values(interfaces).flatMap((list) => list ?? []);
   const loopbacks = new Set(own.filter(({ internal }) => internal).map(({ family }) => family));
   return ips.find((ip) => {
-    // All of 127.0.0.0/8 is loopback, though the interface lists a single address.
+    // The loopback interface lists only 127.0.0.1, but every address in 127.0.0.0/8 belongs to this machine.
     if (isLoopback(ip)) return loopbacks.has(ip.includes(':') ? 'IPv6' : 'IPv4');
     return own.some(({ address }) => parseIp(address) === ip);
   });
 }
 
-/** Applies `-iface` as Serf does. Checks that the interface has the `-bind` IP, or else picks one of its IPs. */
+/**
+ * Applies `-iface` as Serf does. If the `-bind` IP is a wildcard, picks one of the interface's IPs. Otherwise, checks
+ * that the interface has the `-bind` IP.
+ */
 function bindToInterface(
   bound: Address,
   { config, origin }: MergedConfig,

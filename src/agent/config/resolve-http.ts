@@ -65,6 +65,6 @@ function resolveTls(merged: MergedConfig): ServerTls | undefined {
       : named(merged, name, () => readBytes(path, configFileBytesMax));
   });
   const options = { cert, key, ...(ca !== undefined && { ca }) };
-  // `resolveServerTls` throws if the certificate or the key is missing.
+  // The cast is safe: `resolveServerTls` itself throws if the certificate or the key is missing.
   return named(merged, first, () => resolveServerTls(options as ServerTlsOptions));
 }

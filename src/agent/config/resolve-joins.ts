@@ -10,7 +10,7 @@ import { atLeast, whole } from './resolve-numbers.ts';
 
 export interface JoinPlan {
   readonly start: readonly string[];
-  /** The usable seeds (addresses to join, or providers of addresses) in `retry_join`. */
+  /** The usable seeds in `retry_join`. A seed is an address to join, or a provider of such addresses. */
   readonly retry: readonly string[];
   /** One error message for each unusable seed provider in `retry_join`. The agent logs these errors and continues. */
   readonly refused: readonly string[];
@@ -53,7 +53,7 @@ export function resolveJoin(merged: MergedConfig, warnings: string[]): JoinPlan 
       fault === undefined ? [] : [`${merged.origin('retryJoin')}: ${fault}`],
     ),
     hasRetry: retryJoin.length > 0,
-    // As in Serf, a negative number also means no limit.
+    // 0 means no limit. As in Serf, a negative number is treated like 0.
     retriesMax: Math.max(0, retryMaxAttempts),
     retryIntervalMs,
     seedIntervalMs: whole(merged, 'seedIntervalMs') ?? Math.min(2 * retryIntervalMs, 2 ** 30),
@@ -73,7 +73,8 @@ function providerFault(seed: string): string | undefined {
 }
 
 /**
- * Validates the keys for a gradual rollout of encryption or a label, such as `encrypt_verify_incoming`.
+ * Validates keys such as `encrypt_verify_incoming`. With these keys, a running cluster can turn on encryption or a
+ * label gradually.
  *
  * @throws FolkmootError `ERR_OPTION`
  */
@@ -113,7 +114,7 @@ export function resolveDiscovery(
     const text = 'mDNS over IPv4 and IPv6 is both disabled. Leave one, or drop -discover.';
     throw configError(origin('discover'), text);
   }
-  // By default, mDNS uses the network interface on which other members can reach this node.
+  // If no interface is configured, mDNS uses the interface that has this node's bind or advertised address.
   const name = mdnsInterface ?? config.interface ?? boundInterface();
   return { cluster: discover, interface: name, ipv4, ipv6 };
 }

@@ -11,7 +11,7 @@ type RangedName = {
   [Name in keyof Keys]: Keys[Name] extends { readonly range: Range } ? Name : never;
 }[keyof Keys];
 
-/** Returns the key's value, rounded up to an integer. Throws `ERR_OPTION` if it is out of range. */
+/** Returns the key's value, rounded up to an integer. Throws `ERR_OPTION` if that integer is out of range. */
 export function whole(
   { config, origin }: MergedConfig,
   name: RangedName,

@@ -15,7 +15,7 @@ import { wholes } from './resolve-numbers.ts';
 /** The location of the file in which an agent stores the services that clients have registered. */
 export interface StatePlace {
   readonly path: string;
-  /** The file, variable or flag that set `data_dir`. Without `data_dir`, it is `undefined`. */
+  /** The file, variable or flag that set `data_dir`; `undefined` if `data_dir` is not set. */
   readonly dataDirOrigin: string | undefined;
 }
 
@@ -24,7 +24,7 @@ export interface RegistryPlan extends Declarations {
   readonly limits: RegistryLimits;
   /** Whether clients may register script checks. */
   readonly scriptChecks: boolean;
-  /** Where the services that clients register are stored across restarts; `undefined` if they are not stored. */
+  /** The file that keeps the clients' registrations across restarts; `undefined` if there is no such file. */
   readonly state: StatePlace | undefined;
 }
 

@@ -1,8 +1,8 @@
-/** Reads environment variables. Handles trailing newlines in secrets, and the variables that Kubernetes generates. */
+/** Reads environment variables, and warns about unknown ones. Variables that Kubernetes generates get no warning. */
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-/** Returns a variable's value, or `undefined` if it is empty. Removes trailing newlines, as secrets often have them. */
+/** Returns a variable's value without the trailing newlines that secrets often have, or `undefined` if empty. */
 export function valueOf(environment: Variables, name: string): string | undefined {
   const text = environment[name]?.replace(/[\r\n]+$/, '') ?? '';
   return text === '' ? undefined : text;

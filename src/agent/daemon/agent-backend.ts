@@ -11,7 +11,7 @@ import { joinOnce } from './joining.ts';
 
 export interface AgentBackendOptions extends NodeBackendOptions {
   readonly log: NodeLogger;
-  /** Aborts joins in progress. */
+  /** Aborts the joins that are in progress. */
   readonly signal: AbortSignal;
 }
 

@@ -23,7 +23,10 @@ import { Saver } from './saver.ts';
 
 export { RegistrationsFile };
 
-/** How long other members keep this agent's services after it stops without leaving the cluster, as in a restart. */
+/**
+ * The time for which other members keep this agent's services if the agent stops without leaving the cluster. It gives
+ * the agent time to restart.
+ */
 const restartGraceMs = 5_000;
 
 export interface ServicesSetting {
@@ -68,8 +71,8 @@ export class AgentServices {
   }
 
   /**
-   * Registers a service for an RPC client. A service with the same id that was restored from disk is replaced, without
-   * an error. This allows client scripts to register their services again after each restart of the agent.
+   * Registers a service for an RPC client. If a service with the same id was restored from disk, the new service
+   * replaces it without an error. Client scripts can therefore register their services again after each agent restart.
    */
   async register(input: ServiceInput): Promise<Registration> {
     const { registry } = this;
@@ -125,7 +128,7 @@ export class AgentServices {
     let kept = this.#kept();
     const write = (): void => {
       // A leaving node resets the statuses of its checks, and those statuses must not be saved. So while the node
-      // leaves, write the last saved state again, without the services that were deregistered since.
+      // leaves, write the last saved state again. Remove only the services that are no longer registered.
       const present = this.#kept();
       const ids = new Set(present.map(({ input }) => input.id));
       kept = node.state === 'alive' ? present : kept.filter(({ input }) => ids.has(input.id));
@@ -136,7 +139,8 @@ export class AgentServices {
     const verdicts = this.registry.changed$
       .pipe(filter((changes) => hasNewVerdict(changes, node.name)))
       .subscribe(() => void saver.now()); // `now()` never rejects.
-    // Rewrite the file at start-up, so that services that were not restored cannot come back at a later start.
+    // Rewrite the file at start-up. The file may still list services that this start has dropped, and a later start
+    // must not restore them.
     if (file.exists || kept.length > 0) saver.soon();
     closers.add(() => {
       verdicts.unsubscribe();

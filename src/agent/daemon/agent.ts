@@ -50,7 +50,7 @@ export interface Agent {
   /** The manager of this agent's services; `undefined` if the registry is disabled. */
   readonly services: AgentServices | undefined;
   readonly http: ConsulHttpServer | undefined;
-  /** Resolves when the agent has left the cluster at the request of a client. */
+  /** Resolves when a client has made the agent leave the cluster. */
   readonly left: Promise<void>;
   /** Closes all parts of the agent. Never rejects. */
   close(): Promise<void>;
@@ -77,7 +77,7 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   const own = componentLogger(log.logger, 'agent');
   const metrics = await openMetrics(setting, log, closers);
   const tags = startTags(resolved, own);
-  // Create the handlers before the node, so that an agent with an invalid handler never joins the cluster.
+  // Create the handlers before the node. An invalid handler then stops the agent before the agent joins the cluster.
   let node: FolkmootNode | undefined;
   const { handlers: plan } = resolved;
   const handlers = setting.host.parts.openHandlers({
@@ -219,7 +219,7 @@ async function openRpc(
     signal,
     ...(tagsFile !== undefined && {
       beforeTags: (tags) => {
-        // Validate the tags before saving them. If the saved tags were too large, the agent could not start again.
+        // Validate the tags before saving them. A file with oversized tags would make the agent's next start fail.
         saveTagsFile(tagsFile, withoutConsulTags(parseTags(tags), resolved.node.consul));
       },
     }),
@@ -228,7 +228,8 @@ async function openRpc(
     eventHandlers: () => handlers.byEvent(),
     presentFirst: true,
   });
-  // Scripts also run for this node's own leave event, because `event$` emits all buffered events before it completes.
+  // `event$` emits all buffered events before it completes. Scripts therefore also run for the event that this node
+  // emits when it leaves.
   backend.event$.subscribe((event) => {
     own.info({}, `Received event: ${eventText(event)}`);
     handlers.handle(event);

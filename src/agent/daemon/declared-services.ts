@@ -49,7 +49,8 @@ export class DeclaredServices {
       ({ registration }) => registrations.get(registration.id) === registration,
     );
     const { services = [], nodeChecks = [] } = this.#next ?? {};
-    // Include the services that are being registered right now, because the file is saved during their registration.
+    // Include the services that `follow` is still registering. Each registration saves the registrations file, and that
+    // save must know which services come from the configuration.
     const inputs = new Map([...byId(live.map(({ input }) => input)), ...byId(services)]);
     return {
       services: [...inputs.values()],
@@ -67,8 +68,8 @@ export class DeclaredServices {
   }
 
   /**
-   * Registers, updates and deregisters services and checks to match the configuration. Services that clients registered
-   * are left alone, unless a configured service has the same id. A refused change does not stop the other changes.
+   * Registers, updates and deregisters services and checks to match the configuration. Changes a client's service only
+   * if a configured service has the same id. If the registry refuses a change, the other changes are still made.
    *
    * @throws FolkmootError `ERR_OPTION`, naming the first service or check that was refused, and why.
    */
@@ -151,8 +152,8 @@ export class DeclaredServices {
     const saved = registry.own.saved().find((one) => one.input.id === id);
     await known.registration.update({
       ...changeTo(saved === undefined ? input : withAddedChecks(input, saved), this.#zone),
-      // Change the mode only if the configuration changed it. Otherwise a reload would take the service out of a
-      // maintenance mode that an operator had turned on.
+      // Set the mode only if `mode` has changed in the configuration. An operator may have put the service into
+      // maintenance, and a reload must not undo that.
       ...(input.mode !== known.input.mode && { mode: input.mode ?? 'serving' }),
     });
     this.#services.set(id, { ...known, input });
@@ -162,7 +163,10 @@ export class DeclaredServices {
 
 type Change = 'added' | 'changed' | undefined;
 
-/** Registers a service. If the id is in use, updates that service, or replaces it if the service name differs. */
+/**
+ * Registers a service. If a registration with the same id and service name exists, updates that registration instead. A
+ * registration with the same id but another service name is deregistered before the new service is registered.
+ */
 export async function replace(
   registry: Pick<DeclaringRegistry, 'register' | 'registrations'>,
   input: ServiceInput,

@@ -21,9 +21,9 @@ export interface JoinSetting {
 }
 
 /**
- * Tries once to join. Resolves to the number of other members that answered: 0 if the agent reached only itself.
+ * Tries once to join. Resolves to the number of other members that answered, or to 0 if the agent reached only itself.
  *
- * @throws FolkmootError `ERR_JOIN` if nobody answered.
+ * @throws FolkmootError `ERR_JOIN` if the agent reached neither another member nor itself.
  */
 export async function joinOnce(
   addresses: readonly string[],
@@ -40,7 +40,7 @@ export async function joinOnce(
   return joined.length;
 }
 
-/** Adds the seeds (addresses to join) to the node's options. The node contacts them only after {@link startSeeding}. */
+/** Adds the seed addresses to the node's options. The node contacts the seeds only after {@link startSeeding}. */
 export function withSeeds(options: ResolvedOptions, plan: JoinPlan): ResolvedOptions {
   const { retry: seeds, seedIntervalMs, minMembers, replay } = plan;
   const seeding = parseSeeds({ seeds, seedIntervalMs, minMembers });
@@ -86,11 +86,11 @@ export interface RetrySetting {
 }
 
 /**
- * Waits until the agent knows another member, and then resolves to `true`. Logs each failed attempt. Rejects only when
- * aborted.
+ * Waits until the agent knows another member. Logs each failed attempt to join. Rejects only when aborted.
  *
- * If the attempts run out, resolves to `false`, and the agent must exit. But if the agent's own address is in the join
- * list, resolves to `true`, because the agent may be the cluster's first member.
+ * Resolves to `true` if the agent may keep running. When the last attempt fails, the result is normally `false`. The
+ * exception is an agent whose own address is in the join list. That agent may be the cluster's first member, so the
+ * result is `true`.
  */
 export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> {
   const { seeder, log, plan, pause, signal } = setting;
@@ -111,7 +111,8 @@ export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> 
     stage = await Promise.race([met, pause(retryIntervalMs, signal).then(() => 'tried' as const)]);
   }
   if (stage === 'met') {
-    // Report at least 1 join. The count is 0 if it has not been updated yet, or if the other member joined this agent.
+    // The agent knows another member, so the log must show at least 1 join. `joins` can still be 0: the statistics may
+    // not be updated yet, or the other member may have started the join.
     const joins = seeder.stats.reduce((sum, source) => sum + source.joins, 0);
     log.info({}, `Join completed. Synced with ${Math.max(1, joins)} initial agents`);
   }

@@ -66,13 +66,14 @@ export function restorationOf(kept: readonly KeptService[], rules: RestoreRules)
   for (const { declaredMode, maintenance, statuses = [], ...one } of kept) {
     const { service, id, checks = [] } = one.input;
     const input = inputs.get(id);
-    // Skip a service that was removed from the configuration, or whose id now belongs to another service.
+    // Skip a configured service that has been removed from the configuration. Also skip a saved service if the
+    // configuration uses its id for a service with another name.
     if (input === undefined ? declaredMode !== undefined : input.service !== service) continue;
     const refused: readonly CheckInput[] = rules.scriptChecks
       ? []
       : checks.filter((check) => 'script' in check);
     scripts.push(...refused.map(({ name = 'script' }) => name));
-    // Restore maintenance mode only if the service's `mode` in the configuration has not changed since the save.
+    // Restore maintenance mode only if the configured `mode` is the same as when the service was saved.
     const hasOtherMode = (input?.mode ?? 'serving') !== (declaredMode ?? 'serving');
     const saved = {
       ...one,

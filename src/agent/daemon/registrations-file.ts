@@ -50,10 +50,11 @@ export class RegistrationsFile {
   #kept: Kept;
 
   /**
-   * Opens the file. Returns `undefined` if registrations cannot be stored. If the file is damaged or has a newer format
-   * version, renames it and logs an error.
+   * Opens the file. If the file is damaged or has a newer format version, renames the file and logs an error.
    *
-   * @throws FolkmootError `ERR_OPTION` if the data folder cannot be written, or the file cannot be read.
+   * Returns `undefined` if there is no `place`, or if the file is next to the snapshot and cannot be used there.
+   *
+   * @throws FolkmootError `ERR_OPTION` if `data_dir` is not writable, or if the file in `data_dir` is not readable.
    */
   static open(place: StatePlace | undefined, log: NodeLogger): RegistrationsFile | undefined {
     if (place === undefined) return undefined;
@@ -68,7 +69,8 @@ export class RegistrationsFile {
         const remedy = 'Give a folder that this user can write to, and whose files it can read.';
         throw configError(dataDirOrigin, `${text} ${remedy}`, cause);
       }
-      // Only warn, because the file is next to the snapshot. A read-only snapshot folder must not stop the agent.
+      // Without `data_dir`, the file is in the snapshot's folder. That folder may be read-only, and the agent must
+      // still start. So only log a warning.
       log.warn({}, `${text} Give -data-dir.`);
       return undefined;
     }
@@ -81,7 +83,7 @@ export class RegistrationsFile {
     this.#log = log;
   }
 
-  /** Returns the registrations that were read at start-up. Works only once: later calls return no services. */
+  /** Returns the registrations that were read at start-up, and then forgets them. Later calls return no services. */
   take(): Kept {
     const kept = this.#kept;
     this.#kept = nothing;
@@ -103,7 +105,7 @@ export class RegistrationsFile {
     replaceFile(this.path, text);
   }
 
-  /** Backs up the file. Call this if some services could not be restored, because the next save drops them. */
+  /** Backs up the file. The backup keeps the services that failed to restore, which the next save would lose. */
   keepCopy(): void {
     const copy = `${this.path}.refused`;
     try {
