@@ -1,6 +1,6 @@
 /**
  * Finds a port that is free for both UDP and TCP. The node's name can contain the port, so the port must be known
- * before the node starts. That rules out letting the node bind to port 0.
+ * before the node starts. The node therefore cannot bind to port 0 and let the system choose a port.
  */
 
 import { createSocket } from 'node:dgram';
@@ -12,7 +12,7 @@ const attemptsMax = 10;
 
 /**
  * Returns a port that is free right now, or 0 if `ip` cannot be bound at all. Another process may take the port before
- * the caller binds it, so the caller must retry.
+ * the caller binds it. In that case the caller must try again with a new port.
  */
 export async function freePort(ip: string): Promise<number> {
   for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {

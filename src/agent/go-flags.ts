@@ -1,4 +1,4 @@
-/** Translates flags from Go's syntax (`-x=v`, `-x v`, `-flag=false`) into that of the `commander` library. */
+/** Translates flags from Go's syntax (`-x=v`, `-x v`, `-flag=false`) into the syntax of the `commander` library. */
 
 import type { Option } from 'commander';
 

@@ -21,7 +21,7 @@ const { write: out } = stdout;
 const { write: err } = stderr;
 
 const calledAs = basename(process.argv[1] ?? '');
-/** The process name: `folkmoot`, or the name of the symlink (such as `serf`) through which it was started. */
+/** The process name: `folkmoot`, or the name of the symlink (such as `serf`) that was used to start the program. */
 const commandName = calledAs.endsWith('.js') ? 'folkmoot' : calledAs;
 
 /** Sets the process name that `ps -C`, `pgrep` and `pkill` search for. The default name is `node`. */
@@ -34,9 +34,9 @@ function nameProcess(): void {
 }
 
 /**
- * Lets `pidof serf` find an agent that was started through a symlink named `serf`. `pidof` compares `argv[0]`, which is
- * `node`, unless `argv[0]` contains a space. In that case it compares the process name. So this function sets `argv[0]`
- * to the whole command line, which contains spaces.
+ * Lets `pidof serf` find an agent that was started through a symlink named `serf`. Normally `pidof` looks at `argv[0]`,
+ * which is `node`. But if `argv[0]` contains a space, `pidof` looks at the process name instead. So this function sets
+ * `argv[0]` to the whole command line, which contains spaces.
  */
 function nameService(): void {
   if (commandName === 'folkmoot') return;

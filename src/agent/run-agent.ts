@@ -205,7 +205,8 @@ class RunningAgent {
       () => 'late' as const,
       () => 'again' as const,
     );
-    // Print this only after subscribing to signals, because a script may see the message and send a second signal.
+    // Subscribe to signals before printing this message. A program that reads the message may send a second signal
+    // immediately.
     console.announce('Gracefully shutting down agent...');
     stop.abort();
     componentLogger(agent.log.logger, 'agent').info({}, 'requesting graceful leave from Serf');
@@ -227,7 +228,7 @@ class RunningAgent {
     const { agent, host } = this.#parts;
     switch (signal) {
       case 'SIGHUP':
-        // Do not catch rejections here. Only a bug can cause one.
+        // Do not catch a rejection here. This promise rejects only if there is a bug.
         void this.#reloadOnSignal();
         return;
       case 'SIGUSR1':

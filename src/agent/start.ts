@@ -69,7 +69,7 @@ const openAttemptsMax = 5;
 async function open(flags: StartFlags): Promise<FolkmootNode> {
   const bind = parseSocketAddress('--bind', flags.bind, { ip: '0.0.0.0', port: gossipPort });
   for (let attempt = 1; ; attempt += 1) {
-    // The port is chosen before the node exists, because it is part of the node's name.
+    // Choose the port before creating the node, because the port is part of the node's name.
     const port = bind.port === 0 ? await freePort(bind.ip) : bind.port;
     try {
       return await createNode(nodeOptions(flags, { ip: bind.ip, port }));

@@ -8,7 +8,7 @@ export interface Login {
   readonly password: string;
 }
 
-/** Parses one server URL or an array of them. `example` is a valid URL for the error message. */
+/** Parses one server URL or an array of URLs. The error message shows `example` as a sample of a valid URL. */
 export function parseUrls(input: unknown, example: string): readonly URL[] {
   const urls = (Array.isArray(input) ? input : [input]).map((text: unknown) => {
     const url = typeof text === 'string' && URL.canParse(text) ? new URL(text) : undefined;

@@ -9,8 +9,8 @@ import type { CheckOutput, ServiceRecord } from '../model/service.ts';
 /** A service instance in the form that is written to a server and read from it. */
 export interface Entry {
   /**
-   * The name of the registry that registered the instance. For an entry from other software, this is the node name that
-   * the server reports. If the server reports none, it is the instance's address.
+   * The name of the registry that registered the instance. For an entry from other software, the value is the node name
+   * that the server reports. If the server reports no node name, the value is the instance's address.
    */
   readonly node: string;
   /** The service record. Its address is never empty. */
@@ -52,8 +52,9 @@ export interface Sink {
    */
   current(): void;
   /**
-   * Reports that the server has lost its data while the connection stayed open. Call this before you report the missing
-   * entries. The registry then keeps those entries for a while, so that their owners can register them again.
+   * Reports that the server has lost its data while the connection stayed open. Call this method before you report any
+   * entry as missing. The registry then keeps missing entries for a while, so that their owners can register them
+   * again.
    */
   restarted(): void;
   /** Reports that the backend has skipped an entry that it cannot read. */
@@ -79,9 +80,12 @@ export interface Wanted extends Pick<Entry, 'node' | 'epoch'> {
 export interface Backend {
   /** The name of the server software, such as `Consul`, for use in messages. */
   readonly product: string;
-  /** Maximum interval between two calls of `renew`, in milliseconds: a third of the TTL. It also applies to `audit`. */
+  /**
+   * Maximum interval between two calls of `renew`, in milliseconds. The value is a third of the TTL. The registry also
+   * waits this long between two calls of `audit`.
+   */
   readonly renewMs: number;
-  /** Returns this machine's address, which is the default address of its services. */
+  /** Returns this machine's address. Services that have no address of their own use this address. */
   ownAddress(signal: AbortSignal): Promise<string>;
   /**
    * Reads all entries, reports them to `sink`, and then reports changes until the signal is aborted. This method is
@@ -98,11 +102,11 @@ export interface Backend {
    */
   renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]>;
   /**
-   * Repairs this registry's entries on the server: deletes the entries that are not in `wanted`, and returns the
-   * missing or wrong entries for the caller to write again. Entries from a newer process with the same name are
-   * ignored. All stored formats of an entry are checked. The `services` option does not limit the check.
+   * Repairs this registry's entries on the server. Deletes the entries that are not in `wanted`. Returns the missing or
+   * wrong entries, so that the caller writes them again. Ignores entries from a newer process with the same name.
    *
-   * This method may run concurrently with `put` and `remove`.
+   * If the server stores an entry in several formats, this method checks every format. It also checks services that the
+   * `services` option excludes. This method may run concurrently with `put` and `remove`.
    */
   audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]>;
   /** Releases sockets and the lease. */

@@ -14,7 +14,10 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** Builds the error. `cause` is the last connection attempt's error, or `undefined` if no attempt has ended yet. */
+/**
+ * Builds an `ERR_BACKEND_CONNECTION` error. `cause` is the error of the last connection attempt, or `undefined` if no
+ * attempt has ended yet.
+ */
 export function connectionError(server: string, timeoutMs: number, cause: unknown): FolkmootError {
   const reason = reasonOf(cause ?? 'no answer');
   // If no pattern matches, `reason` is the server's own explanation, which needs no advice.

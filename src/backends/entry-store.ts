@@ -21,7 +21,7 @@ export interface Stored {
 export class EntryStore {
   readonly #byKey = new Map<string, Stored>();
   readonly #byNode = new Map<string, Set<string>>();
-  /** Maps each service name to its entries' keys. Names go through {@link nameKey}, because Consul ignores case. */
+  /** Maps each service name to its entries' keys. {@link nameKey} normalizes the names, since Consul ignores case. */
   readonly #byService = new Map<string, Set<string>>();
   /** Maps each TTL in milliseconds to the keys of the entries that have this TTL. */
   readonly #byTtl = new Map<number, Set<string>>();
@@ -87,7 +87,7 @@ export class EntryStore {
     return changed;
   }
 
-  /** Makes the store match the server again, by giving up the entries that were kept through an outage. */
+  /** Makes the store match the server again. Removes or replaces the entries that were kept during an outage. */
   release(): ReadonlySet<string> {
     const changed = new Set<string>();
     for (const { key, isHeld, instead } of this.#byKey.values()) {
@@ -120,8 +120,8 @@ export class EntryStore {
   }
 
   /**
-   * Keeps an entry that has vanished from the server, if `isHolding()` is true. Returns whether the entry was kept.
-   * Only Folkmoot's entries are kept. Other software (its entries have `epoch` 0) might never write them again.
+   * Keeps an entry that has vanished from the server, if `isHolding()` is true. Returns whether the entry was kept. An
+   * entry with `epoch` 0 is never kept. It comes from other software, which might not write the entry again.
    */
   #hold(stored: Stored, instead: Entry | undefined, changed: Set<string>): boolean {
     const { key, entry, isHeld } = stored;
@@ -144,13 +144,14 @@ export class EntryStore {
 }
 
 /**
- * Whether the server's new `entry` may be the result of an outage instead of a real change. That is so if the server
- * marked the entry as dead, or replaced a healthy entry with an unhealthy one from a backup.
+ * Whether the server's new `entry` may be the result of an outage instead of a real change. There are two such cases.
+ * The server has marked the entry as dead, or a restored backup has replaced a healthy entry with an unhealthy entry.
  */
 function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   if (!entry.isAlive) return true;
-  // A lower version means that the server was restored from a backup. Only the first such version is from the backup.
-  // Any other version that follows is a real update by the entry's owner, even if that version is also low.
+  // A version below the known version means that the server was restored from a backup. The first low version that
+  // arrives is the backup's version. A different version after that is a real update by the entry's owner, even if it
+  // is still below the known version.
   const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }

@@ -32,16 +32,16 @@ export class HoldWindow {
   /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
   heard(nextMs: number): void {
     if (this.#isAway) this.open();
-    // Assume an outage if no answer comes for 1.5 renewal intervals. After two intervals, a lease may have expired.
+    // Assume an outage after 1.5 renewal intervals without an answer. After two intervals, a lease may have expired.
     this.#silentAt = this.#options.clock.now() + 1.5 * nextMs;
   }
 
-  /** Records a lost connection. Entries that vanish from the server are kept until `holdMs` after reconnecting. */
+  /** Records a lost connection. Vanished entries are kept during the outage and the grace period that follows it. */
   lost(): void {
     this.#isLost = true;
   }
 
-  /** Records a reconnection to the server. Entries that vanished from the server are kept for `holdMs` more. */
+  /** Records a reconnection to the server. Starts a grace period of `holdMs`, in which vanished entries are kept. */
   back(): void {
     this.#isLost = false;
     this.open();
@@ -64,8 +64,8 @@ export class HoldWindow {
   }
 
   /**
-   * Whether the server is unavailable. It compares times instead of using a timer. A timer could fire too late, after a
-   * server that was paused has already reported its expired entries.
+   * Whether the server is unavailable. This getter reads the clock instead of relying on a timer. When a paused server
+   * resumes, it reports its expired entries. That report could arrive before the timer fires.
    */
   get #isAway(): boolean {
     return this.#isLost || this.#options.clock.now() > this.#silentAt;

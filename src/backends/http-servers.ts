@@ -8,13 +8,13 @@ import type { CheckTls } from '../checks/check-spec.ts';
 import { tlsOptions } from '../checks/tls-options.ts';
 import { parseJson } from './entry-json.ts';
 
-/** Maximum size of a response. The largest responses list all instances of a service, or the names of all services. */
+/** Maximum size of a response. The largest responses contain all instances of a service, or all service names. */
 const bodyBytesMax = 64 * 1024 * 1024;
 
 /** The default timeout of a request. A request's `waitMs` is added to it. */
 const requestTimeoutMs = 10_000;
 
-/** Idle connections are closed after this time, because servers limit the number of connections. */
+/** Time after which an idle connection is closed. Servers allow only a limited number of connections. */
 const idleMs = 10_000;
 
 /** The idle time after which TCP keep-alive probes begin. */
@@ -118,7 +118,8 @@ export class HttpServers {
     try {
       return await ask(url);
     } catch (error) {
-      // Switch servers only if this request used the current one. Otherwise concurrent failures would skip servers.
+      // Switch servers only if this request used the current server. Several requests can fail on one server at the
+      // same time. If each of them switched, working servers would be skipped.
       const isFailure = !signal.aborted && !(error instanceof TooLargeError);
       if (isFailure && url === this.url) this.#useNext(error as Error);
       throw error;
@@ -128,7 +129,7 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Close the streams from the previous server. It gets no more requests, so nobody would notice if it hung.
+    // Close all streams to the previous server. That server gets no more requests, so a hang would go unnoticed.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 
@@ -139,7 +140,8 @@ export class HttpServers {
     take: Take<T>,
   ): Promise<T> {
     const timeoutMs = (this.#options.timeoutMs ?? requestTimeoutMs) + (request.waitMs ?? 0);
-    // Forward the abort by hand. `AbortSignal.any` would leak memory on each request, because `signal` is long-lived.
+    // Forward the abort with an event listener. `AbortSignal.any` would leak memory on each request, because `signal`
+    // is long-lived.
     const ended = new AbortController();
     const end = (): void => ended.abort(signal.reason);
     signal.throwIfAborted();

@@ -41,7 +41,7 @@ export async function reload(
   return resolved;
 }
 
-/** Applies the tags from the reloaded configuration. Does nothing if the agent uses a tags file, unlike Serf. */
+/** Applies the tags from the reloaded configuration. Unlike Serf, skips this step if the agent uses a tags file. */
 async function retag(
   { node }: Agent,
   { tags, tagsFile, node: { consul } }: ResolvedAgent,

@@ -1,6 +1,6 @@
 /**
- * Schedules the writes of a file. `now` writes at once. `soon` waits up to a second, and is meant for frequent changes
- * such as renewals of TTL checks. A failed write is retried after a second.
+ * Schedules the writes of a file. The method `now` writes at once. The method `soon` waits up to a second, and is meant
+ * for frequent changes such as renewals of TTL checks. A failed write is retried after a second.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -30,7 +30,7 @@ export class Saver {
 
   /**
    * Writes the current state, and resolves when done. Calls in the same turn of the event loop share one write. Never
-   * rejects, because a full disk should not make a registration fail.
+   * rejects, because registering a service should succeed even if the disk is full.
    */
   now(): Promise<void> {
     this.#isDirty = true;

@@ -12,7 +12,7 @@ import type { Tags } from '../../model/member.ts';
 import { registryTag } from '../../registry/index.ts';
 import { configError } from '../config/config-error.ts';
 
-/** Maximum size of a tags file. A larger file would hold more tags than can be gossiped. */
+/** Maximum size of a tags file. The tags of a larger file would not fit into a gossip message. */
 export const tagsFileBytesMax = 64 * 1024;
 
 /**

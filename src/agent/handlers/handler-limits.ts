@@ -5,7 +5,7 @@ export interface HandlerLimits {
   readonly handlersWaitingMax: number;
   /** The number of bytes kept from the end of a script's output. */
   readonly handlerOutputBytesMax: number;
-  /** A script that runs longer than this time is logged as slow, as in Serf. */
+  /** The run time after which a script is logged as slow, as in Serf. */
   readonly handlerSlowMs: number;
   /** The time that a script gets to exit after SIGTERM, before it is sent SIGKILL. */
   readonly handlerKillMs: number;

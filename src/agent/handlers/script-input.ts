@@ -45,7 +45,10 @@ function variableName(tag: string): string {
   }).join('');
 }
 
-/** Returns a script's standard input: one line per member, or the payload with a final newline. */
+/**
+ * Returns a script's standard input. For a membership event, the input has one line per member. For a user event or a
+ * query, the input is the payload with a final newline.
+ */
 export function scriptInput(event: AgentEvent): Uint8Array {
   if (event.kind !== 'user' && event.kind !== 'query') {
     return Buffer.from(event.members.map(memberLine).join(''));

@@ -178,7 +178,7 @@ export class Syslog {
     this.#process = undefined;
     if (this.#isClosed) return;
     const { syslogRestartMsMin: firstMs, syslogRestartMsMax: maxMs } = syslogLimits;
-    // If `logger` ran for a while before it failed, count this as a new problem and reset the back-off.
+    // If `logger` ran for longer than `maxMs`, treat its failure as a new problem and reset the back-off.
     this.#failures = performance.now() - this.#startedAt > maxMs ? 1 : this.#failures + 1;
     if (this.#failures === 1) {
       this.#complain(`'${this.#command[0]}' has ended: syslog gets lines when it runs again`);

@@ -17,7 +17,7 @@ export interface MetricAddress {
 export interface MetricConnection {
   /** Sends lines without blocking. Drops them if too much data is still unsent. */
   send(lines: readonly string[]): void;
-  /** Waits at most `closeMs` for unsent lines, and closes the connection. Never rejects. */
+  /** Closes the connection. Before that, waits at most `closeMs` until all lines are sent. Never rejects. */
   close(): Promise<void>;
 }
 

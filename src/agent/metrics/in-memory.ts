@@ -1,4 +1,4 @@
-/** Keeps the last minute of metrics in memory, so that they can be printed. Aggregates them per ten seconds. */
+/** Keeps the last minute of metrics in memory, so that they can be printed. Groups them into ten-second intervals. */
 
 import type { MetricKind } from './metric-line.ts';
 import { metricLimits, metricTimes } from './metric-limits.ts';
@@ -26,7 +26,7 @@ export class InMemory {
   readonly #fullName: FullName;
   readonly #intervals: Interval[] = [];
 
-  /** `fullName` builds a metric's display name. It is called only by {@link dump}, to keep recording fast. */
+  /** `fullName` builds a metric's display name. Only {@link dump} calls `fullName`, so that recording stays fast. */
   constructor(now: () => number, fullName: FullName = (_, name) => name) {
     this.#now = now;
     this.#fullName = fullName;
@@ -61,7 +61,7 @@ export class InMemory {
 
   #current(now: number): Interval {
     const latest = this.#intervals.at(-1);
-    // If the system clock was set back, keep using the latest interval.
+    // Use the latest interval until it ends. This also applies if the system clock was set back.
     if (latest !== undefined && now < latest.startedAt + metricTimes.intervalMs) return latest;
     const startedAt = now - (now % metricTimes.intervalMs);
     const values = { count: new Map(), sample: new Map(), gauge: new Map() };
@@ -114,7 +114,7 @@ function deviationOf({ count, sum, sumOfSquares }: Aggregate): number {
   return Math.sqrt(spread / (count * (count - 1)));
 }
 
-/** Formats a time like `2024-05-01 10:00:00 +0000 UTC`. */
+/** Formats a time in Go's format, for example `2024-05-01 10:00:00 +0000 UTC`. */
 function goTime(at: number): string {
   return `${new Date(at).toISOString().slice(0, 19).replace('T', ' ')} +0000 UTC`;
 }

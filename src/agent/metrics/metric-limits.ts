@@ -7,7 +7,7 @@ export const metricLimits = {
   packetBytesMax: 1400,
   /** Maximum number of unsent bytes on the connection to statsite. Beyond this limit, new lines are dropped. */
   statsiteUnsentBytesMax: 1024 * 1024,
-  /** Maximum number of metric names per time interval. Without it, user events could create unlimited names. */
+  /** Maximum number of metric names per time interval. The limit is needed because each event name adds a metric. */
   metricNamesMax: 4096,
   /** Maximum number of time intervals whose metrics are kept in memory for printing. */
   intervalsMax: 6,
@@ -19,7 +19,7 @@ export const metricTimes = {
   flushMs: 100,
   /** Delay before reconnecting to a metrics server. */
   retryMs: 5_000,
-  /** How long a connection must have worked for its failure to be logged. The very first failure is always logged. */
+  /** The time that a connection must last before a new failure is logged. The very first failure is always logged. */
   complainAgainMs: 60_000,
   /** `connectMs` is the timeout for connecting. `closeMs` is the timeout for sending the last lines at shutdown. */
   connectMs: 5_000,

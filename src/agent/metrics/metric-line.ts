@@ -10,8 +10,8 @@ export function metricLine(kind: MetricKind, name: string, value: number): strin
 }
 
 /**
- * Replaces spaces, colons, `|` and control characters in a metric name with `_`, because they would corrupt the line.
- * They can occur in the `agent.invoke.…` metrics, whose names include the text of a script.
+ * Replaces spaces, colons, `|` and control characters in a metric name with `_`. These characters would corrupt the
+ * line. The name of an `agent.invoke.…` metric can contain such characters, because it includes the text of a script.
  */
 function cleanName(name: string): string {
   // oxlint-disable-next-line no-control-regex -- Control characters are what is looked for.

@@ -6,7 +6,7 @@ import { metricLimits, metricTimes } from './metric-limits.ts';
 export interface MetricSinkOptions {
   readonly open: OpenConnection;
   readonly address: MetricAddress;
-  /** Called at the first connection failure, and again when a long-lived connection fails. */
+  /** Called at the first failure. Called again only if a connection fails after it has lasted `complainAgainMs`. */
   readonly complain: (error: unknown) => void;
 }
 
@@ -75,7 +75,8 @@ export class MetricSink {
     // `close` never rejects.
     if (connection !== undefined && !this.#isClosed) void connection.close();
     if (this.#isClosed) return;
-    // Do not log a failure soon after a reconnect. With UDP, reconnecting succeeds even if the server is still down.
+    // Do not log a failure that comes soon after a reconnect, because it is probably the same outage. With UDP, a
+    // reconnect succeeds even if the server is still down.
     const isNew = performance.now() - this.#openedAt > metricTimes.complainAgainMs;
     if (isNew || !this.#hasComplained) this.#options.complain(error);
     this.#hasComplained = true;

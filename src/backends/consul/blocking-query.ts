@@ -18,11 +18,14 @@ export interface BlockingQuery {
   pause(this: void, ms: number): Promise<void>;
 }
 
-/** Repeats the query until a request fails or `pause` is aborted. */
+/** Repeats the query until `ask` or `pause` rejects. */
 export async function followQuery({ ask, take, now, pause }: BlockingQuery): Promise<never> {
   let index = 0;
   let last = 0;
-  /** The rate limiter's clock. Each response adds `pacedMs`. The loop pauses if the clock is far ahead of `now()`. */
+  /**
+   * The time at which the next request would be due at the limited rate. Each response adds `pacedMs` to this time. The
+   * loop pauses if this time is more than `answersAtOnceMax * pacedMs` in the future.
+   */
   let dueAt = now();
   for (;;) {
     const answer = await ask(index);

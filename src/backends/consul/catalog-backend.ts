@@ -21,8 +21,8 @@ export interface CatalogOwner {
   readonly name: string;
   readonly ip: string;
   /**
-   * The start time of this process. Older services of this member were left by a dead process, and are removed. If
-   * several processes share this member, the value is 0, so no services are removed for their age.
+   * The start time of this process. Services that an earlier process registered for this member are removed, because
+   * that process is dead. If several processes share this member, the value is 0, which turns this removal off.
    */
   readonly ownedSince: number;
   /**
@@ -83,14 +83,15 @@ export class CatalogBackend implements Backend {
     await this.#write('deregister', { ServiceID: plainServiceId(entry) }, signal);
   }
 
-  /** Only checks that Consul answers, because these services have no lease to renew. */
+  /** These services have no lease to renew. So this method only tests whether Consul answers. */
   renew(_entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
     return this.#reader.renew([], signal);
   }
 
   /**
    * Compares Consul's catalog with `wanted`. The catalog can lose services, for example if Consul briefly believes that
-   * the node has left. A Consul agent would register its own services again. These services have no agent to do that.
+   * the node has left. Normally a Consul agent restores lost services. This backend has no agent, so it must look for
+   * lost services itself.
    */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     const { name, isAlive } = this.#owner;
@@ -101,7 +102,8 @@ export class CatalogBackend implements Backend {
       services: Object.values(objectOf(objectOf(node)['Services'])),
       checks,
     } as Found;
-    // Also remove services left by earlier processes. They never expire, and restoring a Consul snapshot revives them.
+    // Also remove the services of earlier processes. Services in the catalog never expire. Even a removed service can
+    // come back when an operator restores a Consul snapshot.
     const sweep = straysOf(found, wanted, this.#owner.ownedSince).map((ServiceID) =>
       this.#write('deregister', { ServiceID }, signal),
     );

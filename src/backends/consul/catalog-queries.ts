@@ -84,8 +84,9 @@ export class CatalogQueries {
   async #ask({ path, query }: Query, index: number, signal: AbortSignal): Promise<ConsulAnswer> {
     const { client, datacenter: dc } = this.#options;
     const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
-    // A blocking query may take `waitMs` plus Consul's jitter of up to 1/16. A plain read does not wait, but any value
-    // above 0 moves it to the connection pool for blocking queries. There it cannot delay TTL renewals.
+    // A blocking query may take `waitMs`, plus up to 1/16 more because Consul adds jitter. A plain read does not wait,
+    // but still gets a wait time of 1 ms. Any request with a wait time uses the connection pool for blocking queries.
+    // The read therefore cannot delay TTL renewals, which use the other pool.
     const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
     const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
     const answer = await client.send(request, signal);

@@ -24,8 +24,8 @@ export interface ConsulOptions extends ServerRegistryOptions {
   readonly token?: string;
   /**
    * A Folkmoot node that owns the services instead of the Consul agent. The node must be created with the `consul`
-   * option. Its services have no TTL, and live as long as the node does. The registry closes when the node leaves. The
-   * registry's `name` defaults to the node's name. Default: none.
+   * option. The services then have no TTL, and live as long as the node does. The registry closes when the node leaves.
+   * The registry's `name` defaults to the node's name. Default: none.
    */
   readonly node?: FolkmootNode;
   /**
@@ -34,8 +34,8 @@ export interface ConsulOptions extends ServerRegistryOptions {
    */
   readonly datacenter?: string;
   /**
-   * The maximum number of connections for watching services. Each service gets its own connection if there are enough.
-   * Otherwise all services share the connections. Default 8.
+   * The maximum number of connections for watching services. Up to this number of services, each service gets its own
+   * connection. With more services, all services share the connections. Default 8.
    */
   readonly connectionsMax?: number;
 }

@@ -20,8 +20,9 @@ export interface Found {
 }
 
 /**
- * Returns the Consul ids of leftover services, which this registry does not offer. A service counts if this registry
- * wrote it, or if its writer had the same name and started before the time `ownedSince`.
+ * Returns the Consul ids of leftover services. A leftover service is still in Consul, but this registry does not offer
+ * it. Only services from two writers are considered: this registry, and any registry with the same name that started
+ * before the time `ownedSince`.
  */
 export function straysOf(
   { services }: Found,
@@ -56,7 +57,7 @@ export function wrongEntries(
   });
 }
 
-/** Returns the start time of the registry that wrote this service. Returns 0 unless that registry is named `node`. */
+/** Returns the start time of the registry that wrote this service, or 0 if the writer's name is not `node`. */
 function epochOf({ Meta }: Service, node: string): number {
   const { own } = readMeta(Meta ?? {});
   return own.get('node') === node ? Number(own.get('epoch')) : 0;
@@ -91,7 +92,7 @@ function areSameChecks({ id, body }: ConsulRegistration, found: readonly Service
     written.length === wanted.size &&
     written.every(({ CheckID, Status, Notes }) => {
       const check = wanted.get(CheckID);
-      // Do not compare the TTL check that shows whether the process is alive. The renewals alone set its status.
+      // Skip the TTL check that shows whether the process is alive. Its status depends only on the renewals.
       if (CheckID === aliveCheckId(id)) return true;
       return check?.Status === Status && (check.Notes ?? '') === Notes;
     })

@@ -49,8 +49,8 @@ export class ConsulBackend implements Backend {
   }
 
   /**
-   * Returns this machine's address. If the Consul agent runs on this machine, returns the agent's advertised address.
-   * Otherwise returns the local address of the connection to the agent.
+   * Returns this machine's address. If the Consul agent runs on this machine, the address is the one that the agent
+   * advertises. Otherwise the address is the local address of the connection to the agent.
    */
   async ownAddress(signal: AbortSignal): Promise<string> {
     const local = this.#client.localAddress ?? '';
@@ -84,12 +84,12 @@ export class ConsulBackend implements Backend {
     const before = this.#registered.get(id);
     const isSame = before !== undefined && isSameButForResults(before, registration);
     if (!isSame || !(await this.#report(registration, before, signal))) {
-      // Forget the cached registration first. If the request fails, the Consul agent may have the old or the new one.
+      // Clear the cached registration first. After a failed request, it is unknown which registration the agent has.
       this.#registered.delete(id);
       const query = { 'replace-existing-checks': 'true' };
       const path = ['agent', 'service', 'register'];
       await this.#client.ask({ method: 'PUT', path, query, body }, signal);
-      // Send all check results too, because registering an existing check again does not update its status in Consul.
+      // If a check already exists, Consul ignores the status in the registration. So send all check results separately.
       await this.#report(registration, undefined, signal);
     }
     this.#registered.set(id, registration);
@@ -123,8 +123,8 @@ export class ConsulBackend implements Backend {
   /** Compares `wanted` with the services in the local Consul agent. That agent itself keeps the catalog up to date. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    // To shrink the response, filter the ids by the last word of the registry's name. That word needs no escaping. The
-    // filter may also match the ids of other registries, but those are ignored later.
+    // To shrink the response, ask only for ids that contain the last word of the registry's name. That word needs no
+    // escaping. The filter may also match the ids of other registries. The comparison below ignores those ids.
     const part = /[\w-]+$/.exec(wanted.node)?.[0];
     const read = async (list: string, field: string): Promise<unknown> => {
       const query = { filter: part && `"${part}/" in ${field}` };
@@ -134,7 +134,7 @@ export class ConsulBackend implements Backend {
     };
     const services = await read('services', 'ID');
     const found = { services, checks: await read('checks', 'ServiceID') } as Found;
-    // Pass 0 as `ownedSince` to leave the services of earlier processes alone. They expire when their TTL runs out.
+    // Pass 0 as `ownedSince` to keep the services of earlier processes. Those services expire when their TTL ends.
     const sweep = straysOf(found, wanted, 0).map((id) => this.#deregister(id, signal));
     this.#sweep = Promise.allSettled(sweep);
     await Promise.all(sweep);

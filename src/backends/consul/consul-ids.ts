@@ -1,6 +1,6 @@
 /**
- * The ids of services and checks in Consul. Ids appear in request paths, so some characters need escaping. URL encoding
- * is not enough, because Consul's router looks at the decoded path.
+ * The ids of services and checks in Consul. Ids appear in request paths, and Consul's router redirects or rejects some
+ * paths. URL encoding does not help, because the router decodes the path first. So such ids get a special escaping.
  */
 
 import type { Entry } from '../backend.ts';

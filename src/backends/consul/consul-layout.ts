@@ -154,7 +154,7 @@ function metaOf({ node, epoch, ttlMs, record }: Entry): Readonly<Record<string, 
   });
 }
 
-/** Returns a key for an instance that is unique within a datacenter. */
+/** Returns a key for an instance. The key is unique within a datacenter. */
 export function keyOf({ Node, Service }: ConsulInstance): string {
   return `${Node.Node}/${Service.ID}`;
 }
@@ -214,8 +214,8 @@ function givenAddresses({ TaggedAddresses, Address, Port }: ConsulInstance['Serv
 }
 
 /**
- * Reads the reasons for maintenance from the `Notes` of Consul's maintenance checks. Folkmoot writes the service's mode
- * first, and then the reasons. If other software wrote the check, the whole text is the reason.
+ * Reads the maintenance reasons from the `Notes` field of Consul's maintenance checks. If Folkmoot wrote the check, the
+ * field holds the service's mode, followed by the reasons. If other software wrote it, the whole field is the reason.
  */
 function reasonsOf(checks: readonly ConsulCheck[], isOurs: boolean): object {
   const reasons = checks

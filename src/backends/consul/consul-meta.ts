@@ -1,6 +1,6 @@
 /**
- * Fits a service's metadata and Folkmoot's own `folkmoot-*` keys into Consul's limits. Consul allows 64 pairs, keys
- * with only letters, digits, `_` and `-`, and values of up to 512 bytes.
+ * Fits a service's metadata and Folkmoot's own `folkmoot-*` keys into Consul's limits. Consul allows at most 64 pairs.
+ * A key may contain only letters, digits, `_` and `-`. A value may have at most 512 bytes.
  */
 
 import { objectOf, parseJson } from '../entry-json.ts';
@@ -9,7 +9,7 @@ type Pair = readonly [string, string];
 
 const prefix = 'folkmoot-';
 
-/** Matches metadata keys that Consul can store unchanged. Excludes the reserved prefixes `consul-`, `folkmoot-`. */
+/** Matches metadata keys that Consul can store unchanged. Such a key must not start with `consul-` or `folkmoot-`. */
 const plainKey = /^(?!consul-|folkmoot-)[A-Za-z0-9_-]{1,128}$/;
 const valueBytesMax = 512;
 const pairsMax = 64;

@@ -14,7 +14,7 @@ export interface ServiceWatchOptions extends CatalogQueryOptions {
   /** The services to follow, or `undefined` for all. */
   readonly services: readonly string[] | undefined;
   readonly connectionsMax: number;
-  /** Called when any query fails. The registry then reconnects, because its list of services would be incomplete. */
+  /** Called when any query fails. The registry then reconnects, because it would miss changes without that query. */
   failed(this: void, error: unknown): void;
 }
 
@@ -24,7 +24,7 @@ export class ServiceWatches {
   /** The abort controller of each service's blocking query. The map is empty while a `SharedWatch` is in use. */
   readonly #stops = new Map<string, AbortController>();
   #shared: SharedWatch | undefined;
-  /** The services that have not had their first read since start-up. The initial load is complete once none remain. */
+  /** The services that still wait for their first read. The initial load is complete when this set becomes empty. */
   #unread: Set<string> | undefined;
   #isCurrent = false;
   #skipped: ReadonlySet<string> = new Set();
@@ -38,8 +38,8 @@ export class ServiceWatches {
     const { services, connectionsMax, signal, failed } = this.#options;
     signal.addEventListener('abort', () => this.#stopBut(new Set()));
     if (services !== undefined && services.length <= connectionsMax) return this.#follow(services);
-    // Watch Consul's list of services even if the user has chosen a fixed list. The query returns whenever any instance
-    // is registered, and `SharedWatch` needs that signal to read the services again.
+    // Watch Consul's list of services even if the user has chosen a fixed list. Consul answers this query whenever any
+    // instance is registered. Each answer tells `SharedWatch` to read the services again.
     const take = (all: unknown): void => this.#follow(services ?? Object.keys(all as object));
     this.#queries.follow({ path: ['catalog', 'services'] }, signal, take).catch(failed);
   }

@@ -10,7 +10,7 @@ import { pacedMs } from './blocking-query.ts';
 import { waitMs } from './catalog-queries.ts';
 import type { CatalogQueries, CatalogQueryOptions } from './catalog-queries.ts';
 
-/** The pause between two services while all services are being read again, one by one. */
+/** The pause between two reads while all services are being read again, one by one. */
 const turnMs = 20;
 
 /** Maximum length of the list of names in a filter, because the filter is part of a URL. */
@@ -35,7 +35,7 @@ interface Check {
   readonly ModifyIndex: number;
 }
 
-/** For each service and each node, a string that changes whenever one of its health checks changes. */
+/** One fingerprint per service and per node. A fingerprint is a string that changes when a health check changes. */
 type Fingerprints = Readonly<Record<'services' | 'nodes', ReadonlyMap<string, string>>>;
 
 export class SharedWatch {
@@ -56,7 +56,7 @@ export class SharedWatch {
     this.#sweepEvery(waitMs).catch(options.failed);
   }
 
-  /** Replaces the set of watched services, and reads them again. Call it after every change in Consul's catalog. */
+  /** Replaces the set of watched services, and reads them again. Call this method whenever the catalog changes. */
   follow(names: ReadonlySet<string>): void {
     const before = this.#nodes;
     this.#nodes = new Map(Array.from(names, (name) => [name, before.get(name)]));
@@ -100,7 +100,8 @@ export class SharedWatch {
 
   #run(): void {
     const { readsMax, failed } = this.#options;
-    // Wait for the first response about health checks. Reading a service before that could miss a change.
+    // Read no service until the query for health checks has answered once. Otherwise a check could change unnoticed
+    // between the read and that first answer.
     if (this.#fingerprints === undefined) return;
     for (const name of this.#due) {
       if (this.#reading.size >= readsMax) break;
@@ -131,7 +132,8 @@ export class SharedWatch {
       this.#waiting.delete(name);
       this.#due.add(name);
       this.#run();
-      // Queue one service at a time. In a long queue, a service whose check has just changed would have to wait.
+      // Add services to `#due` one at a time, so that `#due` stays short. A service whose check has just changed also
+      // enters `#due`, and must not wait behind all other services.
       do await pause(turnMs, signal);
       while (this.#due.has(name));
     }
@@ -140,8 +142,8 @@ export class SharedWatch {
 }
 
 /**
- * Builds a Consul filter that selects the checks of these services and all node checks. Node checks have an empty
- * service name. Returns `undefined` (no filter) if the list is missing or too long, or if a name would need escaping.
+ * Builds a Consul filter that selects all node checks, and also the checks of `services`. Node checks have an empty
+ * service name. Returns `undefined` (no filter) if `services` is missing or too long, or if a name would need escaping.
  */
 function filterOf(services: readonly string[] | undefined): string | undefined {
   const names = services?.join('|') ?? '';

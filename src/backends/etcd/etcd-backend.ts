@@ -57,8 +57,8 @@ export class EtcdBackend implements Backend {
   }
 
   /**
-   * Returns this machine's address. If etcd runs on this machine, returns the host in etcd's peer URL. Otherwise
-   * returns the local address of the connection to etcd.
+   * Returns this machine's address. If etcd runs on this machine, the address is the host in etcd's peer URL. Otherwise
+   * the address is the local address of the connection to etcd.
    */
   async ownAddress(signal: AbortSignal): Promise<string> {
     const local = this.#client.localAddress ?? '';
@@ -95,7 +95,8 @@ export class EtcdBackend implements Backend {
         ? deletionOf(endpointKey(prefixes, entry))
         : putOf(endpointKey(prefixes, entry), endpoint, lease),
     ];
-    // Record the key first, because etcd may apply the write even if its response is lost.
+    // Record the key before sending the request. Even if the response is lost, etcd may have stored the key, and
+    // `remove` must then know about that key.
     this.#written.set(id, { keys: keys.add(key), lease });
     const answer = await this.#client.send('kv/txn', { success }, signal);
     if (isUnknownLease(answer)) {

@@ -43,8 +43,8 @@ const codes = { notFound: 5, unauthenticated: 16 };
 const passing: ReadonlySet<unknown> = new Set([1, 2, 4, 8, 10, 11, 13, 14, 15]);
 
 /**
- * Extra time for the timeout of a login. Logins can be slow: etcd hashes passwords slowly, and all clients log in at
- * once after an outage. Timing out and retrying would only add to etcd's load.
+ * The time that is added to the request timeout for a login. Logins can be slow: etcd hashes passwords slowly, and all
+ * clients log in at once after an outage. Timing out and retrying would only add to etcd's load.
  */
 const loginMs = 3_000;
 
@@ -55,9 +55,9 @@ export class EtcdClient {
   readonly #servers: HttpServers;
   readonly #login: Login | undefined;
   /**
-   * The login token, shared by concurrent requests. It is dropped when the connection is lost. etcd may have lost its
-   * data in the meantime, and would then treat the old token as coming from a future revision. Requests with such a
-   * token hang.
+   * The login token, shared by concurrent requests. The token is dropped when the connection is lost, because etcd may
+   * lose its data during an outage. The old token would then name a revision that etcd has not reached yet. Requests
+   * with such a token hang.
    */
   #token: Promise<string> | undefined;
 
@@ -92,14 +92,16 @@ export class EtcdClient {
     if (token === undefined || !isOldToken(answer)) return answer;
     if (this.#token === token) this.#token = undefined;
     const again = await this.#send(method, body, signal, await this.#logIn(signal));
-    // etcd rejected the new token too, so its users have changed again. A plain `Error` counts as a temporary failure.
+    // etcd has rejected the new token too, so a user or role has changed again since the login. Throw a plain `Error`,
+    // which the registry treats as a temporary failure.
     if (isOldToken(again)) throw new Error(`${method}: ${reasonIn(again)}`);
     return again;
   }
 
   /**
    * Yields the messages of a watch until the signal is aborted or the server loses its leader. Each watch needs its own
-   * HTTP request, because etcd's gateway stops reading a request's body once it starts to respond.
+   * HTTP request. A second watch cannot be added to a running request, because etcd's gateway stops reading the request
+   * body when the response begins.
    *
    * @throws the same errors as `ask`.
    */

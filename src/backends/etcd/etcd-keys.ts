@@ -6,8 +6,8 @@ export interface Range {
 }
 
 /**
- * Returns the range of all keys from the prefix `first` through the prefix `last`. The end of the range is `last` with
- * its final `/` replaced by `0`, which is the next ASCII character.
+ * Returns the key range that starts at the prefix `first` and includes all keys with the prefix `last`. The end of the
+ * range is `last` with its final `/` replaced by `0`, which is the next ASCII character.
  */
 export function rangeOf(first: string, last = first): Range {
   return { key: base64(first), range_end: base64(`${last.slice(0, -1)}0`) };

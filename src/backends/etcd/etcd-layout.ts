@@ -46,7 +46,7 @@ export function serviceValue(entry: Entry): string {
 
 /**
  * Returns the etcd value that lists an instance for gRPC clients. Returns `undefined` if the instance must not get
- * requests. Such an instance has to be unlisted, because gRPC clients use every listed instance, healthy or not.
+ * requests. Such an instance must not be listed, because gRPC clients use every listed instance, healthy or not.
  */
 export function endpointValue({ record }: Entry): string | undefined {
   if (!isOffered(record)) return undefined;
@@ -56,8 +56,8 @@ export function endpointValue({ record }: Entry): string | undefined {
 }
 
 /**
- * Parses an etcd value, which is a full service record or a gRPC endpoint. Returns `undefined` if it is neither.
- * Returns `null` for a gRPC endpoint that Folkmoot wrote. The caller skips it, because it duplicates a full record.
+ * Parses an etcd value as a full service record or as a gRPC endpoint. Returns `undefined` for any other value. Returns
+ * `null` for a gRPC endpoint that Folkmoot wrote. Such an endpoint duplicates a full record, so the caller skips it.
  */
 export function readEntry(
   prefixes: EtcdPrefixes,
