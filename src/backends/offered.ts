@@ -1,6 +1,6 @@
 /**
- * Decides which instances are published for gRPC and Curator clients. Only usable instances are published, because
- * these clients know nothing of checks, modes or weights.
+ * Decides which instances are published for gRPC and Curator clients. These clients know nothing of checks, modes or
+ * weights, so they send requests to every published instance. Therefore only usable instances are published.
  */
 
 import type { ServiceRecord } from '../model/service.ts';

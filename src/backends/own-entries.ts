@@ -1,7 +1,7 @@
 /**
- * Writes this registry's services to the server. Each service has at most one request in flight, and its latest state
- * wins. If a write fails or the server loses an entry, the entry is written again as soon as the server answers. A
- * periodic audit repairs other differences, for example after a restore from a backup.
+ * Writes this registry's services to the server. Each service has at most one request in flight. The next request sends
+ * only the service's latest state. If a write fails or the server loses an entry, the entry is written again as soon as
+ * the server answers. A periodic audit repairs other differences, for example after a restore from a backup.
  */
 
 import type { CommandResult } from '../core/output.ts';
@@ -34,13 +34,13 @@ interface Own {
   record: ServiceRecord | null;
   /** A counter that increases with each change of `record`. */
   version: number;
-  /** The `version` that the server has, or 0 if the server may not have the entry. */
+  /** The `version` that the server has, or 0 if the entry might be missing on the server. */
   written: number;
   /** The entry that was last written. It is needed to renew or delete the entry. */
   entry: Entry | undefined;
   /** Whether the entry was read back from the server since it was last written. */
   isSeen: boolean;
-  /** Whether a newer process with the same name has overwritten the entry. */
+  /** Whether the entry was overwritten by a newer process that uses this registry's name. */
   isTaken: boolean;
   writing: Promise<void> | undefined;
 }
@@ -70,7 +70,7 @@ export class OwnEntries {
       return { ok: true, value: { kind: 'put-services', version: own.version, complete: true } };
     } catch (error) {
       if (!FolkmootError.is(error)) throw error;
-      // The server refused the write. Forget a new service. For an existing service, the caller restores the record.
+      // The server refused the write. If the service is new, forget it. Otherwise the caller restores the old record.
       if (before === null) this.#forget(own);
       return { ok: false, error: error.toRecord() };
     }
@@ -109,7 +109,7 @@ export class OwnEntries {
     }
   }
 
-  /** Deletes the entries of earlier processes that had this registry's name. On an error, they just expire. */
+  /** Deletes the entries of earlier processes that had this registry's name. If deleting fails, the entries expire. */
   async removeFormerLife(): Promise<void> {
     const { session, node } = this.#options;
     const signal = session();
@@ -182,7 +182,7 @@ export class OwnEntries {
 
   #decoded(id: string, body: Uint8Array): ServiceRecord {
     const record = decodeServiceRecord(id, body);
-    if (record === undefined) throw new Error(`${id} cannot be decoded`); // This process encoded `body`.
+    if (record === undefined) throw new Error(`${id} cannot be decoded`); // Unreachable: this process encoded `body`.
     return record.address === '' ? { ...record, address: this.#options.address() } : record;
   }
 
@@ -224,7 +224,7 @@ export class OwnEntries {
         await this.#writeOne(own, signal);
         own.written = version;
       } catch (error) {
-        // The error is temporary. The write is retried after the next lease renewal.
+        // Any error other than a `FolkmootError` is temporary. The write is retried after the next lease renewal.
         if (!FolkmootError.is(error)) return this.#noteFailure(own, signal, error);
         if (own.version === version) throw error;
       }
@@ -246,7 +246,8 @@ export class OwnEntries {
       if (own.entry !== undefined && !own.isTaken) await backend.remove(own.entry, signal);
       return;
     }
-    // Skip the record with the node's own health checks, because each service record includes the node's health.
+    // Do not write the special record that holds the node's own health checks. Each service record already includes the
+    // node's health.
     if (record.service === nodeRecordService) return;
     const lease = { isAlive: true, ttlMs: 3 * backend.renewMs };
     const entry = { node, record, epoch, version, ...lease, outputs: await outputs(id) };
@@ -260,7 +261,8 @@ export class OwnEntries {
   /** Deletes an earlier process's entry for the same service, address and port, to avoid a duplicate instance. */
   async #removeFormer(record: ServiceRecord, signal: AbortSignal): Promise<void> {
     const { service, address, port, id } = record;
-    // Delete nothing if the service has no port. A matching entry could belong to another live local process.
+    // Delete nothing if the service has no port. Without a port, the service name and the address could also match the
+    // entry of another live process on this machine.
     if (port === 0) return;
     await this.#removeLeft(({ record: other, node }) => {
       const isReplaced = node === this.#options.node && other.id === id;
@@ -270,7 +272,7 @@ export class OwnEntries {
   }
 
   /**
-   * Deletes the entries of earlier processes that match the filter `isLeft`. Errors are only logged, because the
+   * Deletes each entry that matches `isLeft` and was written by an earlier process. Errors are only logged, because the
    * entries expire with their leases anyway.
    */
   async #removeLeft(isLeft: (entry: Entry) => boolean, signal: AbortSignal): Promise<void> {

@@ -145,8 +145,8 @@ export class ServerLink {
   }
 
   /**
-   * The interval between lease renewals. It shrinks with the shortest TTL on the server, because renewals also serve as
-   * heartbeats: this registry must notice a paused server before any lease expires.
+   * The interval between lease renewals. Renewals also serve as heartbeats, and this registry must notice a paused
+   * server before any lease expires. So the interval is shorter if any entry on the server has a short TTL.
    */
   get #paceMs(): number {
     const { backend, view } = this.#options;

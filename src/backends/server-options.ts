@@ -129,8 +129,8 @@ function parseServices(services: unknown): readonly string[] {
 }
 
 /**
- * Returns the timeout for a request to the server: a third of the TTL. This leaves time to try another server before
- * the lease expires, if a renewal times out. The minimum is 2 s, so that a busy server does not count as dead.
+ * Returns the timeout for a request to the server: a third of the TTL. If a renewal times out, there is still time to
+ * try another server before the lease expires. The minimum is 2 s, so that a busy server does not count as dead.
  */
 export function requestTimeoutMsOf(ttlMs: number): number {
   return Math.max(2_000, Math.floor(ttlMs / 3));

@@ -24,7 +24,10 @@ const systemTools: ServerTools = {
   pause: (ms, signal) => pauseFor(ms, undefined, signal === undefined ? {} : { signal }),
 };
 
-/** An empty map, because only gossip measures network coordinates. The option `near` thus gives a random order. */
+/**
+ * The network coordinates of the nodes. The map is empty, because only gossip measures coordinates and this registry
+ * does not use gossip. The option `near` thus gives a random order.
+ */
 const nowhere: CoordinateView = new Map();
 
 /**

@@ -40,7 +40,10 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly #byKey = new WeakMap<KnownService, KnownService>();
   readonly #changed = new Subject<ServiceChanges>();
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
-  /** Whether the entries are stale after a lost connection. `#freeze` emits this after the instances change. */
+  /**
+   * Whether the entries are stale after a lost connection. This field is separate from `#freeze`, because the instances
+   * must show a new state before `#freeze` emits that state.
+   */
   #state: Freeze = steady;
   #freezes = 0;
   #unreadable = 0;
@@ -65,7 +68,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     };
   }
 
-  /** Counts the nodes that have services (`owners`), the entries (`services`) and the unreadable entries. */
+  /** The number of nodes that have services, the number of entries, and the number of unreadable entries. */
   get sizes(): Readonly<Record<'owners' | 'services' | 'recordsUnreadable', number>> {
     const { nodes, size } = this.#store;
     return { owners: nodes.size, services: size, recordsUnreadable: this.#unreadable };
@@ -145,7 +148,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return entries;
   }
 
-  /** Returns the entries that were written by processes older than this one, filtered by `isFormer`. */
+  /** Returns each entry that matches `isFormer` and was written by a process that started before this process. */
   leftBy(isFormer: (entry: Entry) => boolean): readonly Stored[] {
     const { epoch } = this.#options;
     return [...this.#store.all].filter(
@@ -207,9 +210,9 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   }
 
   /**
-   * Returns a node's entries, keyed by service id. If a service is listed twice, the newer entry wins. This can happen
-   * after a failover between Consul agents. An entry from other software never replaces another entry: if its id is
-   * already in use, its key on the server becomes its id.
+   * Returns a node's entries, keyed by service id. A failover between Consul agents can leave two entries for one
+   * service. In that case, the newer entry wins. An entry from other software never replaces another entry. If the
+   * service id is already in use, such an entry is listed under the key that it has on the server.
    */
   #listed(node: string): ReadonlyMap<string, Stored> {
     const { self, epoch } = this.#options;
@@ -232,7 +235,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return listed;
   }
 
-  /** Returns the service with its id replaced by its key on the server. The result is cached. */
+  /** Returns a copy of the service that uses the entry's key on the server as its id. The result is cached. */
   #renamed({ key, known }: Stored): KnownService {
     const renamed = this.#byKey.get(known) ?? {
       ...known,

@@ -3,7 +3,7 @@
 import type { Tags } from '../model/member.ts';
 import { epochMax } from './order.ts';
 
-/** The member tag's key. Its value is `<protocol versions>:<epoch in base 36>`. Versions look like `1` or `1-2`. */
+/** The tag's key. The tag's value is `<protocol versions>:<epoch in base 36>`. Versions look like `1` or `1-2`. */
 export const capabilityKey = 'rg';
 
 /** The version of the catalogue's protocol that this code speaks. */

@@ -9,16 +9,20 @@ import { countOf, OwnerLog } from './owner-log.ts';
 import type { OwnChange } from './owner-log.ts';
 import type { CatalogueLimits, CatalogueStart, NarrowLimits } from './settings.ts';
 
-/** The delay before this node requests a member's services again, after refusing that version as too large. */
+/** The delay before this node fetches a refused update again. This node refuses an update that is too large. */
 const refusedRetryMs = 60_000;
 
 /**
- * Maximum difference (100 years) between a member's epoch as a peer reports it and as the member announced it. An epoch
- * is a process start time. Without this limit, one hostile packet could raise an epoch to the maximum.
+ * Maximum difference (100 years) between the epoch that a peer reports for a member and the epoch that the member
+ * itself announced. An epoch is a process start time. Without this limit, one hostile packet could raise an epoch to
+ * the maximum.
  */
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
-/** Maximum number of records per member that this node may skip: one for each service, and one for node health. */
+/**
+ * Maximum number of one member's records that this node may skip because of its size limits. A member has one record
+ * for each service, and one more record for its own health.
+ */
 const leftOutMax = catalogueBounds.servicesMax + 1;
 
 /**
@@ -26,7 +30,7 @@ const leftOutMax = catalogueBounds.servicesMax + 1;
  * - `taken`: the delta was applied.
  * - `old`: the delta has nothing new.
  * - `gap`: an earlier change is missing.
- * - `refused`: too many services would exceed this node's limits.
+ * - `refused`: the delta was rejected, because too many of the member's services do not fit this node's limits.
  * - `stranger`: the member is not known to take part in the catalogue.
  * - `narrowed`: the delta is incomplete, because a release before 0.3.0 forwarded it and dropped some entries.
  */
@@ -49,7 +53,7 @@ export class Catalogue {
   readonly #narrow: NarrowLimits | undefined;
   /** The change log of each member that takes part in the catalogue. */
   readonly #logs = new Map<string, OwnerLog>();
-  /** The last version of the services of each member that has left. If it rejoins, older versions are ignored. */
+  /** The version that each member had when it left the cluster. If the member rejoins, older versions are ignored. */
   readonly #gone = new Map<string, CatalogueVersion>();
   readonly #refusals = new Map<string, Refusal>();
   readonly #digest = new BucketDigest();
@@ -93,8 +97,8 @@ export class Catalogue {
   }
 
   /**
-   * Like {@link since}, but for sending to peers. Returns `undefined` if the result would be incomplete, because this
-   * node did not store some services. A peer would mistake such a result for a complete one.
+   * Like {@link since}, but for sending to peers. The result can be incomplete if this node did not store some
+   * services. A peer would mistake such a result for a complete one, so this method returns `undefined` instead.
    */
   sendableSince(owner: string, known: CatalogueVersion | undefined): OwnerDelta | undefined {
     if (this.#logs.get(owner)?.lacksSince(known) === true) return undefined;
@@ -105,7 +109,7 @@ export class Catalogue {
     return this.#digest.toBytes();
   }
 
-  /** Compares a peer's digest (`hashes`) with the local one. Returns the versions of all members that may differ. */
+  /** Returns the version of each member in the buckets where a peer's digest (`hashes`) differs from the local one. */
   headsThatDiffer(hashes: Uint8Array): OwnerHead[] {
     const buckets = this.#digest.differing(hashes);
     if (buckets.size === 0) return [];
@@ -163,7 +167,7 @@ export class Catalogue {
 
   /**
    * Detects a member that has rejoined with an outdated version. Returns the higher version that the member had when it
-   * left, or else `undefined`. The member's services are ignored until it raises its epoch (run id).
+   * left, or else `undefined`. An outdated member must raise its epoch (run id) before its services are accepted.
    */
   laterThan({ owner, epoch, version }: OwnerHead): OwnerHead | undefined {
     const gone = this.#gone.get(owner);
@@ -235,7 +239,7 @@ export class Catalogue {
     this.#edit(this.own, () => this.own.renew(epoch, now));
   }
 
-  /** Restores a member's services after a crash of the gossip thread. `delta` lists all of these services. */
+  /** Restores a member's services after a crash of the gossip thread. `delta` replaces the member's whole log. */
   restore(delta: OwnerDelta, now: number): void {
     const log = this.#logs.get(delta.owner);
     if (log === undefined) return;
@@ -243,7 +247,10 @@ export class Catalogue {
     if (log !== this.own) log.markIncomplete();
   }
 
-  /** Returns the members to fetch again: some of their services exceeded a limit, but there is room again. */
+  /**
+   * Returns the members whose services should be fetched again. A member qualifies if this node skipped some of the
+   * member's services because of a limit, and the limits allow more services again.
+   */
   refillable(): readonly OwnerHead[] {
     const { servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } = this.limits;
     const isFull = this.#bytes >= catalogueBytesMax;
@@ -255,7 +262,7 @@ export class Catalogue {
       .map(({ head }) => head);
   }
 
-  /** Raises this node's version by `versions`. A crashed gossip thread may have used the skipped numbers. */
+  /** Raises this node's version by `versions`, to skip the numbers that a crashed gossip thread may have used. */
   skip(versions: number): void {
     this.#edit(this.own, () => this.own.skipTo(this.own.head.version + versions));
   }

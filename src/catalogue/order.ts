@@ -18,8 +18,8 @@ export const epochMax = 2 ** 52;
 export const versionMax = 2 ** 52;
 
 /**
- * How far the node raises its version after a crash of the gossip thread. This prevents reuse of version numbers: the
- * crashed thread may have sent versions to peers that the main thread never saw.
+ * How far the node raises its version after a crash of the gossip thread. The crashed thread may have sent new versions
+ * to peers without telling the main thread. Raising the version prevents reuse of those version numbers.
  */
 export const resumeVersionSkip = 2 ** 20;
 

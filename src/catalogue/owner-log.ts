@@ -28,7 +28,7 @@ export interface LogSize {
   readonly bytes: number;
 }
 
-/** How a set of changes fits the log: `new` can be applied, `gap` lacks earlier changes, `old` has nothing new. */
+/** Whether a set of changes can be applied (`new`), needs earlier changes (`gap`), or is already known (`old`). */
 export type DeltaRelation = 'new' | 'gap' | 'old';
 
 /** A change that this node makes to one of its own services. */
@@ -47,7 +47,7 @@ export interface ChangeContext {
 /** Maximum number of entries in a delta. The `- 1` leaves room for the dummy entry in `catalogue-wide.ts`. */
 const deltaEntriesMax = catalogueBounds.servicesMax + catalogueBounds.tombstonesMax - 1;
 
-/** All empty logs share this map, because most members offer no services. It is never modified. */
+/** A map that all empty logs share, to save memory: most members offer no services. The map is never modified. */
 const noEntries = new Map<string, KeptEntry>();
 
 export class OwnerLog {
@@ -56,7 +56,7 @@ export class OwnerLog {
   /** The epoch (run id) that the member itself last announced in its tags. */
   announced: number;
   #head: OwnerHead;
-  /** Deletions up to this version may be forgotten. So a peer that has an older version gets the complete state. */
+  /** The log may lack deletions up to this version. So a peer that is behind this version gets the complete state. */
   #floor = 0;
   /** The entries, sorted by version. A changed entry moves to the end. */
   #entries = noEntries;
@@ -65,7 +65,7 @@ export class OwnerLog {
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
-  /** Services up to this version may be missing, because the log was restored after a crash of the gossip thread. */
+  /** The version that was restored after a crash of the gossip thread. The restored state may lack some services. */
   #incompleteUpTo = 0;
 
   constructor(owner: string, epoch: number) {
@@ -119,8 +119,9 @@ export class OwnerLog {
   }
 
   /**
-   * Returns the changes after version `known`, or `undefined` if there are none. Returns the complete state if `known`
-   * is too old, from another run (epoch), or ahead of this log. The log can be behind after a member rejoins.
+   * Returns the changes after version `known`, or `undefined` if there are none. Returns the complete state instead if
+   * `known` is too old, belongs to another run (epoch), or is newer than this log. `known` can be newer than this log
+   * after the member rejoins.
    */
   since(known: CatalogueVersion | undefined): OwnerDelta | undefined {
     const { owner, epoch, version } = this.#head;
@@ -161,7 +162,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** Counts the services that this node skipped because of a limit. Excludes those that the given delta changes. */
+  /** Counts the services that this node skipped because of a limit, and that the given delta does not replace. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -176,7 +177,7 @@ export class OwnerLog {
     return entry?.isLeftOut === true && entry.version === version;
   }
 
-  /** Records that some of the member's services may be missing from this log, up to the current version. */
+  /** Records that the current state of this log may lack some of the member's services. */
   markIncomplete(): void {
     this.#incompleteUpTo = this.#head.version;
   }
@@ -187,7 +188,8 @@ export class OwnerLog {
     const { epoch, from, to, entries } = delta;
     if (from === 0) {
       this.#clear();
-      // A complete state does not list deletions. So peers with an older version need the complete state too.
+      // A complete state does not list deletions. So this log cannot compute a delta for a peer that is behind version
+      // `to`. Such a peer gets the complete state.
       this.#floor = to;
       this.#incompleteUpTo = 0;
     }
@@ -209,7 +211,7 @@ export class OwnerLog {
     this.#head = { owner: this.owner, epoch, version: 0 };
   }
 
-  /** Applies changes to this node's own services. Each change gets a new version, unless it has no effect. */
+  /** Applies changes to this node's own services. A change gets a new version only if it has an effect. */
   change(changes: readonly OwnChange[], at: ChangeContext): void {
     const { time, now: receivedAt, narrow: limits = narrowDefaults } = at;
     const wasWide = this.#head.version >= wideVersion;
@@ -228,8 +230,8 @@ export class OwnerLog {
   }
 
   /**
-   * Starts a new epoch (run id) and keeps the current services. Peers are then sent the complete state. The version
-   * keeps counting up, in case an earlier process already used low versions in the same epoch.
+   * Starts a new epoch (run id) with the current services. Peers are then sent the complete state. The version does not
+   * restart at 0, because an earlier process may have used the same epoch with low versions.
    */
   renew(epoch: number, now: number): void {
     const kept = [...this.#entries.values()].filter(({ body }) => body !== null);
@@ -250,7 +252,10 @@ export class OwnerLog {
     this.#floor = version;
   }
 
-  /** Removes tombstones (deletion markers) received before the time `oldest`. Keeps at most `tombstonesMax`. */
+  /**
+   * Removes the tombstones (deletion markers) that were received before the time `oldest`. Then removes further
+   * tombstones, earliest first, until at most `tombstonesMax` remain.
+   */
   collect(bounds: { readonly tombstonesMax: number; readonly oldest: number }): void {
     let surplus = this.tombstones - bounds.tombstonesMax;
     for (const { id, version, body, receivedAt, isLeftOut } of this.#entries.values()) {
@@ -272,8 +277,9 @@ export class OwnerLog {
   }
 
   /**
-   * Chooses again which services are sent to releases before 0.3.0, within their lower `limits`. First removes services
-   * to make room for the dummy entry (see `catalogue-wide.ts`). Then adds every service that still fits.
+   * Recomputes which services are narrow. Only narrow services are sent to releases before 0.3.0, so they must fit the
+   * lower `limits` of those releases. The first loop makes services wide until the dummy entry fits (see
+   * `catalogue-wide.ts`). The second loop makes a wide service narrow if there is room for it.
    */
   #rebalance(limits: NarrowLimits): void {
     const fits = (bytes?: number): boolean => this.#narrow.fits(limits, wideVersion, bytes);

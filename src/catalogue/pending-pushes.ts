@@ -3,7 +3,10 @@
  * version numbers are stored here. The records are read from the member's change log at the time of sending.
  */
 
-/** Maximum number of send counters per member, one for each queued change. Extra changes share the last counter. */
+/**
+ * Maximum number of counters per member. Each queued change has a counter for how often the change was sent. At this
+ * limit, further changes share the last counter.
+ */
 const boundariesMax = 32;
 
 interface Boundary {
@@ -101,7 +104,7 @@ export class PendingPushes {
     if (push.boundaries.length === 0) this.#pushes.delete(owner);
   }
 
-  /** Whether any change to the member's services, up to `version`, must still be gossiped. */
+  /** Whether the queue still holds any of the member's changes whose version is `version` or lower. */
   isSpreading(owner: string, version: number): boolean {
     const push = this.#pushes.get(owner);
     return push !== undefined && push.from < version;

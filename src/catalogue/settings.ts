@@ -2,7 +2,7 @@
 
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 
-/** The size limits that Folkmoot releases before 0.3.0 apply to the services of one member. */
+/** The size limits for one member's services, as enforced by Folkmoot releases before 0.3.0. */
 export type NarrowLimits = Pick<
   CatalogueLimits,
   'recordBytesMax' | 'servicesPerNodeMax' | 'nodeBytesMax'
@@ -35,11 +35,11 @@ export interface CatalogueLimits {
 /** The settings with which a node opens its catalogue. */
 export interface CatalogueStart {
   readonly limits: CatalogueLimits;
-  /** The size limits of peers older than 0.3.0. Set this only if those peers do not use their default limits. */
+  /** The size limits of peers older than 0.3.0. Set this only if those peers use custom limits. */
   readonly narrow?: NarrowLimits;
-  /** The epoch: a number that identifies this run of the node. The node raises it if peers know a higher one. */
+  /** The epoch: a number that identifies this run of the node. The node raises it if peers know a higher epoch. */
   readonly epoch: number;
-  /** The main thread's copy of the catalogue, to restore after a worker restart. It includes this node's services. */
+  /** The state to restore after a worker restart: the main thread's catalogue, including this node's services. */
   readonly resume?: readonly OwnerDelta[];
 }
 

@@ -17,7 +17,7 @@ export interface CatalogueStats {
   readonly digests: number;
   /** Number of times that this node raised its epoch (run id), because peers knew a higher epoch. */
   readonly epochRaises: number;
-  /** Number of updates that could not be applied because an earlier update was missing. Each causes a fetch. */
+  /** Number of updates that could not be applied because an earlier update was missing. Each gap causes a fetch. */
   readonly gaps: number;
   /** Number of service records and deltas (sets of changes) that were rejected because of a size limit. */
   readonly refused: number;

@@ -6,8 +6,8 @@ import { expressionSize } from '../wire/expression-size.ts';
 import { compileRe2 } from '../wire/re2.ts';
 
 /**
- * Maximum size of a compiled regular expression, in RE2 instructions. Matching blocks the gossip thread. At this size,
- * matching the largest allowed body typically takes 30 ms, and under a second at worst.
+ * Maximum size of a compiled regular expression, in RE2 instructions. The gossip thread is blocked while it searches a
+ * body. At this size, a search of the largest allowed body typically takes 30 ms, and under a second at worst.
  */
 export const matchProgramMax = 500;
 

@@ -20,14 +20,14 @@ import type { TimerFunctions } from './running-check.ts';
 import { checksRunningMax, Semaphore } from './semaphore.ts';
 
 /**
- * Maximum number of quick retries for a check that has never passed. Quick retries do not wait for the check's
- * interval, and take about two minutes in total.
+ * Maximum number of quick retries for a check that has never passed. A quick retry does not wait for the check's
+ * interval. This number of retries takes about two minutes.
  */
 export const checkStartRunsMax = 480;
 
 /**
- * Maximum number of quick retries per second, for all checks together. A check gets quick retries until it first
- * passes. This limit protects the gossip thread.
+ * Maximum number of quick retries per second, for all checks together. A check gets quick retries until it passes for
+ * the first time. This limit prevents the retries from overloading the gossip thread.
  */
 export const checkRetriesPerSecondMax = 100;
 
@@ -41,7 +41,7 @@ export interface CheckHostOptions {
   readonly clock: TimerFunctions;
 }
 
-/** What a check needs from its service instance: the id, the initial state and callbacks. */
+/** What a check needs from its service instance: the instance's id, the check's initial state, and callbacks. */
 export interface CheckContext {
   readonly id: string;
   readonly resumed: CheckStatus | undefined;
@@ -65,7 +65,7 @@ export class CheckHost {
   readonly #mainSlots = new Semaphore(checksRunningMax);
   readonly #mainRuns: MainRuns;
   readonly #beat: BeatWatch;
-  /** Checks that have never passed share a rate limit for retries. This is the earliest time for the next retry. */
+  /** The earliest time for the next quick retry of any check. All quick retries share one rate limit. */
   #retryAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: CheckHostOptions) {
@@ -91,7 +91,7 @@ export class CheckHost {
       spec,
       resumed,
       start,
-      // Do not retry scripts ahead of their interval, because each run starts a process and may have side effects.
+      // Script checks get no quick retries, because each run starts a process and may have side effects.
       startRuns: isFrom(spec.probe, 'process') ? 0 : checkStartRunsMax,
       retryMs: () => this.#retryMs(spec),
       run,

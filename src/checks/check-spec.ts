@@ -1,4 +1,4 @@
-/** The types of validated health checks: plain data that can be sent to the thread that runs them. */
+/** Type definitions for validated health checks. A check is plain data, so it can be sent to another thread. */
 
 import type { CheckStatus, CheckSummary, ServiceRecord } from '../model/service.ts';
 
@@ -99,7 +99,7 @@ export interface CheckSpec extends CheckTiming {
 /** The initial status and output of a check, used until its first result. Overrides `initialStatus`. */
 export interface CheckStart {
   readonly name: string;
-  /** If absent, the new check takes over the status and output of the existing check with the same name. */
+  /** Without `status`, the new check takes over the status and output of the existing check with the same name. */
   readonly status?: CheckStatus;
   readonly output?: string;
   /** The time within which a TTL check must receive its first status report. Defaults to the whole TTL. */

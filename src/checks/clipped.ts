@@ -11,7 +11,7 @@ const { checkOutputBytesMax } = limits;
 /** Removes credentials from a text, and truncates it to `bytesMax` bytes without splitting a character. */
 export function clipped(output: string, bytesMax: number = checkOutputBytesMax): string {
   const text = withoutCredentials(output);
-  // A UTF-16 unit needs at most three bytes in UTF-8, so a short text fits without counting its bytes.
+  // A UTF-16 unit needs at most three bytes in UTF-8. So a short text always fits, and there is no need to encode it.
   if (text.length * 3 <= bytesMax) return text;
   const bytes = Buffer.from(text);
   if (bytes.length <= bytesMax) return text;

@@ -5,7 +5,7 @@
 
 import { Buffer } from 'node:buffer';
 
-/** The size of gRPC's frame header: a compression flag and a length of four bytes. */
+/** The size of gRPC's frame header: one byte for the compression flag, and four bytes for the message length. */
 const frameBytes = 5;
 
 const wireTypes = { varint: 0, fixed64: 1, delimited: 2, fixed32: 5 } as const;

@@ -18,5 +18,6 @@ export const hostClock: TimerFunctions = {
     arm(ms);
     return timer;
   },
-  clearTimeout: (timer) => clearTimeout((timer as LongTimer | undefined)?.current), // `setTimeout` made this type.
+  // The cast is safe, because `hostClock.setTimeout` always returns a `LongTimer`.
+  clearTimeout: (timer) => clearTimeout((timer as LongTimer | undefined)?.current),
 };

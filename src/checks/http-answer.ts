@@ -23,14 +23,14 @@ export interface HttpAnswer {
   readonly body: Buffer;
 }
 
-/** Converts an HTTP status code to a check status. `passing` lists the good codes. If empty, 2xx codes pass. */
+/** Converts an HTTP status code to a check status. If the list of `passing` codes is empty, 2xx codes pass. */
 export function statusOf(code: number, passing: readonly number[]): CheckStatus {
   if (passing.length > 0) return passing.includes(code) ? 'passing' : 'critical';
   if (code >= 200 && code < 300) return 'passing';
   return code === 429 ? 'warning' : 'critical';
 }
 
-/** The part of the response that the parser expects next. Every part except `data` consists of lines. */
+/** What the parser expects next in the response. `data` is read as bytes, and the other parts are read as lines. */
 type Part = 'status' | 'headers' | 'chunk-size' | 'data' | 'chunk-end' | 'nothing';
 
 export class AnswerReader {
@@ -42,7 +42,7 @@ export class AnswerReader {
   /** The value of the `content-length` header. It is ignored if the response is chunked. */
   #length: number | undefined;
   #isChunked = false;
-  /** The number of bytes still expected in the body, or in the current chunk. */
+  /** The number of bytes still expected: in the current chunk if the response is chunked, otherwise in the body. */
   #left = Number.POSITIVE_INFINITY;
   readonly #body: Buffer[] = [];
   #bodyBytes = 0;

@@ -133,7 +133,7 @@ function overHttp2(socket: Socket, url: URL, probe: HttpProbe): Promise<HttpAnsw
   });
 }
 
-/** Stops reading the body as soon as more data cannot change the check's result. A body may be endless. */
+/** Stops reading the body as soon as the check's result is certain. Some servers send a body that never ends. */
 function cutShort(
   socket: Socket,
   { match, statuses }: HttpProbe,

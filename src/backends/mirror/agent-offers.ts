@@ -30,7 +30,7 @@ export class AgentOffers implements CopyTarget {
   readonly #inputs = new Map<string, ServiceInput>();
   readonly #timer: NodeJS.Timeout;
   #renewing: Promise<void> | undefined;
-  /** Queues the writes that replace service copies left by a dead mirror process. */
+  /** The queue of calls to `#replace`. Each call replaces a service copy that a dead mirror process left behind. */
   #replaced: Promise<unknown> = Promise.resolve();
   /** Whether the agent is older than 0.3.0, and therefore rejects the newer service fields ({@link wideFields}). */
   #isNarrow = false;
@@ -89,7 +89,7 @@ export class AgentOffers implements CopyTarget {
   }
 
   async #update(id: string, change: ServiceChange): Promise<void> {
-    const input = { ...this.#inputs.get(id), ...change } as ServiceInput; // `#inputs` has the full input.
+    const input = { ...this.#inputs.get(id), ...change } as ServiceInput; // `#inputs` supplies the required fields.
     await this.#change(id, input);
     this.#inputs.set(id, input);
   }
@@ -160,7 +160,7 @@ export class AgentOffers implements CopyTarget {
     }
   }
 
-  /** Registers a service again after the agent has lost it, through an agent restart or an expired TTL. */
+  /** Registers a service again. The agent loses a service when the agent restarts or the service's TTL expires. */
   async #registerAgain(id: string): Promise<void> {
     const input = this.#inputs.get(id);
     if (input === undefined) return;

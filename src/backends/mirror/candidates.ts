@@ -15,7 +15,7 @@ export interface MirrorCandidate {
   readonly since: number;
 }
 
-/** A dummy port, because agents before 0.3.0 require a port for each service. A mirror does not listen on it. */
+/** A dummy port that the mirror does not listen on. Agents before 0.3.0 require a port for each service. */
 const noPort = 1;
 
 export function candidateInput({ name, group, since }: MirrorCandidate): ServiceInput {

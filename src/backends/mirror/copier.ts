@@ -130,7 +130,7 @@ export class Copier {
     this.#kept.set(id, { offer, input, reportedAt: isDue ? now() : reportedAt });
   }
 
-  /** Logs each new reason for a failed write once, with the id of one affected service as an example. */
+  /** Logs the new failures. Failures with the same reason share one warning, which names one service as an example. */
   #warnOf(failures: ReadonlyMap<string, string>): void {
     const byReason = new Map<string, string[]>();
     for (const [id, reason] of failures) {

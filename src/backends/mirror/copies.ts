@@ -33,7 +33,7 @@ export function wantedCopies(
   );
 }
 
-/** Returns the ids of the copies that `mirror` can drop, because the `active` mirror has the same services. */
+/** Returns the ids of the copies that `mirror` can drop. The `active` mirror has already replaced these copies. */
 export function replacedCopies(
   target: readonly ServiceInstance[],
   mirror: string,
@@ -61,7 +61,7 @@ export function orphanedCopies(target: readonly ServiceInstance[]): ReadonlyMap<
 /** Maximum size of the id of a copied service. Agents before 0.3.0 reject ids that are longer. */
 const idBytesMax = 128;
 
-/** Builds the id of a copied service from the original's node name and id. If that is too long, uses their hash. */
+/** Builds a copy's id from the original's node name and id. Hashes both if the result would exceed `idBytesMax`. */
 function copyId(mirror: string, { node, id }: ServiceInstance): string {
   const original = `${node}/${id}`;
   const prefix = `${idPrefix}${mirror}/`;
@@ -87,7 +87,8 @@ function copyOf(instance: ServiceInstance, id: string): ServiceInput {
     ...(taggedAddresses !== undefined && { taggedAddresses }),
     ...(warningWeight !== undefined && { warningWeight }),
     ...(enableTagOverride !== undefined && { enableTagOverride }),
-    // The copied checks need not expire, because the mirror reports each status change. So use the longest TTL.
+    // Give the copied checks the longest possible TTL. They do not need to expire, because the mirror reports every
+    // status change.
     checks: checksOf(instance).map(({ name, status }) => ({
       name,
       ttlMs: timerMsMax,

@@ -10,7 +10,7 @@ import { AgentOffers } from './agent-offers.ts';
 import { holdMissing } from './hold-missing.ts';
 import type { Side } from './side.ts';
 
-/** Maximum time that services stay listed after an agent restart, while the agent learns them again. */
+/** Maximum time that services stay listed after an agent restart. The agent needs time to learn the services again. */
 const holdMs = 15_000;
 
 /** Opens a gossip cluster for mirroring or comparison. `connect` must return a client that reconnects automatically. */
@@ -20,7 +20,7 @@ export async function gossipSide(
 ): Promise<Side> {
   const client = await connect();
   const body = services === undefined ? {} : { services };
-  // The cast is safe, because Folkmoot's agents send this type.
+  // The cast is safe, because Folkmoot's agents answer this command with an `InstancesAnswer`.
   const ask = async () => (await client.ask('folkmoot-instances', body)) as InstancesAnswer;
   return {
     snapshot$: holdMissing(askedAfter(client.follow('folkmoot-changes', null), ask), holdMs),
@@ -31,8 +31,8 @@ export async function gossipSide(
 
 /**
  * Calls `ask` whenever `signal$` emits, with at most one request in flight. If `signal$` emits during a request, one
- * more request follows. Ignores the errors "connection lost" and "agent not ready", because `signal$` emits again when
- * the agent is back.
+ * more request follows. The errors "connection lost" and "agent not ready" are ignored. When the agent is back,
+ * `signal$` emits again, so the request is repeated.
  */
 function askedAfter<T>(signal$: Observable<unknown>, ask: () => Promise<T>): Observable<T> {
   return new Observable((subscriber) => {

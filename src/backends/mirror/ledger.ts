@@ -11,7 +11,7 @@ export interface LastingDifference extends Difference {
 export interface Judgement {
   /** The differences that have lasted for at least `settleMs`. */
   readonly lasting: readonly LastingDifference[];
-  /** The next time at which a difference reaches the age `settleMs`. `undefined` if all have reached that age. */
+  /** When the next difference will have lasted for `settleMs`. `undefined` if every difference is in `lasting`. */
   readonly nextAt: number | undefined;
 }
 
@@ -24,7 +24,7 @@ export class Ledger {
     this.#settleMs = settleMs;
   }
 
-  /** Records the current differences. A difference's age resets only when the registries agree on its endpoint. */
+  /** Records the current differences. A difference's age keeps growing while its endpoint differs in any way. */
   judge(differences: readonly Difference[], now: number): Judgement {
     const since = new Map<string, number>();
     const all = differences.map((difference) => {

@@ -20,7 +20,7 @@ export interface CopyTarget extends AsyncDisposable {
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
 }
 
-/** Makes a registry a target for copied services. The registry must expire the services of dead processes. */
+/** Wraps a registry as a target for copied services. The registry must expire the services of dead processes. */
 export function registryOffers(registry: Registry): CopyTarget {
   return {
     register: (input) => registry.register(input),

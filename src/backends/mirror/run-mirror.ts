@@ -72,7 +72,10 @@ export async function runMirror(options: MirrorOptions): Promise<void> {
   await handOver(to, copier, options);
 }
 
-/** Waits until the next mirror, if there is one, has copied the services too, so that no service is ever missing. */
+/**
+ * Waits until the next mirror has made its own copies of the services, so that the target registry never lacks a
+ * service. The wait also ends if there is no next mirror, or after `ttlMs`.
+ */
 async function handOver(to: Side, copier: Copier, { name, group, ttlMs }: MirrorOptions) {
   const left$ = to.snapshot$.pipe(
     map(({ instances }) => ({ instances, next: chosenMirror(instances, group) })),

@@ -11,7 +11,7 @@ import { registryOffers } from './offers.ts';
 import { gatherMs } from './side.ts';
 import type { Side, Snapshot } from './side.ts';
 
-/** The highest allowed size limits. The target uses them, because the source registry may have raised limits. */
+/** The highest allowed size limits. The target registry uses them, because copied services may exceed the defaults. */
 const widest = Object.fromEntries(
   (
     [
@@ -33,7 +33,7 @@ export async function serverSide(
   connect: ConnectServer,
   services?: readonly string[],
 ): Promise<Side> {
-  const registry = (await connect({})) as ServiceRegistry; // Every Folkmoot registry has this class.
+  const registry = (await connect({})) as ServiceRegistry; // `connect` always returns a `ServiceRegistry`.
   const read = (): Snapshot => ({
     instances: (services ?? [...registry.services.keys()]).flatMap((name) => registry.listed(name)),
     outdated: registry.freeze.isFrozen ? registry.freeze.text : '',
@@ -45,7 +45,8 @@ export async function serverSide(
       map(read),
     ),
     offers: async (name, ttlMs) => {
-      // This connection only writes. Watch one service instead of all, because each watch may need a connection.
+      // This registry is used only for writing, so it watches just one service. Watching all services could need one
+      // connection for each service.
       const options = { name, ttlMs, limits: widest, services: [mirrorService] };
       return registryOffers(await connect(options));
     },

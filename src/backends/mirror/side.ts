@@ -22,5 +22,5 @@ export interface Side extends AsyncDisposable {
   offers(this: void, name: string, ttlMs: number): Promise<CopyTarget>;
 }
 
-/** Changes that happen within this many ms are combined into one snapshot. */
+/** The time window, in milliseconds, within which changes are combined into one snapshot. */
 export const gatherMs = 100;

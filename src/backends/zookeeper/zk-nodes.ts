@@ -1,4 +1,4 @@
-/** Requests that each read or change one znode (a node in ZooKeeper's tree). A missing znode is not an error. */
+/** Functions that read or change a single znode (a node in ZooKeeper's tree). A missing znode is not an error. */
 
 import { FolkmootError } from '../../model/error.ts';
 import type { JuteReader } from './jute.ts';

@@ -13,13 +13,13 @@ import { followServices } from './zookeeper-reader.ts';
 import type { ZooKeeperReaderOptions } from './zookeeper-reader.ts';
 
 export interface ZooKeeperBackendOptions extends ZooKeeperReaderOptions {
-  /** Returns this machine's address. Used if the connection to ZooKeeper has only a loopback address. */
+  /** Returns this machine's address. Called only if the local address of the connection is a loopback address. */
   ownAddress(this: void): string;
 }
 
 /** The znodes that this registry has written, or tried to write, for one service. */
 interface Written {
-  /** The service's current path, and old paths if the service was renamed. All are relative to the base paths. */
+  /** The service's current path, plus its old paths after a rename. Each path is relative to the base paths. */
   readonly paths: ReadonlySet<string>;
   readonly session: bigint;
 }
@@ -131,7 +131,7 @@ export class ZooKeeperBackend implements Backend {
     return this.#client.close();
   }
 
-  /** Deletes this session's znodes for services that are no longer registered. Skips a znode that just changed. */
+  /** Deletes this session's znodes for services that are no longer registered. Skips concurrently changed znodes. */
   async #deleteStrays(connection: ZkConnection, has: Wanted['has']): Promise<void> {
     const reply = await connection.ask('getEphemerals', (body) => body.text('/'));
     for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);
@@ -177,7 +177,7 @@ export class ZooKeeperBackend implements Backend {
         await this.#create(connection, parent, Buffer.alloc(0), container);
       } catch (error) {
         if (isError(error, errors.nodeExists)) continue;
-        // The parent may exist anyway, because a permission error takes precedence over `nodeExists`.
+        // ZooKeeper checks permissions first. So it can return a permission error even if the parent already exists.
         if (!(await isThere(connection, parent))) throw error;
       }
     }
@@ -191,7 +191,7 @@ export class ZooKeeperBackend implements Backend {
   ): Promise<void> {
     await connection.ask(kind === container ? 'createContainer' : 'create', (body) => {
       body.text(path).bytes(data);
-      // With a login, the access control list gives other users read access only.
+      // If this client has logged in, the access control list gives all other users read-only access.
       const { isSecured } = this.#client;
       if (isSecured) body.int(2).int(permissions.all).text('auth').text('').int(permissions.read);
       else body.int(1).int(permissions.all);

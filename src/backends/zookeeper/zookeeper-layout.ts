@@ -35,7 +35,7 @@ export function serviceData(entry: Entry): string {
 
 /**
  * Returns the data that lists an instance for Apache Curator, or `undefined` if the instance should get no requests.
- * Setting Curator's field `enabled` to false would not be enough, because some clients ignore that field.
+ * Such an instance gets no Curator znode at all, because some clients would ignore `enabled: false` in the znode.
  */
 export function curatorData(entry: Entry): string | undefined {
   const { record, epoch } = entry;
