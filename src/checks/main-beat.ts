@@ -27,8 +27,8 @@ export class BeatWriter {
   beat(): void {
     const now = process.hrtime.bigint();
     const late = now - Atomics.load(this.#cells, beatAt) - BigInt(this.intervalMs) * nsPerMs;
-    // The load and the store are not atomic together. That is harmless, because only this thread raises the value. If a
-    // reader resets the value in between, a delay is at worst reported twice.
+    // The load and the store are two separate steps. That is harmless, because only this thread raises the value. If a
+    // reader resets the value between the two steps, a delay is at worst reported twice.
     if (late > Atomics.load(this.#cells, worstLate)) Atomics.store(this.#cells, worstLate, late);
     Atomics.store(this.#cells, beatAt, now);
   }
@@ -90,7 +90,8 @@ export class BeatWatch {
   #read(reader: BeatReader): number | undefined {
     const cells = this.#cells;
     if (cells === undefined) return undefined;
-    // Read the current delay before the recorded maximum. Otherwise a delay that ends in between could be missed.
+    // Read the current delay first, and then the recorded maximum. The opposite order could miss a delay that ends
+    // between the two reads.
     const present = toMs(this.#now() - Atomics.load(cells, beatAt)) - this.#intervalMs;
     this.#collect();
     const worst = this.#worst.get(reader) ?? 0;

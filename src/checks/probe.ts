@@ -11,7 +11,7 @@ import { runTcpProbe } from './tcp-probe.ts';
 /** The kinds of checks that do not need the main thread. They use the network or a child process. */
 export type FreeProbe = Extract<CheckProbe, { kind: KindFrom<'network' | 'process'> }>;
 
-/** Runs a check once. Never rejects. After an abort, the promise still waits until the run has really stopped. */
+/** Runs a check once. Never rejects. If `signal` aborts, the promise resolves only after the run has stopped. */
 export type RunProbe = (probe: FreeProbe, signal: AbortSignal) => Promise<CheckOutcome>;
 
 export const runProbe: RunProbe = (probe, signal) => {

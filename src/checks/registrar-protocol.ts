@@ -13,7 +13,7 @@ export type RegistrarRequest =
   /** With `awaitSpread`, the reply is sent only after the change has been gossiped to other nodes. */
   | { readonly kind: 'deregister'; readonly id: string; readonly awaitSpread: boolean }
   | ({ readonly kind: 'set-mode'; readonly id: string; readonly awaitSpread: boolean } & ModeState)
-  /** Sets the status of a TTL check (reported by the service) or of an alias check (copied from its target). */
+  /** Sets the status of a TTL check or an alias check. These checks get their status from outside. */
   | {
       readonly kind: 'report';
       readonly id: string;

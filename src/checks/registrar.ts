@@ -37,7 +37,7 @@ import type {
 import type { TimerFunctions, RunningCheck } from './running-check.ts';
 import { verdictNote } from './verdict-note.ts';
 
-/** What the registrar (the manager of this node's services and checks) needs from the thread that runs it. */
+/** The functions that the registrar needs from its thread. The registrar manages this node's services and checks. */
 export interface RegistrarOptions {
   /** Writes this node's service records to the catalogue with the `put-services` command. Never rejects. */
   put(
@@ -49,7 +49,7 @@ export interface RegistrarOptions {
   /** Reports that an instance was deregistered, because one of its checks had been critical for too long. */
   expired(expiry: Expiry): void;
   note(note: Note): void;
-  /** A clock in milliseconds since the Unix epoch that never goes backwards. */
+  /** Returns the time in milliseconds since the Unix epoch. This clock never goes backwards. */
   now(): number;
   /** This option and the following ones are for tests. */
   readonly random?: Random;
@@ -66,7 +66,7 @@ export class Registrar {
   readonly #options: RegistrarOptions;
   readonly #host: CheckHost;
   readonly #registered = new Map<string, Registered>();
-  /** Registrations that are being replaced. Each stays here until the write of its replacement has finished. */
+  /** Registrations that are being replaced. Each stays here while its replacement is written to the catalogue. */
   readonly #replaced = new Set<Registered>();
   readonly #order = new InOrder();
   /** The worst status among the node's own checks. It is published in the record of each service on this node. */
@@ -134,7 +134,7 @@ export class Registrar {
     const { id } = registration.record;
     const before = this.#registered.get(id);
     const now = this.#prepare(registration, before);
-    // From here on, the checks that were reused send their results to the new registration.
+    // From here on, each reused check sends its results to the new registration.
     this.#registered.set(id, now);
     if (before !== undefined) this.#replaced.add(before);
     const result = await this.#announce(now, false);
@@ -152,8 +152,8 @@ export class Registrar {
   }
 
   /**
-   * Creates a registration, reusing each running check whose definition is unchanged. A changed check keeps its old
-   * status until its first result, so an update alone never makes a healthy service critical.
+   * Creates a registration, and reuses each running check whose definition is unchanged. A changed check keeps its old
+   * status until it has a new result. So the update itself never makes a healthy service critical.
    */
   #prepare(registration: RegistrationSpec, before: Registered | undefined): Registered {
     const { record, checks, resumed, starts } = registration;
@@ -186,7 +186,7 @@ export class Registrar {
         this.#options.note(verdictNote({ service, id, check }, outcome));
       },
       expired: (check, criticalForMs) => {
-        void this.#inOrder(id, () => this.#expire({ id, check, criticalForMs })); // Never rejects.
+        void this.#inOrder(id, () => this.#expire({ id, check, criticalForMs })); // The promise never rejects.
       },
     });
   }
@@ -215,7 +215,8 @@ export class Registrar {
     this.#registered.delete(id);
     if (registered !== undefined) this.#end(registered);
     if (registered?.isOfNode === true) this.#followNodeHealth();
-    // Delete the record even if the id is unknown. The catalogue may have it from before a worker thread restart.
+    // Delete the record even if the id is unknown. The worker thread may have restarted, and the catalogue may still
+    // hold a record that was written before the restart.
     const result = await this.#options.put([{ id, body: null }], awaitSpread);
     return result.ok ? done : result;
   }
@@ -263,7 +264,8 @@ export class Registrar {
 
   #announce(registered: Registered, awaitSpread: boolean): Promise<CommandResult> {
     const { id, isOfNode, record, recordBytesMax } = registered;
-    // After a change in the node's own health, republish all services first, so the caller sees them updated.
+    // The node's own health may have changed. Republish the services before the node's record, so that the services are
+    // up to date when the caller gets its reply.
     if (isOfNode) this.#followNodeHealth();
     const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
     let body: Bytes;

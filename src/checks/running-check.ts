@@ -23,7 +23,7 @@ export interface RunningCheckOptions {
   readonly spec: CheckSpec;
   readonly resumed: CheckStatus | undefined;
   readonly start: CheckStart | undefined;
-  /** Maximum number of quick retries (sooner than `intervalMs`) while the check has never passed. */
+  /** Maximum number of quick retries before the check first passes. A quick retry comes sooner than `intervalMs`. */
   readonly startRuns: number;
   /** Returns the delay before the next retry of a check that has never passed. */
   readonly retryMs: () => number;
@@ -37,7 +37,7 @@ export interface RunningCheckOptions {
   readonly now: () => number;
   /** Called when the status has changed. */
   readonly changed: () => void;
-  /** Called with the run's result when the check gets its first status, and whenever the status changes. */
+  /** Called with the result that gives the check its first status, and with each result that changes the status. */
   readonly judged: (outcome: CheckOutcome) => void;
   /** Called when the check has stopped because it was critical for too long. */
   readonly expired: (criticalForMs: number) => void;
@@ -153,7 +153,7 @@ export class RunningCheck {
       const abort = (): void => finish(late);
       const timer = clock.setTimeout(abort, spec.timeoutMs);
       signal.addEventListener('abort', abort, { once: true });
-      void this.#ended.then(() => finish()); // Never rejects.
+      void this.#ended.then(() => finish()); // `#ended` never rejects.
     });
   }
 

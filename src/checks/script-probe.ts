@@ -58,8 +58,8 @@ export async function runScriptProbe(
 }
 
 /**
- * Explains why a child process could not start, using its `error` event. Such a child may have no pipes, for example if
- * no file descriptors were left.
+ * Explains why a child process could not start. Uses the child's `error` event instead of its output, because such a
+ * child may have no pipes, for example if no file descriptors were left.
  */
 async function whyNotStarted(
   child: ChildProcess,
@@ -67,7 +67,8 @@ async function whyNotStarted(
 ): Promise<unknown> {
   const [error]: unknown[] = await once(child, 'error');
   if (errorCode(error) !== 'ENOENT') return error;
-  // `ENOENT` blames the command even if the working directory or the interpreter is missing. Find the real cause.
+  // An `ENOENT` error always names the command. But the missing file may be the working directory or the script's
+  // interpreter, so look for the real cause.
   if (cwd !== '' && !existsSync(cwd)) return new Error(`there is no folder ${cwd} (cwd)`);
   const fault = file.includes('/') ? scriptFault(resolvePath(cwd, file)) : undefined;
   return fault === undefined ? error : new Error(fault);

@@ -1,9 +1,12 @@
 /** Limits how many checks start at the same time. Further checks wait in order of arrival. */
 
-/** Maximum number of check runs that start at once. Network, script and function checks are counted separately. */
+/** Maximum number of checks that start at the same time. Network, script and function checks are counted separately. */
 export const checksRunningMax = 32;
 
-/** Maximum time that a check run counts towards `checksRunningMax`. So a hanging check cannot block others. */
+/**
+ * Maximum time for which a running check holds one of the `checksRunningMax` slots. After that time, the slot is free
+ * for the next check. So a hanging check cannot block other checks.
+ */
 export const checkSlotMsMax = 20;
 
 /** Maximum number of checks that wait for their turn to run. Any further check becomes critical immediately. */

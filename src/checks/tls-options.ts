@@ -16,7 +16,7 @@ export function tlsOptions(tls: CheckTls | undefined, host: string): ConnectionO
     ...(ca !== undefined && { ca }),
     ...(cert !== undefined && { cert }),
     ...(key !== undefined && { key }),
-    // TLS does not allow an IP address as the server name.
+    // TLS does not allow an IP address as the server name. So `named` stays `undefined` if there is only an address.
     ...(named !== undefined && { servername: named }),
     rejectUnauthorized: !skipVerify,
   };

@@ -13,7 +13,7 @@ export interface Judged {
   readonly check: string;
 }
 
-/** Creates the log entry for a check's new status. `critical` is logged as a warning, since traffic then stops. */
+/** Creates the log entry for a check's new status. `critical` stops traffic, so it is logged at the level `warn`. */
 export function verdictNote(judged: Judged, { status, output }: CheckOutcome): Note {
   const [line = ''] = output.split('\n', 1);
   return {

@@ -70,7 +70,7 @@ export class Chooser {
     this.standing.observe(query.instances);
     const picked = query.pick();
     if (picked === undefined) return undefined;
-    // Fast path: the balancing strategy's pick is usually fine, so the other instances need not be sorted.
+    // Fast path: the balancing strategy usually picks a good instance. The other instances then need no sorting.
     const rank = this.#rank(picked);
     if (rank === ranks.fine) return picked;
     const others = this.#resolve(key).filter((instance) => instance !== picked);
@@ -79,8 +79,8 @@ export class Chooser {
 
   /**
    * Chooses the instance for a retry, and charges the retry budget. The first choice is an untried instance. The second
-   * choice is an instance whose connection broke, since even healthy servers close idle connections. An instance that
-   * refused the connection is never chosen.
+   * choice is an instance whose connection broke. Such an instance may be healthy, because healthy servers also close
+   * idle connections. An instance that refused the connection is never chosen.
    */
   retry(failures: readonly FailedAttempt[], key?: string): ServiceInstance | undefined {
     if (failures.length >= this.#shared.options.attemptsMax) return undefined;
@@ -103,7 +103,10 @@ export class Chooser {
     return this.#withinBudget(this.#best(this.#observed(key).filter(isCandidate)));
   }
 
-  /** Chooses another instance when the node of `silent` answers no pings. Returns `undefined` to keep waiting. */
+  /**
+   * Chooses a replacement for the instance `silent`, whose node does not answer pings. Returns `undefined` if the
+   * request should keep waiting for `silent`.
+   */
   instead(
     silent: ServiceInstance,
     failures: readonly FailedAttempt[],
@@ -204,7 +207,7 @@ export class Chooser {
     return { ...this.#shared.options.selection, ...(tag !== undefined && { tag }), ...order };
   }
 
-  /** Returns the first instance with the lowest rank. Returns `best` if no instance ranks below `bestRank`. */
+  /** Returns the first instance with the best (lowest) rank. Returns `best` if no rank is better than `bestRank`. */
   #best(
     instances: readonly ServiceInstance[],
     best?: ServiceInstance,

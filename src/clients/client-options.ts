@@ -32,7 +32,7 @@ export interface ClientOptions extends Pick<
   readonly attemptsMax?: number;
   /**
    * How long the client prefers other instances after a connection to an instance has failed, in milliseconds. Default
-   * 10,000. 0 turns this off.
+   * 10,000. The value 0 turns this preference off.
    */
   readonly ejectMs?: number;
   /**
@@ -83,7 +83,7 @@ export interface ResolvedClientOptions extends StandingOptions {
   readonly retryBudget: ResolvedRetryBudget | undefined;
   /** The options that select which instances are used. */
   readonly selection: Pick<ResolveOptions, 'hasPort' | 'healthy' | 'minHealthy' | 'zone'>;
-  /** The options that order the instances, for requests that have no key for rendezvous hashing. */
+  /** The options that sort the instances. They apply only to requests without a key for rendezvous hashing. */
   readonly order: Pick<ResolveOptions, 'near' | 'strategy'>;
 }
 

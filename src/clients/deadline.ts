@@ -39,7 +39,7 @@ export class Deadline {
     return String(Math.max(1, this.leftMs));
   }
 
-  /** The error for a request to `host` that has missed the deadline. */
+  /** Creates the error for a request that has missed the deadline. `host` is the request's host name. */
   error(host: string): FolkmootError {
     const timeoutMs = this.#timeoutMs;
     const message = `The deadline of ${timeoutMs} ms has passed before ${host} had answered. See why it is slow, or allow more time.`;
@@ -48,8 +48,8 @@ export class Deadline {
 }
 
 /**
- * Runs `work` with a deadline `timeoutMs` from now. The deadline applies to all requests to services that `work` makes,
- * even after an `await`. If deadlines are nested, the earlier one applies.
+ * Runs `work` with a deadline `timeoutMs` from now. Whenever `work` sends a request to a service, the deadline applies
+ * to that request, even after an `await`. If deadlines are nested, the earlier deadline applies.
  *
  * @throws FolkmootError `ERR_OPTION` if `timeoutMs` is not a number.
  */

@@ -29,8 +29,8 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
   }
 
   /**
-   * Starts to track a connection. The instance's health is not tested until the service next changes, because the
-   * option `minHealthy` may have selected an unhealthy instance on purpose.
+   * Starts to track a connection. The option `minHealthy` may have selected an unhealthy instance on purpose. So this
+   * method does not test the instance's health. The next change of the service triggers that test.
    */
   add(connection: Connection): void {
     const { service } = connection.instance;

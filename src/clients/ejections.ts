@@ -8,7 +8,7 @@ import { BoundedMap } from './bounded-map.ts';
 const ejectionsMax = 4_096;
 
 export class Ejections {
-  /** For each address, the time until which clients try that address last. */
+  /** For each address, the time at which its ejection ends. Until then, clients prefer other addresses. */
   readonly #until = new BoundedMap<string, number>(ejectionsMax);
   readonly #ejectMs: number;
   readonly #now: () => number;

@@ -9,13 +9,13 @@ export abstract class InFlight implements Listed {
   position = -1;
   /** The value that {@link received} had when `PingWatch` last checked this request. */
   lastReceived = 0;
-  /** How long this request has received no data, in whole ticks of the `PingWatch` timer. */
+  /** How long this request has been waiting for data, in whole ticks of the `PingWatch` timer. */
   quietTicks = -1;
   /** This request causes another ping to the instance's node only when {@link quietTicks} reaches this value. */
   pingAfterTicks = 0;
   /**
-   * Detects a stalled request. Set only while the instance's node counts as failed. `progress` is `received + sent` at
-   * the last scan. `since` is the time when `progress` last changed.
+   * The state that shows whether the request has stalled. It exists only while the instance's node counts as failed.
+   * `progress` is `received + sent` at the last scan. `since` is the time when `progress` last changed.
    */
   silence: { readonly progress: number; readonly since: number } | undefined;
 

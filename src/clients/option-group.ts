@@ -7,7 +7,7 @@ import { optionError } from '../model/option-error.ts';
 /**
  * Returns the settings, or `undefined` if the feature is off. `true` is treated as an empty settings object.
  *
- * @throws FolkmootError `ERR_OPTION` for any other value, and for a setting that is not listed in `known`.
+ * @throws FolkmootError `ERR_OPTION` if `given` has the wrong type, or has a setting that is not listed in `known`.
  */
 export function parseGroup<Settings extends object>(
   option: string,

@@ -53,7 +53,7 @@ export class OutlierDetector {
   readonly #hosts = new Map<string, Host>();
   readonly #running = new Roster<Running>();
   #compareAt: number;
-  /** False if no instance is ejected, which lets `isEjected` skip its map lookup. */
+  /** Whether there may be an ejected instance. If the value is `false`, `isEjected` skips its map lookup. */
   #hasEjections = false;
   /** The number of service instances, including those that are ejected (avoided as outliers). */
   #instances = 0;

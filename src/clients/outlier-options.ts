@@ -38,7 +38,7 @@ export interface OutlierDetectionOptions {
    * instances, at least one can be ejected.
    */
   readonly maxEjectionPercent?: number;
-  /** Ejects an instance at once after this many failures in a row. Default 5; `false` turns it off. */
+  /** Ejects an instance immediately when this many requests in a row fail. Default 5; `false` turns the rule off. */
   readonly consecutive5xx?: number | false;
   /** The settings of the rule for failure rates. `false` turns the rule off. */
   readonly failurePercentageEjection?: FailurePercentageEjection | false;

@@ -10,10 +10,13 @@ import type { Reachability } from '../registry/api.ts';
 import { BoundedMap } from './bounded-map.ts';
 import type { InFlight } from './in-flight.ts';
 
-/** Timer ticks per `quietMs`. A request must get no data for at least `quietMs` before it triggers a ping. */
+/** The number of timer ticks in `quietMs`. `quietMs` is the shortest time without data that triggers a ping. */
 const ticksPerQuiet = 2;
 
-/** Maximum number of ticks without data before a request triggers a ping, even if the node is usually slow. */
+/**
+ * Maximum number of ticks without data before a request triggers its first ping. The client waits longer for a node
+ * that is usually slow, but only up to this limit.
+ */
 const usualTicksMax = 32;
 
 /** Maximum number of nodes whose usual latency is stored. When the map is full, the oldest node is forgotten. */
@@ -22,7 +25,7 @@ const peersMax = 4_096;
 interface Peer {
   /** The timer tick at which response data or a ping ack last arrived from the node. */
   heardAt: number;
-  /** How many ticks without data are normal for this node. It is twice the latest wait for response data. */
+  /** How many ticks without data are normal for this node. The value is twice the length of the latest silence. */
   usualTicks: number;
   /** The tick at which the current series of pings began, or `undefined` if the node is not being pinged. */
   pingedAt: number | undefined;

@@ -2,7 +2,7 @@
 
 import type { ServiceReader } from './client-options.ts';
 
-/** Resolves as soon as one of these happens: the registry is ready or stops, `msMax` passes, or `signal` aborts. */
+/** Waits until the registry is ready. Also resolves if the registry stops, `msMax` passes, or `signal` aborts. */
 export async function readyOrLate(
   registry: ServiceReader,
   msMax: number,

@@ -12,7 +12,7 @@ const windowSeconds = 10;
 export interface RetryBudgetOptions {
   /** Maximum number of retries, as a percentage of the requests of the last ten seconds. Default 20. */
   readonly budgetPercent?: number;
-  /** Minimum number of retries that are allowed in ten seconds, regardless of `budgetPercent`. Default 3. */
+  /** Number of retries that are always allowed in ten seconds, even if `budgetPercent` allows fewer. Default 3. */
   readonly minRetries?: number;
 }
 

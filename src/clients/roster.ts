@@ -4,7 +4,7 @@
  */
 
 export interface Listed {
-  /** The index of this entry in the `Roster` set, or -1 if it is in no set. Only `Roster` changes this field. */
+  /** The index of this entry in its `Roster`, or -1 if no `Roster` holds it. Only `Roster` changes this field. */
   position: number;
 }
 

@@ -29,7 +29,7 @@ export class Router {
     now: () => number = () => performance.now(),
     random: Random = Math.random,
   ) {
-    // This call only validates the options, so that an error is thrown now and not by the first request.
+    // This call only validates the options. An invalid option then fails here, instead of at the first request.
     demandRegistry(registry, 'resolve').resolve(askedForOptions, {
       ...options.selection,
       ...options.order,

@@ -43,8 +43,8 @@ export function readingsOf(name: ServiceName): readonly ServiceName[] {
 }
 
 /**
- * Splits a name into a tag and a service name, choosing the longest service name that is registered. If none is
- * registered, the last DNS label is the service name.
+ * Splits a name into a tag and a service name. Chooses the split that gives the longest registered service name. If no
+ * split gives a registered service name, the last DNS label is the service name.
  */
 export function meaningOf(name: ServiceName, registry: Pick<Registry, 'resolve'>): ServiceName {
   if (name.tag === undefined) return name;

@@ -1,4 +1,4 @@
-/** Watches the requests of one client for instances that have stopped answering. */
+/** Watches the requests of one client, and detects instances that have stopped answering. */
 
 import { FolkmootError } from '../model/error.ts';
 import type { ServiceInstance } from '../registry/api.ts';
@@ -14,9 +14,9 @@ const checkMsMax = 1_000;
 type ByNode = ReadonlyMap<string, readonly ServiceInstance[]>;
 
 /**
- * Ends a request when two things are true: the instance's node has failed, and the request exchanges no data. The
- * second test is needed because a node may still serve requests while its gossip is blocked. {@link PingWatch} reacts
- * sooner, but only moves requests to other instances.
+ * Ends a request if the instance's node has failed and the request exchanges no data. The failure of the node is not
+ * enough, because a node may still serve requests while its gossip is blocked. {@link PingWatch} reacts sooner than
+ * this class, but `PingWatch` can only move a request to another instance.
  */
 export class SilenceWatch {
   readonly #registry: Pick<ServiceReader, 'watch'>;
@@ -39,7 +39,7 @@ export class SilenceWatch {
     return this.#pings?.avoided.has(node) === true;
   }
 
-  /** Starts to watch a request. `node:http` passes the connection instead, again for each request on it. */
+  /** Starts to watch a request. With `node:http`, the argument is a connection, which is added once per request. */
   add(request: InFlight): void {
     request.quietTicks = -1;
     this.#requests.add(request);
@@ -96,7 +96,7 @@ export class SilenceWatch {
     }
   }
 
-  /** Returns all instances of a service, healthy or not. Uses `watch`, as `resolve` would advance round-robin. */
+  /** Returns all instances of a service, healthy or not. Uses `watch`, because `resolve` affects round-robin order. */
   #present(service: string): ByNode {
     let present: readonly ServiceInstance[] = [];
     const watching = this.#registry.watch(service, { healthy: false });
@@ -112,8 +112,8 @@ export class SilenceWatch {
 }
 
 /**
- * Whether the instance's node has failed. Returns `undefined` (unknown) if the registry no longer lists the instance.
- * That is not a failure, because a deregistered instance may still finish its requests.
+ * Whether the instance's node has failed. Returns `undefined` (unknown) if the registry no longer lists the instance. A
+ * missing instance does not count as failed, because a deregistered instance may still finish its requests.
  */
 function hasFailed(
   instance: ServiceInstance,

@@ -1,6 +1,6 @@
 /**
- * Increases the share of requests for a new instance gradually, like Envoy's slow start. A server is slow until its
- * caches, connections and code are warm.
+ * Gradually increases the share of requests that a new instance gets, like Envoy's slow start. A new server is slow
+ * until its caches, connections and code are warm.
  */
 
 import { optionError } from '../model/option-error.ts';
@@ -63,7 +63,7 @@ export class SlowStart {
 
   /** Updates the list of known service instances. Called before an instance is chosen for a request. */
   observe(instances: readonly ServiceInstance[]): void {
-    // If one instance replaces another, the count stays the same. `isHeldBack` then updates the list.
+    // The count does not change if one instance replaces another. In that case, `isHeldBack` updates the list later.
     if (instances.length !== this.#since.size) this.#note(instances);
   }
 
@@ -76,7 +76,7 @@ export class SlowStart {
     return age < 1 && this.#random() >= Math.max(minWeightPercent / 100, age ** (1 / aggression));
   }
 
-  /** Records new instances, and forgets removed ones. An instance that returns counts as new again. */
+  /** Records new instances, and forgets removed ones. A removed instance that comes back counts as new again. */
   #note(instances: readonly ServiceInstance[]): void {
     const now = this.#now();
     // Instances that exist when the client starts do not count as new.

@@ -20,13 +20,13 @@ export interface StandingContext {
   readonly random: Random;
 }
 
-/** The reasons to avoid an instance, from weakest to strongest. A request goes to the lowest-ranked instance. */
+/** The reasons to avoid an instance, from weakest to strongest. A smaller number is a better rank. */
 export const ranks = {
   fine: 0,
   warmingUp: 1,
   otherZone: 2,
   outlier: 3,
-  /** The node may have failed. Used only for gRPC, because for HTTP `resolve` already sorts such instances last. */
+  /** The node may have failed. Only gRPC uses this rank. For HTTP, `resolve` already puts such instances last. */
   suspected: 4,
   /** A connection failed recently. Used only for HTTP, because gRPC picks only connected instances. */
   refusing: 5,
@@ -52,7 +52,7 @@ export class Standing {
     this.#slowStart = slowStart && new SlowStart(slowStart, now, random);
   }
 
-  /** Updates the ranking with all usable instances. Called once each time an instance is about to be chosen. */
+  /** Updates the ranking with all usable instances. Called once before each choice of an instance. */
   observe(instances: readonly ServiceInstance[]): void {
     this.#instances = instances;
     this.#detector?.observe(instances);

@@ -30,9 +30,10 @@ declare module 'fastify' {
  * health route, and registers the server's address as soon as the server listens. To offer several services on one
  * server, register the plugin once for each service, with a different `id` and `healthPath`.
  *
- * Closing the server first drains it. `resolve` stops returning the instance, but the server keeps serving until the
- * other nodes know this and `drainGraceMs` has passed. Then the server closes and is deregistered. Stopping the
- * registry or its node also closes the server.
+ * When you close the server, the plugin begins with a drain. During the drain, `resolve` no longer returns the
+ * instance, but the server keeps serving. The drain ends when the other nodes have learned of the drain and
+ * `drainGraceMs` has passed. Then the server closes and is deregistered. Stopping the registry or its node also closes
+ * the server.
  */
 export async function folkmoot(
   server: FastifyInstance,
@@ -60,7 +61,7 @@ export async function folkmoot(
   });
   server.addHook('onListen', () => service.register());
   drainBeforeClose(root, service);
-  // Also drain in a hook, in case the program calls a saved reference to Fastify's original `close`.
+  // The program may have saved Fastify's original `close`, which bypasses `drainBeforeClose`. So drain in a hook too.
   server.addHook('preClose', () => service.drain({ isPatient: true }));
   server.addHook('onClose', () => service.deregister());
 }
@@ -83,10 +84,10 @@ function servedService(
     register: () =>
       registry.register(serviceInput(server, options, addressInfo(server.addresses()[0]))),
     close: async (deadline) => {
-      // Skip `close` if the server is already closing. A close hook may be waiting for this function, so waiting for
-      // `close` here would deadlock.
+      // Do not call `root.close` if the server is already closing. In that case a close hook may be waiting for this
+      // function. `root.close` would wait for that hook, which would be a deadlock.
       const closing = Promise.resolve(isClosing ? undefined : root.close());
-      closing.catch(() => undefined); // Awaited below.
+      closing.catch(() => undefined); // Prevents an unhandled rejection. `closing` is awaited below.
       await traffic.finish(() => !root.server.listening && traffic.isEmpty, deadline);
       if (deadline.aborted) return cutOff(root.server);
       return abortable(closing, deadline);

@@ -32,7 +32,7 @@ export function healthRoute({
 }
 
 /**
- * Refuses invalid options while the server starts.
+ * Validates the options. Called while the server starts.
  *
  * @throws FolkmootError `ERR_OPTION`.
  */

@@ -21,8 +21,8 @@ export type BalancerChoice = Parameters<typeof experimental.selectLbConfigFromLi
 const typeName = 'folkmoot';
 
 /**
- * The key of the attribute that passes {@link ChannelInstances} from the resolver to the balancer. The key's prefix
- * stops grpc-js from opening new connections whenever the value changes.
+ * The key of the attribute that passes {@link ChannelInstances} from the resolver to the balancer. Without the key's
+ * prefix, grpc-js would open new connections whenever the attribute's value changes.
  */
 export const instancesKey = `${experimental.SUBCHANNEL_ARGS_EXCLUDE_KEY_PREFIX}.folkmoot`;
 
@@ -32,8 +32,8 @@ export function registerBalancer(): void {
 }
 
 /**
- * Returns the balancers for a service config: Folkmoot's balancer wrapped around `inner`, then plain `inner`. grpc-js
- * falls back to plain `inner` if Folkmoot's balancer is not registered in that copy of grpc-js.
+ * Returns the list of balancers for a service config. The first entry is Folkmoot's balancer, which wraps `inner`. The
+ * entries of `inner` follow as a fallback, for a copy of grpc-js in which Folkmoot's balancer is not registered.
  */
 export function withLossBalancer(inner: BalancerChoice): BalancerChoice {
   return [{ [typeName]: { inner } }, ...inner];
@@ -62,7 +62,7 @@ class LossBalancerConfig implements experimental.TypedLoadBalancingConfig {
 class LossBalancer implements experimental.LoadBalancer {
   readonly #inner: experimental.ChildLoadBalancerHandler;
   #channel: ChannelInstances | undefined;
-  /** The instance for which each subchannel was created. A subchannel can outlive its instance's registration. */
+  /** The instance for which each subchannel was created. Needed if the registry no longer lists that instance. */
   readonly #firstInstances = new WeakMap<RealSubchannel, ServiceInstance>();
   readonly #watched = new WeakMap<Subchannel, Subchannel>();
   /** The current picker of the inner balancer. */
@@ -150,7 +150,7 @@ class LossBalancer implements experimental.LoadBalancer {
   }
 }
 
-/** Calls the inner balancer's picker until it picks an instance of rank `fine`. Falls back to the best pick. */
+/** Calls `picker` repeatedly, and returns the result with the best rank. Stops early if the rank is `fine`. */
 function bestPick(
   picker: experimental.Picker,
   args: experimental.PickArgs,

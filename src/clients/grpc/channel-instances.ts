@@ -16,7 +16,7 @@ export class ChannelInstances {
   readonly standing: Standing;
   readonly silences: SilenceWatch;
   readonly isRetried: RetryRule;
-  /** Whether a new call could go to a node that answers pings and is not suspected. The balancer sets this. */
+  /** Whether a new call could go to a node that answers pings and is not suspected. The balancer sets this field. */
   hasAlternative: () => boolean = () => false;
   #instances: readonly ServiceInstance[] = [];
   #byAddress: ReadonlyMap<string, ServiceInstance> = new Map();

@@ -20,7 +20,7 @@ import { instancesKey, registerBalancer } from './balancer.ts';
 import { ChannelInstances } from './channel-instances.ts';
 import { retryRuleOf, serviceConfigOf } from './service-config.ts';
 
-/** The type of a resolver class in grpc-js, which has no public name for it. */
+/** The type of a resolver class. grpc-js does not export this type by name. */
 type ResolverClass = Parameters<typeof experimental.registerResolver>[1];
 type Listener = experimental.ResolverListener;
 type Target = experimental.GrpcUri;
@@ -84,7 +84,10 @@ export function registerResolver(registry: ServiceReader, options: ResolverOptio
   experimental.registerResolver(scheme, folkmootResolver(registry, options));
 }
 
-/** Returns the resolver class that {@link registerResolver} would register. Use it with another copy of grpc-js. */
+/**
+ * Returns the resolver class that {@link registerResolver} would register. Use this function if you need to register
+ * the class in another copy of grpc-js.
+ */
 export function folkmootResolver(
   registry: ServiceReader,
   options: ResolverOptions = {},
@@ -127,12 +130,12 @@ interface ResolverParts {
   readonly config: ServiceConfigResult;
 }
 
-/** Sends a service's instances to one gRPC channel, from the channel's first request until its shutdown. */
+/** Sends a service's instances to one gRPC channel. Starts at the first `updateResolution`, stops at `destroy`. */
 class ServiceResolver implements experimental.Resolver {
   readonly #parts: ResolverParts;
   #subscription: Subscription | undefined;
   #latest: readonly ServiceInstance[] | undefined;
-  /** The sequence number of the latest scheduled update for the channel. Older updates are dropped. */
+  /** The sequence number of the most recently scheduled update. Older updates are not sent to the channel. */
   #reports = 0;
 
   constructor(parts: ResolverParts) {
@@ -205,8 +208,8 @@ class ServiceResolver implements experimental.Resolver {
     }));
     listener({ ok: true, value: endpoints }, { [instancesKey]: channel }, config, note);
     if (endpoints.length > 0) return;
-    // There are no instances, so also report an error, which makes calls fail at once. An empty list alone would make
-    // `round_robin` queue the calls until their deadline.
+    // With an empty list, `round_robin` would queue the calls until their deadline. So report an error too, which makes
+    // the calls fail immediately.
     const details = `No instance of ${target.path} can be used now. See whether it is registered and its checks pass, or set waitForReady.`;
     listener(unavailable(details), {}, config, note);
   }

@@ -18,8 +18,8 @@ interface WrittenConfig extends Partial<Omit<ServiceConfig, 'methodConfig'>> {
 }
 
 /**
- * Creates the gRPC service config that the resolver reports. It must repeat the user's settings from the channel
- * options, because a resolver's config replaces those settings in grpc-js.
+ * Creates the gRPC service config that the resolver reports. In grpc-js, a resolver's config replaces the user's
+ * settings from the channel options. So the new config must include those settings.
  *
  * @param loadBalancer The balancer to use if the user's config does not name a balancer.
  */
@@ -44,8 +44,8 @@ export function serviceConfigOf(
 }
 
 /**
- * Returns a function that tells whether grpc-js is certain to retry a call after `UNAVAILABLE`. That requires three
- * things: it is the first attempt, `retryPolicy` lists this status, and `retryThrottling` is not set.
+ * Returns a function that tells whether grpc-js is certain to retry a call after `UNAVAILABLE`. A retry is certain only
+ * if the call is on its first attempt, `retryPolicy` lists `UNAVAILABLE`, and `retryThrottling` is not set.
  */
 export function retryRuleOf(channelOptions: ChannelOptions): RetryRule {
   const { methodConfig = [], retryThrottling } = writtenConfigOf(channelOptions);

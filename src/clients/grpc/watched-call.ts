@@ -27,7 +27,10 @@ const faults: ReadonlySet<status> = new Set([
   status.DATA_LOSS,
 ]);
 
-/** Maximum bytes that a call may send and still be retried elsewhere. grpc-js might not buffer a larger call. */
+/**
+ * Maximum size of a gRPC call that may be retried on another instance, in bytes sent. A retry needs the buffered
+ * messages of the call, and grpc-js might not buffer a larger call.
+ */
 const movedBytesMax = 65_536;
 
 /** Intercepts the events of a grpc-js call, and forwards them to the call's listener. */
@@ -39,7 +42,7 @@ export class WatchedCall extends InFlight implements CallListener {
   readonly #trial: Trial | undefined;
   #operation: ObservedOperation | undefined;
   #call: Call | undefined;
-  /** Bytes that the call may still send before it is too large to retry. Negative if it cannot be retried. */
+  /** The number of bytes left until the call is too large to retry. Negative if the call cannot be retried. */
   #movableBytes = -1;
 
   constructor(instance: ServiceInstance, channel: ChannelInstances, listener: CallListener) {

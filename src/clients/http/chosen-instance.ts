@@ -13,7 +13,7 @@ export interface ChosenOptions extends ClientRequestArgs {
   folkmootInstance?: ServiceInstance | undefined;
 }
 
-/** The latest pool key of each instance. Node's agent finds the pool faster with a string that it has seen before. */
+/** Caches each instance's latest pool key. Node's agent looks up a reused string faster than a newly built string. */
 const poolKeys = new WeakMap<ServiceInstance, { readonly nodeKey: string; readonly key: string }>();
 
 /** Returns the pool key of a request: the key from Node's `getName`, plus the address of the chosen instance. */

@@ -1,4 +1,4 @@
-/** Makes Node's agents count pending connections towards their limits. A dummy socket stands in for each one. */
+/** Makes Node's agents count pending connections towards their limits. Each pending connection gets a dummy socket. */
 
 import type { Agent, ClientRequestArgs } from 'node:http';
 import { Socket } from 'node:net';

@@ -7,16 +7,16 @@ import type { Socket } from 'node:net';
 
 import type { Trial } from '../outlier-detector.ts';
 
-/** The diagnostics channel on which Node reports that response headers have arrived (despite the name `finish`). */
+/** The diagnostics channel on which Node reports the arrival of response headers. The word `finish` is misleading. */
 const answerChannel = 'http.client.response.finish';
 
-/** The outlier detection sample of each socket's latest request. Sockets are the keys, to create less garbage. */
+/** Maps each socket to the measurement of its latest request. Using requests as keys would create more garbage. */
 const trials = new WeakMap<Socket, Trial>();
 let isSubscribed = false;
 
 /**
- * Subscribes to all HTTP responses through a diagnostics channel, once per process. A `response` listener would have a
- * side effect: Node would stop discarding unread responses.
+ * Subscribes to all HTTP responses through a diagnostics channel, once per process. A `response` listener is not an
+ * option, because Node discards an unread response only if the request has no `response` listener.
  */
 function followAnswers(): void {
   if (isSubscribed) return;
@@ -40,7 +40,7 @@ export function judgeRequest(
     const trial = begin(socket);
     if (trial === undefined) return;
     trials.set(socket, trial);
-    // Record the failure now. Most programs react to a timeout by destroying the request, which hides the cause.
+    // Record a timeout as a failure immediately. Most programs then destroy the request, which hides the cause.
     request.on('timeout', () => {
       trial.end('failure');
     });
@@ -54,8 +54,8 @@ export function judgeRequest(
 }
 
 /**
- * Whether the error is the instance's fault. The error code cannot tell, because Node reports `ECONNRESET` even when
- * the caller itself destroys the request.
+ * Whether the error is the instance's fault. The error code does not show whose fault it is, because Node also reports
+ * `ECONNRESET` when the caller destroys the request.
  */
 function isFault(error: Error, socket: Socket): boolean {
   const { name } = error.cause instanceof Error ? error.cause : error;

@@ -9,7 +9,7 @@ export function limitRequest(request: ClientRequest, host: string): void {
   if (deadline === undefined) return;
   const expire = (): void => void request.destroy(deadline.error(host));
   if (deadline.leftMs === 0) return expire();
-  // The headers may be final already: Node serialises them early if they are an array or include `Expect`.
+  // It may be too late to set a header. Node serialises the headers early if they are an array or include `Expect`.
   if (!request.headersSent) request.setHeader(deadlineHeader, deadline.headerValue);
   const timer = setTimeout(expire, deadline.leftMs);
   request.once('close', () => clearTimeout(timer));

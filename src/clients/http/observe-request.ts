@@ -23,13 +23,14 @@ export function observeRequest(
   request.once('socket', ({ remoteAddress: address, remotePort: port }) => {
     if (address !== undefined && port !== undefined) peer = { address, port };
   });
-  // Use `errorMonitor`, because an `error` listener would stop Node from throwing errors that the user does not handle.
+  // Use `errorMonitor`, which only observes errors. Node must still throw an error that the user does not handle. An
+  // `error` listener here would prevent that.
   request.once(errorMonitor, (reason: Error) => {
     error = reason;
   });
   request.once('close', () => {
-    // Read the response from Node's undeclared property `res`. A `response` listener would have a side effect: Node
-    // would stop discarding unread responses.
+    // Read the response from Node's undeclared property `res`, instead of adding a `response` listener. Node discards
+    // an unread response only if the request has no `response` listener.
     const { res } = request as ClientRequest & { readonly res?: IncomingMessage | null };
     operation.end(requestOutcome({ error, status: res?.statusCode, peer }));
   });

@@ -12,7 +12,7 @@ import type { OnSocket } from './connection-slot.ts';
 import { ServiceSockets } from './service-sockets.ts';
 import type { ServiceSocketOptions } from './service-sockets.ts';
 
-/** The defaults of Node's global agent. `timeout` is needed for Node to obey a server's `Keep-Alive` header. */
+/** The defaults of Node's global agent. Node obeys a server's `Keep-Alive` header only if `timeout` is set. */
 export const agentDefaults: AgentOptions = { keepAlive: true, timeout: 5_000 };
 
 export interface RegistryAgentOptions extends ServiceSocketOptions, AgentOptions {}
@@ -27,7 +27,7 @@ export class RegistryAgent extends Agent {
 
   /** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
   constructor(registry: ServiceReader, options: RegistryAgentOptions = {}) {
-    // Plain HTTP has no use for a TLS server name. Without this default, Node would compute one for each request.
+    // Plain HTTP needs no TLS server name. Without the empty `servername`, Node would compute a name for each request.
     super({ ...agentDefaults, servername: '', ...options } as AgentOptions);
     this.#sockets = new ServiceSockets(this, registry, options);
   }

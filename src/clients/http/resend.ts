@@ -22,7 +22,7 @@ export function resendableHead({ _httpMessage: request }: RequestSocket): string
   return /\r\n(?:content-length|transfer-encoding|upgrade):/i.test(head) ? undefined : head;
 }
 
-/** Resends the serialised request `head` over a second connection. Calls `onTakeOver` if `spare` responds first. */
+/** Resends the request `head` over a second connection, `spare`. Calls `onTakeOver` if `spare` responds first. */
 export function resend(
   socket: RequestSocket,
   spare: Duplex,
@@ -32,7 +32,7 @@ export function resend(
   const { _httpMessage: request, bytesRead } = socket;
   const drop = (): void => void spare.destroy();
   request?.once('close', drop);
-  // If the spare connection fails before it responds, the request keeps waiting for the original instance.
+  // If `spare` fails before any response data arrives, the request keeps waiting for the original instance.
   spare.on('error', () => undefined);
   spare.write(head, 'latin1');
   spare.once('data', (chunk: Buffer) => {
@@ -46,7 +46,7 @@ export function resend(
   });
 }
 
-/** Makes `socket` emit the data that arrives on `spare`, with backpressure. Data arriving on `socket` is discarded. */
+/** Makes `socket` emit the data from `spare`, with backpressure. Data from the original instance is discarded. */
 function feed(socket: Socket, spare: Duplex, first: Buffer): void {
   const push = socket.push.bind(socket);
   const deliver = (chunk: Buffer): void => {

@@ -98,7 +98,7 @@ export class ServiceSockets {
     options.folkmootInstance = given;
   }
 
-  /** Chooses an instance that is not in `asked`. Charges the retry budget, unless `asked` is empty. */
+  /** Chooses an instance that is not in `asked`. Each choice after the first counts against the retry budget. */
   chooseBeside(host: string, asked: readonly ServiceInstance[]): ServiceInstance | undefined {
     const chooser = this.chooserOf(host);
     return asked.length === 0 ? chooser?.first(this.#key) : chooser?.beside(asked, this.#key);
@@ -159,7 +159,7 @@ export class ServiceSockets {
     });
   }
 
-  /** If the agent is at its connection limit, returns an instance that has an idle connection. */
+  /** Returns an instance that has an idle connection, but only if the agent cannot open another connection. */
   #idleIfFull(chooser: Chooser): ServiceInstance | undefined {
     if (!isFull(this.#agent)) return undefined;
     for (const { isIdle, instance, chooser: owner } of this.#connections.values()) {
@@ -231,7 +231,8 @@ export class ServiceSockets {
     const head = resendableHead(socket);
     const other = head === undefined ? undefined : chooser.instead(instance, [], this.#key);
     if (head === undefined || other === undefined) return;
-    // Prevent a second resend, because `received` never equals -1. `release` resets the field after the request.
+    // Prevent a second resend. A resend requires that `receivedBefore` equals `received`, and `received` is never -1.
+    // `release` resets `receivedBefore` after the request.
     connection.receivedBefore = -1;
     try {
       const spare = this.#open(chooser, other, open);

@@ -20,11 +20,11 @@ export interface AttemptOwner {
   /** Called when a response begins. Returns whether this response is passed on to the caller. */
   answered(attempt: Attempt, status: number): boolean;
   upgraded(attempt: Attempt): void;
-  /** Called when the response is complete. Calling `forward` notifies the caller's handler. */
+  /** Called when the response is complete. `forward` is a function that notifies the caller's handler. */
   ended(forward: () => void): void;
   failed(attempt: Attempt, error: Error): void;
   unreachable(attempt: Attempt): void;
-  /** Calls the caller's handler under the deadline of the request. */
+  /** Runs `forward` with the request's deadline. `forward` notifies the caller's handler. */
   notify<T>(forward: () => T): T;
 }
 
@@ -107,11 +107,11 @@ export abstract class Attempt extends InFlight {
   }
 
   #countStream(body: Readable): void {
-    // While undici is connecting, pretend to make progress so that the attempt is not aborted as stalled. An early
-    // abort would gain nothing, because a request with a stream body cannot be retried.
+    // While undici is connecting, increase the counter anyway, so that the attempt is not aborted as stalled. An early
+    // abort would not help, because a request with a stream body cannot be retried.
     if (!this.isSent) this.#streamed += 1;
     else if (!this.#isCounting && body.readableFlowing !== null) {
-      // Undici is already reading the stream, so adding a `data` listener cannot make undici miss any chunks.
+      // A `data` listener is safe here. Undici is already reading the stream, so undici still gets every chunk.
       this.#isCounting = true;
       body.on('data', () => (this.#streamed += 1));
     }

@@ -28,8 +28,8 @@ const brokenCodes: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether an error is a failure to connect: refused, unreachable, timed out, or a wrong certificate. Call this only if
- * nothing was sent. Returns false if undici rejects the request itself, because a retry would fail too.
+ * Whether an error is a failure to connect: refused, unreachable, timed out, or a wrong certificate. Call this function
+ * only if nothing was sent. Returns `false` if undici finds the request invalid, because a retry would fail too.
  */
 export function isConnectError(error: Error): boolean {
   const code = errorCode(error) ?? '';

@@ -67,7 +67,7 @@ export class Failover implements AttemptOwner {
   readonly #deadline: Deadline | undefined = currentDeadline();
   readonly #operation: ObservedOperation | undefined;
   readonly #failures: FailedAttempt[] = [];
-  /** The attempts of this request. Several run at once only while a hedged request waits for its response. */
+  /** The attempts of this request. Attempts run concurrently only while a hedged request waits for its response. */
   readonly #attempts: Attempt[] = [];
   #stopHedging: (() => void) | undefined;
   #deadlineTimer: NodeJS.Timeout | undefined;
@@ -145,8 +145,8 @@ export class Failover implements AttemptOwner {
 
   ended(forward: () => void): void {
     this.#end();
-    // Set `#isNotified` last, because the caller's handler may throw and must then still receive the error. Undici's
-    // retry handler throws here on purpose, to restart a request.
+    // Set `#isNotified` last. If the caller's handler throws, that error must still be passed to the handler, which
+    // happens only while `#isNotified` is false. Undici's retry handler throws here on purpose, to restart a request.
     this.notify(forward);
     this.#isNotified = true;
   }
@@ -164,8 +164,8 @@ export class Failover implements AttemptOwner {
 
   /**
    * Called when the instance's node does not answer pings. Moves the request to another instance, if that is safe. A
-   * non-idempotent request is never moved after it was sent, even with `retryNonIdempotent`. The first instance may
-   * only be paused, so the request could be processed twice.
+   * non-idempotent request is never moved after it was sent, even with `retryNonIdempotent`. The reason is that the
+   * first instance may only be paused. Both instances could then process the request.
    */
   unreachable(attempt: Attempt): void {
     if (!canMove(this.body) || (attempt.isSent && !this.#isIdempotent)) return;
@@ -182,7 +182,7 @@ export class Failover implements AttemptOwner {
     }
   }
 
-  /** Calls the caller's handler under the request's deadline, so that retries and redirects inherit the deadline. */
+  /** Runs `forward` with the request's deadline, so that the caller's retries and redirects inherit the deadline. */
   notify<T>(forward: () => T): T {
     return restoreDeadline(this.#deadline, forward);
   }
@@ -195,7 +195,7 @@ export class Failover implements AttemptOwner {
     return this.#attempts.some((other) => other !== attempt && other.isRunning);
   }
 
-  /** Returns how an attempt failed. Returns `undefined` if a retry is not allowed, as when a response has begun. */
+  /** Returns how an attempt failed, or `undefined` if a retry is not allowed, for example once a response began. */
   #failureOf({ isSent, lostError }: Attempt, error: Error): Failure | undefined {
     if (this.control.aborted || this.#answered !== undefined) return undefined;
     if (!isSent) return lostError !== undefined || isConnectError(error) ? 'refused' : undefined;
@@ -268,7 +268,7 @@ export class Failover implements AttemptOwner {
     this.#attempts.push(attempt);
     this.#client.router.silences.add(attempt);
     try {
-      // Send without the deadline. Otherwise a new connection would inherit it, and pass it on to later requests.
+      // Send without the deadline. Otherwise a new connection would keep the deadline for its later requests.
       return withoutDeadline(() =>
         runIn(this.#operation, () => this.#send(options, attempt, instance)),
       );

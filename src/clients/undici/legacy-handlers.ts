@@ -10,12 +10,12 @@ const { Dispatcher1Wrapper } = undici as {
   readonly Dispatcher1Wrapper?: new (dispatcher: { dispatch: Dispatch }) => Dispatcher;
 };
 
-/** Whether to call this handler through undici's legacy interface, which is the faster interface in undici 7. */
+/** Whether to call this handler through undici's legacy interface. In undici 7, the legacy interface is faster. */
 export function isLegacy(handler: Dispatcher.DispatchHandler): boolean {
   return Dispatcher1Wrapper === undefined && typeof handler.onConnect === 'function';
 }
 
-/** An interceptor that adapts legacy handlers to undici 8. Otherwise a request with such a handler would hang. */
+/** An interceptor that adapts legacy handlers to undici 8. Without it, a request with a legacy handler would hang. */
 export function acceptLegacyHandlers(dispatch: Dispatch): Dispatch {
   if (Dispatcher1Wrapper === undefined) return dispatch;
   const converting = new Dispatcher1Wrapper({ dispatch });
