@@ -91,7 +91,7 @@ export class ZonePreference {
     this.#isLeaving = this.#share < 1 && this.#random() >= this.#share;
   }
 
-  /** Whether the instance is where the next request should go: inside or outside the zone, as `observe` decided. */
+  /** Whether this instance is preferred for the next request. `observe` decides if that request leaves the zone. */
   isPreferred({ zone }: ServiceInstance): boolean {
     return (zone === this.#options.zone) !== this.#isLeaving;
   }

@@ -107,8 +107,8 @@ export class CoordinateClient {
   }
 
   /**
-   * Moves this node's coordinate by Vivaldi's spring force. The less accurate the coordinate is compared with `other`,
-   * the further it moves.
+   * Moves this node's coordinate by Vivaldi's spring force. The move is larger if this coordinate has a high error
+   * estimate and `other` has a low error estimate.
    */
   #approach(other: Coordinate, rttSeconds: number): void {
     const { errorGain, errorMax, forceGain } = this.#config;
@@ -127,8 +127,8 @@ export class CoordinateClient {
   }
 
   /**
-   * Updates the adjustment term: half the mean error of the recent distance estimates (measured minus unadjusted). It
-   * is half, because a distance includes the adjustments of both nodes.
+   * Updates the adjustment term. Each sample is a measured round-trip time minus the unadjusted distance. The term is
+   * half the mean of the recent samples, because a distance includes the adjustments of both nodes.
    */
   #adjust(other: Coordinate, rttSeconds: number): void {
     const size = this.#adjustments.length;
@@ -140,8 +140,8 @@ export class CoordinateClient {
   }
 
   /**
-   * Pulls the coordinate towards the origin. Otherwise all coordinates could drift away together, because such a drift
-   * changes no distance.
+   * Pulls the coordinate towards the origin. If all coordinates drift in the same direction, the distances stay the
+   * same, so no measurement would correct the drift.
    */
   #gravitate(): void {
     const pull = distance(this.#origin, this.#coordinate) / this.#config.gravityRho;

@@ -41,7 +41,7 @@ export class Coordinates {
     return this.#byName;
   }
 
-  /** How often this node's coordinate became invalid and was reset. */
+  /** Number of times that this node's coordinate became invalid and was reset. */
   get resets(): number {
     return this.#client.resets;
   }
@@ -51,7 +51,7 @@ export class Coordinates {
     return this.#rejected;
   }
 
-  /** Updates the coordinates from an ack, using the round-trip time and the coordinate that `name` reports. */
+  /** Updates the coordinates after an ack from the member `name`. `coordinate` is the coordinate in that ack. */
   learn(name: string, coordinate: Coordinate, rttSeconds: number): CoordinateVerdict {
     const verdict = this.#client.update(name, coordinate, rttSeconds);
     if (verdict !== 'taken') {

@@ -44,8 +44,8 @@ export class AddressChecks {
     this.#running.set(sequence, { startedAt: ctx.now, done, isRefused: false });
     const ping = pingFor(ctx, target, sequence);
     const to = { ip: target.ip, port: target.port };
-    // If the target has this node's own name, only TCP is used. A UDP ack could carry gossip, which would pull this
-    // node into the cluster despite the name conflict.
+    // If the target has the same name as this node, the check uses only TCP. A UDP ack could carry gossip. That gossip
+    // would make this node part of the cluster, although its name is already in use.
     if (!ctx.isSelf(target.name)) sendParts(ctx, to, [ctx.codec.encode(ping)], false);
     const timeoutMs = ctx.options.probeTimeoutMs;
     ctx.outputs.push({

@@ -26,7 +26,8 @@ export class Announcements {
     ctx.memberClock.increment();
     const intent = { kind: 'leave-intent', time, node, prune } as const;
     handleLeaveIntent(ctx, intent, { kind: 'command', command: 'force-leave' });
-    // As in Serf, sends nothing now if the target is the only other live member. reaper.ts sends the intent later.
+    // If `node` is the only other live member, this node does not broadcast the intent. Serf behaves the same way.
+    // Later, reaper.ts sends the intent directly to `node`.
     if (!prune && !ctx.isSelf(node) && ctx.liveNodes === 2 && isLive(ctx.members.get(node))) {
       return finish(ctx, command, { ok: true, value: { kind: 'force-leave', known } });
     }

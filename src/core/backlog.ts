@@ -1,7 +1,8 @@
 /**
- * Stops gossiping about joins that most nodes already know. After a mass join, that gossip would fill all packets for
- * minutes. A join counts as well known if a random push/pull partner knows it. Only a node with a long gossip queue
- * drops such joins. An extra push/pull informs the remaining nodes ({@link ./final-sync.ts}).
+ * Stops gossiping about a join when most nodes already know about it. If many nodes join at once, that gossip would
+ * fill all packets for minutes. If a random push/pull partner knows about a join, this node assumes that most nodes do.
+ * A node drops such gossip only if its queue is long. The remaining nodes learn about the join from an extra push/pull
+ * ({@link ./final-sync.ts}).
  */
 
 import { nodeStateNumbers } from '../model/member.ts';
@@ -11,8 +12,8 @@ import type { Context } from './context.ts';
 import { smallClusterNodes } from './final-sync.ts';
 
 /**
- * Stops retransmitting the alive messages that the push/pull partner already knows. Call this before merging the
- * partner's state. Suspect and dead messages stay queued, because they must spread by gossip.
+ * Stops retransmitting an alive message if the push/pull partner already has the same information. Call this before
+ * merging the partner's state. Suspect and dead messages stay queued, because they must spread by gossip.
  */
 export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): void {
   if (!isInStartingFleet(ctx) || !hasBacklog(ctx, ctx.nodeBroadcasts)) return;
@@ -24,7 +25,8 @@ export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): vo
     if (member?.nodeState === 'alive' && member.incarnation === incarnation)
       ctx.nodeBroadcasts.retire(name);
   }
-  // Other nodes drop their retransmissions too, so this node may miss some joins. An extra push/pull finds them.
+  // This node has dropped some retransmissions, and other nodes probably do the same. So gossip may never tell this
+  // node about some joins. An extra push/pull finds those joins.
   if (ctx.nodeBroadcasts.size < size) ctx.finalSync.require();
 }
 
@@ -39,15 +41,16 @@ export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, 
 }
 
 /**
- * Whether the cluster is growing because it is starting up. A cluster also grows when a partition heals, but then the
- * gossip is still needed. This node assumes a partition if it has ever had to refute a message about itself.
+ * Whether the cluster is growing because it is starting up. A cluster also grows when a partition heals, and in that
+ * case the retransmissions are still needed. A partition makes nodes suspect each other. So this node assumes a
+ * partition if it has ever refuted a message about itself.
  */
 function isInStartingFleet(ctx: Context): boolean {
   return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);
 }
 
 function hasBacklog(ctx: Context, queue: BroadcastQueue): boolean {
-  // If push/pull is turned off, this node relies on gossip alone.
+  // Without push/pulls, only gossip spreads the joins. So this node must keep all its retransmissions.
   if (ctx.options.pushPullIntervalMs === 0) return false;
   return ctx.roster.size > smallClusterNodes && queue.size > smallClusterNodes;
 }

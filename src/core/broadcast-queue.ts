@@ -40,7 +40,7 @@ export class BroadcastQueue {
   #size = 0;
   #unsent = 0;
   #queued = 0;
-  /** A lower bound for the size of the queued messages. Filling a packet stops when less space than this is left. */
+  /** No queued message is smaller than this size. So a packet with less free space than this size is full. */
   #bytesMin = 0;
 
   /** `wrap` converts each added message into the form that packets carry. */
@@ -204,7 +204,7 @@ interface Row extends Shelf {
   readonly next: number;
 }
 
-/** Compares the next message of each list, and returns the list with the oldest one that fits into `bytesFree`. */
+/** Finds the oldest message that is next in its list and fits into `bytesFree`. Returns that message's list. */
 function oldestOf<R extends Row>(rows: readonly R[], bytesFree: number): R | undefined {
   let oldest: R | undefined;
   for (const row of rows) {

@@ -6,7 +6,7 @@ import type { PacketMessage } from '../model/message.ts';
 import type { QueryFilter, SerfMessage } from '../model/serf-message.ts';
 import type { Tags } from '../model/member.ts';
 
-/** The result of decoding untrusted bytes: a value, or why they are invalid. */
+/** The result of decoding untrusted bytes: either a value, or the reason why the bytes are invalid. */
 export type Decoded<T> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly reason: DropReason };
 
@@ -36,7 +36,7 @@ export type DropReason =
   | 'too-large'
   /** Compound, compressed or relayed messages that are nested too deeply. */
   | 'too-nested'
-  /** An address that has a wrong length or port 0, or that is invalid for a member. */
+  /** An invalid address: its length is wrong, its port is 0, or a member cannot have this address. */
   | 'bad-address'
   /** Protocol versions that are incomplete, or incompatible with the cluster. */
   | 'bad-versions'

@@ -15,8 +15,9 @@ interface Found {
 }
 
 /**
- * Returns the reason why the nodes found by a join are not in this Consul pool, or `undefined` if they are. Consul
- * applies the same rules, but does not tell the joining node. Without this check, the join would seem to succeed.
+ * Checks that the nodes found by a join belong to this Consul pool. Returns `undefined` if they do, and otherwise the
+ * reason for the mismatch. Consul applies the same rules, but does not tell the joining node. Without this check, the
+ * join would seem to succeed.
  */
 export function foreignPool(pool: ConsulPool, found: readonly Found[]): string | undefined {
   if (found.length > 0 && found.every(isWanServer)) {

@@ -66,14 +66,14 @@ export class Context implements StepScope {
   readonly suspicions = new Suspicions();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
-  /** Replies to the outdated suspect and dead messages in the current packet. They are collected and sent together. */
+  /** The answers to outdated suspect and dead messages. All answers to one incoming packet are sent together. */
   readonly staleAnswers: Uint8Array[] = [];
   readonly delegateCalls = new DelegateCalls();
   readonly heldAlives = new Map<string, HeldAlive>();
   /** The alive messages of the current engine step that claim a known node name for a different address. */
   readonly contested: ContestedAlive[] = [];
   readonly recentIntents = new RecentIntents();
-  /** The members whose removal was requested. Each is removed as soon as SWIM reports it as failed or left. */
+  /** Alive messages that give a different address for a known node name. Collected during one engine step. */
   readonly pendingPrunes = new Set<string>();
   /** How long a failed or left member stays listed, in ms, keyed by member name. Overrides the general timeouts. */
   readonly keepGoneMs = new Map<string, number>();
@@ -165,7 +165,10 @@ export class Context implements StepScope {
     return this.liveNodes > Number(isLive(this.members.get(this.options.name)));
   }
 
-  /** The sorted names of the live nodes, the same on every node. `undefined` while a large cluster changes quickly. */
+  /**
+   * The sorted names of the live nodes. While the membership is stable, all nodes compute the same list. The value is
+   * `undefined` while a large cluster changes quickly.
+   */
   get ring(): readonly string[] | undefined {
     return this.#ring.names(this.now, {
       count: this.liveNodes,
@@ -213,7 +216,7 @@ export class Context implements StepScope {
     if (member.memberState === 'left') this.leftMembers += by;
   }
 
-  /** Counts data from the network that was dropped. */
+  /** Records that this node has dropped incoming data. Each reason has its own counter. */
   drop(reason: DropReason): void {
     this.drops[reason] = (this.drops[reason] ?? 0) + 1;
   }
@@ -246,7 +249,7 @@ export function isLive(member: Member | undefined): boolean {
   return member?.nodeState === 'alive' || member?.nodeState === 'suspect';
 }
 
-/** The cause to record for a change that a message from another node has triggered. */
+/** Returns the cause to record when a message from another node triggers a change. */
 export function causeOf(origin: Origin): Cause {
   const cause: Cause = origin.cause ?? { kind: origin.kind, via: formatAddress(origin.from) };
   origin.cause = cause;

@@ -5,7 +5,8 @@
  * carries data that shows whether it is stale when it fires.
  */
 export class DeadlineQueue<T> {
-  // The heap uses three parallel arrays instead of objects, because a mass failure sets thousands of timers.
+  // The heap uses three parallel arrays, to avoid allocating an object for each entry. Thousands of timers are set when
+  // many nodes fail at once.
   readonly #deadlines: number[] = [];
   readonly #orders: number[] = [];
   readonly #timers: T[] = [];
@@ -33,7 +34,7 @@ export class DeadlineQueue<T> {
     this.#rise(this.size - 1);
   }
 
-  /** Removes and returns the earliest timer that is due at `now`, or `undefined`. */
+  /** Removes and returns the earliest timer if it is due at `now`. Otherwise returns `undefined`. */
   takeDue(now: number): T | undefined {
     if (this.size === 0 || this.next > now) return undefined;
     this.#swap(0, this.size - 1);
@@ -73,7 +74,10 @@ export class DeadlineQueue<T> {
     return one === other ? (this.#orders[a] as number) < (this.#orders[b] as number) : one < other;
   }
 
-  /** Swaps two entries. Uses no helper function, because V8 would then allocate each deadline on the heap. */
+  /**
+   * Swaps two entries. The three swaps do not share a helper function. With a shared helper, V8 would allocate memory
+   * for each deadline that it moves.
+   */
   #swap(a: number, b: number): void {
     const at = this.#deadlines[a] as number;
     this.#deadlines[a] = this.#deadlines[b] as number;

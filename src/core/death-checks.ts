@@ -1,7 +1,7 @@
 /**
  * Checks whether another node's process is dead, after the tether (an idle TCP connection) to that node has closed. The
  * evidence is a refused connection, which packet loss cannot cause. This node tries to connect twice, and asks the
- * peers of its other tethers to do the same. The member is declared failed when two nodes have each been refused twice.
+ * peers of its other tethers to do the same. The member is declared failed when two nodes each report two refusals.
  * SWIM keeps running and detects all other failures.
  */
 
@@ -31,19 +31,20 @@ const secondAttemptMs = 150;
 /** Delay before the next connection attempt if the first connection was accepted and then dropped. */
 const attemptAfterDropMs = 20;
 
-/** `reportsMax`: how often an unconfirmed death is reported to other nodes. `reportEveryMs`: the interval. */
+/** Maximum number of times that this node reports an unconfirmed death to other nodes. */
 const reportsMax = 3;
+/** Interval between two reports of an unconfirmed death. */
 const reportEveryMs = 100;
 
 interface Check {
   readonly name: string;
   readonly startedAt: number;
   readonly token: number;
-  /** The other nodes that confirm the death. Each of them has had two connections refused. */
+  /** The other nodes that confirm the death. The checked node has refused two connections from each of them. */
   readonly witnesses: Set<string>;
   /** The other nodes that asked this node to run the check. */
   readonly requesters: Set<string>;
-  /** `sequence` (of the ping), `attemptedAt` and `incarnation` describe the latest connection attempt. */
+  /** The next three fields describe the latest connection attempt. `sequence` is the number of its ping. */
   sequence: number;
   attemptedAt: number;
   incarnation: number;
@@ -68,13 +69,13 @@ export class DeathChecks {
     this.#tethers = tethers;
   }
 
-  /** Starts to check whether a process is still alive. Usually the tether (an idle TCP connection) to it has closed. */
+  /** Starts to check whether a process is alive, usually because its tether (an idle TCP connection) has closed. */
   begin(ctx: Context, name: string): void {
     const check = this.#running.get(name) ?? this.#start(ctx, name);
     if (check !== undefined) check.hadTether = true;
   }
 
-  /** Handles another node's report that a process refuses connections. This node is asked to check that process too. */
+  /** Handles a report from another node: a process has refused connections. This node then checks that process too. */
   reported(ctx: Context, { from, node, refusals }: RefusalReport): void {
     // Only a node that has a tether (an idle TCP connection) to this node may request a check.
     if (!this.#tethers.names.has(from)) return ctx.drop('not-allowed');
@@ -113,7 +114,8 @@ export class DeathChecks {
     const check = this.#running.get(name);
     if (check?.token !== token) return;
     if (reason === 'closed' && check.hadTether && check.refusals === 0 && !check.wasDropped) {
-      // Tries again. A dying process can still accept a connection if its listening socket is the last to close.
+      // The connection was accepted and then closed. The process may be dying, with its listening socket still open.
+      // So this node tries again.
       check.wasDropped = true;
       ctx.arm(attemptAfterDropMs, { kind: 'death-check', name, token });
       return;
@@ -130,7 +132,7 @@ export class DeathChecks {
     ctx.arm(delayMs, { kind: 'death-check', name, token: check.token });
   }
 
-  /** Called by the timer. Tries to connect again, or suspects the node if `reportsMax` reports went unconfirmed. */
+  /** Called by the timer. Tries to connect again. After `reportsMax` reports, suspects the checked node instead. */
   due(ctx: Context, name: string, token: number): void {
     const check = this.#running.get(name);
     if (check?.token !== token) return;
@@ -207,8 +209,8 @@ export class DeathChecks {
   }
 
   /**
-   * Returns the nodes that get this node's reports of refused connections: the nodes that requested the check. With
-   * `hadTether`, the peers of this node's tethers (idle TCP connections) are included. Skips nodes that seem dead.
+   * Returns the recipients of this node's refusal reports. These are the nodes that requested the check and, if
+   * `hadTether` is set, the peers of this node's tethers (idle TCP connections). Nodes that seem dead are left out.
    */
   #others(check: Check): ReadonlySet<string> {
     const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...check.requesters]);

@@ -29,8 +29,9 @@ export class DelegateCalls {
   }
 
   /**
-   * Asks a delegate (a user's callback), and calls `settle` once with its decision. If too many calls are pending,
-   * `settle` gets the default decision at once. `bytes` is the approximate size of the data held during the call.
+   * Asks a delegate (a user's callback) for a decision. `settle` is called exactly once and receives the decision. If
+   * too many calls are pending, `settle` receives the default decision immediately. `bytes` is the approximate size of
+   * the data held during the call.
    */
   ask(ctx: StepScope, request: DelegateRequest, bytes: number, settle: Settle): void {
     const { timeoutMs } = ctx.options.consults;

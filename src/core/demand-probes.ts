@@ -19,10 +19,10 @@ import type { Probe } from './prober.ts';
 /** Rate limit for on-demand probes. Above the limit, no probe is sent and the result is `isSilent: false`. */
 export const demandProbes = { perSecond: 100, burst: 100 } as const;
 
-/** How long a member may take to answer before it is reported as silent, as a fraction of the probe timeout. */
+/** Time to wait for an ack, as a fraction of the probe timeout. After that time, the member is reported as silent. */
 const silenceShare = 0.7;
 
-/** Maximum number of direct pings per probe. With several pings, packet loss rarely looks like silence. */
+/** Maximum number of direct pings per probe. Several pings make it unlikely that packet loss causes a false alarm. */
 const pingsMax = 4;
 
 interface DemandProbe extends Probe {
@@ -33,7 +33,10 @@ interface DemandProbe extends Probe {
 }
 
 export class DemandProbes {
-  /** The probes by member name. An answered probe stays until its timer fires; new requests share its result. */
+  /**
+   * The probes, keyed by member name. After an ack, a probe stays in this map until its timer fires. During that time,
+   * a new request for the same member reuses the probe's result.
+   */
   readonly #byName = new Map<string, DemandProbe>();
   readonly #bySequence = new Map<number, DemandProbe>();
   #budget: TokenBucket | undefined;
@@ -64,7 +67,8 @@ export class DemandProbes {
     if (probe === undefined) return;
     if (probe.isAcked) return this.#end(ctx, probe);
     if (probe.pings < pingsMax) return ping(ctx, probe);
-    // Reports only a live member as silent. A member that has left ignores pings, but may still be finishing requests.
+    // A member is reported as silent only if it is listed as alive or suspect. A member that has left ignores pings,
+    // but it may still be finishing requests.
     answer(ctx, probe.commands.splice(0), isLive(ctx.members.get(probe.target.name)));
     const { deadlineAt } = probe;
     if (ctx.now < deadlineAt)
@@ -90,7 +94,8 @@ export class DemandProbes {
     const probe = { ...newProbe(ctx, target), commands: [], pings: 0, isAcked: false };
     this.#byName.set(name, probe);
     this.#bySequence.set(probe.sequence, probe);
-    // Tells the member that it is suspected. If it has recovered, it refutes the suspicion and clients use it again.
+    // Tells the member that it is suspected. A member that has recovered can then refute the suspicion, so that clients
+    // send requests to that member again.
     if (target.nodeState === 'suspect') accuse(ctx, target);
     ping(ctx, probe);
     return probe;
@@ -103,7 +108,7 @@ export class DemandProbes {
   }
 }
 
-/** Sends the next ping. Indirect probes start only with the second ping, as the first ping is usually answered. */
+/** Sends the next ping. The first ping usually gets an ack, so indirect probes start only with the second ping. */
 function ping(ctx: Context, probe: DemandProbe): void {
   const { target, sequence } = probe;
   // No gossip is piggybacked on this ping, because the target is probably gone and the gossip would be lost.

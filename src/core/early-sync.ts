@@ -1,10 +1,10 @@
 /**
- * Schedules extra push/pulls while a cluster grows fast. Gossip then misses nodes: the number of retransmissions
- * depends on the cluster size, and the nodes still underestimate that size. The next regular push/pull may be half a
+ * Schedules extra push/pulls while a cluster grows fast. During fast growth, the nodes underestimate the cluster size.
+ * So they retransmit each message too few times, and gossip misses some nodes. The next regular push/pull may be half a
  * minute away.
  *
- * So a node makes an extra push/pull when the cluster has grown by 2 % (at least two nodes) since its last push/pull.
- * The node repeats this until a push/pull reveals no new node. The threshold may be too low for a cluster with a
+ * A node makes an extra push/pull when the cluster has grown by 2 % (at least two nodes) since its last push/pull. The
+ * extra push/pulls continue as long as they reveal new nodes. The 2 % threshold may be too low for a cluster with a
  * constant churn of several per cent.
  */
 
@@ -17,7 +17,10 @@ const growthMin = 0.02;
 /** Delay before the first extra push/pull. The delay doubles after each push/pull, and resets after a quiet period. */
 const delayMsMin = 250;
 
-/** Lower bound for the delay of an extra push/pull, in ms per known node. Waiting longer finds more new nodes. */
+/**
+ * Minimum delay of an extra push/pull, in ms per known node, before jitter is applied. A push/pull finds more new nodes
+ * after a longer delay.
+ */
 const delayMsPerNode = 2;
 
 export class EarlySync {
@@ -54,7 +57,7 @@ export class EarlySync {
     this.#isArmed = false;
     this.#lastAt = ctx.now;
     const isDue = this.isGrowing(ctx);
-    // Extra push/pulls continue until one reveals no new node, because gossip is slowest for the last few nodes.
+    // The extra push/pulls continue as long as they reveal new nodes. Gossip is slow to reveal the last few nodes.
     this.#isIncomplete = isDue;
     return isDue;
   }

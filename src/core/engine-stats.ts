@@ -30,12 +30,12 @@ export interface EngineStats extends QueueSizes {
   readonly timers: number;
   /** Number of TCP requests that are waiting for a result. */
   readonly exchanges: number;
-  /** Number of tethers: idle TCP connections to other Folkmoot nodes, which break when a process dies. */
+  /** Number of tethers. A tether is an idle TCP connection to a Folkmoot node, and breaks when either process dies. */
   readonly tethers: number;
   readonly probes: number;
   readonly probesFailed: number;
   readonly refutations: number;
-  /** How often this node's coordinate became invalid and was reset. */
+  /** Number of times that this node's coordinate became invalid and was reset. */
   readonly coordinateResets: number;
   /** Number of rejected coordinates and round-trip times. */
   readonly coordinatesRejected: number;

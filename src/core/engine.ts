@@ -139,7 +139,7 @@ export class Engine {
     return ctx.outputs;
   }
 
-  /** The latest time at which the driver must call `step({ kind: 'timer' }, …)`. `Infinity` if no timer is set. */
+  /** The time by which the driver must call `step({ kind: 'timer' }, …)`. `Infinity` if no timer is set. */
   get deadline(): number {
     return this.#ctx.deadlines.next;
   }
@@ -335,7 +335,7 @@ export class Engine {
       }
       case 'push-pull': {
         if (this.#joinBatch.add(ctx, { stream, message, from })) return;
-        // Replies before merging, as memberlist does. So the sender never learns if this node refuses the merge.
+        // Replies before merging, as memberlist does. So the reply cannot tell the sender that the merge was refused.
         reply(localState(ctx, message.join));
         return mergeQuietly(ctx, message, from);
       }

@@ -12,7 +12,7 @@ import { startPushPullByName } from './push-pull.ts';
 /** Maximum number of pending pings to failed members. Beyond this, the oldest ping is forgotten. */
 const greetingsMax = 64;
 
-/** Minimum size of the group of most recently failed members. This group gets its own reconnect attempt. */
+/** The most recently failed members get a separate reconnect attempt. This is the minimum size of that group. */
 const recentMin = 3;
 
 export class FailedMembers {
@@ -54,8 +54,9 @@ export class FailedMembers {
 }
 
 /**
- * Tries to reconnect to a random member of `failed`, preferring the start of the list. The attempt is often skipped, so
- * that the whole cluster makes about one attempt per failed member in each interval.
+ * Tries to reconnect to a random member of `failed`. Members near the start of the list are more likely to be chosen.
+ * Every live node runs this function, so each node skips some attempts at random. The whole cluster then makes about
+ * one attempt per failed member in each interval.
  */
 function tryOne(ctx: Context, failed: readonly Member[], alive: number): void {
   if (failed.length === 0 || ctx.random() > failed.length / alive) return;

@@ -1,19 +1,20 @@
 /**
- * Schedules an extra push/pull after this node has joined a large cluster, and after many nodes have joined or gone at
- * once. Gossip often misses a node at these times, and the next regular push/pull is minutes away.
+ * Schedules an extra push/pull in two cases: this node has joined a large cluster, or many nodes have joined or gone at
+ * once. In both cases gossip often misses a node, and the next regular push/pull is minutes away.
  */
 
 import type { StepScope } from './step-scope.ts';
 
 /**
- * Maximum number of nodes in a "small" cluster. Such a cluster runs push/pulls at least every 2 × `pushPullIntervalMs`.
+ * Maximum number of nodes in a "small" cluster. In a small cluster, the interval between two regular push/pulls is at
+ * most 2 × `pushPullIntervalMs`.
  */
 export const smallClusterNodes = 64;
 
 /** Minimum fraction of the nodes that must come up or go down to trigger an extra push/pull. */
 const massShare = 0.05;
 
-/** How much each node in the cluster adds to the maximum random delay of the extra push/pull. This spreads the load. */
+/** Maximum random delay of the extra push/pull, per node in the cluster. The random delay spreads the load. */
 const delayMsPerNode = 4;
 const shortestDelayMs = 2_000;
 
@@ -29,16 +30,19 @@ export class FinalSync {
   #hasEntered = false;
   #isRequired = false;
 
-  /** Requests an extra push/pull for when the membership is stable. It runs even if other push/pulls run first. */
+  /**
+   * Requests an extra push/pull, which runs when the membership is stable. Other push/pulls that run in the meantime do
+   * not cancel the request.
+   */
   require(): void {
     this.#isRequired = true;
   }
 
-  /** Called after each push/pull, with the number of membership changes that the push/pull has revealed. */
+  /** Called after each push/pull. `revealed` is the number of membership changes that the push/pull found. */
   synced(ctx: Scope, revealed: number, isFirst: boolean): void {
     if (isFirst) this.#hasEntered = ctx.roster.size > smallClusterNodes;
-    // Resets the count of changes after the first push/pull, or after one that found nothing new. If a later push/pull
-    // finds changes, nodes may still be joining or failing, so the count continues.
+    // The count of changes restarts after the first push/pull, and after any push/pull that finds no change.
+    // Otherwise the count continues, because nodes may still be joining or failing.
     if (revealed === 0 || isFirst) this.#changesAtSync = ctx.liveChanges;
   }
 
@@ -56,7 +60,7 @@ export class FinalSync {
     const isQuiet = this.#changesAtArming === ctx.liveChanges;
     this.#changesAtArming = undefined;
     if (!this.#hasReason(ctx) || !(isQuiet || this.#hasEntered)) return false;
-    // The need for this push/pull is cleared in advance, so the push/pull is not repeated if it fails.
+    // Resets the triggers before the push/pull runs. So a failed push/pull is not repeated.
     this.#hasEntered = false;
     if (isQuiet) {
       this.#changesAtSync = ctx.liveChanges;

@@ -37,7 +37,7 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
     return this.#keptBytes <= this.#keptBytesMax;
   }
 
-  /** Whether the body is either unread or completely read. A partly read body may still exceed `keptBytesMax`. */
+  /** Whether the body is unread or completely read. A partly read body may yet grow beyond `keptBytesMax`. */
   get isAtRest(): boolean {
     return this.#taken === 0 || this.#isDone;
   }

@@ -4,7 +4,7 @@ import type { Dispatcher } from 'undici';
 
 type Controller = Dispatcher.DispatchController;
 
-/** The undici controller of one attempt. With undici's legacy handler interface, it has only `abort`. */
+/** The undici controller of one attempt. Undici's legacy handler interface provides only the `abort` method. */
 export type AttemptControl = Pick<Controller, 'abort'> & Partial<Controller>;
 
 interface Aborted {

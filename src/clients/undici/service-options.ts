@@ -39,7 +39,7 @@ export interface RegistryInterceptorOptions extends ClientOptions {
   /** The name against which certificates are verified. Default: the host name in the URL. */
   readonly servername?:
     string | ((instance: ServiceInstance, url: ServiceHost) => string | undefined);
-  /** Maximum number of bytes of a read-once request body that are kept for a retry. Default 65,536. */
+  /** Maximum number of bytes kept for a retry, if the request body can be read only once. Default 65,536. */
   readonly replayBytesMax?: number;
   /** Maximum number of concurrent requests. Further requests fail with `ERR_OVERLOAD`. Default 10,000. */
   readonly requestsMax?: number;

@@ -59,7 +59,7 @@ export class ServiceOrigin {
     }
     const name =
       this.#isTls && typeof servername === 'function' ? servername(instance, target) : servername;
-    // Set a server name even for plain HTTP, or undici wastes time deriving one from the `Host` header.
+    // Sets a server name even for plain HTTP. Otherwise undici wastes time deriving the name from the `Host` header.
     options.servername = this.#isTls && typeof name === 'string' ? name : target.host;
     return options;
   }

@@ -13,14 +13,14 @@ import type { CatalogueState } from './state.ts';
 const failuresMax = 3;
 
 /**
- * Number of answers from peers older than 0.3.0 that are needed before a member's services count as known. A single
- * answer is not enough, because those peers do not report when their answer may be incomplete.
+ * Number of answers that this node needs from peers older than 0.3.0 before a member's services count as known. A
+ * single answer is not enough: such a peer may send an incomplete answer without saying so.
  */
 const olderAnswersWanted = 2;
 
 /**
- * Time after which this node stops waiting for a peer's services. `streamTimeoutMs` applies instead if it is longer. By
- * then, gossip or a catalogue comparison has delivered the services of any working peer.
+ * Time after which this node stops waiting for a peer's services. If `streamTimeoutMs` is longer, this node waits for
+ * `streamTimeoutMs`. A working peer's services arrive within this time, by gossip or by a catalogue comparison.
  */
 const settleMsMin = 10_000;
 
@@ -31,7 +31,7 @@ interface Unknown {
   olderAnswers: number;
 }
 
-/** Describes which members' services are covered by a peer's answer to a request for the whole catalogue. */
+/** Says which members are covered by a peer's answer, when this node has requested the whole catalogue. */
 export interface Coverage {
   /** The members named in the request, each with the version of its services that this node had at the time. */
   readonly asked: readonly OwnerHead[];
@@ -102,7 +102,7 @@ export class CatalogueCatchUp {
     this.proceed();
   }
 
-  /** Completes the waiting commands whose services have all arrived. Requests the services that are still missing. */
+  /** Completes each command that has no more services to wait for. Requests the services that are still missing. */
   proceed(): void {
     if (this.#waiting.size === 0) return;
     const { ctx, catalogue } = this.#state;

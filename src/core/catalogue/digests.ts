@@ -69,7 +69,8 @@ export class CatalogueDigests {
     const back = [...this.#returned].filter((name) => peers.has(name));
     this.#returned.clear();
     const peer = back[randomInteger(ctx.random, Math.max(1, back.length))];
-    // Compares only with some probability, so that about `comparersWanted` nodes in total contact each member.
+    // Every node runs this code, so each node decides at random whether to compare. In total, about `comparersWanted`
+    // nodes contact each rejoined member.
     if (peer === undefined || ctx.random() * peers.size > comparersWanted * back.length) return;
     this.#compareWith(peer);
   }

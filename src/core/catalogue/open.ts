@@ -271,7 +271,8 @@ export class OpenCatalogue implements CatalogueView {
     if (this.#state.ctx.isSelf(name)) return undefined;
     switch (fact.kind) {
       case 'node-joined': {
-        // The member is returning from a failure if its services are still stored. A leave would have deleted them.
+        // When a member leaves, its services are deleted. When a member fails, its services are kept. So a member whose
+        // services are still stored is returning from a failure.
         const isBack = this.#state.catalogue.head(name) !== undefined;
         this.#refresh(name);
         return isBack ? this.#digests.memberReturned(name) : undefined;

@@ -38,7 +38,7 @@ export class CatalogueOwner {
   readonly #changeSets: TokenBucket;
   /** Maps each waiting command's id to a catalogue version. The command completes when that version has been sent. */
   readonly #puts = new Map<number, number>();
-  /** While changes wait to be published: the version of this node's services before those changes. */
+  /** The version of this node's services before the unpublished changes. `undefined` if all changes are published. */
   #unpublishedSince: number | undefined;
   #isPublishArmed = false;
   #raisedAt = -Infinity;

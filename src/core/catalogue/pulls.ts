@@ -1,4 +1,7 @@
-/** Fetches (pulls) missing catalogue data from peers over TCP, after a short delay in case it still arrives by UDP. */
+/**
+ * Fetches (pulls) missing catalogue data from peers over TCP. Each request starts after a short delay, because the data
+ * may still arrive by UDP.
+ */
 
 import { catalogueBounds } from '../../model/catalogue-message.ts';
 import type { CatalogueDeltas, OwnerHead } from '../../model/catalogue-message.ts';
@@ -14,8 +17,9 @@ const pullDelayMsMin = 10;
 const pullDelayMsMax = 50;
 
 /**
- * The pause before this node requests a member's services again, after an answer larger than a packet. A larger answer
- * means a longer pause. Without the pause, all nodes would keep fetching from a member whose services keep changing.
+ * Length of the pause between two requests for the same member's services. The pause applies only if the first answer
+ * was larger than a packet, and it grows with the size of that answer. Without the pause, all nodes would keep fetching
+ * from a member whose services keep changing.
  */
 const rest = { minMs: 300, maxMs: 1_000, bytesPerMs: 32 };
 
@@ -49,7 +53,7 @@ interface Started extends Running {
 export interface PullAnswer extends Pick<CatalogueDeltas, 'deltas' | 'unsure'> {
   /** The catalogue versions that this node sent in its request. Set only for a request for the whole catalogue. */
   readonly asked: readonly OwnerHead[] | undefined;
-  /** Whether to gossip the received changes. False for full fetches and comparisons, whose data most nodes have. */
+  /** Whether to gossip the received changes. False after a full fetch or a comparison: most nodes have that data. */
   readonly shouldForward: boolean;
 }
 
@@ -68,7 +72,7 @@ export class CataloguePulls {
     this.#state = state;
   }
 
-  /** The time at which the latest running request for the whole catalogue started. `-Infinity` if none is running. */
+  /** The start time of the newest pending request for the whole catalogue. `-Infinity` if there is no such request. */
   get askingForAllSince(): number {
     const all = [...this.#running.values()].filter(({ purpose }) => purpose === 'all');
     return Math.max(...all.map(({ at }) => at));
@@ -115,7 +119,7 @@ export class CataloguePulls {
     this.#start(peer, heads, { purpose: 'difference', wanted: [] });
   }
 
-  /** Fetches all services of a member again, because services that exceeded a size limit earlier may fit now. */
+  /** Fetches all services of a member again. Services that were skipped because of a size limit may fit this time. */
   refill({ owner, epoch }: OwnerHead): void {
     const known = [{ owner, epoch, version: 0 }];
     this.#start(owner, known, { purpose: 'difference', wanted: [] });
@@ -127,7 +131,8 @@ export class CataloguePulls {
     const answer = this.#read(message);
     const owners = new Set(answer?.deltas.map(({ owner }) => owner));
     for (const { head } of running?.wanted ?? []) {
-      // If the peer did not send a member's services, asks that member directly. The peer may have an incomplete copy.
+      // The answer may omit a member's services, because the peer may have only an incomplete copy. In that case, this
+      // node asks the member directly.
       const { owner } = head;
       if (!owners.has(owner) && owner !== peer && this.#state.peers.has(owner)) {
         this.want(head, owner);

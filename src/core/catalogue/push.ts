@@ -1,7 +1,7 @@
 /**
- * Sends catalogue changes in UDP packets: first at once, then once per gossip interval. A change is sent as many times
- * as a memberlist broadcast, on a route that reaches every node. This node's own changes go first. If a change does not
- * fit into a packet, only its version number is sent.
+ * Sends catalogue changes in UDP packets. A change is sent at once, and is then repeated at each gossip interval. It is
+ * sent as many times as a memberlist broadcast, on a route that reaches every node. This node's own changes have
+ * priority. If a change does not fit into a packet, only its version number is sent.
  *
  * When a cluster starts, the members' initial service lists (the _bulk_) far exceed the bandwidth budget. The bulk may
  * use only part of the budget, so later changes are not delayed. Nodes fetch any missing lists over TCP.

@@ -8,8 +8,8 @@ import type { CataloguePulls } from './pulls.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * Number of digest intervals without any UDP packet after which UDP counts as blocked. Normally about one digest (a
- * peer's catalogue hashes) arrives per interval, so the chance of a false alarm is 1 in 22,000.
+ * Maximum number of digest intervals in a row without a UDP packet. After that, UDP counts as blocked. Normally about
+ * one digest (a peer's catalogue hashes) arrives per interval, so the chance of a false alarm is 1 in 22,000.
  */
 const silentTicksMax = 10;
 
@@ -34,8 +34,8 @@ export class StreamFallback {
 
   /**
    * Called once per digest interval. Compares the catalogue over TCP with a peer that has sent no UDP packet lately. If
-   * no peer has sent one, the comparison runs at every call. Otherwise it runs once per push/pull interval, in case UDP
-   * is blocked for only some peers.
+   * all peers are silent, the comparison runs at every call. Otherwise the comparison runs once per push/pull interval,
+   * because UDP may be blocked for only some peers.
    */
   tick(): void {
     const { ctx, peers, catalogue } = this.#state;
