@@ -16,19 +16,19 @@ import { hasFirstRounds, hasUnsentBroadcasts, sendUnsentBroadcasts } from './gos
 const burstRoundsMax = 4;
 
 /**
- * Maximum sustained rate of gossip rounds for new broadcasts in a small cluster, per gossip interval. Above this rate,
- * several broadcasts share a round.
+ * Maximum number of gossip rounds for new broadcasts per gossip interval, in a small cluster. A short burst may exceed
+ * this rate. If new broadcasts arrive faster, several broadcasts share a round.
  */
 const roundsPerInterval = 4;
 
 /**
- * Cluster size at which the rate limit for new broadcasts reaches its lowest value: one round per gossip interval. The
- * limit is lower in a larger cluster, because each node has more broadcasts to forward.
+ * Cluster size at which the rate for new broadcasts reaches its minimum: one round per gossip interval. Up to this
+ * size, the rate falls as the cluster grows, because each node has more broadcasts to forward.
  */
 const largeClusterNodes = 320;
 
 export class FirstGossip {
-  /** The time at which the rate limiter will have fully recovered, and allows a whole burst of gossip rounds. */
+  /** The time from which the rate limit allows a full burst of gossip rounds again. */
   #restedAt = 0;
   #isArmed = false;
   /** Sending is paused until this time. A pause begins when no queued broadcast fits into a packet. */

@@ -27,7 +27,7 @@ export function wrapUserMessage(message: Uint8Array): Uint8Array {
   return wrapped;
 }
 
-/** Sends one round of gossip to random members. A recently failed member gets a ping (`greet`) instead. */
+/** Sends one round of gossip to random members. For a recently failed member, calls `greet` to send a ping instead. */
 export function gossip(ctx: Context, greet: (member: Member) => void): void {
   ctx.tally.gossipRounds += 1;
   for (const name of sample(ctx.roster.names, ctx.options.gossipNodes, ctx.random, isTarget(ctx))) {
@@ -65,7 +65,7 @@ export function hasUnsentBroadcasts(ctx: Context): boolean {
 
 /**
  * Sends all never-sent broadcasts to each of `targets`, in as few packets as possible.
- * @returns whether any of them fitted into a packet
+ * @returns whether at least one broadcast was sent
  */
 export function sendUnsentBroadcasts(ctx: Context, targets: readonly Member[]): boolean {
   if (targets.length === 0) return false;
@@ -169,14 +169,16 @@ interface Filling {
 }
 
 /**
- * Fills a packet. Membership broadcasts have priority, followed by Serf's intents, queries and events. The intents are
- * then moved to the front, because a Go agent must read a leave intent before the dead message to report a leave.
+ * Fills a packet. Membership broadcasts are chosen first, then Serf's intents, queries and events. The intents are then
+ * moved in front of the other broadcasts. The reason is that a Go agent marks a member as failed instead of left if the
+ * agent reads the dead message before the leave intent.
  */
 function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling): void {
   const { counts, copies } = filling;
   const { retransmitMult } = ctx.options;
   const firstBroadcast = parts.length;
-  // Whether to take only retransmissions, and leave the first transmission of each broadcast to first-gossip.ts.
+  // If this is true, the packet takes only broadcasts that have been sent before. The first transmission of each
+  // broadcast is then the task of first-gossip.ts.
   const isForSent = counts && hasFirstRounds(ctx);
   let { bytesFree } = filling;
   const take = (queue: BroadcastQueue, nodes: number): void => {

@@ -19,10 +19,10 @@ const gapMs = 50;
 /** In a small cluster, how long a batch of joins waits for the next join before the batch is answered. */
 const smallGapMs = 20;
 
-/** Number of joins at the start of a burst that are answered at once. A few joins thus never wait for a batch. */
+/** Number of joins at the start of a burst that are answered at once. Batching starts only in a longer burst. */
 const promptJoins = 4;
 
-/** Maximum time that a join request waits for a batched reply. It is a quarter of Serf's shortest TCP timeout. */
+/** Maximum time that a join request waits for a batched reply: a quarter of Serf's shortest TCP timeout. */
 const waitMsMax = 250;
 
 /** Maximum number of joins in a batch. It is half the number of concurrent streams that a node accepts. */
@@ -31,7 +31,7 @@ const batchJoinsMax = 128;
 /** Maximum size of the Serf state in a join request that is batched. A larger request is answered at once. */
 const stateBytesMax = 4_096;
 
-/** How long a node delays its join intent if the node has joined during a burst of joins. */
+/** How long a new node delays its join intent after it has joined in a burst of joins. */
 export const burstMs = 1_000;
 
 interface JoinRequest {
@@ -89,7 +89,8 @@ export class JoinBatch {
     for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
     const batch = requests.flatMap((request) => namesIn(request.message));
     const prompt = this.#prompt.splice(0);
-    // Skips the direct announcements in a large cluster, where they take too many packets. Extra push/pulls suffice.
+    // In a large cluster, direct announcements would take too many packets. There, the members learn of the new nodes
+    // through extra push/pulls.
     if (ctx.roster.size - batch.length > smallClusterNodes) return;
     introduce(ctx, [...prompt, ...batch], new Set(batch));
   }
@@ -128,11 +129,11 @@ function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boo
 }
 
 /**
- * Whether this node's join was answered as part of a batch, in a small cluster. Only a batched reply lists the joining
- * node itself, because a normal reply is built before the join is merged.
+ * Whether this node's join was answered as part of a batch, in a small cluster. A batched reply lists the joining node.
+ * A normal reply does not, because the sender builds a normal reply before it merges the join.
  *
- * There is one harmless false positive: a process that has restarted at its old address before the cluster noticed. In
- * that case too, the cluster already knows all nodes in the reply.
+ * The result is also true if this process has restarted at its old address, and the cluster still lists the old process
+ * as alive. That error is harmless: as after a batch, the cluster already knows all nodes in the reply.
  */
 export function isBatchReply(ctx: Context, { nodes }: PushPull): boolean {
   if (ctx.hasMerged || nodes.length > smallClusterNodes) return false;

@@ -33,8 +33,9 @@ const againMsMin = 100;
 const againMsMax = 1_000;
 
 /**
- * Delay before a join is retried, in ms per node in the cluster. A large cluster needs a longer delay: it is slower to
- * declare the old process failed, and each retry transfers the whole member list.
+ * Delay before a join is retried, in ms per node in the cluster. A retry succeeds only after the cluster has declared
+ * this node's old process failed. A large cluster needs more time for that. Each retry also transfers the whole member
+ * list.
  */
 const againMsPerNode = 3;
 
@@ -116,7 +117,7 @@ export class Joins {
     else broadcastJoinIntent(ctx);
   }
 
-  /** Retries the join with one target. */
+  /** Sends the join request to `join.target` again. */
   again(ctx: Context, join: { readonly command: number; readonly target: JoinTarget }): void {
     const { command, target } = join;
     if (this.#running.has(command)) startPushPull(ctx, target, { kind: 'join', command, target });

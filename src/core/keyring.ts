@@ -5,7 +5,7 @@
  * keyring file. Each change is on disk when the call returns.
  */
 export interface KeyringAccess {
-  /** Adds a key. `install`, `use` and `remove` return an error message, or `undefined` on success. */
+  /** Adds a key. Like `use` and `remove`, this method returns an error message, or `undefined` on success. */
   install(key: Uint8Array): string | undefined;
   /** Makes an installed key the primary key. The primary key encrypts everything that this node sends. */
   use(key: Uint8Array): string | undefined;

@@ -16,7 +16,7 @@ export interface LamportWindowOptions<T> {
   readonly bytesOf: (item: T) => number;
 }
 
-/** Maximum number of items per Lamport time. Only an attacker creates so many. */
+/** Maximum number of items that share one Lamport time. Only an attack reaches this limit. */
 const itemsMax = 1024;
 
 /**
@@ -32,8 +32,8 @@ const slotBytesMax = 1024 * 1024;
 export const windowBytesMax = 8 * 1024 * 1024;
 
 /**
- * Remembers the items of the last `size` Lamport times, or of fewer times if the items are large. An item that is older
- * than this window cannot be checked, so it is treated as a duplicate.
+ * Remembers the items that have one of the `size` most recent Lamport times. Large items make this window shorter. An
+ * item that is older than the window cannot be checked, so it is treated as a duplicate.
  */
 export class LamportWindow<T> {
   readonly #slots: (Slot<T> | null)[];

@@ -15,15 +15,15 @@ import { pingFor } from './prober.ts';
 /** Maximum cluster size at which a leaving node notifies every live node directly, in addition to gossip. */
 const farewellsMax = 64;
 
-/** Time that a leave announcement needs to reach every node, either directly or by the first round of gossip. */
+/** Time allowed for a leave message to reach every node. The message travels directly or in the first gossip round. */
 const farewellMs = 40;
 
 /** In a quick leave, how many times the node resends its leave messages to each node, in case of packet loss. */
 const farewellRepeats = 2;
 
 /**
- * The stages of leaving. A quick leave in a small cluster notifies every node directly. It uses the stage `farewell`
- * instead of `dead`, and skips the wait in `propagate`.
+ * The stages of leaving. In a quick leave from a small cluster, the node notifies every other node directly. The node
+ * then uses the stage `farewell` instead of `dead`, and skips the wait in `propagate`.
  */
 type Stage = 'intent' | 'intent-acks' | 'intent-sent' | 'dead' | 'farewell' | 'propagate';
 
@@ -149,8 +149,8 @@ export class Leaving {
 }
 
 /**
- * Sends messages directly to every live node, if the cluster is small enough. Unlike gossip, this keeps the messages in
- * order: a Go agent would forward the dead message before the leave intent.
+ * Sends messages directly to every live node, if the cluster is small enough. Direct sending keeps the messages in
+ * order. Gossip can reorder them, because a Go agent forwards a dead message before a leave intent.
  * @returns whether the cluster was small enough
  */
 function sendToEach(ctx: Context, messagesFor: (member: Member) => readonly Uint8Array[]): boolean {

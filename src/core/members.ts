@@ -34,7 +34,7 @@ export function nodeUpdated(ctx: Context, name: string, previousTags: Tags): voi
   step(ctx, name, { type: 'node-updated' }, { cause: consequence, previousTags });
 }
 
-/** Called when SWIM reports a node as gone. The member becomes `left` if it announced its leave, else `failed`. */
+/** Called when SWIM reports a node as gone. A `leaving` member becomes `left`. An `alive` member becomes `failed`. */
 export function nodeGone(ctx: Context, name: string): void {
   step(ctx, name, { type: 'node-gone' }, { cause: consequence });
   if (ctx.pendingPrunes.delete(name)) {
@@ -59,8 +59,8 @@ export function handleJoinIntent(
   if (member === undefined) return buffer(ctx, node, 'join', time);
   if (!isNewerIntent(time, member)) return false;
   if (ctx.isSelf(node) && ctx.localState === 'alive' && origin.kind === 'push-pull') {
-    // In a push/pull, some nodes report a leave intent as a join intent. In case that has happened here, this node
-    // overrides the report with a newer join intent.
+    // In a push/pull, some nodes report a leave intent as a join intent. So this report may really be a false leave
+    // intent about this node. This node overrides the report with a newer join intent.
     broadcastJoinIntent(ctx);
     return false;
   }
@@ -85,8 +85,8 @@ export function handleLeaveIntent(
   const member = knownMember(ctx, node);
   if (member === undefined) return buffer(ctx, node, 'leave', time);
   if (ctx.isSelf(node) && ctx.localState === 'alive') {
-    // `>=` also refutes a leave intent that ties with this node's last join intent. Nodes that received the leave
-    // intent first have ignored that join intent.
+    // The test is `>=`, because the leave intent may have the same Lamport time as this node's last join intent. If the
+    // leave intent reached a node before that join intent, the node has ignored the join intent.
     if (time >= member.statusTime) broadcastJoinIntent(ctx);
     return false;
   }
@@ -119,8 +119,8 @@ export function reapMember(
 }
 
 /**
- * Removes a member on request. If SWIM still counts the member as up, the removal waits until the member is gone. A
- * running member would otherwise stay hidden forever, because it would never be announced again.
+ * Removes a member on request. If SWIM still reports the member as up, the removal waits until the member is gone. SWIM
+ * does not report a running member a second time. So a member that is removed too early would stay hidden forever.
  */
 function pruneMember(ctx: Context, name: string): void {
   if (isLive(ctx.members.get(name))) ctx.pendingPrunes.add(name);

@@ -51,7 +51,7 @@ function isForThisNode(ctx: Context, payload: Uint8Array): boolean {
 }
 
 function judge(ctx: Context, matching: number, responses: number): void {
-  // This node stays if nobody voted. (Serf shuts down instead, which stops both nodes of a two-node cluster.)
+  // If nobody voted, this node keeps running. Serf would shut down, and so lose both nodes of a two-node cluster.
   const isMajority = responses === 0 || matching >= Math.floor(responses / 2) + 1;
   ctx.note(isMajority ? 'info' : 'error', 'name conflict settled', {
     member: ctx.options.name,

@@ -1,7 +1,7 @@
 /**
  * Handles a _contest_: an alive message that claims a known node name for a different address. Usually the node has
- * restarted on another machine. The new address is accepted once the old process is dead. If the old process still
- * answers, it keeps the name. When many members move at once, failed members get their new address without a check.
+ * restarted on another machine. The new address is accepted once the old process is dead. An old process that still
+ * answers keeps the name. When many members move at once, failed members get their new address without a check.
  */
 
 import { sameAddress } from '../model/address.ts';
@@ -33,9 +33,9 @@ const answeredMs = 5_000;
 const contestMsMax = 60_000;
 
 /**
- * Number of consecutive address changes after which this node assumes that the whole cluster is moving. Failed members
- * may then change their address without a check, which saves every node from dialling every old address. Two changes
- * are consecutive if they are at most {@link contestMsMax} apart.
+ * Number of consecutive address changes after which this node assumes that all members are changing their addresses.
+ * This node then accepts the new address of a failed member without a check. Otherwise every node would dial every old
+ * address. Two changes are consecutive if they are at most {@link contestMsMax} apart.
  */
 const massMoveNames = 16;
 
@@ -74,7 +74,7 @@ export class NameContests {
     for (const [name, contest] of this.#contests) this.#judge(ctx, name, contest);
   }
 
-  /** Checks the member's old address, because no dead message has arrived during the wait. */
+  /** Called when the wait for a dead message about the old process is over. Checks the member's old address. */
   due(ctx: Context, name: string, token: number): void {
     const contest = this.#contests.get(name);
     const member = ctx.members.get(name);
@@ -185,7 +185,8 @@ export class NameContests {
 
   /**
    * Marks a member as suspect, because it did not answer at its old address. If the connection was refused and the
-   * option `tethers` is on, uses death-checks.ts instead, which detects a dead process faster.
+   * option `tethers` is on, this method starts a death check instead (death-checks.ts). A death check detects a dead
+   * process faster than a suspicion does.
    */
   #accuse(
     ctx: Context,
@@ -208,8 +209,8 @@ export class NameContests {
 }
 
 /**
- * Shortens the suspicion of a member that has already restarted at a new address with a higher incarnation. Waiting for
- * confirmations is useless, because the other nodes already use the new address.
+ * Shortens the suspicion of a member that has already restarted at a new address with a higher incarnation. The other
+ * nodes already use the new address, so they will never confirm the suspicion of the old process.
  */
 function shortenIfMoved(ctx: Context, member: Member, { latest, isUnanswered }: Contest): void {
   if (isUnanswered && latest.alive.incarnation > member.incarnation)

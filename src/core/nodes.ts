@@ -28,7 +28,7 @@ import { nodeGone, nodeJoined, nodeUpdated } from './members.ts';
 import type { Suspicion } from './suspicions.ts';
 import { vetAlive } from './vetting.ts';
 
-/** Incarnations are unsigned 32-bit numbers. A node at the maximum can no longer refute accusations. */
+/** Highest incarnation (an unsigned 32-bit number). A node with this incarnation cannot refute accusations. */
 export const incarnationMax = 0xffff_ffff;
 
 /** Number of gossip intervals after which all nodes are assumed to know of a death. */
@@ -65,7 +65,7 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   vetAlive(ctx, { alive, origin }, { member, address }, (held) => takeAlive(ctx, held, address));
 }
 
-/** Whether an alive message about another node brings no news: the same address, and no higher incarnation. */
+/** Whether an alive message is outdated or a duplicate: it has the known address, and an equal or lower incarnation. */
 export function isStaleAlive(
   ctx: Context,
   name: string,
@@ -86,7 +86,7 @@ function portOf(ctx: Context, { port }: Pick<Alive, 'port'>): number {
   return port === 0 ? ctx.options.advertise.port : port;
 }
 
-/** Applies an accepted alive message. Reads the member again, since a user's callback may have delayed this call. */
+/** Applies an accepted alive message. Reads the member again, because a user's callback may have delayed this call. */
 function takeAlive(ctx: Context, { alive, origin }: HeldAlive, address: Address): void {
   const member = ctx.members.get(alive.node);
   const isKnown = member !== undefined && member.nodeState !== 'unknown';
@@ -110,8 +110,9 @@ export function moveNode(ctx: Context, contested: ContestedAlive): void {
   const dead = ctx.codec.encode({ kind: 'dead', incarnation, node: name, from });
   stepAlive(ctx, contested, { addressChanged: true, mayMove: true });
   if (ctx.now - nodeStateSince > spreadIntervals * ctx.options.gossipIntervalMs) return;
-  // Nodes accept the new address only after they have heard of the old process's death. The alive message has just
-  // replaced the dead message in the queue, so the dead message is queued again under a different key.
+  // Other nodes accept the new address only after they have received the dead message about the old process. But the
+  // gossip queue keeps one message per key, and the alive message has just replaced that dead message. So the dead
+  // message is queued again under a different key.
   ctx.nodeBroadcasts.add(dead, `\0${name}`);
 }
 
@@ -267,8 +268,8 @@ function refute(ctx: Context, seenIncarnation: number, state: NodeState, accuser
 }
 
 /**
- * Whether a node's list of protocol versions is complete and compatible. Unlike memberlist, Folkmoot requires the list,
- * because a single member without it would make every node refuse push/pulls. All real agents send the full list.
+ * Whether a node's list of protocol versions is complete and compatible. Unlike memberlist, Folkmoot requires the list.
+ * If one member had no list, every push/pull would fail the version check. All real agents send the full list.
  */
 function hasSaneVersions(bytes: Uint8Array | null): boolean {
   if (bytes?.length !== versionBytes) return false;
@@ -279,7 +280,7 @@ function hasSaneVersions(bytes: Uint8Array | null): boolean {
   );
 }
 
-/** Whether the versions that `other` currently uses are within the ranges that `one` supports. */
+/** Whether the first node (`one`) supports the protocol versions that the second node (`other`) currently uses. */
 function understands(one: Versions, other: Versions): boolean {
   const { protocolCurrent, delegateCurrent } = other;
   return (

@@ -25,7 +25,7 @@ export interface ProtocolTiming {
   readonly retransmitMult: number;
   /** A suspicion lasts at least `suspicionMult × max(1, log10 n) × probeIntervalMs`. */
   readonly suspicionMult: number;
-  /** A suspicion that no other member confirms lasts this many times its minimum duration. */
+  /** The factor by which a suspicion's timeout exceeds its minimum if no other member confirms the suspicion. */
   readonly suspicionMaxTimeoutMult: number;
   /**
    * The time between two exchanges of the full state with a random member (0 turns them off). The interval grows in
@@ -42,7 +42,7 @@ export interface ProtocolLimits {
   readonly awarenessMax: number;
   /** Whether broadcasts are sent at once instead of at the next gossip interval. */
   readonly gossipAtOnce: boolean;
-  /** Whether an unanswered probe is also tried over TCP, for networks that lose only UDP packets. */
+  /** Whether an unanswered probe is also tried over TCP, which helps when a network drops UDP but still carries TCP. */
   readonly streamProbes: boolean;
   /** Time after which a failed member may return at a new address, with no check of the old address. 0 means never. */
   readonly deadNodeReclaimMs: number;
@@ -83,7 +83,7 @@ export interface ProtocolLimits {
   readonly queryResponseBytesMax: number;
   /** The maximum number of messages in each gossip queue; a full queue drops the message that was sent most often. */
   readonly broadcastQueueMax: number;
-  /** The maximum number of members, including failed and left ones; further members are dropped as `overload`. */
+  /** The maximum number of members, including those that failed or left; further members are dropped as `overload`. */
   readonly membersMax: number;
   /** Whether nodes exchange network coordinates, which `rtt`, `nearest` and the option `near` need. */
   readonly coordinates: boolean;
@@ -105,7 +105,7 @@ export interface Clocks {
 /** The state from which a restarted engine resumes. */
 export interface Checkpoint extends Clocks {
   readonly members: readonly Member[];
-  /** Whether the checkpoint is up to date, so the engine need not announce or fetch anything. Set by the simulator. */
+  /** Whether the checkpoint is up to date. If so, the engine announces and fetches nothing. The simulator sets this. */
   readonly isCurrent?: boolean;
 }
 

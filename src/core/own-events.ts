@@ -1,6 +1,6 @@
 /**
- * Sends this node's user events. Callers must wait while too many queued events are still unsent. Otherwise gossip
- * could not keep up, and members would miss events.
+ * Sends this node's user events. While the gossip queue has too many unsent events, each new event waits here. Without
+ * this wait, the gossip queue would grow too long, and members would miss events.
  */
 
 import type { ErrorRecord } from '../model/error.ts';
@@ -10,8 +10,8 @@ import { sendUserEvent } from './user-events.ts';
 import type { UserEventRequest } from './user-events.ts';
 
 /**
- * Maximum number of unsent user events in the gossip queue, including events of other nodes. At this limit, callers
- * must wait. The resulting delay is harmless, because members accept events with much older Lamport times.
+ * Maximum number of unsent user events in the gossip queue, including events of other nodes. At this limit, new events
+ * of this node wait. A full queue delays each event, but members still accept events that are much older.
  */
 const eventsUnsentMax = 128;
 

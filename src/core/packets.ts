@@ -210,7 +210,8 @@ export function isPingForUs(ctx: Context, ping: Ping): boolean {
 }
 
 function answerPing(ctx: Context, ping: Ping, from: Address): void {
-  // Ignores a ping for another name, such as an earlier node at this address. An ack would make that node seem alive.
+  // Ignores a ping that names another node. That node may have used this address earlier, and an ack would make that
+  // node seem alive.
   if (!isPingForUs(ctx, ping)) return ctx.drop('bad-name');
   const ack = { kind: 'ack', sequence: ping.sequence, payload: ackPayload(ctx) } as const;
   sendWithBroadcasts(ctx, replyAddress(ping, from), ctx.codec.encode(ack));
@@ -218,8 +219,8 @@ function answerPing(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * Tells the sender of a ping if it is listed as failed or left, by sending it a dead message about itself. The sender
- * can then refute that message at once. This helps a restarted process that has not heard that its old process was
+ * Answers a ping from a member that is listed as failed or left. The answer is a dead message about that member, so the
+ * member can refute the message at once. This helps a restarted process that has not heard that its old process was
  * declared dead.
  */
 export function answerGone(ctx: Context, ping: Ping, from: Address): void {

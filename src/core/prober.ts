@@ -33,7 +33,10 @@ export interface Probe {
   readonly startedAt: number;
   readonly deadlineAt: number;
   readonly relays: Relay[];
-  /** Whether the direct ack is overdue. If so, the round trip is not measured, because the ack may be relayed. */
+  /**
+   * Whether the direct ack is overdue. If so, the probe does not measure the round trip, because an ack that arrives
+   * from then on may have come through a relay.
+   */
   isLate: boolean;
   exchange: number | undefined;
 }
@@ -85,15 +88,15 @@ export class Prober {
     if (this.#probe?.sequence === sequence) takeNack(this.#probe, from);
   }
 
-  /** Suspects the target, because no ack came in time. */
+  /** Marks the target of the probe as suspect, because no ack came in time. */
   deadline(ctx: Context, sequence: number): void {
     const probe = this.#probe;
     if (probe?.sequence !== sequence) return;
     const expected = probe.relays.filter(({ sendsNacks }) => sendsNacks).length;
     const received = probe.relays.filter(({ nacked }) => nacked).length;
     const report = reportOf(ctx, probe);
-    // Each missing nack worsens this node's health score. If the relay nodes do not answer either, the fault is
-    // probably at this node and not at the target.
+    // Each missing nack worsens this node's health score. A missing nack means that a relay node did not answer either.
+    // So the fault is probably at this node and not at the target.
     ctx.awareness.apply(expected > 0 ? Math.max(0, expected - received) : 1);
     ctx.probesFailed += 1;
     ctx.tally.probed(ctx.now - probe.startedAt);

@@ -141,12 +141,12 @@ export function mergeState(
 
 /**
  * Whether this node can skip gossiping about the nodes that it learns from a remote state. In a large cluster, that
- * gossip would fill all packets for minutes. So it is skipped there in two cases:
- * - This is the node's first merge, so the cluster already knows those nodes.
- * - The cluster is growing fast, so extra push/pulls spread the news.
+ * gossip would fill all packets for minutes. So a node in a large cluster skips the gossip in two cases:
+ * - The node merges its first remote state. The cluster already knows the nodes in that state.
+ * - The cluster is growing fast. Extra push/pulls then spread the news.
  *
- * In a small cluster, new Go agents rely on the gossip. So it is skipped only in a burst of joins, when the seed node
- * informs the other members directly ({@link ./join-batch.ts}).
+ * In a small cluster, new Go agents rely on the gossip. There, the node skips the gossip only in a burst of joins,
+ * because the seed node then informs the other members directly ({@link ./join-batch.ts}).
  */
 function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
   if (nodes.length <= smallClusterNodes) return !ctx.hasMerged && ctx.now < ctx.burstEndsAt;
@@ -155,7 +155,8 @@ function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
 
 /** Merges a remote state. If the state is refused, the refusal is logged and not reported to the caller. */
 export function mergeQuietly(ctx: Context, remote: PushPull, from: Address): void {
-  // A restarted seed node joins nobody, so its first incoming push/pull counts as its entry into the cluster.
+  // A restarted seed node sends no join request, because the other nodes contact the seed. So the first push/pull that
+  // the seed receives counts as its entry into the cluster.
   const isEntering =
     !ctx.hasMerged && (remote.join || remote.nodes.some(({ name }) => ctx.isSelf(name)));
   mergeState(ctx, remote, from, { ignoreOldEvents: false, isEntering }, (refusal) => {

@@ -18,7 +18,10 @@ import { LamportWindow } from './lamport-window.ts';
 /** Maximum number of this node's queries that run at once. */
 export const runningQueriesMax = 1024;
 
-/** CPU budget for all query filters in one packet, in steps of about 50 ns. Filters over the budget do not match. */
+/**
+ * CPU budget for all query filters in one packet. The unit is a step, which takes about 50 ns. When the budget is used
+ * up, the remaining filters do not match.
+ */
 export const packetFilterStepsMax = 1_000_000;
 
 const queryIdBytes = 4;

@@ -33,7 +33,7 @@ export class RecentIntents {
     return true;
   }
 
-  /** Forgets intents that arrived before `before`. */
+  /** Forgets the intents that arrived earlier than the given time. */
   purge(before: number): void {
     for (const [name, intent] of this.#byName) {
       if (intent.receivedAt < before) this.#byName.delete(name);

@@ -40,7 +40,8 @@ export class Relays {
   }
 
   /**
-   * Forwards the target's ack to the requesting node, without the coordinate, which only a direct probe can use.
+   * Forwards the target's ack to the requesting node. Omits the target's coordinate, because a coordinate is useful
+   * only with the round-trip time of a direct ping.
    * @returns whether the ack was for a relayed probe
    */
   acknowledged(ctx: Context, sequence: number): boolean {
@@ -52,7 +53,7 @@ export class Relays {
     return true;
   }
 
-  /** Sends a nack if the requesting node wants one, because the target has not answered in time. */
+  /** Called when the target has not answered in time. Sends a nack if the requesting node asked for nacks. */
   timeout(ctx: Context, sequence: number): void {
     const request = this.#open.get(sequence);
     if (request === undefined) return;

@@ -80,8 +80,9 @@ export function relayIndexes(index: number, size: number, degree: number): numbe
 }
 
 /**
- * Returns the ring index of the node that receives transmission number `step` from the node at `index`. `step` starts
- * at 1 and may exceed `degree`, the fan-out. The formula spreads the transmissions evenly over all nodes.
+ * Returns the ring index of the node to which the node at `index` sends a broadcast. `step` numbers the sender's
+ * transmissions of that broadcast. `step` starts at 1 and may exceed `degree`, the fan-out. The formula spreads the
+ * transmissions evenly over all nodes.
  */
 export function relayIndex(
   index: number,

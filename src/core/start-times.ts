@@ -9,7 +9,7 @@ type Past = Pick<EngineOptions, 'resume' | 'startClocks'>;
 
 const noPast: Clocks = { memberTime: 0, eventTime: 0, queryTime: 0 };
 
-/** The start value of each Lamport clock. A clock continues from its value before the restart, so no time repeats. */
+/** The start value of each Lamport clock. The clocks continue after a restart, so that Lamport times are not reused. */
 export function startTimes({ resume, startClocks = noPast }: Past): Clocks {
   const resumed: Clocks = resume ?? noPast;
   return {
@@ -20,8 +20,8 @@ export function startTimes({ resume, startClocks = noPast }: Past): Clocks {
 }
 
 /**
- * Returns the Lamport times below which events and queries are ignored as old. After a crash, only the events and
- * queries that reached the user count as old. Those that the crashed engine never delivered are accepted again.
+ * Returns the Lamport times below which events and queries are ignored. After a crash, these times cover only what the
+ * crashed engine delivered to the user. So the new engine still accepts undelivered events and queries.
  */
 export function ignoredBefore({ resume, startClocks }: Past): Clocks {
   return resume ?? startClocks ?? noPast;

@@ -1,4 +1,4 @@
-/** The subset of `Context` for the classes that `Context` itself imports. Using it avoids an import cycle. */
+/** A subset of `Context`. The classes that `Context` imports use this subset, to avoid an import cycle. */
 
 import type { Random } from '../model/random.ts';
 import type { DeadlineQueue } from './deadline-queue.ts';

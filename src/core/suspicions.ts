@@ -10,7 +10,7 @@ type Accusation = Omit<Suspect, 'kind'>;
 export interface Suspicion {
   readonly name: string;
   readonly incarnation: number;
-  /** Whether only an on-demand probe, requested by a client, has failed. Such a suspicion never times out. */
+  /** Whether the only evidence is a failed on-demand probe from a client. A provisional suspicion has no timeout. */
   readonly isProvisional: boolean;
   /** The number of confirmations from other nodes that shortens the timeout to its minimum. */
   readonly wanted: number;
@@ -55,9 +55,9 @@ export class Suspicions {
   }
 
   /**
-   * Returns the suspicion if it is time to tell the suspected member directly, and otherwise `undefined`. The time has
-   * come when the minimum timeout has passed with too few confirmations. The member may have missed the gossip because
-   * of a partition, and would then never refute the suspicion.
+   * Returns the suspicion if it is time to tell the suspected member directly, and otherwise `undefined`. The member is
+   * told when the minimum timeout has passed with too few confirmations. A partition may have kept the gossip from
+   * reaching the member. Without the direct message, the member would then never refute the suspicion.
    */
   dueToAccuse(
     ctx: StepScope,
@@ -79,12 +79,15 @@ export class Suspicions {
     return suspicion.accusers.length - 1 < suspicion.wanted && !suspicion.accusers.includes(from);
   }
 
-  /** Adds a confirmation, which shortens the timeout. A provisional suspicion has no timeout, so it gets one now. */
+  /**
+   * Adds a confirmation, which shortens the timeout. A provisional suspicion has no timeout until its first
+   * confirmation arrives.
+   */
   confirm(ctx: StepScope, accusation: Accusation): void {
     const suspicion = this.#running.get(accusation.node);
     if (suspicion === undefined) return;
     const { incarnation, isProvisional } = suspicion;
-    // Turns a provisional suspicion into a normal one with a timeout. Keeps the incarnation of the member's record.
+    // Restarts a provisional suspicion as a normal suspicion, which has a timeout. The incarnation stays the same.
     if (isProvisional) return this.start(ctx, { ...accusation, incarnation });
     suspicion.accusers = suspicion.accusers.concat(accusation.from);
     this.#arm(ctx, suspicion);

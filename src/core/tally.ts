@@ -12,7 +12,10 @@ export interface EngineMeasures {
   readonly claimsAlive: number;
   readonly claimsSuspect: number;
   readonly claimsDead: number;
-  /** Numbers of acks and responses to this node's queries. Duplicates from the same member are not counted. */
+  /**
+   * Numbers of acks and responses to this node's queries. A repeated ack or response from the same member is counted
+   * only in `queryDuplicateAcks` or `queryDuplicateResponses`.
+   */
   readonly queryAcks: number;
   readonly queryResponses: number;
   readonly queryDuplicateAcks: number;
@@ -94,7 +97,7 @@ export class Tally {
 
 type MessageType = 'alive' | 'suspect' | 'dead';
 
-/** The message type that causes each kind of change. As in memberlist, a suspicion's confirmations do not count. */
+/** The message type that causes each kind of change. As in memberlist, confirmations of a suspicion are not counted. */
 const messageTypeOf: ReadonlyMap<Fact['kind'], MessageType> = new Map([
   ['node-joined', 'alive'],
   ['node-refreshed', 'alive'],

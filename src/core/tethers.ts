@@ -5,7 +5,7 @@
  *
  * Each node dials the Folkmoot nodes that follow it in name order. Both ends watch the connection. The dialling node
  * asks for a tether with an ordinary TCP ping that has an extra field. A Go agent ignores that field and sends a plain
- * ack, so that agent is not dialled again.
+ * ack. After a plain ack, the node does not dial the agent again.
  */
 
 import { backOffMs } from '../model/back-off.ts';
@@ -35,12 +35,12 @@ export const tethersAcceptedMax = 16;
  */
 const burstDelayMs = 25;
 
-/** Delay after a membership change before a node opens tethers (idle TCP connections), if it has too few. */
+/** Delay from a membership change until a node with too few tethers (idle TCP connections) opens new tethers. */
 const firstDelayMs = 200;
 
 /**
- * Delay after a membership change before a node replaces any of its tethers (idle TCP connections), if it has enough.
- * The delay is long, so that nodes in a growing cluster do not reconnect all the time.
+ * Delay from a membership change until a node with enough tethers (idle TCP connections) replaces any of them. The
+ * delay is long, so that nodes in a growing cluster do not reconnect all the time.
  */
 const reviewDelayMs = 1_000;
 
@@ -58,7 +58,7 @@ interface Tether {
   readonly isDialled: boolean;
 }
 
-/** A node that must not be dialled before `until`. `until` is `Infinity` if the node does not accept tethers. */
+/** A node that must not be dialled before the time `until`. For a node without tether support, that is `Infinity`. */
 interface PassedOver {
   readonly incarnation: number;
   readonly failures: number;
@@ -161,7 +161,7 @@ export class Tethers {
     if (!hasRoom || ctx.localState !== 'alive' || !isLive(ctx.members.get(name))) {
       return { ack: { ...ack, tethers: 0 }, tether: undefined };
     }
-    // Closes any older tether from the same node. That node would not dial again if the older tether still worked.
+    // Closes any older tether from the same node. The node has dialled again, so the older tether must be broken.
     for (const [tether, other] of accepted) if (other.name === name) this.#release(ctx, tether);
     this.#last += 1;
     this.#held.set(this.#last, { name, isDialled: false });
@@ -221,7 +221,7 @@ export class Tethers {
     const { name } = member;
     if (this.#dialling.has(name)) return;
     this.#dialling.add(name);
-    // Announces this node to the peer first. The peer refuses unknown nodes, and may not know this node yet.
+    // Sends this node's alive message before dialling. The peer refuses unknown nodes, and may not know this node yet.
     if (this.#isNewcomer) sendMessages(ctx, member, [ctx.codec.encode(aliveOf(ctx, ctx.self))]);
     this.#last += 1;
     const tether = this.#last;

@@ -1,4 +1,4 @@
-/** A periodic timer that is armed only while there is work. This more than halves the CPU time of an idle process. */
+/** A periodic timer that is armed only while there is work. An idle process thus saves over half of its CPU time. */
 
 import type { Context } from './context.ts';
 import type { Timer } from './timer.ts';

@@ -6,8 +6,8 @@
 import type { JoinTarget } from './input.ts';
 
 /**
- * The timed tasks of the service catalogue. `put-deadline` times out a `put-services` command. `collect` removes old
- * records of deleted services.
+ * The timed tasks of the service catalogue. The task `put-deadline` ends the wait of a `put-services` command. The task
+ * `collect` removes old records of deleted services.
  */
 export type CatalogueTask =
   | 'push'
@@ -38,7 +38,7 @@ export type Timer =
   /** Time to tell a member directly that it is suspected. Ignored if that suspicion has ended. */
   | { readonly kind: 'accusation'; readonly name: string; readonly incarnation: number }
   | { readonly kind: 'gossip' }
-  /** The rate limit allows new broadcasts to be sent again. */
+  /** Time to send the new broadcasts that the rate limit has delayed. */
   | { readonly kind: 'first-gossip' }
   | { readonly kind: 'push-pull' }
   /** Time for an extra push/pull, because the cluster grows fast. */
@@ -55,15 +55,15 @@ export type Timer =
   /** Time to open missing tethers (idle TCP connections) and close surplus ones. */
   | { readonly kind: 'tethers' }
   /**
-   * Time to connect again to a process that seems dead, or to stop waiting for another node to confirm the death. The
-   * timer is stale if the check's `token` has changed.
+   * Time for the next step in checking a process that seems dead. The check either connects again, or stops waiting for
+   * another node to confirm the death. The timer is stale if the check's `token` has changed.
    */
   | { readonly kind: 'death-check'; readonly name: string; readonly token: number }
   /** An address check has timed out. The timer is stale if the check has already ended. */
   | { readonly kind: 'address-check'; readonly sequence: number }
-  /** Time to check a member's old address, because its name has appeared at a new one. Stale if `token` has changed. */
+  /** Time to check the old address of a member that has a new address. The timer is stale if `token` has changed. */
   | { readonly kind: 'name-contest'; readonly name: string; readonly token: number }
-  /** Time to check a member's old address, because another address claims its name. Stale if `token` has changed. */
+  /** Time to retry a join. The previous attempt found this node's name in use by a member that does not answer. */
   | { readonly kind: 'join-again'; readonly command: number; readonly target: JoinTarget }
   /** No join target has answered for a while, so more targets are dialled concurrently. */
   | { readonly kind: 'join-more'; readonly command: number }
