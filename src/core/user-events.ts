@@ -28,7 +28,7 @@ export function handleUserEvent(ctx: Context, event: UserEventMessage): boolean 
   return true;
 }
 
-/** Handles a user event from another node. While a join with `ignoreOld` runs, the event is queued instead. */
+/** Handles a user event from another node. During a join that has the option `ignoreOld`, queues the event instead. */
 export function receiveUserEvent(
   ctx: Context,
   event: UserEventMessage,
@@ -38,7 +38,7 @@ export function receiveUserEvent(
   else if (!ctx.heldEvents.hold(event, settle)) ctx.drop('overload');
 }
 
-/** Handles the user events that were queued during a join with `ignoreOld`. Call this when the join has ended. */
+/** Handles the user events that `receiveUserEvent` has queued during a join. Call this when the join has ended. */
 export function releaseHeldEvents(ctx: Context): void {
   for (const { event, settle } of ctx.heldEvents.joinEnded()) settle(handleUserEvent(ctx, event));
 }
@@ -52,8 +52,8 @@ export interface UserEventRequest {
 }
 
 /**
- * Sends a user event to all members, this one included.
- * @returns its Lamport time, or why it was not sent
+ * Sends a user event to all members, including this node.
+ * @returns the event's Lamport time, or an error if the event was not sent
  */
 export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRecord | number {
   const time = ctx.eventClock.time;

@@ -11,10 +11,10 @@ import type { Command, ExchangeFailure } from './input.ts';
 import type { CommandValue } from './output.ts';
 import { addressOf, pingFor } from './prober.ts';
 
-/** Maximum number of concurrent pings that the user has requested. Further pings are refused. */
+/** Maximum number of user pings that may be in progress at the same time. Further pings are refused. */
 export const userPingsMax = 256;
 
-/** The encoding overhead of a ping's padding field: the field's name, and a length prefix for up to 64 KiB. */
+/** Bytes that the encoding adds to the padding of a ping: the field name and a length prefix (for up to 64 KiB). */
 const paddingHeadBytes = 7;
 
 type Request = Extract<Command, { kind: 'ping' }>;
@@ -30,7 +30,7 @@ export class UserPings {
   /** The running pings, by sequence number. */
   readonly #open = new Map<number, Open>();
 
-  /** Starts a ping to a member. Its outcome later completes `command`. Returns an error if no ping was sent. */
+  /** Starts a ping to a member. When the ping ends, `command` gets the result. Returns an error if no ping was sent. */
   start(ctx: Context, command: number, request: Request): ErrorRecord | undefined {
     const { name, over, bytes, timeoutMs } = request;
     const member = ctx.members.get(name);

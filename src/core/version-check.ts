@@ -12,7 +12,7 @@ import type { NodeEntry } from '../model/message.ts';
 import { ownVersions, versionsFromBytes } from '../model/versions.ts';
 import type { Context } from './context.ts';
 
-/** Minimum number of version bytes that a node must send. With fewer, its version ranges are ignored. */
+/** Minimum length of a node's version field. If the field is shorter, the node's version ranges are ignored. */
 const rangeBytesMin = 5;
 
 interface Speaker {
@@ -27,7 +27,8 @@ interface Speaker {
  * @returns why the nodes are incompatible, or `undefined` if they are compatible
  */
 export function versionConflict(ctx: Context, remote: readonly NodeEntry[]): string | undefined {
-  // The first entry also represents all nodes with the same versions as this node. The loops skip those nodes.
+  // Both arrays start with an entry for this node. A node with the same versions as this node needs no entry of its
+  // own, so the loops skip such nodes.
   const speakers: Speaker[] = [{ name: ctx.options.name, versions: ownVersions }];
   const ranges: Versions[] = [ownVersions];
   for (const { name, state, versions: bytes } of remote) {

@@ -14,8 +14,8 @@ import type { Context } from './context.ts';
 import { isLive } from './context.ts';
 
 /**
- * Passes an alive message to `take`. If the node is new, has returned, has moved or has new tags, the user's delegate
- * (a callback) is asked first, and can reject the message.
+ * Passes an alive message to `take`, unless the user's delegate (a callback) rejects the message. The delegate is asked
+ * only about a node that is new, has returned, has a new address or has new tags.
  */
 export function vetAlive(
   ctx: Context,
@@ -43,8 +43,8 @@ export function vetAlive(
 }
 
 /**
- * Checks that the member list of a join belongs to this node's Consul gossip pool. Returns the reason for a mismatch,
- * or `undefined` if the list is acceptable. Without the option `consul`, every list is acceptable.
+ * Checks that the member list received during a join belongs to this node's Consul gossip pool. Returns the reason for
+ * a mismatch, or `undefined` if the list is acceptable. Without the option `consul`, every list is acceptable.
  */
 export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | undefined {
   const { consulPool } = ctx.options;
@@ -55,11 +55,13 @@ export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | und
   return foreignPool(consulPool, found);
 }
 
-/** Estimated memory per node, including its tags, while the node waits for approval by the user's callback. */
+/** Estimated memory for one node that waits for the answer of the user's delegate. The estimate includes tags. */
 const nodeBytes = 1024;
 
 /**
- * Asks the user's delegate (a callback) whether a remote member list may be merged. As in Serf, only joins are checked.
+ * Asks the user's delegate (a callback) whether a remote member list may be merged. As in Serf, the delegate is asked
+ * only if the push/pull is part of a join.
+ *
  * `settle` gets a copy of `remote`, because the receive buffer is reused before the delegate answers.
  */
 export function vetMerge(

@@ -42,13 +42,13 @@ export interface CheckMachineInput {
    */
   readonly fallToWarning?: number | undefined;
   /**
-   * Maximum number of quick retries of a new check, {@link checkRetryMs} apart. They stop as soon as the check is
-   * passing or warning. Default 0.
+   * Maximum number of quick retries of a new check, {@link checkRetryMs} apart. The quick retries stop as soon as the
+   * check's status is `passing` or `warning`. Default 0.
    */
   readonly startRuns?: number | undefined;
-  /** The status until the first result arrives. That result sets the status at once, ignoring `rise` and `fall`. */
+  /** The status before the first result. The first result sets the status directly: `rise` and `fall` do not apply. */
   readonly initialStatus: CheckStatus;
-  /** After this long in `critical`, the machine ends in the state `expired`. `undefined` means never. */
+  /** Time in `critical` after which the machine ends in the state `expired`. `undefined` means no limit. */
   readonly deregisterCriticalAfterMs: number | undefined;
   /**
    * Maximum time between two `report` events of a TTL check. After this time, a critical result is recorded.
@@ -59,7 +59,10 @@ export interface CheckMachineInput {
   readonly ttlLeftMs?: number | undefined;
   /** Maximum timer delay that the clock of the XState actor system supports. Default {@link checkDelayMsMax}. */
   readonly delayMsMax?: number | undefined;
-  /** The last status of an earlier check to resume. `rise` and `fall` then apply even to the first result. */
+  /**
+   * The last status of an earlier check that this machine continues. If this status is set, `rise` and `fall` apply
+   * even to the first result.
+   */
   readonly resumed: CheckStatus | undefined;
   /** The seed of the jitter; the same seed gives the same intervals. */
   readonly seed: number;
@@ -138,7 +141,7 @@ const configured = setup({
       context.badInRow + 1 < context.fall &&
       context.badInRow + 1 >= (context.fallToWarning ?? context.fall),
     isStarting: ({ context }) => !context.hasPassed && context.results <= (context.startRuns ?? 0),
-    /** Whether a critical check stays critical, because it has fewer than `rise` good results in a row. */
+    /** Whether a critical check stays critical. The check needs `rise` good results in a row to recover. */
     isHeldDown: ({ context, event }) =>
       event.type === 'judged' &&
       (event.status === 'critical' || context.goodInRow + 1 < context.rise),
@@ -178,7 +181,7 @@ const activity = configured.createStateConfig({
         },
       },
     },
-    // A round is one run of the check. The next round starts when both the run and the interval have ended.
+    // Each round runs the check once. The next round starts when the run has ended and the interval has passed.
     round: {
       type: 'parallel',
       onDone: { target: 'round', reenter: true },
@@ -336,7 +339,7 @@ function jittered(context: CheckMachineContext): number {
   return within(context, intervalMs * (1 + jitter * shift));
 }
 
-/** Clamps a delay to what the clock supports. `undefined` gives the longest delay. */
+/** Clamps a delay to what the clock supports. If `ms` is `undefined`, returns the longest supported delay. */
 function within({ delayMsMax = checkDelayMsMax }: CheckMachineInput, ms = Infinity): number {
   return Math.max(0, Math.min(ms, delayMsMax));
 }
@@ -356,7 +359,7 @@ function counted(
 
 type Judged = Extract<CheckMachineEvent, { type: 'judged' }>;
 
-/** Validates a result and wraps it in a `judged` event. Without validation, an unknown status would pass. */
+/** Wraps a result in a `judged` event. Validates the result, so that an unknown status cannot count as passing. */
 function judged(result: unknown): Judged {
   return { type: 'judged', ...judgeResult(result) };
 }

@@ -9,7 +9,7 @@ import type { AnyStateMachine, ContextFrom, EventFrom, StateMachine, StateValueF
 /** A transition in the lookup table. Each is created once and reused, so `step` allocates no memory. */
 export interface Step<S extends string, F extends string> {
   readonly target: S;
-  /** The names of the transition's actions, in order. Each names a kind of fact (a recorded change) to emit. */
+  /** The names of the transition's actions, in order. Each name is the kind of a fact (recorded change) to emit. */
   readonly facts: readonly F[];
   /** Whether the transition changes the context, that is, whether its actions include `remember`. */
   readonly remembers: boolean;
@@ -24,7 +24,7 @@ export interface StepTable<S extends string, E extends { type: string }, C, F ex
   remember(context: C, event: E): C;
 }
 
-/** The name of the action that updates the context. Every other action is named after a change that it reports. */
+/** The name of the action that updates the context. Every other action has the name of the change that it reports. */
 export const rememberAction = 'remember';
 
 /** The names of a machine's actions, without `remember`. */

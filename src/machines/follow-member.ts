@@ -40,7 +40,7 @@ const types = {} as {
   emitted: FollowedMemberEmitted;
 };
 
-/** The default entry action of each state. It does nothing, but users can replace it with `provide`. */
+/** The default entry action of each state. It does nothing. Users call `provide` to set their own actions. */
 const entered = (): void => {};
 
 const configured = setup({
@@ -65,7 +65,10 @@ const configured = setup({
     tell: enqueueActions(({ event, enqueue }) => {
       if (event.type === 'changed') enqueue.emit({ type: event.change.to, ...event.change });
     }),
-    /** Runs `onNone` only if the member does not exist. The machine also passes through `none` when it starts. */
+    /**
+     * Runs `onNone` only if the member does not exist. The condition is needed because the machine always starts in
+     * `none`, even for a member that exists.
+     */
     enterNone: enqueueActions(({ context, enqueue }) => {
       if (context.member === undefined) enqueue('onNone');
     }),

@@ -11,7 +11,7 @@ import { memberTable, nodeTable } from './tables.ts';
 
 /** The data that `lifecycleMachine` stores about a member. */
 export interface LifecycleContext {
-  /** The member's SWIM state. It can differ from the status: a `leaving` member may also be suspected. */
+  /** The member's SWIM state. The machine's state can differ: a `leaving` member may be `suspect` in SWIM. */
   readonly node: NodeState;
   /** Incarnation of the last accepted message. 0 if there was none, or if SWIM has forgotten the node. */
   readonly incarnation: number;
@@ -47,7 +47,7 @@ export type LifecycleEvent =
     }
   /** The suspicion timed out: the member did not refute it. `incarnation` is the suspected incarnation. */
   | { readonly type: 'suspicion-expired'; readonly incarnation: number }
-  /** The member joins, or announces that it is not leaving. */
+  /** The member announces that it joins, or that it stays in the cluster. */
   | { readonly type: 'join-intent'; readonly time: LamportTime }
   /**
    * The member leaves, or a force-leave declares that it will not return. With `prune`, the member is removed instead
@@ -72,7 +72,7 @@ export function isIntent(event: LifecycleEvent): event is Intent {
   return event.type === 'join-intent' || event.type === 'leave-intent';
 }
 
-/** Converts a join or leave intent for storage. It is stored until the node becomes a member. */
+/** Converts a join or leave intent to the form that the context stores until the node becomes a member. */
 export function keptOf({ type, time }: Intent): LifecycleContext['intent'] {
   return { kind: type === 'leave-intent' ? 'leave' : 'join', time };
 }

@@ -23,7 +23,7 @@ export type MemberMachineEvent =
     }
   /** SWIM reports that the node's tags have changed. */
   | { readonly type: 'node-updated' }
-  /** SWIM reports that the node is gone. The member becomes `left` if it had announced its leave, or else `failed`. */
+  /** SWIM reports that the node is gone. A `leaving` member becomes `left`. An `alive` member becomes `failed`. */
   | { readonly type: 'node-gone' }
   | { readonly type: 'leave-intent'; readonly time: LamportTime }
   | { readonly type: 'join-intent'; readonly time: LamportTime }
@@ -35,7 +35,7 @@ export type MemberMachineEvent =
 // This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: MemberMachineContext; events: MemberMachineEvent };
 
-/** An empty action. Only its name matters: the name says what has changed. Replace actions with `provide`. */
+/** An empty action. Only its name matters: the name says what has changed. Use `provide` to set your own action. */
 const emitted = (): void => {};
 
 const facts = {
@@ -50,9 +50,11 @@ const facts = {
 } satisfies Record<MemberFactKind, () => void>;
 
 /**
- * Tracks by Serf's rules whether a member is alive, leaving, left or failed. A join or leave intent is accepted only if
- * its Lamport time is higher than the stored time. A node that disappears without a leave intent has failed. The action
- * `remember` stores the Lamport time. Every other action is named after the change that it reports.
+ * Tracks whether a member is alive, leaving, left or failed. The machine follows Serf's rules. It accepts a join or
+ * leave intent only if the intent's Lamport time is higher than the stored time. A node that disappears without a leave
+ * intent counts as failed.
+ *
+ * The action `remember` stores the Lamport time. Every other action reports a change, and has the name of that change.
  */
 export const memberMachine = setup({
   types,

@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { unmapIp } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
 
-/** Connects and disconnects at once. Resolves to the error, or to `undefined` on success. Never rejects. */
+/** Opens a TCP connection, then closes it. Resolves to the error, or to `undefined` on success. Never rejects. */
 export function dial({ ip, port }: Address, timeoutMs: number): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host: unmapIp(ip), port, timeout: timeoutMs });

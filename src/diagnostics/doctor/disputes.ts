@@ -5,7 +5,10 @@ import type { FolkmootNode, NameConflict } from '../../index.ts';
 import type { Finding } from './examination.ts';
 import { conflictsMax } from './limits.ts';
 
-/** How long a name conflict counts as current after its last report. Each push/pull repeats an unresolved conflict. */
+/**
+ * How long a name conflict counts as current after its last report. While a conflict is unresolved, each push/pull
+ * reports the conflict again.
+ */
 const freshMs = 5 * 60_000;
 
 export class Disputes {

@@ -53,7 +53,8 @@ export async function examine(subject: Subject): Promise<Examination> {
     Promise.all(gone(node).map((member) => lookFor(node, member))),
     callByTcp(node, node.name),
   ]);
-  // Wait to see whether packets with a wrong key or label keep arriving. A misconfigured node sends about one a second.
+  // Wait to see whether packets with a wrong key or label keep arriving. A misconfigured node sends about one packet
+  // per second.
   if (hasStrangers(before)) await delay(watchMs);
   const after = await node.stats();
   const address = formatAddress(node.address);

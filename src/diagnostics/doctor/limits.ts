@@ -5,7 +5,7 @@ export const peersMax = 64;
 export const peersDefault = 8;
 /** Maximum number of failed members that one run of `folkmoot doctor` tries to reach. */
 export const missingMax = 8;
-/** Maximum number of connection tests that this node runs at once for other members. Further requests get `busy`. */
+/** Maximum number of concurrent connection tests that this node runs for other members. Further requests get `busy`. */
 export const visitsMax = 4;
 /** Maximum number of name conflicts that are remembered. The oldest are forgotten first. */
 export const conflictsMax = 64;
@@ -21,7 +21,7 @@ export const watchMs = 2_500;
 export const pingMsMax = 1_000;
 /** Maximum number of test pings per packet size. The check fails only if all these pings are lost. */
 export const pingTriesMax = 3;
-/** Maximum time to wait for the answer to the test query `echoQuery`. It usually takes one or two gossip rounds. */
+/** Maximum time to wait for the answer to the test query `echoQuery`. An answer usually takes 1 or 2 gossip rounds. */
 export const echoMsMax = 2_500;
 /** Maximum time to wait for another member to test its connection to this node and report the result. */
 export const visitMsMax = 12_000;

@@ -12,7 +12,10 @@ export interface Numbers {
 
 /** Shortest process pause that causes a warning. A pause this long can make a LAN probe of this node time out. */
 const pauseMsBad = 500;
-/** Lowest Lifeguard health score (0 is best, 8 worst) that fails the check. At this score, probes are much slower. */
+/**
+ * Lowest Lifeguard health score with the verdict `fail`. Scores go from 0 (best) to 8 (worst). A node with this score
+ * probes much more slowly.
+ */
 const healthScoreBad = 4;
 
 const wireDrops = {
@@ -54,7 +57,7 @@ export function wireFindings({ before, after }: Numbers): readonly Finding[] {
   return [{ check: 'keys', verdict: 'ok', text }];
 }
 
-/** Checks that the UDP receive buffer has at least `wanted` bytes. Also passes if the size is unknown (0). */
+/** Checks that the UDP receive buffer has at least `wanted` bytes. A size of 0 means unknown, and counts as `ok`. */
 export function bufferFinding({ receiveBufferBytes }: NodeStats, wanted: number): Finding {
   const check = 'receive-buffer';
   const size = `${receiveBufferBytes} bytes`;

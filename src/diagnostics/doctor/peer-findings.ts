@@ -97,7 +97,8 @@ function udpOut(tests: readonly PeerTest[]): readonly Finding[] {
 
 function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   const check = 'udp-in';
-  // An ack proves that inbound UDP works. A missing ack proves a fault only if the member is known to get the pings.
+  // An ack proves that inbound UDP works. A missing ack alone proves nothing, because the ping may have been lost. So a
+  // missing ack counts as a fault only if the member reports that this node's packets reach it.
   const known = tests.filter(({ out, report }) => out.udp > 0 || report?.hears === true);
   if (known.length === 0) return [];
   const unheard = known.filter(({ out }) => out.udp === 0);
@@ -112,7 +113,7 @@ function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check, verdict: 'fail', text, remedy: openUdp }];
 }
 
-/** The phrase about the packet size. It is computed on demand, because loading the locale takes 20 ms. */
+/** Returns the phrase about the packet size. A constant would load the locale at import, which takes 20 ms. */
 function sizeText(): string {
   return `, with packets of ${fullBytes.toLocaleString('en')} bytes`;
 }

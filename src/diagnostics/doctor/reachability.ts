@@ -17,7 +17,7 @@ export interface Reachability {
   readonly udp: number;
 }
 
-/** The packet size to request for a minimal ping, which has no padding. */
+/** The `bytes` option for the smallest possible ping. Such a ping has no padding. */
 export const smallBytes = 1;
 
 /** Tests TCP and UDP to a member in parallel, and returns any failures. Rejects only if this node stops. */

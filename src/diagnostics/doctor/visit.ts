@@ -20,8 +20,8 @@ export interface VisitReport extends Omit<Reachability, 'stream'> {
   /** Why sending a large message by TCP failed; empty if it succeeded. */
   readonly stream: string;
   /**
-   * Whether UDP packets from the examined node reach the reporting member. If they do but `udp` is 0, UDP is blocked
-   * only in the opposite direction.
+   * Whether UDP packets from the examined node reach the reporting member. If `hears` is true and `udp` is 0, UDP is
+   * blocked in one direction only: from the reporting member to the examined node.
    */
   readonly hears: boolean;
   /** Whether the member declined the test, because it is already running too many tests for others. */

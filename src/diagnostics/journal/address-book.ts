@@ -36,8 +36,8 @@ export class AddressBook {
   }
 
   /**
-   * Returns the name of the node at an `ip:port`. TCP connections come from random source ports, so the port may not
-   * match. In that case the IP address alone decides, if exactly one node has that IP address.
+   * Returns the name of the node at an `ip:port`. The port may not match, because TCP connections come from random
+   * source ports. In that case, returns the name of the node with that IP address, if there is exactly one such node.
    */
   nameAt(address: string): string | undefined {
     const known = this.#names.get(address);

@@ -15,7 +15,7 @@ export class Causes {
   /** The cause of the previous fact. A fact with the cause `consequence` inherits this cause. */
   #last: Cause = { kind: 'checkpoint' };
 
-  /** Returns the fact with a fuller cause, which names the suspecting nodes and any leave intent. */
+  /** Returns the fact with details added to its cause: the nodes that suspect the member, and any leave intent. */
   complete(fact: Fact): Fact {
     const known = fact.cause.kind === 'consequence' ? this.#last : fact.cause;
     const grounds = this.#groundsOf(fact, known);

@@ -102,7 +102,7 @@ function hasMemberJoined(before: Member | undefined, now: Member): boolean {
   if (!isListed(now)) return false;
   if (before === undefined || !isListed(before)) return true;
   if (!isGone(before)) return false;
-  // Comparing states would be wrong: a forced leave changes `failed` to `left`, although the member did not rejoin.
+  // Compare `goneSince`, not the states. A forced leave changes the state from `failed` to `left` without a rejoin.
   return !isGone(now) || before.goneSince !== now.goneSince;
 }
 
@@ -115,13 +115,16 @@ function hasNodeJoined(before: Member | undefined, now: Member): boolean {
     return before.nodeState === 'alive' && now.nodeState === 'alive' && !isSame;
   }
   if (isUp(now.nodeState)) return true;
-  // SWIM has forgotten the node, so this record cannot show a rejoin. `hasMemberJoined` covers that case.
+  // SWIM has forgotten the node, so its SWIM state cannot show a rejoin. `hasMemberJoined` detects such a rejoin.
   if (now.nodeState === 'unknown') return false;
   const isSame = before.nodeState === now.nodeState && before.nodeStateSince === now.nodeStateSince;
   return !isSame || !sameDescription(before, now);
 }
 
-/** If the node has sent a newer alive message, adds `node-refreshed`, or `node-refuted` if it was suspected. */
+/**
+ * Adds a fact if the node has sent a newer alive message. The fact is `node-refuted` if the message ended a suspicion,
+ * and `node-refreshed` otherwise.
+ */
 function addDescription(facts: NodeFacts, now: Member, at: number): void {
   const before = facts.member;
   if (before === undefined || !isUp(before.nodeState)) return;
@@ -130,7 +133,8 @@ function addDescription(facts: NodeFacts, now: Member, at: number): void {
     facts.add({ kind: 'node-refuted', at: now.nodeStateSince, ...descriptionOf(now) });
     return;
   }
-  // If the node also became suspect, failed or left, keep the old incarnation. `addNodeState` sets the new one.
+  // The node may also have changed its state to suspect, failed or left. In that case, `node-refreshed` keeps the old
+  // incarnation, and `addNodeState` sets the new incarnation.
   const isNext = before.nodeState !== now.nodeState && now.nodeState !== 'alive';
   const described = isNext ? { ...now, incarnation: before.incarnation } : now;
   if (!sameDescription(before, described)) {

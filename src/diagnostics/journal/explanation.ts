@@ -6,10 +6,10 @@ import type { Journal, JournalEntry } from './journal.ts';
 import { isMissed, Narrator } from './narrator.ts';
 import type { KnownStatus, NarratedFact } from './narrator.ts';
 
-/** Maximum number of steps in an explanation. Beyond this, old steps are dropped, but the first step is kept. */
+/** Maximum number of steps in an explanation. A longer explanation keeps its first step and its newest steps. */
 export const stepsMax = 64;
 
-/** Maximum number of name conflicts in an explanation. The same limit applies to the local node's refutations. */
+/** Maximum number of name conflicts in an explanation. The local node's refutations have a separate, equal limit. */
 export const asidesMax = 3;
 
 /** One step in the explanation of a member's status. */
@@ -171,7 +171,7 @@ function bears(fact: Fact): boolean {
   }
 }
 
-/** Whether a fact (recorded change) starts a new explanation, because the node joined or rejoined. */
+/** Whether a fact (recorded change) is a join or a rejoin of the node. Such a fact starts a new explanation. */
 function comes(fact: Fact): boolean {
   return fact.kind === 'node-joined' || (fact.kind === 'member-joined' && isMissed(fact));
 }

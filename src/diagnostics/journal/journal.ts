@@ -8,7 +8,7 @@ import type { Members } from '../../model/evolve.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 
-/** The default number of journal entries. They take a few megabytes, and cover an hour or more of a busy cluster. */
+/** Default number of entries. A full journal takes a few megabytes, and covers an hour or more in a busy cluster. */
 export const journalEntriesMaxDefault = 10_000;
 
 /** A fact (recorded change) and its position in the journal. Positions start at 1 and have no gaps. */
@@ -18,11 +18,11 @@ export interface JournalEntry {
 }
 
 export interface JournalOptions {
-  /** Maximum number of entries to keep, at least 1. Older entries are applied to the member list `base`. */
+  /** Maximum number of entries to keep, at least 1. The journal applies each entry that it drops to `base`. */
   readonly journalEntriesMax?: number;
 }
 
-/** Keeps the latest membership changes. When a change is dropped, it is first applied to the member list `base`. */
+/** Keeps the latest membership changes. Before the journal drops a change, it applies the change to `base`. */
 export class Journal {
   readonly #entriesMax: number;
   /** A ring buffer. Once it is full, the oldest entry is at `#oldest`. */
@@ -36,7 +36,7 @@ export class Journal {
     this.#entriesMax = Math.max(1, options.journalEntriesMax ?? journalEntriesMaxDefault);
   }
 
-  /** Index of the latest entry; 0 before the first. */
+  /** Index of the latest entry; 0 if the journal is still empty. */
   get lastIndex(): number {
     return this.#lastIndex;
   }
@@ -46,7 +46,10 @@ export class Journal {
     return this.#entriesMax;
   }
 
-  /** The earliest time that {@link Journal.at} supports; `undefined` if the journal has dropped no entries. */
+  /**
+   * The earliest time that you may pass to {@link Journal.at}. Until the journal drops an entry, there is no such limit
+   * and the value is `undefined`.
+   */
   get baseAt(): number | undefined {
     return this.#baseAt;
   }

@@ -141,7 +141,7 @@ function follows(entry: JournalEntry, last: JournalEntry | undefined): boolean {
   return isMissed(entry.fact) ? isMissed(last.fact) : isConsequence(entry.fact, last.fact);
 }
 
-/** Whether the previous change directly caused `fact`, as `node-failed` causes `member-failed`. */
+/** Whether the previous change directly caused `fact`. For example, `node-failed` causes `member-failed`. */
 function isConsequence(fact: Fact, { kind }: Fact): boolean {
   switch (fact.kind) {
     case 'member-joined':

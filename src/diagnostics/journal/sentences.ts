@@ -236,7 +236,7 @@ function probeText(report: ProbeReport, observer: string): string {
   return `${observer} probed it and had no answer within ${durationText(timeoutMs)}: ${parts.join('; ')}.`;
 }
 
-/** Returns a phrase such as `, heard by gossip from a`, which says how the change arrived. It may be empty. */
+/** Returns a phrase that says how the change arrived, or `''`. Example: `, heard by gossip from web-1`. */
 function heardText(cause: Cause, setting: Setting): string {
   switch (cause.kind) {
     case 'gossip':

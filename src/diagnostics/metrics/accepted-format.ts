@@ -2,7 +2,7 @@
 
 import type { TextFormat } from './text-format.ts';
 
-/** Returns OpenMetrics if the `Accept` header prefers it to plain text. Prometheus sends such a header. */
+/** Chooses OpenMetrics if the `Accept` header ranks it at least as high as plain text, as Prometheus's header does. */
 export function acceptedFormat(accept = ''): TextFormat {
   const ranges = accept.split(',').map(rangeOf);
   const qualityOf = (wanted: RegExp): number =>

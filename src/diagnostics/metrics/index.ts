@@ -16,7 +16,7 @@ export interface MetricsText {
 
 /**
  * Returns the current metrics of a node as text, in Prometheus's format by default. Pass the request's `Accept` header
- * as `accept`. The format is then OpenMetrics if the client prefers that.
+ * as `accept`. If that header prefers OpenMetrics, the text is in the OpenMetrics format.
  *
  * @throws FolkmootError `ERR_OPTION` if `node` is not a node.
  */

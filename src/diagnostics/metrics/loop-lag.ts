@@ -4,9 +4,9 @@ import { Histogram } from '../../model/histogram.ts';
 import type { HistogramCounts } from '../../model/histogram.ts';
 
 export const lagTimes = {
-  /** Interval at which the delay is measured. */
+  /** Time between two measurements of the event loop lag. */
   intervalMs: 100,
-  /** How long the timer keeps running after the last read. This is longer than usual scrape intervals. */
+  /** How long the timer keeps running after the last call of `read`. Usual scrape intervals are shorter. */
   idleMs: 300_000,
 } as const;
 

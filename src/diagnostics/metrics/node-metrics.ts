@@ -37,7 +37,7 @@ export class NodeMetrics {
     try {
       this.#stats = await this.#node.stats();
     } catch (error) {
-      // `stats()` fails while the worker thread restarts, and after shutdown. Use the previous statistics then.
+      // `stats()` fails during a worker thread restart and after shutdown. In both cases, keep the previous statistics.
       if (!FolkmootError.is(error)) throw error;
     }
     const { requests, openRegistry } = this.#internals;
@@ -45,7 +45,7 @@ export class NodeMetrics {
       name: this.#node.name,
       members: this.#node.members.values(),
       stats: this.#stats,
-      services: servicesOf(openRegistry as Registry | undefined), // Only a `Registry` is stored there.
+      services: servicesOf(openRegistry as Registry | undefined), // If set, it is always a `Registry`.
       requests,
       lag: this.#lag.read(),
     };
@@ -57,7 +57,7 @@ export class NodeMetrics {
 export function metricsOf(node: FolkmootNode): NodeMetrics {
   const internals = internalsOf(node);
   internals.metrics ??= new NodeMetrics(node);
-  return internals.metrics as NodeMetrics; // Nothing else is stored there.
+  return internals.metrics as NodeMetrics; // `internals.metrics` only ever holds a `NodeMetrics`.
 }
 
 function servicesOf(registry: Registry | undefined): Services | undefined {

@@ -6,7 +6,10 @@ import type { NodeMetrics } from './node-metrics.ts';
 import { metrics } from './table.ts';
 import type { Metric } from './table.ts';
 
-/** The part of a prom-client `Registry` that Folkmoot uses. `never` avoids importing prom-client's metric types. */
+/**
+ * The part of a prom-client `Registry` that Folkmoot uses. The parameter has the type `never`, so that Folkmoot does
+ * not have to import the metric types of prom-client.
+ */
 export interface PromRegistry {
   registerMetric(metric: never): void;
 }
@@ -23,8 +26,8 @@ class Collector {
   readonly #source: NodeMetrics;
 
   constructor({ name, help, type, isOfProcess }: Metric, source: NodeMetrics, isShared: boolean) {
-    // Use `max` where all processes report the same value, because a sum would count that value several times. This
-    // applies to gauges about the cluster, and to counters if the processes share one node.
+    // If all processes report the same value, use `max`, because a sum would count the value several times. All
+    // processes report the same gauges about the cluster. If they share one node, they also report the same counters.
     this.aggregator = isOfProcess !== true && (type === 'gauge' || isShared) ? 'max' : 'sum';
     this.name = name;
     this.help = help;

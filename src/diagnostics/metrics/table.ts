@@ -12,7 +12,7 @@ import type { Reading, Services } from './reading.ts';
 export interface Metric extends MetricDescription {
   /** Set if each process measures its own value for this metric, even when several processes share one node. */
   readonly isOfProcess?: true;
-  /** Returns the metric's current values. The array is empty if there is no data, as without an open registry. */
+  /** Returns the metric's current values, or `[]` if there is no data (for example, if no registry is open). */
   readonly read: (reading: Reading) => readonly Sample[];
 }
 
@@ -296,7 +296,7 @@ function instancesByStatus({ instances }: Services): readonly Sample[] {
   });
 }
 
-/** The status label of an instance. `draining` counts as `maintenance`, and both override the health checks. */
+/** The status label of an instance. A draining instance, or one in maintenance, always gets the label `maintenance`. */
 function statusOf({
   mode,
   nodeStatus,

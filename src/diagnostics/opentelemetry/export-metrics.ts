@@ -47,7 +47,10 @@ interface Instrument {
   readonly valueOf: (sample: Sample) => number;
 }
 
-/** Creates the instruments for a metric. A histogram becomes a count and a sum, which OpenTelemetry can observe. */
+/**
+ * Creates the instruments for a metric. OpenTelemetry has no observable histogram, so a histogram becomes two counters:
+ * the count and the sum.
+ */
 function instrumentsOf(metric: MetricDescription, meter: Meter): readonly Instrument[] {
   const { name, type, help: description } = metric;
   const base = baseName(name);

@@ -72,7 +72,7 @@ class Digest {
         this.add(item);
       }
     }
-    // Marks the end; otherwise [[], 1] and [[1]] would have the same digest.
+    // Mark the end of the contents. Without this byte, [[], 1] and [[1]] would have the same digest.
     this.#byte(9);
   }
 

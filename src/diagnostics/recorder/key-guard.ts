@@ -1,7 +1,7 @@
 /**
- * Keeps encryption keys out of recordings. Keys would otherwise get there through Serf's key management queries, which
- * are engine inputs. Each key is replaced by its own fixed dummy value of the same length, so that a replay behaves
- * like the original run.
+ * Keeps encryption keys out of recordings. A recording holds the engine's inputs, and these include Serf's key
+ * management queries, which carry keys. The guard replaces each key with a dummy value of the same length. The same key
+ * always gets the same dummy value, so that a replay behaves like the original run.
  */
 
 import { createHmac, randomBytes } from 'node:crypto';
@@ -24,11 +24,11 @@ interface Secret {
 
 export class KeyGuard {
   readonly #codec: Codec;
-  /** A secret salt for deriving each key's dummy value. It stops attackers from testing guesses against a recording. */
+  /** A secret salt for the dummy values. Without it, an attacker could use a recording to verify a guessed key. */
   readonly #salt = randomBytes(32);
   /**
-   * The byte strings to hide, indexed by their base64 form. Each encryption key has two entries: its raw bytes and its
-   * base64 text.
+   * The byte strings to hide. Each encryption key has two entries: one for its raw bytes, and one for its base64 text.
+   * The map key of an entry is the entry's byte string, encoded as base64.
    */
   readonly #secrets = new Map<string, Secret>();
 

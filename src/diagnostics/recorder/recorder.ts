@@ -26,7 +26,7 @@ interface Change {
   /** The number of the step, counted from 1 since the engine was created. */
   readonly number: number;
   readonly facts: readonly Fact[];
-  /** All members after the step. Set only when the engine starts from saved state, which produces no `facts`. */
+  /** All members after the step. Set only for a start from saved state, because such a start has no `facts`. */
   readonly members: readonly Member[] | undefined;
 }
 
@@ -47,7 +47,7 @@ export interface RecorderOptions {
   readonly now: number;
 }
 
-/** Number of old items to remove from `#changes` at once. Each removal copies the array, so removals are batched. */
+/** Batch size for removing old items from `#changes`. Removals are batched because each one copies the array. */
 const movedUpAfter = 1_024;
 
 export class Recorder {
@@ -75,7 +75,7 @@ export class Recorder {
     };
   }
 
-  /** Call this before the engine processes an input. Pass the result to {@link Recorder.record} afterwards. */
+  /** Begins a step. Call it before the engine gets `input`. Returns the input to pass to {@link Recorder.record}. */
   begin(input: Input): Input {
     this.#replies = [];
     return this.#guard.inspect(input);
@@ -107,7 +107,8 @@ export class Recorder {
     const start = { options, seed, at: now, hasKeyring: dependencies.keyring !== undefined };
     const { length, pieces } = this.#tape;
     const parts = { start, dropped: this.#dropped, base: [...this.#base.values()], steps: length };
-    // Replace the encryption keys once more: an early step may contain a key that was recognised only later.
+    // `record` has replaced the encryption keys that were known at each step. An early step may still contain a key
+    // that the guard learned later, so replace the keys in the whole recording.
     return new Uint8Array(this.#guard.bytes(this.#encoder.recording(parts, pieces)));
   }
 
