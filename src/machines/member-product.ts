@@ -12,12 +12,13 @@ export interface MemberPair {
 }
 
 /**
- * The combinations of SWIM state and Serf state that can occur. A node that is gone in SWIM is also gone in Serf. A
- * node that is up in SWIM is a member in Serf, unless a forced leave with `prune` has removed it (`none`).
+ * The combinations of SWIM state and Serf state that can occur. If a node has failed or left in SWIM, the node is also
+ * gone in Serf. If a node is alive or suspect in SWIM, Serf lists the node as a member. There is one exception: a
+ * forced leave with `prune` removes a running node from Serf, so that its Serf state is `none`.
  */
 export const reachablePairs: readonly MemberPair[] = [
   { node: 'unknown', member: 'none' },
-  // SWIM forgets a failed or left node within a minute, but Serf keeps it for a day.
+  // After a node has failed or left, SWIM forgets the node within a minute. Serf keeps the node for a day.
   { node: 'unknown', member: 'left' },
   { node: 'unknown', member: 'failed' },
   { node: 'alive', member: 'none' },
@@ -46,8 +47,9 @@ export function statusOf(pair: MemberPair): MemberStatus | undefined {
 }
 
 /**
- * Translates a change in `nodeMachine` (SWIM) into the event type for `memberMachine` (Serf), if there is one. The
- * caller must add any stored join or leave intent to `node-joined`, and must send `node-updated` when tags change.
+ * Translates a change in `nodeMachine` (SWIM) into an event type for `memberMachine` (Serf). Returns `undefined` if
+ * Serf needs no event. The caller has two more tasks. If a join or leave intent is stored for the node, the caller must
+ * add that intent to the event `node-joined`. When the node's tags change, the caller must send `node-updated`.
  */
 export function heardBySerf(fact: NodeFactKind): MemberMachineEvent['type'] | undefined {
   switch (fact) {

@@ -34,7 +34,7 @@ export type NodeMachineEvent =
 // This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: NodeMachineContext; events: NodeMachineEvent };
 
-/** An empty action. Only its name matters: the name says what has changed. Replace actions with `provide`. */
+/** An empty action. The action's name says what has changed. To run code instead, use XState's `machine.provide`. */
 const emitted = (): void => {};
 
 const facts = {

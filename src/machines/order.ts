@@ -3,7 +3,7 @@
 import type { LamportTime } from '../model/lamport.ts';
 import type { NodeState } from '../model/member.ts';
 
-/** Whether the received incarnation is higher than the known incarnation, as an alive message requires. */
+/** Whether the received incarnation is higher than the known incarnation. An alive message must pass this test. */
 export function isNewerIncarnation(
   received: { readonly incarnation: number },
   known: { readonly incarnation: number },
@@ -19,7 +19,10 @@ export function isNewerIntent(
   return time > known.statusTime;
 }
 
-/** Whether a new join or leave intent should replace `kept`, the intent stored until the node becomes a member. */
+/**
+ * Whether a join or leave intent should replace `kept`. An intent can arrive before its node is a member. Such an
+ * intent is stored, and `kept` is the stored intent.
+ */
 export function isLatestIntent(
   intent: { readonly time: LamportTime },
   kept: { readonly time: LamportTime } | undefined,
@@ -28,8 +31,8 @@ export function isLatestIntent(
 }
 
 /**
- * Whether a node may come back at a new address. This is always allowed after a leave. After a failure, it is allowed
- * only if the failure was long enough ago (`isReclaimable`).
+ * Whether a node may come back at a new address. A node that has left may always do so. A failed node may do so only if
+ * `isReclaimable` is true, which means that enough time has passed since the failure.
  */
 export function mayTakeAddress(state: NodeState, isReclaimable: boolean): boolean {
   return state === 'left' || (state === 'failed' && isReclaimable);

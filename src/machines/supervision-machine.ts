@@ -7,7 +7,7 @@ export type SupervisionState = 'starting' | 'running' | 'backing-off' | 'given-u
 
 /** The options of the supervisor. */
 export interface SupervisionOptions {
-  /** Maximum number of restarts within any `windowMs`. After one more crash, the supervisor gives up. */
+  /** Maximum number of restarts within any `windowMs`. If more restarts are needed, the supervisor gives up. */
   readonly restartsMax: number;
   readonly windowMs: number;
   /** Delay before the first restart. The delay doubles with each further crash within `windowMs`. */
@@ -45,9 +45,11 @@ const types = {} as {
 };
 
 /**
- * Decides when to restart the worker thread. The normal path is `starting` → `running`. After a crash, the path is
- * `backing-off` → `starting`. If the very first start fails, there is no retry, because the user must see the error
- * (such as a port in use). The machine has no timer: in `backing-off`, wait `context.backoffMs`, then send
+ * Decides when to restart the worker thread. The machine normally goes from `starting` to `running`. After a crash, it
+ * goes to `backing-off`, and then to `starting` again. If the very first start fails, the machine gives up, because the
+ * user must see the error, such as a port in use.
+ *
+ * The machine has no timer. In `backing-off`, the caller must wait `context.backoffMs`, and then send
  * `backoff-elapsed`.
  */
 export const supervisionMachine = setup({

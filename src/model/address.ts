@@ -1,4 +1,4 @@
-/** Network addresses, each a canonical IP string and a port, and functions to parse and compare them. */
+/** Parses and compares network addresses. An address consists of a canonical IP string and a port. */
 
 import ipaddr from 'ipaddr.js';
 
@@ -29,7 +29,7 @@ export function ipToBytes(ip: string): Uint8Array {
   return Uint8Array.from(ipaddr.parse(ip).toByteArray());
 }
 
-/** Returns an IP address in canonical form, without its zone (`%eth0`). Returns `undefined` if `text` is no IP. */
+/** Converts an IP address to canonical form, and removes its zone (`%eth0`). Returns `undefined` for other text. */
 export function parseIp(text: string): string | undefined {
   const bare = text.replace(/%.*$/, '');
   if (ipaddr.IPv4.isValidFourPartDecimal(bare)) return ipFromBytes(ipToBytes(bare));

@@ -10,8 +10,9 @@ export interface BackOff {
 }
 
 /**
- * Returns the delay after `failures` consecutive failures (1 or more). The delay doubles with each failure. `random`
- * shortens it by up to half, so that processes that failed together do not retry together.
+ * Returns the delay after `failures` consecutive failures (1 or more). The delay doubles with each failure. If `random`
+ * is given, the delay is shortened by a random amount of up to 50 %. Processes that failed at the same time then retry
+ * at different times.
  */
 export function backOffMs(failures: number, { firstMs, maxMs }: BackOff, random?: Random): number {
   const ms = Math.min(maxMs, firstMs * 2 ** (failures - 1));

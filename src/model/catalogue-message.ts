@@ -10,7 +10,7 @@
 import type { LamportTime } from './lamport.ts';
 import type { Bytes } from './message.ts';
 
-/** The hard limits of catalogue messages, by which nodes exchange their services. No option can raise them. */
+/** The hard limits of catalogue messages. No option can raise these limits. */
 export const catalogueBounds = {
   /** Maximum size of a node's name, and of a service instance's id. */
   nameBytesMax: 255,
@@ -31,9 +31,10 @@ export const catalogueBounds = {
 } as const;
 
 /**
- * A version above this value means that the node has published a "wide" entry: a service record too large for releases
- * before 0.3.0. The node's version jumps above this value with its first wide entry. Old releases drop wide entries
- * when they forward changes, so a receiver that sees such a version checks for missing entries.
+ * The version threshold for "wide" entries. A wide entry is a service record that is too large for releases before
+ * 0.3.0. When a node publishes its first wide entry, the node's version jumps above this threshold. Old releases drop
+ * wide entries when they forward changes. So if a version is above the threshold, the receiver checks for missing
+ * entries.
  */
 export const wideVersion = 2 ** 40;
 
@@ -41,9 +42,9 @@ export const wideVersion = 2 ** 40;
 export interface OwnerHead {
   /** The name of the node that offers the services. */
   readonly owner: string;
-  /** Identifies one run of the node; a later run has a higher epoch. Usually the run's start time in Unix ms. */
+  /** The id of one run of the node. A later run has a higher epoch. The epoch is usually the start time in Unix ms. */
   readonly epoch: number;
-  /** Counts the changes of the node's services during its current run (`epoch`). */
+  /** The number of the latest change to the node's services. The count starts again in each run (`epoch`). */
   readonly version: number;
 }
 
@@ -53,11 +54,11 @@ export interface CatalogueEntry {
   readonly id: string;
   /** The version of the node's service list after this change. Versions are unique within one run of the node. */
   readonly version: number;
-  /** The Lamport time of the change, from the node's clock for user events. Used only for display. */
+  /** The Lamport time of the change, used only for display. Changes and user events share one Lamport clock. */
   readonly time: LamportTime;
   /** The encoded record of the service instance, or `null` if the instance was deleted. */
   readonly body: Bytes | null;
-  /** Whether the entry is too large for releases before 0.3.0, which therefore do not receive it. */
+  /** Whether the entry is too large for releases before 0.3.0. Those releases do not receive such an entry. */
   readonly isWide?: boolean;
 }
 
@@ -98,8 +99,9 @@ export interface CatalogueDigest {
 }
 
 /**
- * A message that lists, for each node, the latest version of its services that the sender knows. If the receiver is
- * behind, it requests the changes (`CataloguePull`). If it is ahead, it sends its changes, unless `isReply` is set.
+ * A message that lists one version for each node: the latest version of that node's services that the sender knows. If
+ * the receiver has an older version, the receiver requests the changes with a `CataloguePull`. If the receiver has a
+ * newer version, the receiver sends the changes back, unless `isReply` is set.
  */
 export interface CatalogueNotice {
   readonly kind: 'catalogue-notice';
@@ -108,8 +110,8 @@ export interface CatalogueNotice {
 }
 
 /**
- * Requests by TCP the service changes that are newer than the versions in `heads`. If `isComplete` is true, the reply
- * also covers the nodes that `heads` does not list.
+ * A TCP request for changes to services. The sender asks for all changes that are newer than the versions in `heads`.
+ * If `isComplete` is true, the sender also asks for the services of the nodes that are missing from `heads`.
  */
 export interface CataloguePull {
   readonly kind: 'catalogue-pull';

@@ -9,7 +9,7 @@ export type CheckResult =
   | void
   /** A status, or a synonym such as `ok` or `down`. Any other string means critical, and describes the problem. */
   | CheckStatus
-  // Allows any string, while editors still suggest the statuses above.
+  // This type allows any string. Unlike plain `string`, it lets editors suggest the statuses above.
   | (string & {})
   | { readonly status: CheckStatus | (string & {}) | boolean; readonly output?: string };
 
@@ -68,7 +68,7 @@ function judgeWord(said: unknown): CheckJudgement {
   };
 }
 
-/** Removes user names and passwords from URLs, because every member can read the output of a health check. */
+/** Removes user names and passwords from the URLs in a health check's output. Every member can read that output. */
 export function withoutCredentials(text: string): string {
   return text.replaceAll(/:\/\/[^\s/"'<>]*@/g, '://');
 }

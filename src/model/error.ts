@@ -26,7 +26,7 @@ export type ErrorCode =
   | 'ERR_RESPONSE_SIZE'
   /** The query has already been answered, or its deadline has passed. `details`: `{ id }`. */
   | 'ERR_QUERY_CLOSED'
-  /** An operation on encryption keys did not succeed on every member. `details`: the `KeyReport`. */
+  /** An operation on encryption keys failed on at least one member. `details`: the `KeyReport`. */
   | 'ERR_KEYS'
   /** A service would exceed a limit of the registry. `details`: `{ limit, value, max }`. */
   | 'ERR_SERVICE_LIMIT'
@@ -48,7 +48,7 @@ export type ErrorCode =
   | 'ERR_OVERLOAD'
   /** An operation did not finish in time. `details`: `{ timeoutMs }`. */
   | 'ERR_TIMEOUT'
-  /** Another node has the same name, and won the members' vote on it. `details`: `{ name, matching, responses }`. */
+  /** Another node has the same name, and has won the members' vote. `details`: `{ name, matching, responses }`. */
   | 'ERR_NAME_CONFLICT'
   /** The node's worker thread did not start, or has died. `details`: `{ restarts }`. */
   | 'ERR_WORKER';

@@ -71,8 +71,9 @@ function draftOf(member: Member): Draft {
 }
 
 /**
- * Whether this fact (a recorded change) alters the member's record. The record has no field for confirmations or name
- * conflicts. `member-updated` only reports new tags that the previous fact has already stored.
+ * Whether a fact (a recorded change) alters the member's record. Three kinds of facts leave the record unchanged.
+ * Confirmations and name conflicts have no field in the record. `member-updated` reports new tags, but the previous
+ * fact has already stored those tags.
  */
 function changesRecord({ kind }: Fact): boolean {
   return kind !== 'suspicion-confirmed' && kind !== 'name-conflicted' && kind !== 'member-updated';
@@ -108,7 +109,8 @@ function change(member: Draft, fact: Fact): void {
     case 'member-time-advanced':
       return enterMemberState(member, member.memberState, fact.statusTime);
     case 'member-left':
-      // A forced leave keeps the time of the failure in `goneSince`, so that the member's removal is not delayed.
+      // A member is removed after a timeout that starts at `goneSince`. A forced leave must not restart that timeout,
+      // so `goneSince` keeps the time at which the member failed.
       if (!fact.forced) member.goneSince = fact.at;
       return enterMemberState(member, 'left', fact.statusTime);
     case 'member-failed':

@@ -48,7 +48,7 @@ type CauseKind =
   | { readonly kind: 'push-pull'; readonly via: string }
   /** This node probed the member, and got no answer. */
   | { readonly kind: 'probe'; readonly report: ProbeReport }
-  /** A suspicion has timed out. With `wanted` confirmations, the timeout would have been at its minimum. */
+  /** A suspicion has timed out. `wanted` is the number of confirmations that reduces the timeout to its minimum. */
   | {
       readonly kind: 'suspicion-timeout';
       readonly accusers: readonly string[];
@@ -59,7 +59,8 @@ type CauseKind =
     }
   /**
    * The member's process has died. `witnesses` lists the nodes that verified the death, starting with this node. Each
-   * witness had two TCP connections refused and got no answer to its pings, all within `checkedForMs`.
+   * witness tried twice to connect by TCP, and was refused both times. Its pings also got no answer. `checkedForMs` is
+   * the duration of this node's check.
    */
   | {
       readonly kind: 'process-gone';
@@ -80,8 +81,8 @@ type CauseKind =
   /** The main thread missed this change, and inferred it later by comparing two member lists. */
   | { readonly kind: 'checkpoint' }
   /**
-   * The change was caused by the previous change of the same node. Users never see this cause: `member$`, `status$` and
-   * the journal replace it with the cause of that previous change.
+   * This change follows from the previous change of the same node. Users never see the cause `consequence`. Instead,
+   * `member$`, `status$` and the journal report the cause of the previous change.
    */
   | { readonly kind: 'consequence' };
 
@@ -124,7 +125,7 @@ export interface NodeSuspected extends FactAbout {
   readonly from: string;
 }
 
-/** SWIM: the member named in `from` also suspects the node, which confirms the suspicion. */
+/** SWIM: the node is already under suspicion. Another node, named in `from`, has confirmed that suspicion. */
 export interface SuspicionConfirmed extends FactAbout {
   readonly kind: 'suspicion-confirmed';
   readonly incarnation: number;

@@ -3,7 +3,7 @@
 import { FolkmootError } from './error.ts';
 import { optionError } from './option-error.ts';
 
-/** Throws `ERR_OPTION` for an unknown option name. Otherwise a typo would silently leave the default in effect. */
+/** Throws `ERR_OPTION` for an unknown option name. Without this check, a mistyped option would be silently ignored. */
 export function refuseUnknown(group: string, input: object, known: readonly string[]): void {
   for (const key of Object.keys(input)) {
     if (known.includes(key)) continue;

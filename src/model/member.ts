@@ -34,7 +34,7 @@ export interface Member extends Address {
   readonly status: MemberStatus;
   readonly nodeState: NodeState;
   readonly memberState: MemberState;
-  /** A counter that orders SWIM's messages about this node. Only the node itself increases it. */
+  /** A counter that orders SWIM's messages about this member. Only the member itself increases the counter. */
   readonly incarnation: number;
   /** The Lamport time of the last accepted intent (an announcement that this member joins or leaves). */
   readonly statusTime: LamportTime;

@@ -21,7 +21,7 @@ export interface Ping extends ReplyTo {
   readonly kind: 'ping';
   readonly sequence: number;
   readonly node: string;
-  /** Pads the packet to a given size. All receivers ignore this field, including Serf. */
+  /** Extra bytes that fill the packet to a given size. Both Folkmoot and Serf ignore these bytes. */
   readonly padding?: Bytes;
   /**
    * Asks the receiver to keep this TCP connection open, so that each node notices when the other crashes. Folkmoot
@@ -30,7 +30,10 @@ export interface Ping extends ReplyTo {
   readonly tethers?: number;
 }
 
-/** Asks the receiver to ping `node` at `target`:`port`. With `nack`, a timeout is reported back as a `Nack`. */
+/**
+ * Asks the receiver to ping `node` at `target`:`port`. If `nack` is set and the ping times out, the receiver replies
+ * with a `Nack`.
+ */
 export interface IndirectPing extends ReplyTo {
   readonly kind: 'indirect-ping';
   readonly sequence: number;
@@ -45,7 +48,9 @@ export interface Ack {
   readonly kind: 'ack';
   readonly sequence: number;
   readonly payload: Bytes | null;
-  /** The reply to a request to keep the connection open (`Ping.tethers`): the feature's version, or 0 to refuse. */
+  /**
+   * The answer to `Ping.tethers`. The value is the version of the tether feature, or 0 if the node refuses a tether.
+   */
   readonly tethers?: number;
 }
 
@@ -62,13 +67,14 @@ export interface Suspect {
   readonly node: string;
   readonly from: string;
   /**
-   * Set if the suspicion comes from an on-demand probe, which a client has requested. Folkmoot starts no timeout for
-   * such a suspicion, so this message alone never gets the node declared failed. Serf ignores the field.
+   * Set if the suspicion comes from an on-demand probe, which is a probe that a client has requested. Folkmoot starts
+   * no suspicion timer for this message. The message alone therefore cannot mark `node` as failed. Serf ignores the
+   * field.
    */
   readonly isProvisional?: true;
 }
 
-/** Announces that `node` is alive. The message overrides a suspicion or failure only with a higher incarnation. */
+/** Announces that `node` is alive. To override a suspicion or failure, the message must have a higher incarnation. */
 export interface Alive {
   readonly kind: 'alive';
   readonly incarnation: number;

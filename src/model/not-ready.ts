@@ -1,4 +1,4 @@
-/** The error that an agent returns before it has found its cluster. RPC clients recognise it by its message. */
+/** The error that an agent returns before it has found its cluster. RPC clients recognise the error by its text. */
 
 import { FolkmootError } from './error.ts';
 

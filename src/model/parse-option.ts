@@ -1,4 +1,4 @@
-/** Checks options that are integers or booleans. Each function throws `ERR_OPTION` for any other value. */
+/** Validates integer options and boolean options. Each function throws `ERR_OPTION` for an invalid value. */
 
 import { optionError } from './option-error.ts';
 

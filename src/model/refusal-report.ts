@@ -1,8 +1,8 @@
-/** The message for reporting that a node's process seems dead. Serf agents never receive this message. */
+/** The message that tells other nodes that a process seems to be dead. Serf agents never receive this message. */
 
 /**
- * Reports that `node` refuses TCP connections. Each receiver then tries to connect to `node` too. When two different
- * nodes have seen their connections refused, `node` is declared failed.
+ * Reports that `node` refuses TCP connections. Each receiver then tries to connect to `node` too. When `node` has
+ * refused connections from two different nodes, it is declared failed.
  */
 export interface RefusalReport {
   readonly kind: 'refusal-report';

@@ -25,7 +25,7 @@ export interface EventSlot {
   readonly events: readonly { readonly name: string; readonly payload: Bytes | null }[] | null;
 }
 
-/** The state that Serf adds to a push/pull, memberlist's full state exchange. */
+/** The state that Serf adds to a push/pull. A push/pull is memberlist's full state exchange. */
 export interface SerfState {
   readonly kind: 'serf-state';
   readonly time: Uint64;
@@ -74,7 +74,7 @@ export interface QueryResponse {
 /** The bits of the field `flags` in queries and responses. */
 export const queryFlags = { ack: 1, noBroadcast: 2 } as const;
 
-/** A member record in the vote on a name conflict. `status` is the member's status as a Serf code (0 to 4). */
+/** A member record, sent as a vote in a name conflict. `status` is Serf's number for the member's status (0 to 4). */
 export interface ConflictMember {
   readonly name: string;
   readonly address: Bytes | null;

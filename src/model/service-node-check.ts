@@ -1,6 +1,7 @@
 /**
- * Encodes the field `nodeHealth` (the status of the node's own health checks) as an extra pseudo-check of each service.
- * Releases before 0.3.0 do not know the field. The pseudo-check makes them avoid the services of a critical node too.
+ * Encodes the field `nodeHealth` as an extra pseudo-check of each service. The field holds the status of the node's own
+ * health checks. Releases before 0.3.0 do not know the field, but they read the pseudo-check as a normal health check.
+ * So those releases also avoid the services of a critical node.
  */
 
 import type { CheckSummary, ServiceRecord } from './service.ts';
@@ -8,7 +9,7 @@ import type { CheckSummary, ServiceRecord } from './service.ts';
 /** The `name` and the `kind` of the pseudo-check that transports the field `nodeHealth`. */
 const nodeCheck = 'node';
 
-/** Returns the service's health checks for encoding. If `nodeHealth` is set, adds a pseudo-check that transports it. */
+/** Returns the health checks to encode for a service. If `nodeHealth` is set, the result includes the pseudo-check. */
 export function writtenChecks({
   checks,
   nodeHealth,
@@ -20,7 +21,7 @@ export function writtenChecks({
   return [...checks, { name, status: nodeHealth, kind: nodeCheck }];
 }
 
-/** Whether a decoded health check is a pseudo-check, which exists only to transport the field `nodeHealth`. */
+/** Whether a decoded health check is the pseudo-check that carries the field `nodeHealth`. */
 export function isOfNode({ kind }: Pick<CheckSummary, 'kind'>): boolean {
   return kind === nodeCheck;
 }

@@ -1,4 +1,4 @@
-/** The lifecycle state of a member as users see it, and its changes. */
+/** The types for a member's status as users see it, and for a change of that status. */
 
 import type { Cause } from './fact.ts';
 import type { Member, MemberStatus } from './member.ts';
@@ -8,7 +8,7 @@ export type LifecycleState = MemberStatus | 'none';
 
 /** A change of a member's status, as `status$` emits it. */
 export interface StatusChange {
-  /** The member's record after the change. For a removed member (`to` is `none`), this is the last known record. */
+  /** The member's record after the change. If the member was removed, the field holds the last known record. */
   readonly member: Member;
   readonly from: LifecycleState;
   readonly to: LifecycleState;

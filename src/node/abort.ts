@@ -10,8 +10,8 @@ export interface WaitOptions {
 }
 
 /**
- * Validates a signal before a wait, and throws the signal's reason if it is already aborted. As in `fetch`, `null`
- * means no signal.
+ * Validates a signal before a wait. If the signal is already aborted, the function throws `signal.reason`. As in
+ * `fetch`, `null` means no signal.
  *
  * @throws FolkmootError `ERR_OPTION` if the value is not a signal.
  */

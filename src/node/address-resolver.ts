@@ -44,7 +44,7 @@ export interface AddressOptions {
 /** Maximum number of addresses in one call of `join`. */
 const joinAddressesMax = 1_024;
 
-/** Maximum number of IP addresses that are tried for one host name. A name may list thousands of machines. */
+/** Maximum number of IP addresses to try for one host name. DNS can return thousands of addresses for one name. */
 export const hostAddressesMax = 64;
 
 /** How long to wait for more DNS results after the first result, so that they can be returned in one batch. */

@@ -56,7 +56,7 @@ export interface JoinResult {
 
 /** The result of `node.leave`. */
 export interface LeaveResult {
-  /** Whether the leave message was gossiped as often as planned. `false` if `broadcastTimeoutMs` passed first. */
+  /** Whether the leave message was gossiped the planned number of times within `broadcastTimeoutMs`. */
   readonly complete: boolean;
 }
 
@@ -98,7 +98,7 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   readonly members: ReadonlyMap<string, Member>;
   /**
    * Emits all members on subscription, and again after each batch of changes. The value is a frozen array in the order
-   * of `members`. An unchanged member stays the same object. Completes at shutdown.
+   * of `members`. If a member has not changed, the new array contains the same member object. Completes at shutdown.
    *
    * In React: `useSyncExternalStore(members$.onChange, members$.getSnapshot, members$.getSnapshot)`.
    */
@@ -169,12 +169,12 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    */
   leave(options?: WaitOptions): Promise<LeaveResult>;
   /**
-   * Stops gracefully: drains and closes the servers of `registry.serve`, leaves the cluster, and shuts down. `stop` is
-   * faster than `leave()`, because it does not wait for gossip once it has notified every member directly. If a step
+   * Stops gracefully: drains and closes the servers of `registry.serve`, leaves the cluster, and shuts down. If `stop`
+   * can notify every member directly, it does not wait for gossip, and is therefore faster than `leave()`. If a step
    * fails or takes too long, `stop` logs the problem and continues. Further calls wait for the same stop.
    */
   stop(options?: StopOptions): Promise<void>;
-  /** Stops at once, without leaving the cluster. The other members see a crash. It is safe to call this twice. */
+  /** Stops at once, without leaving the cluster. Other members report the node as failed. A second call is safe. */
   shutdown(): Promise<void>;
   /**
    * Changes the status of a failed member to `left`. If the member is in fact alive, it refutes the leave and stays. If
@@ -187,13 +187,13 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    * Replaces all tags of this node, and resolves when the update has been broadcast. The registry's tag `rg` and the
    * tags from the option `consul` cannot be changed or removed.
    *
-   * @throws FolkmootError `ERR_TAGS_SIZE` if the encoded tags are larger than 512 bytes; then nothing changes.
-   * `ERR_TIMEOUT` if the update was not sent within `broadcastTimeoutMs`; the tags have still changed.
+   * @throws FolkmootError `ERR_TAGS_SIZE` if the encoded tags are larger than 512 bytes. The node then keeps its old
+   * tags. `ERR_TIMEOUT` if the update was not sent within `broadcastTimeoutMs`. The node then keeps the new tags.
    */
   setTags(tags: TagsInput, options?: WaitOptions): Promise<void>;
   /** Returns statistics about the protocol, the sockets, the seeds and the input that was dropped. */
   stats(): Promise<NodeStats>;
-  /** Makes the node keep the process alive. This is the default, so call it only to undo `unref`. */
+  /** Prevents the process from exiting while the node runs. This is the default, so call `ref` only to undo `unref`. */
   ref(): void;
   /** Lets the process exit while the node is running. A pending command still keeps the process alive. */
   unref(): void;

@@ -2,7 +2,7 @@
 
 import { Deferred } from '../model/deferred.ts';
 
-/** An async iterator for a single consumer. If two loops iterate over one queue, each item goes to only one loop. */
+/** An async iterator that is meant for one consumer. Two consumers would each get only a part of the items. */
 export class BoundedQueue<T> implements AsyncIterableIterator<T> {
   readonly #itemsMax: number;
   readonly #abandoned: () => void;

@@ -72,8 +72,8 @@ function parseNodeId(input: unknown): string {
 }
 
 /**
- * Derives a version 8 UUID (RFC 9562) from the datacenter and the node's name. Unique names give unique UUIDs. Consul
- * agents need that: they refuse to join a gossip pool in which two members have the same id.
+ * Derives a version 8 UUID (RFC 9562) from the datacenter and the node's name. Different names give different UUIDs.
+ * The UUIDs must differ, because Consul agents refuse to join a gossip pool in which two members have the same id.
  */
 function nodeIdOf(datacenter: string, nodeName: string): string {
   const digest = createHash('sha256').update(`${datacenter}\0${nodeName}`).digest();
@@ -99,7 +99,7 @@ export function withConsulTags(own: Tags, consul: ConsulMembership | undefined):
   return new Map([...own, ...consul.tags]);
 }
 
-/** Returns a node's tags without those of Consul, so that only the user's tags remain. */
+/** Removes Consul's tags from a node's tags, so that only the user's tags remain. */
 export function withoutConsulTags(tags: Tags, consul: ConsulMemberInput | undefined): Tags {
   return consul === undefined ? tags : new Map([...tags].filter(([name]) => !tagNames.has(name)));
 }
