@@ -21,7 +21,7 @@ import { defaultLimits } from './profiles.ts';
  */
 export type DelegateVerdict = boolean | Verdict;
 
-/** Tells the delegate `merge` or `alive` where the information about the candidate members came from. */
+/** The origin of the information about the candidate members. The delegates `merge` and `alive` receive it. */
 export interface CandidateOrigin {
   /** The `ip:port` of the sender: the node that told this node about the candidate members. */
   readonly via: string;
@@ -30,8 +30,8 @@ export interface CandidateOrigin {
 /**
  * The user's callbacks that make decisions for a node. They all run on the main thread.
  *
- * `merge` and `alive` may be async. A slow result delays only the join or the member that it decides on, not the rest
- * of the protocol. If there is no result within `timeoutMs`, `onTimeout` decides.
+ * `merge` and `alive` may be async. A slow delegate delays only the join or the member in question. The rest of the
+ * protocol continues. If there is no result within `timeoutMs`, `onTimeout` decides.
  */
 export interface Delegates {
   /**
@@ -73,9 +73,9 @@ export interface Delegates {
    */
   readonly reconnectTimeoutMs?: ((member: Member, defaultMs: number) => number) | undefined;
   /**
-   * Decides whether a user event, query or answer is delivered to this program. If it returns `false` or throws, the
-   * message goes to `invalid$` instead of to subscribers and handlers. The node still gossips the message, and still
-   * acknowledges a query.
+   * Decides whether a user event, query or answer is delivered to this program. If the delegate returns `false` or
+   * throws, the message goes to `invalid$` instead of to subscribers and handlers. The node still gossips the message,
+   * and still acknowledges a query.
    */
   readonly validateMessage?: ((message: MessageToValidate) => boolean) | undefined;
   /** Notifies you when two nodes use the same name. It gets the same reports as `conflict$`, and returns nothing. */
@@ -94,7 +94,7 @@ const functions = [
 const verdictMsMax = 60 * 60 * 1_000;
 
 /**
- * Validates the delegates, and works out which of them the engine has to call.
+ * Validates the delegates, and determines which delegates the engine must call.
  *
  * @throws FolkmootError `ERR_OPTION`
  */

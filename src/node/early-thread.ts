@@ -6,7 +6,7 @@ import type { ThreadPool } from '../workers/thread-pool.ts';
 
 export type { ThreadPool };
 
-/** Starts a worker thread, and passes it to `use`. The thread is ended when the promise of `use` settles. */
+/** Starts a worker thread, and passes it to `use`. Ends the thread when `use` has resolved or rejected. */
 export async function withEarlyThread<T>(use: (pool: ThreadPool) => Promise<T>): Promise<T> {
   const pool = createPool(await threadCode());
   // Ignore errors here. If the thread cannot start, the node gets the error later, when it needs the thread.

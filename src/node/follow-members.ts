@@ -1,4 +1,4 @@
-/** Implements `node.follow`, which runs a function for each other member until that member fails or leaves. */
+/** Implements `node.follow`. It runs a function for each remote member, until that member fails or leaves. */
 
 import { Subscription } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -57,7 +57,8 @@ function feed(followers: Followers<Member>, node: FollowedNode): Subscription {
       complete: stop,
     }),
   );
-  // Also watch `member$`. If a member fails and returns within one batch of changes, `members$` hides the failure.
+  // Also watch the events of `member$`. The other stream, `members$`, emits one list per batch of changes. If a
+  // member fails and returns within one batch, that list does not show the failure.
   subscription.add(
     node.member$.subscribe(({ kind, members }) => {
       if (kind === 'member-join' || kind === 'member-update') return;

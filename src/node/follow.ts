@@ -16,7 +16,10 @@ export type Follower<Peer> = ((peer: Peer, signal: AbortSignal) => unknown) | Pe
 export interface PeerHandler<Peer> {
   /** Called for each peer. See {@link Follower} for when `signal` is aborted, and when the call is retried. */
   join(peer: Peer, signal: AbortSignal): unknown;
-  /** Called when a peer goes away, unless `join` threw. If the peer comes back, its next `join` waits for `leave`. */
+  /**
+   * Called when a peer goes away, unless `join` threw. If the peer comes back, `join` is called again only after
+   * `leave` has finished.
+   */
   leave(peer: Peer): unknown;
 }
 
@@ -36,12 +39,12 @@ export interface Following<Peer> extends AsyncDisposable {
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** The run time after which a call of the user's function counts as healthy. Such a call resets the back-off. */
+/** If the user's function runs for at least this long before it fails, the back-off starts from the beginning. */
 const workedAfterMs = 10_000;
 
 /**
- * The number of failures in a row at which the first warning is logged. A few failures are normal: a peer that shuts
- * down closes its connections before the cluster learns that it has left.
+ * The first warning is logged after this many consecutive failures. A few failures are normal: a peer that shuts down
+ * closes its connections before the cluster learns that the peer has left.
  */
 const firstWarnedFailure = 3;
 const warnEveryFailures = 60;
@@ -51,7 +54,7 @@ interface Run<Peer> {
   peer: Peer;
   readonly location: string;
   failures: number;
-  /** The latest call of the user's function, even if finished. `undefined` while a call or a retry is pending. */
+  /** The latest call, running or finished. `undefined` before the first call, and from a failure until the retry. */
   call: { readonly peer: Peer; readonly controller: AbortController } | undefined;
   retry: NodeJS.Timeout | undefined;
 }
@@ -82,7 +85,7 @@ export class Followers<Peer> implements Following<Peer> {
     else signal.addEventListener('abort', cleanUp);
   }
 
-  /** Calls the user's function for a new peer. If a known peer has a new `location`, aborts and repeats the call. */
+  /** Calls the user's function for a new peer. A known peer with a new `location` is removed and added again. */
   present(key: string, location: string, peer: Peer): void {
     if (this.#stopped.signal.aborted) return;
     const known = this.#runs.get(key);

@@ -11,7 +11,7 @@ const sendingMax = 32;
 /** Calls the delegate `reconnectTimeoutMs` for each member that fails or leaves, until the node shuts down. */
 export function keepGoneMembers(parts: NodeParts): void {
   const { view, lifecycle } = parts.projection;
-  /** The names of the members for which the delegate has yet to be called. */
+  /** The names of the members that are waiting for a call of the delegate. */
   const pending = new Set<string>();
   let sending = 0;
   const send = async (name: string, forMs: number): Promise<void> => {
@@ -42,8 +42,8 @@ export function keepGoneMembers(parts: NodeParts): void {
 }
 
 /**
- * Asks the delegate `reconnectTimeoutMs` how long to keep a member that has failed or left. Even a result that equals
- * the default is returned, because the engine may still hold a different value from an earlier call.
+ * Asks the delegate `reconnectTimeoutMs` how long to keep a member that has failed or left. Returns the result even if
+ * it equals the default, because the engine may still hold a different value from an earlier call.
  */
 function keepMs({ options }: NodeParts, member: Member | undefined): number | undefined {
   if (member?.memberState !== 'failed' && member?.memberState !== 'left') return undefined;

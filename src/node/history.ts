@@ -12,7 +12,7 @@ import { optionError, refuseUnknown } from './option-values.ts';
 export interface HistoryOptions {
   /** Selects only the changes of the node with this name. */
   readonly name?: string | undefined;
-  /** Selects only the changes from this time on: a `Date`, or Unix milliseconds. */
+  /** Selects only the changes at or after this time: a `Date`, or Unix milliseconds. */
   readonly since?: Date | number | undefined;
   /** Selects only the changes of these kinds. */
   readonly kinds?: readonly FactKind[] | undefined;

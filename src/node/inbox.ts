@@ -13,7 +13,7 @@ import { shownRecord } from '../streams/json.ts';
 import type { UserEvent } from '../streams/user-events.ts';
 import type { NodeLogger } from './logger.ts';
 
-/** A message that was not delivered because it is invalid, as `invalid$` emits it. */
+/** The value that `invalid$` emits: a message that was not delivered because it is invalid. */
 export interface InvalidMessage {
   readonly kind: 'user-event' | 'query' | 'query-response';
   readonly name: string;

@@ -17,9 +17,11 @@ import type { RequestTally } from './request-tally.ts';
 import type { Runtime } from '../workers/runtime.ts';
 
 /**
- * The streams from the engine to the service registry. They keep the engine's order: a value arrives after all earlier
- * membership changes, and before the reply to the command that caused it. While the worker thread restarts, nothing is
- * emitted, and earlier values stay valid. All streams complete at shutdown.
+ * The streams from the engine to the service registry. The streams keep the engine's order: each value arrives after
+ * all earlier membership changes. If a command caused the value, the value arrives before the command's reply.
+ *
+ * While the worker thread restarts, nothing is emitted, and earlier values stay valid. All streams complete at
+ * shutdown.
  */
 export interface RegistryFeed {
   /** Emits the name of each member that changed. It emits before the node's public `member$` and `suspicion$`. */
@@ -31,7 +33,7 @@ export interface RegistryFeed {
   readonly paused$: Observable<{ readonly forMs: number; readonly at: number }>;
   /** Emits when the worker thread has restarted. The new thread has no registered services. */
   readonly restored$: Observable<void>;
-  /** Runs a health check that the user wrote as a function. While `runCheck` is unset, these checks report critical. */
+  /** Runs a health check that the user wrote as a function. If `runCheck` is unset, such a check is critical. */
   runCheck: ((run: CheckRun) => Promise<CheckRunResult>) | undefined;
 }
 
@@ -57,7 +59,8 @@ export interface NodeInternals {
   readonly commands: Commander;
   /**
    * The runtime's methods that the registry may call. Calls of `openCatalogue` and `registrar` keep the process alive,
-   * and reject if the node shuts down. `ref` keeps the process alive until `unref`, even after `node.unref()`.
+   * and reject if the node shuts down. `runtime.ref()` keeps the process alive until `runtime.unref()` is called, even
+   * if the user has called `node.unref()`.
    */
   readonly runtime: Pick<
     Runtime,
@@ -81,7 +84,7 @@ export interface NodeInternals {
   openRegistry?: unknown;
   /** The request counters of the node's HTTP and DNS servers. */
   readonly requests: RequestTally;
-  /** The metrics of the node, stored here so that everything that reads them shares one instance. */
+  /** The metrics of the node. They are stored here so that all readers share one instance. */
   metrics?: unknown;
   /** The handler of the RPC command `folkmoot-doctor`. The RPC server stores it here. */
   doctor?: unknown;
@@ -91,8 +94,9 @@ export interface NodeInternals {
 const here = import.meta.url as string | undefined;
 
 /**
- * The folder in which this package is installed. If a program has two copies of the package, the folder tells them
- * apart. A module-level variable cannot do that, because each entry point has its own modules.
+ * The folder in which this package is installed. If a program has two copies of the package, the folder identifies each
+ * copy. A module-level variable cannot identify a copy, because each entry point of the package has its own modules,
+ * and so would have its own variable.
  */
 const home = here?.replace(/\/(?:dist|src)\/.*$/, '') ?? '';
 

@@ -1,4 +1,4 @@
-/** Reports for users about the addresses that were tried by `join` or by the search for seeds. */
+/** The types that tell users which addresses `join` or the search for seeds has tried, and with what result. */
 
 import type { ExchangeFailure } from '../core/input.ts';
 import type { Address } from '../model/address.ts';

@@ -81,7 +81,7 @@ function demandSuccess(report: KeyReport): void {
   throw new FolkmootError('ERR_KEYS', message, { ...report });
 }
 
-/** Maximum number of member names in an error message. The error's `details` list all the names. */
+/** Maximum number of member names in an error message. The full list of names is in the error's `details`. */
 const namesShownMax = 5;
 
 function reasons({ messages, truncated }: KeyReport): string {

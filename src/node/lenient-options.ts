@@ -1,4 +1,7 @@
-/** Checks options leniently. `process.on('SIGTERM', node.leave)` must work, though it passes a string as options. */
+/**
+ * Checks options leniently, so that the node's methods work as event handlers. For example,
+ * `process.on('SIGTERM', node.leave.bind(node))` passes the string 'SIGTERM' as the options.
+ */
 
 import { refuseMistyped } from '../model/known-options.ts';
 import type { NodeLogger } from './logger.ts';

@@ -27,7 +27,7 @@ export function standardError({ destination }: typeof Pino): Pino.DestinationStr
   return stream;
 }
 
-/** Writes warnings and errors as JSON lines to standard error. pino is loaded lazily, as most nodes never log. */
+/** Writes warnings and errors as JSON lines to standard error. Loads pino lazily, because most nodes never log. */
 export function defaultLogger(): NodeLogger {
   let logger: NodeLogger | undefined;
   const at = (level: 'warn' | 'error') => (fields: object, text: string) => {
@@ -66,8 +66,8 @@ function withErrors(_key: string, value: unknown): unknown {
 }
 
 /**
- * Returns the given logger, the default logger for `undefined`, or a silent one for `false`. Throws `ERR_OPTION` for
- * any other value.
+ * Returns the given logger. Returns the default logger if `logger` is `undefined`, and a silent logger if `logger` is
+ * `false`. Throws `ERR_OPTION` if `logger` is invalid.
  */
 export function resolveLogger(logger: NodeLogger | false | undefined): NodeLogger {
   if (logger === undefined) return defaultLogger();

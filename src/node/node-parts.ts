@@ -1,4 +1,4 @@
-/** The components of a running node, which the implementations of its methods share. */
+/** The components of a running node. The node's methods share these components. */
 
 import type { Runtime } from '../workers/runtime.ts';
 import type { Inbox } from './inbox.ts';

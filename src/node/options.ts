@@ -108,9 +108,10 @@ export interface NodeOptions {
    */
   readonly keyringFile?: string | undefined;
   /**
-   * The path of a snapshot file, which lets a restarted node rejoin its cluster. The file has Serf's format. It stores
-   * the known members, and the Lamport times so that old events are not emitted again. A node that has left the cluster
-   * does not rejoin. Pass a {@link SnapshotInput} for more settings. Default: none. More: docs/SNAPSHOT.md.
+   * The path of a snapshot file, which lets a restarted node rejoin its cluster. The file has Serf's format, and stores
+   * the known members and the Lamport times. These times stop the node from emitting old events again. A node that has
+   * left the cluster does not rejoin. Pass a {@link SnapshotInput} for more settings. Default: none. More:
+   * docs/SNAPSHOT.md.
    */
   readonly snapshot?: string | SnapshotInput | undefined;
   /**
@@ -130,13 +131,14 @@ export interface NodeOptions {
    */
   readonly label?: string | undefined;
   /**
-   * Whether messages must be encrypted, given as `{ incoming, outgoing }`. Use `false` while you add a key to a running
-   * cluster. Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
+   * Whether messages must be encrypted, given as `{ incoming, outgoing }`. Set these fields to `false` while you add a
+   * key to a running cluster. Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
    */
   readonly encryptVerify?: VerifyInput | undefined;
   /**
-   * Whether messages must carry the cluster's `label`, given as `{ incoming, outgoing }`. Use `false` while you add a
-   * label to a running cluster. Default: both `true`. More: docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
+   * Whether messages must carry the cluster's `label`, given as `{ incoming, outgoing }`. Set these fields to `false`
+   * while you add a label to a running cluster. Default: both `true`. More:
+   * docs/guides/UPGRADING.md#turn-on-a-key-or-a-label.
    */
   readonly labelVerify?: VerifyInput | undefined;
   /**
@@ -179,14 +181,14 @@ export interface NodeOptions {
   /** Maximum number of membership changes that the journal keeps. Default 10,000. More: docs/OBSERVING.md. */
   readonly journalEntriesMax?: number | undefined;
   /**
-   * Records the latest inputs of the protocol, so that you can replay them: `true`, or `{ inputsMax, bytesMax }`. This
+   * Records the latest inputs of the protocol for a replay, if set to `true` or `{ inputsMax, bytesMax }`. Recording
    * costs up to `bytesMax` of memory, and a few microseconds per input. Default: off. More:
    * docs/OBSERVING.md#the-flight-recorder.
    */
   readonly recorder?: RecorderInput | undefined;
   /**
-   * A pino logger, or `false` for no logging. Any object with the methods `debug`, `info`, `warn` and `error` works;
-   * each gets an object of fields and a message. Default: warnings and errors, as JSON on standard error.
+   * A pino logger, or `false` for no logging. Any object with the methods `debug`, `info`, `warn` and `error` works.
+   * Each method receives an object of fields and a message. Default: warnings and errors, as JSON on standard error.
    */
   readonly logger?: NodeLogger | false | undefined;
 }
@@ -279,7 +281,7 @@ function resolveConsul({ consul, label }: NodeOptions, name: string): ConsulMemb
   return parseConsul(consul, name);
 }
 
-/** The default size from which messages are compressed. See docs/internals/adr/0014-packets-are-not-compressed.md. */
+/** Default minimum message size for compression. See docs/internals/adr/0014-packets-are-not-compressed.md. */
 export const compressedBytesMinDefault = 64 * 1024;
 
 function compressedBytesMinOf(compression: boolean | undefined): number {

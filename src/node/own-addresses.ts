@@ -1,4 +1,4 @@
-/** Recognises this node's own addresses, so that a join skips them. A seed list may then include the node itself. */
+/** Recognises this node's own addresses, so that a join skips them. It is thus safe to list a node as its own seed. */
 
 import { networkInterfaces } from 'node:os';
 

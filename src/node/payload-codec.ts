@@ -45,7 +45,7 @@ export interface ResolvedCodec<In, Out = In> {
 
 const toUtf8 = new TextEncoder();
 
-/** The payload of an event or query that has no definition: bytes, a UTF-8 string, or `undefined` for none. */
+/** The payload type for events and queries without a definition: bytes, a UTF-8 string, or `undefined` (empty). */
 export type PayloadInput = Uint8Array | string | undefined;
 
 /** Converts a {@link PayloadInput} to bytes. Throws `ERR_OPTION` for any other value. */
@@ -78,8 +78,8 @@ export function resolveCodec<In, Out>(payloads: Payloads<In, Out>): ResolvedCode
 }
 
 /**
- * Encodes an outgoing payload, and tests that it can be decoded again. This way the sender gets the error, instead of
- * every receiver.
+ * Encodes an outgoing payload, and tests that the payload can be decoded again. Without this test, an invalid payload
+ * would cause an error on every receiver, and no error on the sender.
  *
  * @throws FolkmootError `ERR_OPTION`, with the codec's error as its cause.
  */

@@ -1,4 +1,4 @@
-/** Parses the option `recorder`. It turns on the flight recorder, which keeps the engine's inputs for a replay. */
+/** Parses the option `recorder`, which turns on the flight recorder. The recorder keeps engine inputs for a replay. */
 
 import { recorderDefaults } from '../diagnostics/recorder/bounds.ts';
 import type { RecorderBounds } from '../diagnostics/recorder/bounds.ts';

@@ -94,7 +94,8 @@ export class AskedQuery<T> implements RunningQuery<T> {
   /** Stores the id that the engine has given to this query. */
   numbered(id: number): void {
     this.#id = id;
-    // If the query has ended already, tell the engine. The microtask lets the query itself reach the engine first.
+    // If the query has already ended, tell the engine to end it too. The runtime sends the query to the engine only
+    // after this method returns. The microtask ensures that `endQuery` is sent after the query.
     if (this.#hasEnded) queueMicrotask(() => this.#options.endQuery(id));
   }
 

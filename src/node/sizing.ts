@@ -1,6 +1,6 @@
 /**
- * Estimates the resources that a member uses in an idle cluster, for docs/COSTS.md and `folkmoot doctor`. `npm run
- * stress -- sizing` checks the factors in this file against real processes.
+ * Estimates the resources that a member uses in an idle cluster. docs/COSTS.md and `folkmoot doctor` use the estimates.
+ * `npm run stress -- sizing` compares the constants in this file with measurements of real processes.
  */
 
 import type { ProtocolTiming } from '../core/options.ts';
@@ -20,7 +20,10 @@ export interface RestingCost {
   readonly bytesPerSecond: number;
 }
 
-/** The cost of one run of each periodic task. Each cost also covers replying once to another member's run. */
+/**
+ * The cost of one run of each periodic task. Other members run the same tasks, so each cost includes one reply to
+ * another member.
+ */
 const probe = { bytes: 240, cpuMs: 1.9 };
 const gossipInterval = { bytes: 28, cpuMs: 0.15 };
 const pushPullPerMember = { bytes: 240, cpuMs: 0.03 };

@@ -12,7 +12,8 @@ export interface SnapshotInput {
   /** The path of the file, which is created if it does not exist. Each node needs its own file. */
   readonly path: string;
   /**
-   * Whether to rejoin the cluster and keep the Lamport times even after a graceful leave. Default `false`, as in Serf.
+   * Whether a node that has left gracefully still rejoins the cluster and keeps its Lamport times when it restarts.
+   * Default `false`, as in Serf.
    */
   readonly rejoinAfterLeave?: boolean | undefined;
   /**
@@ -38,7 +39,7 @@ export function parseSnapshot(input: unknown): SnapshotSettings {
   };
 }
 
-/** Validates the path, and makes it absolute. A restarted worker thread then opens the same file after a `chdir`. */
+/** Validates the path. Makes it absolute, so that a restarted worker thread finds the file even after a `chdir`. */
 function parsePath(path: unknown): string {
   if (typeof path === 'string' && path !== '' && !path.includes('\0')) return resolve(path);
   throw optionError('snapshot.path', path, 'Give the path of a file.');

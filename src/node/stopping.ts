@@ -12,12 +12,13 @@ export type BeforeLeave = (deadline: AbortSignal) => Promise<void>;
 /** The default `timeoutMs` of `stop`. It is below the 30 s after which Kubernetes kills a terminating pod. */
 export const stopTimeoutMsDefault = 25_000;
 
-/** Maximum part of `stop`'s timeout that is reserved for leaving the cluster, so that slow tasks cannot use it up. */
+/** Maximum time that `stop` reserves for leaving the cluster, in case the `beforeLeave` tasks are slow. */
 const leaveReserveMsMax = 1_000;
 
 /** Validates the options of `stop`, and returns the timeout. Throws `ERR_OPTION`. */
 export function stopTimeoutOf(options: { readonly timeoutMs?: number | undefined }): number {
-  // Refuse only typos, not all unknown options. If `stop` is a signal handler, `options` is the signal's name.
+  // Refuse only typos, not all unknown options. A program may use `node.stop.bind(node)` as a signal handler. Then
+  // `options` is a string such as 'SIGTERM', and `stop` must still work.
   refuseMistyped(options, ['timeoutMs'], 'stop');
   const timeoutMs = options.timeoutMs ?? stopTimeoutMsDefault;
   return parseInteger('timeoutMs', timeoutMs, { min: 0, max: timerMsMax });

@@ -13,7 +13,7 @@ import { optionError } from './option-values.ts';
 export interface VerifyInput {
   /** Whether incoming messages must be encrypted (`encryptVerify`) or labelled (`labelVerify`). Default `true`. */
   readonly incoming?: boolean | undefined;
-  /** Whether to encrypt or label outgoing messages. Default `true`. To set `false`, also set `incoming: false`. */
+  /** Whether to encrypt or label outgoing messages. Default `true`. `outgoing: false` needs `incoming: false`. */
   readonly outgoing?: boolean | undefined;
 }
 
@@ -26,7 +26,8 @@ export function parseStages(
 ): Stages {
   const keyStage = stageOf('encryptVerify', options.encryptVerify);
   const labelStage = stageOf('labelVerify', options.labelVerify);
-  // As in Consul, ignore these options until a key or a label is set. Operators can then deploy the options earlier.
+  // As in Consul, ignore these options until a key or a label is set. Operators can therefore deploy the options first,
+  // and the key or label later.
   return {
     ...(keyStage !== undefined && keys.length > 0 && { keyStage }),
     ...(labelStage !== undefined && label !== '' && { labelStage }),

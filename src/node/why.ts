@@ -1,4 +1,4 @@
-/** The result of `node.why(name)`: the reasons for a member's status, as data that can be converted to a string. */
+/** The result of `node.why(name)`: the reasons for a member's status. They are available as data and as text. */
 
 import { processNow } from '../system/process-now.ts';
 import { reasonsFor } from '../diagnostics/journal/explanation.ts';
@@ -28,7 +28,7 @@ export class Explanation implements Reasons {
     this.journalSince = reasons.journalSince;
   }
 
-  /** Formats the reasons in English, one step per line. Each line says how long before `now` (Unix ms) it happened. */
+  /** Formats the reasons in English, one step per line. Each line shows the step's age at `now` (Unix ms). */
   explain(now: number = processNow()): string {
     return explanationText(this, now);
   }

@@ -1,4 +1,4 @@
-/** Tracks the addresses of the live members. Reports a mass failure, after which the seeds are looked up again. */
+/** Tracks the addresses of the live members. Reports when many members fail, which triggers an early seed look-up. */
 
 import type { Observable, Subscription } from 'rxjs';
 
@@ -7,7 +7,7 @@ import type { Member } from '../../model/member.ts';
 import type { StatusChange } from '../../model/status-change.ts';
 import { isLive } from '../../model/status-change.ts';
 
-/** The fraction of failed members at which the node suspects a partition. It then looks up the seeds sooner. */
+/** When this fraction of the members has failed, the node suspects a partition, and looks up the seeds sooner. */
 const lostShare = 0.25;
 
 export interface MemberSource {
@@ -33,7 +33,8 @@ export class LiveMembers {
       this.#addresses = undefined;
       if (isLive(from) === isLive(to)) return;
       this.#count += isLive(to) ? 1 : -1;
-      // Let each join offset one failure. Otherwise a rolling deployment would look like a network partition.
+      // Each join subtracts one from the count of failures. Otherwise the failures during a rolling deployment would
+      // accumulate, and would look like a network partition.
       if (to === 'failed') this.#failed += 1;
       else if (isLive(to)) this.#failed = Math.max(0, this.#failed - 1);
       const isMany = this.#failed >= lostShare * (this.#count + this.#failed);

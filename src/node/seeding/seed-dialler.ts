@@ -20,17 +20,17 @@ export interface Candidate extends ResolvedTarget {
 }
 
 export interface DiallerSetting {
-  /** How long to wait for an answer before the next wave (batch) of seeds is dialled. */
+  /** How long the dialler waits for a seed to answer before it starts the next wave (batch) of dials. */
   readonly waveMs: number;
-  /** Called when a dial has ended, and after each delayed batch of dials has started. */
+  /** Called when a dial has ended. Also called when the timer has started the next wave of dials. */
   readonly changed: () => void;
 }
 
 const firstWave = 2;
 
 /**
- * The factor by which each wave (batch) of dials is larger than the previous wave. A large factor keeps the number of
- * waves small, which leaves each wave more time to wait for an answer.
+ * The growth factor of the waves (batches) of dials. With a large factor, the dialler needs only a few waves to reach
+ * all seeds. The dialler can therefore wait longer for an answer after each wave.
  */
 const growth = 4;
 
@@ -45,7 +45,7 @@ export class SeedDialler {
     this.#setting = setting;
   }
 
-  /** Whether some seed has not been dialled yet and is waiting in the queue. */
+  /** Whether the queue holds a seed that is waiting for its first dial. */
   get hasNewWaiting(): boolean {
     return hasNew(this.#waiting);
   }

@@ -22,7 +22,7 @@ const alone = { firstMs: 20, maxMs: 10_000 };
 const clusterFirstMsMin = 100;
 const clusterFirstMsPerMember = 10;
 
-/** The delay until the next look-up of the seeds. With `Infinity`, look-ups pause until the node is alone again. */
+/** The delay until the next seed look-up. The result `Infinity` pauses look-ups until the node is alone again. */
 export function nextLookUpMs({ lookUps, members, intervalMs }: Situation, random: Random): number {
   if (members <= 1) {
     const maxMs = Math.min(alone.maxMs, intervalMs === 0 ? Infinity : intervalMs / 2);
@@ -30,7 +30,7 @@ export function nextLookUpMs({ lookUps, members, intervalMs }: Situation, random
   }
   if (intervalMs === 0) return Infinity;
   const firstMs = Math.max(clusterFirstMsMin, clusterFirstMsPerMember * members);
-  // The back-off has reached `seedIntervalMs`. Add only positive jitter, so that the delay never falls below it.
+  // The back-off has reached `intervalMs`. Add only positive jitter, so that the delay is at least `intervalMs`.
   if (firstMs * 2 ** (lookUps - 1) >= intervalMs) return intervalMs * (1 + random() / 4);
   return backOffMs(lookUps, { firstMs, maxMs: intervalMs }, random);
 }

@@ -6,7 +6,7 @@ import type { FailedAddress, SeedStats } from '../api.ts';
 import { describeFailure, unknownAddress } from '../join.ts';
 import type { NodeLogger } from '../logger.ts';
 
-/** Maximum number of addresses, and of failures, that `stats()` and the log show for one source of seeds. */
+/** Maximum number of addresses that `stats()` and the log show per seed source. Failures have the same limit. */
 export const seedsShownMax = 16;
 
 type Reason = FailedAddress['reason'];
@@ -21,7 +21,9 @@ const refusals: ReadonlySet<Reason> = new Set([
   'vetoed',
 ]);
 
-/** The join failures that leave it unclear whether a cluster exists. Even a proxy with no backend causes them. */
+/**
+ * The join failures that do not show whether a cluster exists. For example, the address may be a proxy with no backend.
+ */
 const doubts: ReadonlySet<Reason> = new Set(['closed', 'unreadable', 'overload']);
 
 export class SeedRecord {
@@ -32,7 +34,7 @@ export class SeedRecord {
   #unknown: readonly FailedAddress[] = [];
   #error: string | undefined;
   #isAnswerInDoubt = false;
-  /** The latest join failure for each seed address. Addresses that the source stops returning are removed. */
+  /** The latest join failure for each seed address. An entry is removed when the source no longer lists it. */
   readonly #failures = new Map<string, FailedAddress>();
   #logged: string | undefined;
 
@@ -58,7 +60,7 @@ export class SeedRecord {
     return this.#reasons.some((reason) => refusals.has(reason));
   }
 
-  /** Whether a look-up or a dial failed in a way that leaves it unclear whether a cluster exists. */
+  /** `true` if a look-up or a dial failed, and the failure does not show whether a cluster exists. */
   get isInDoubt(): boolean {
     return this.#isAnswerInDoubt || this.#reasons.some((reason) => doubts.has(reason));
   }

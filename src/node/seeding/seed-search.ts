@@ -1,4 +1,4 @@
-/** Looks up one seed source repeatedly. Addresses that do not belong to a live member are passed to the dialler. */
+/** Asks one seed source for addresses repeatedly. Passes them to the dialler, except the addresses of live members. */
 
 import type { JoinTarget } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -28,7 +28,7 @@ export interface SearchSetting {
     target: JoinTarget,
     isByName: boolean,
   ) => Promise<Extract<CommandValue, { kind: 'join' }>>;
-  /** Whether to skip the look-up. This is the case if processes share the node, and another process does look-ups. */
+  /** Whether to skip the look-up, because the node is shared and another process looks up the seeds. */
   readonly isLeftToOthers: () => boolean;
   /** Called after a successful join at the address `target`. `source` is the seed source that gave the address. */
   readonly joined: (source: string, target: JoinTarget) => void;
@@ -62,8 +62,9 @@ export class SeedSearch {
 
   /** Whether a cluster at one of these seed addresses has refused to let this node join. */
   get isRefused(): boolean {
-    // An address from the snapshot (`isByName`) may belong to another cluster by now. So ignore refusals from such an
-    // address, such as a wrong key. The exception is `name-taken`: a member already uses this node's name.
+    // An address from the snapshot (`isByName`) may belong to another cluster by now. That cluster would refuse this
+    // node, for example because the keys differ. So for these addresses, only the refusal `name-taken` counts. It means
+    // that a member already uses this node's name.
     return this.#finder.isByName ? this.record.hasFailed('name-taken') : this.record.isRefused;
   }
 
@@ -109,7 +110,7 @@ export class SeedSearch {
     } catch (cause) {
       error = errorMessage(cause);
     }
-    // Cancel the DNS query for the other IP family, which may still be running.
+    // Cancel any DNS query that is still running, such as the IPv6 query after the IPv4 query has answered.
     asking.abort();
     this.#asking = undefined;
     if (this.#isClosed) return;
@@ -157,7 +158,8 @@ export class SeedSearch {
     if (this.#isClosed || live.addresses.has(address)) return false;
     if (live.isAlone) return true;
     if (this.#aliases < aliasesPerLookUpMax) return this.#dials < dialsPerLookUpMax;
-    // Skip this address. This source has returned several aliases of known members, so this is probably one more.
+    // Skip the address, because it is probably an alias: a second address of a known member. The seed source has
+    // already returned several aliases.
     this.#tried.add(address);
     return false;
   }

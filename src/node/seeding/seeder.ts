@@ -34,7 +34,7 @@ export class Seeder implements NodeSeeder {
   /** The function that marks the node as ready. The field becomes `undefined` once the function has been called. */
   #release: (() => void) | undefined;
   #startedAt = 0;
-  /** When the search last made progress. Progress is the first dial of a seed, or the first successful join. */
+  /** When the search last made progress: the node dialled a new seed, or completed its first successful join. */
   #progressedAt = 0;
   #hasJoined = false;
   #timer: NodeJS.Timeout | undefined;
@@ -121,9 +121,10 @@ export class Seeder implements NodeSeeder {
       dialler: new SeedDialler({ waveMs, changed: () => this.#consider() }),
       log: options.logger,
       ownAddresses: () => ownAddresses(runtime, options.host.interfaces),
-      // Use `runtime.command`, not `commands.run`, which would keep the process alive even after `node.unref()`.
+      // Use `runtime.command` here. `commands.run` would keep the process alive even after `node.unref()`.
       join: async (target, isByName) => {
-        // Never ignore old events when rejoining from the snapshot (`isByName`). The node must catch up on them.
+        // A node that rejoins from the snapshot (`isByName`) must receive the events that it missed. So `ignoreOld`
+        // does not apply to such a join.
         const ignoreOld = options.seeding.ignoreOld && !isByName && this.#stage.value !== 'met';
         const value = await runtime.command({
           kind: 'join',
@@ -152,7 +153,10 @@ export class Seeder implements NodeSeeder {
     this.#joined.next(source);
   }
 
-  /** Updates the stage of the search. Marks the node as ready once it has joined a cluster, or if no seed answers. */
+  /**
+   * Updates the stage of the search. Marks the node as ready when the node has joined a cluster. If no seed answers,
+   * the node counts as the first member of a new cluster. In both cases, readiness also needs `minMembers` members.
+   */
   #consider(): void {
     if (this.#setting === undefined || this.#isClosed) return;
     const { live, dialler } = this.#setting;
@@ -185,7 +189,8 @@ export class Seeder implements NodeSeeder {
     const { runtime, consul, logger } = this.#parts.options;
     const dynamic = sources.filter(({ isDynamic }) => isDynamic).map(({ name }) => name);
     if (dynamic.length === 0 || runtime.label !== '' || runtime.keys.length > 0) return;
-    // No warning is needed in a Consul cluster, because the node already refuses nodes of other datacenters.
+    // The warning is about an accidental merge with another cluster. A node in a Consul cluster needs no warning,
+    // because it refuses nodes of other datacenters.
     if (consul !== undefined) return;
     logger.warn(
       { sources: dynamic },

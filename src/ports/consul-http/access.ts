@@ -50,7 +50,7 @@ export interface Refusal {
   readonly text: string;
 }
 
-/** Caches the last allowed `Host` header, because most clients send the same header with every request. */
+/** Caches the most recent `Host` header that was allowed. Most clients send the same header with every request. */
 const allowedLast = new WeakMap<Access, string>();
 
 type Asking = Pick<IncomingMessage, 'headers' | 'method' | 'url'>;
@@ -61,7 +61,8 @@ export function refusalOf(request: Asking, access: Access): Refusal | undefined 
   const { readToken, writeToken } = access;
   const given = tokenOf(request);
   // Check the host name to prevent DNS rebinding. In that attack, a web page points its host name at this machine, and
-  // sends requests from a visitor's browser. The page has no token, so a request with a valid token may use any name.
+  // sends requests from a visitor's browser. The page does not know a token. So a request with a valid token is not
+  // such an attack, and may use any host name.
   const { host = '' } = headers;
   if (!isKnownHost(host, access) && !isAmong(given, [readToken, writeToken])) {
     const text = `The host name ${hostOf(host)} is not among those that may be used here without a token (http_hosts)`;

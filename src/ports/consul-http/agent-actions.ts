@@ -13,6 +13,6 @@ export interface AgentActions {
   reload(): Promise<void>;
   /** Replaces option names in an error message with the agent's configuration keys. */
   reword?(text: string): string;
-  /** Ends the agent, once it has left the cluster. */
+  /** Ends the agent. Called after the node has left the cluster. */
   end(): void;
 }

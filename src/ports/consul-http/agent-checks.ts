@@ -83,6 +83,7 @@ async function report(
     throw new ConsulError(500, `CheckID ${JSON.stringify(id)} does not have associated TTL`);
   }
   await said(() => registration.report(name, status, output));
-  // Wake the blocking queries if the check's output has changed. Outputs are not gossiped, so nothing else does this.
+  // Wake the blocking queries if the check's output has changed. Outputs are not gossiped, so a new output causes no
+  // catalogue change that would wake the queries.
   if (outputOf() !== before) cluster.ownChanged(registration, keysOfHealth);
 }

@@ -1,4 +1,4 @@
-/** The endpoints `agent/health/service/…`, which report the health of a local service by their status code. */
+/** The endpoints `agent/health/service/…`. Their HTTP status code shows the health of a local service. */
 
 import { nameKey } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';

@@ -1,4 +1,4 @@
-/** Filters and sorts the list in a response, as the query parameters `filter` and `near` request. */
+/** Filters and sorts the list in a response, according to the query parameters `filter` and `near`. */
 
 import { nearestFirst } from '../../coordinates/proximity.ts';
 import type { ConsulCluster } from './cluster.ts';
