@@ -11,8 +11,8 @@ import { ConsulError } from './consul-request.ts';
 export type Fields = ReadonlyMap<string, unknown>;
 
 /**
- * Parses a JSON body in any Unicode encoding. The body is often a file that the user's editor has saved, as with `curl
- * --data-binary @web.json`.
+ * Parses a JSON body in any Unicode encoding. Users often send a file, as with `curl --data-binary @web.json`, and
+ * their editor may have saved that file in an encoding other than UTF-8.
  *
  * @throws ConsulError 400
  */
@@ -31,8 +31,8 @@ export function fieldName(key: string): string {
 }
 
 /**
- * Returns the fields of an object, and refuses fields that are not in `known`. An empty field is ignored even if it is
- * unknown, because many client libraries send every field of their Consul version.
+ * Returns the fields of an object, and refuses fields that are not in `known`. Empty fields are ignored, even unknown
+ * ones. Many client libraries send every field that their Consul version has, and leave the unused fields empty.
  */
 export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   if (!isObject(value)) {

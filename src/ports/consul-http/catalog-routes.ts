@@ -26,7 +26,7 @@ export const catalogRoutes: Routes<ReadRoute> = {
     // With `?node-meta`, wake on every change, because the response then depends on where each service runs.
     key: query.has('node-meta') ? 'all' : 'services',
     read: () => {
-      // List the service `consul`, because some clients expect it. In Consul, it stands for the Consul servers.
+      // List the service `consul`, because some clients expect it. In Consul, that service lists the Consul servers.
       const hasServers = cluster.members.some(({ tags }) => hasMeta(tags, query));
       const tagsByName = new Map<string, Set<string>>(hasServers ? [['consul', new Set()]] : []);
       for (const { service, tags } of cluster.allInstances().filter(isIn(cluster, query))) {

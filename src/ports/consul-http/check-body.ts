@@ -62,7 +62,7 @@ const checkFields: readonly string[] = [
   // Accept but ignore the next two fields. They apply only to check types that Folkmoot does not support.
   'Shell',
   'H2PingUseTLS',
-  // These fields are ignored, because Folkmoot has no ACLs and only one namespace.
+  // `Token` is ignored, because Folkmoot has no ACLs. `Namespace` and `Partition` must be empty or `default`.
   'Token',
   'Namespace',
   'Partition',
@@ -82,7 +82,7 @@ const consulHeaders = { 'User-Agent': 'Consul Health Check', Accept: 'text/plain
  * Converts a check definition from Consul's format to the registry's. The definition comes from `agent/check/register`
  * or a configuration file. The returned `serviceId` is `''` for a node-level check.
  *
- * @throws ConsulError 400, with the message that Consul gives for the same mistake, if any.
+ * @throws ConsulError 400. If Consul has a message for the same mistake, the error uses that message.
  */
 export function checkOfDefinition(
   value: unknown,
@@ -102,7 +102,7 @@ export function checkOfDefinition(
 /**
  * Converts the checks in a service definition, and skips empty checks. If two have the same id, the last one wins.
  *
- * @throws ConsulError 400, with the message that Consul gives for the same mistake, if any.
+ * @throws ConsulError 400. If Consul has a message for the same mistake, the error uses that message.
  */
 export function checksOfService(
   values: readonly unknown[],

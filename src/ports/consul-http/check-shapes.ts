@@ -11,7 +11,7 @@ export type HealthCheck = ReturnType<typeof checkShape>;
 /**
  * The checks of a node: `serfHealth`, which shows whether the node is alive, plus {@link nodeRecordChecks}.
  *
- * @param isKept If `true`, a failed member is shown as passing. Used while the registry still lists its services.
+ * @param isKept Whether the registry still lists the services of a failed member. If so, `serfHealth` is `passing`.
  */
 export function nodeChecks(
   member: Member,
@@ -63,7 +63,7 @@ export function serviceChecks(
 
 const out = { status: 'critical', type: 'maintenance' } as const;
 
-/** Converts a check to Consul's format. The output is empty for other nodes' checks, because it is not gossiped. */
+/** Converts a check to Consul's format. Outputs are not gossiped, so a check of another node has an empty output. */
 function shown(check: CheckSummary, instance: ServiceInstance, { own }: ShapeContext): Check {
   const { name, status, id = name, title, notes = '', kind = '' } = check;
   const last = own.outputOf(instance, name);
@@ -85,7 +85,10 @@ function titleOf(check: string, { id, service }: ServiceInstance): string {
   return isUnnamed ? `Service '${service}' check` : check;
 }
 
-/** Why an instance is out of service. `undefined` if it is in service, or if its node's maintenance is the cause. */
+/**
+ * Why an instance is out of service. Returns `undefined` if the instance is in service. Also returns `undefined` if the
+ * only cause is that the whole node is in maintenance mode.
+ */
 function maintenanceReason(instance: ServiceInstance, context: ShapeContext): string | undefined {
   const { mode, node, maintenanceReason: reason } = instance;
   if (mode === 'serving') return undefined;

@@ -23,7 +23,7 @@ export interface ServerSetting {
 /** The listen backlog. It is large, because all clients reconnect at once after a restart. The OS may cap it. */
 const backlog = 4_096;
 
-/** Maximum number of excess connections that get a 429 response. Any further connection is closed at once. */
+/** Maximum number of connections beyond `connectionsMax` that get a 429 response. Any more are closed at once. */
 const surplusMax = 100;
 
 export class ConsulHttpServer implements AsyncDisposable {
@@ -55,8 +55,8 @@ export class ConsulHttpServer implements AsyncDisposable {
       headersTimeout: headerMsMax,
       requestTimeout: requestMsMax,
       handshakeTimeout: headerMsMax,
-      // How often Node.js checks `headersTimeout` and `requestTimeout`. Many blocking queries do not slow this check,
-      // because Node.js skips requests that were fully received.
+      // How often Node.js checks `headersTimeout` and `requestTimeout`. The check stays fast even with many blocking
+      // queries, because Node.js skips requests that were fully received.
       connectionsCheckingInterval: 1_000,
     };
     this.#server =

@@ -23,7 +23,7 @@ export interface ApiRequest {
   readonly signal: AbortSignal;
 }
 
-/** The parameters of a blocking query: it waits up to `waitMs` for the change index to exceed `after`. */
+/** The parameters of a blocking query. The query waits up to `waitMs` for an index that is higher than `after`. */
 export interface Wait {
   readonly after: number;
   readonly waitMs: number;
@@ -41,8 +41,8 @@ export function waitOf(query: URLSearchParams): Wait | undefined {
 }
 
 /**
- * The timeout of a blocking query, from `?wait=`. As in Consul, 0 selects the default, so that clients do not poll in a
- * tight loop.
+ * The timeout of a blocking query, from `?wait=`. As in Consul, 0 selects the default timeout. A real timeout of 0
+ * would make clients poll in a tight loop.
  *
  * @throws ConsulError 400
  */

@@ -6,7 +6,8 @@ import { Answer, json } from './answer.ts';
 import type { AgentRoute, ReadRoute, Routes } from './route.ts';
 
 export const coordinateRoutes: Routes<ReadRoute> = {
-  // Coordinates change all the time, so a blocking query ignores them. It wakes only when the members change.
+  // A blocking query wakes only when the members change. New coordinates do not wake the query, because coordinates
+  // change all the time.
   'coordinate/nodes': (_, __, cluster) => ({
     key: 'coordinates',
     read: async () => {

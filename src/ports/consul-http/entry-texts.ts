@@ -18,12 +18,13 @@ interface EntryText {
   /** A comma followed by the instance's JSON, so that a list can be built by concatenation. */
   readonly bytes: Buffer;
   readonly isPassing: boolean;
-  // The cached JSON is stale when `basis` or `revision` changes. The instance itself is immutable.
+  // The instance is immutable, but its JSON also contains node data and check outputs. `basis` tracks the node data,
+  // and `revision` tracks the check outputs. If either changes, the cached JSON is stale.
   readonly basis: NodeBasis;
   readonly revision: number;
 }
 
-/** The data about a node that appears in the JSON of each of its instances. */
+/** The node data that is repeated in the JSON of every instance on that node. */
 interface NodeBasis {
   readonly node: string;
   readonly member: unknown;

@@ -39,7 +39,8 @@ export function eventShape({ name, payload, time }: FiredEvent) {
 function eventId(content: string, time: LamportTime): string {
   const hash = createHash('sha256').update(content).digest();
   const first = hash.readBigUInt64BE(0);
-  // The low 20 bits distinguish events with the same Lamport time. JavaScript clients need an index below 2^53.
+  // The low 20 bits distinguish events with the same Lamport time. Only 20 bits are used, because JavaScript clients
+  // need the whole index to stay below 2^53.
   const index = ((BigInt(time) + 1n) << 20n) | (hash.readBigUInt64BE(8) >> 44n);
   hash.writeBigUInt64BE(BigInt.asUintN(64, first ^ index), 8);
   return hash.toString('hex', 0, 16).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');

@@ -35,6 +35,6 @@ async function fire(
   }
   const payload = body ?? new Uint8Array();
   const { time } = await said(() => node.emit(name, payload));
-  // `LTime` is 0, as in Consul, which responds before the event has a Lamport time.
+  // `LTime` is 0, as in Consul. Consul sends this response before it has given the event a Lamport time.
   return { ...eventShape({ name, payload, time }), LTime: 0 };
 }

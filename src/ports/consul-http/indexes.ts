@@ -11,7 +11,7 @@ import { createHash } from 'node:crypto';
 import { nameKey } from '../../model/service.ts';
 import type { Wait } from './consul-request.ts';
 
-/** The range of the hash of the agent name in each index. A larger range would push indexes beyond 2^53. */
+/** The number of possible hashes of an agent's name. It is small, because an index must stay below 2^53. */
 const agentsMax = 1_024;
 
 /** The epoch of the timestamp in each index: the start of 2020. */
@@ -55,7 +55,7 @@ export class Indexes {
     if (this.#byKey.size > keysMax) this.#forget();
   }
 
-  /** Drops the older half of the keys. From then on, they all report the highest dropped index (`#others`). */
+  /** Drops the older half of the keys. `#others` becomes the highest dropped index, so no key's index decreases. */
   #forget(): void {
     for (const [key, index] of [...this.#byKey].sort(([, a], [, b]) => a - b)) {
       if (this.#byKey.size <= keysMax / 2) return;
@@ -65,8 +65,8 @@ export class Indexes {
   }
 
   /**
-   * Waits until the key's index exceeds `after`, `waitMs` has passed, or `signal` is aborted. Does not wait if the
-   * index `after` was issued by another agent, or before this agent's last restart.
+   * Waits until the key's index exceeds `after`, `waitMs` has passed, or `signal` is aborted. Resolves at once if
+   * `after` is an index from another agent, or from an earlier run of this agent.
    */
   passes(asked: string, { after, waitMs }: Wait, signal: AbortSignal): Promise<void> {
     const key = nameKey(asked);

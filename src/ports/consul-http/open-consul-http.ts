@@ -20,7 +20,7 @@ import { handle } from './handler.ts';
 import { isProbe, probeAnswer } from './readiness.ts';
 import { send } from './send.ts';
 
-/** The largest body that does not count towards the memory limit. Such a body fits in the kernel's send buffer. */
+/** Maximum size of a small body. Small bodies fit in the kernel's send buffer, so the memory limit ignores them. */
 const smallBodyBytes = 16_384;
 
 export interface ConsulApiOptions extends Access {
@@ -85,7 +85,7 @@ export function consulHandler(
   return Object.assign(answer, { close });
 }
 
-/** @throws FolkmootError `ERR_BIND`. `ERR_OPTION` if `listen` is not loopback and there is no write token. */
+/** @throws FolkmootError `ERR_BIND`. `ERR_OPTION` if other machines could reach a server that has no write token. */
 export async function openConsulHttp(
   node: FolkmootNode,
   { listen, tls }: Omit<ServerSetting, 'connectionsMax'>,

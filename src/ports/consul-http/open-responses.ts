@@ -38,7 +38,10 @@ export class OpenResponses {
     return true;
   }
 
-  /** Counts `bytes` towards the memory limit until the response closes. To make room, closes old connections. */
+  /**
+   * Counts `bytes` towards the memory limit until the response closes. If the total would exceed the limit, this method
+   * closes the connections that hold the oldest bodies.
+   */
   hold(response: ServerResponse, bytes: number, sharedBody: object = {}): void {
     if (bytes === 0 || response.closed || response.req.socket.destroyed) return;
     let held = this.#held.get(sharedBody);
@@ -70,7 +73,7 @@ export class OpenResponses {
     this.#held.delete(key);
   }
 
-  /** When the socket closes, emits `close` on its queued responses. Node.js notifies only the active response. */
+  /** Forwards the socket's `close` event to its queued responses. Node.js does this only for the active response. */
   #follow(socket: Socket): Set<ServerResponse> {
     const responses = new Set<ServerResponse>();
     this.#pipelined.set(socket, responses);

@@ -1,6 +1,6 @@
 /**
- * Caches the outputs of this node's checks. Outputs are not gossiped, so the main thread has to fetch them from the
- * engine's thread.
+ * Caches the outputs of this node's checks. The main thread receives only the gossiped state automatically, and that
+ * state has no outputs. So the main thread has to fetch the outputs from the engine's thread.
  */
 
 import type { CheckOutput } from '../../model/service.ts';
@@ -28,7 +28,7 @@ const outputsAgeMsMax = 1_000;
  */
 const outputsTurnMax = 64;
 
-/** Maximum time that a response waits for check outputs. They can be late while the worker thread restarts. */
+/** Maximum time that a response waits for check outputs. Fetching them can be slow while the worker thread restarts. */
 const outputsWaitMsMax = 100;
 
 export class OwnServices {
@@ -124,7 +124,10 @@ export class OwnServices {
     this.#revisions.delete(id);
   }
 
-  /** The ids of the services to refresh: all changed services, plus (once a second) those with the oldest outputs. */
+  /**
+   * Returns the ids of the services to refresh. The result always includes the changed services. Once a second, it also
+   * includes the services with the oldest outputs.
+   */
   #toAsk(): readonly string[] {
     const { own } = this.#registry;
     const isDue = processNow() - this.#askedAt >= outputsAgeMsMax;
@@ -134,7 +137,7 @@ export class OwnServices {
       for (const id of this.#reported.keys())
         if (own.get(id) === undefined) this.#reported.delete(id);
     }
-    // A periodic refresh (`isDue`) examines all services, not just the changed ones. This retries failed fetches.
+    // A periodic refresh (`isDue`) examines all services, so it also retries the services whose last fetch failed.
     const changed = [...(isDue ? own.all.map(({ id }) => id) : this.#changed)].filter(
       (id) => this.#reported.get(id)?.instance !== own.get(id)?.instance,
     );

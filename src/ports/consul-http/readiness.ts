@@ -1,4 +1,4 @@
-/** Delays requests until the node knows its cluster. An earlier answer could wrongly list no instances. */
+/** Delays requests until the node knows its cluster. Without the delay, a response could wrongly be an empty list. */
 
 import type { IncomingMessage } from 'node:http';
 

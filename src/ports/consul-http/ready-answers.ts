@@ -37,7 +37,7 @@ interface Asked {
 const answersMax = 256;
 const bytesMax = 32 * 1024 * 1024;
 
-/** Matches the blocking-query keys of cacheable responses. For these keys, every data change raises the index. */
+/** Matches the blocking-query keys of cacheable responses. The index of such a key rises whenever its data changes. */
 const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
 export class ReadyAnswers {
@@ -58,7 +58,7 @@ export class ReadyAnswers {
     this.#own = own;
   }
 
-  /** Sends the cached response to a request, if it is up to date. Returns the body sent, or else `undefined`. */
+  /** Answers a request from the cache and returns the body. Returns `undefined` if the cache has no fresh response. */
   serve(request: IncomingMessage, response: ServerResponse): ReadyBody | undefined {
     const kept = request.method === 'GET' ? this.#byUrl.get(request.url ?? '') : undefined;
     if (kept === undefined || !this.#own.isCurrent() || !this.#isTrue(kept)) return undefined;
@@ -86,7 +86,7 @@ export class ReadyAnswers {
     }
   }
 
-  /** Clears the cache after a client has changed a local service. */
+  /** Clears the cache. Call this method whenever a client has changed a local service. */
   clear(): void {
     this.#changes += 1;
     this.#byUrl.clear();

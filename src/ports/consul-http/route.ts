@@ -6,7 +6,7 @@ import type { ApiRequest } from './consul-request.ts';
 /** An endpoint that describes or controls the agent itself. It responds at once, without a blocking query. */
 export interface AgentRoute {
   readonly method: 'GET' | 'PUT';
-  /** Whether the request must wait until the node knows its cluster. An earlier response would be wrong. */
+  /** Whether the request must wait until the node knows its cluster. Without the wait, the response would be wrong. */
   readonly needsCluster?: boolean;
   /**
    * Handles a request. `rest` is the URL path after the route's prefix. The result is sent as JSON, unless it is an

@@ -1,4 +1,4 @@
-/** Writes HTTP responses. A body is either sent at once (gzipped if the client accepts that) or streamed. */
+/** Writes HTTP responses. A body is streamed or sent whole. A whole body may be gzipped, if the client accepts gzip. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';

@@ -52,7 +52,7 @@ const serviceFields: readonly string[] = [
 /**
  * Converts a service definition from `agent/service/register` or a configuration file to the registry's format.
  *
- * @throws ConsulError 400, with the message that Consul gives for the same mistake, if any.
+ * @throws ConsulError 400. If Consul has a message for the same mistake, the error uses that message.
  */
 export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedService {
   const fields = fieldsOf(value, serviceFields);

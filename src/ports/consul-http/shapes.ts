@@ -16,12 +16,12 @@ export interface ShapeContext {
   /** Returns a node's own checks and maintenance mode as a pseudo-instance, or `undefined` if there are none. */
   readonly nodeRecord: (name: string) => ServiceInstance | undefined;
   /**
-   * Whether a failed member's services are still listed. The registry keeps a member's services while that member
-   * restarts, and after many members have failed at once.
+   * Whether a failed member's services are still listed. The registry keeps these services in two cases: the member is
+   * restarting, or many members have failed at once.
    */
   readonly isKept: (name: string) => boolean;
   readonly index: (key: string) => number;
-  /** Returns the blocking-query index of an instance. The index is assigned when this version is first seen. */
+  /** Returns the blocking-query index of an instance. Each instance object gets its index on the first call. */
   readonly indexOf: (instance: ServiceInstance) => number;
   readonly own: OwnServices;
 }
@@ -39,7 +39,7 @@ const statusNumbers: Readonly<Record<MemberStatus, number>> = {
 
 /**
  * A member in the format of `agent/members`. Consul's clients read certain tags to learn whether a member is a server.
- * Where those tags are missing, they are filled in so that the member looks like a client agent.
+ * If the member lacks these tags, this function adds the values that a Consul client agent would have.
  */
 export function memberShape(member: Member, datacenter: string): object {
   const { name, ip, port, tags, status, versions } = member;

@@ -54,8 +54,8 @@ export const uiRoutes: Routes<ReadRoute> = {
 };
 
 /**
- * Returns a route that always answers with an empty list. It stands in for features that Folkmoot lacks. Consul's web
- * UI requests these lists, and cannot show a service or a node without them.
+ * Returns a route that always answers with an empty list. Such routes serve the features that Folkmoot lacks. Consul's
+ * web UI needs these lists before it can show a service or a node.
  */
 function none(): ReturnType<ReadRoute> {
   return { key: 'none', read: () => [] };

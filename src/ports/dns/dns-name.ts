@@ -11,9 +11,12 @@ export type Target =
       readonly kind: 'service';
       readonly service: string;
       readonly tag: string | undefined;
-      /** Whether to ignore `tag` if no instance has that tag. Used for `_udp`, which may just mean the protocol. */
+      /**
+       * Whether to ignore `tag` if no instance has that tag. This is set for the label `_udp`, because a client can
+       * mean either the tag `udp` or the protocol UDP.
+       */
       readonly isTagOptional?: boolean;
-      /** The zone (location) that the DNS name selects. If this is the datacenter's name, all zones are searched. */
+      /** The zone (location) that the DNS name selects. The datacenter's name selects all zones. */
       readonly where: string | undefined;
     }
   /** A member. Its name may contain dots. */

@@ -18,7 +18,7 @@ import { writeResponse } from './write-response.ts';
 /** The largest UDP response that resolvers accept without EDNS. */
 const plainUdpBytes = 512;
 const tcpBytes = 65_535;
-/** Maximum number of attempts to bind port 0. The port that the system picks for UDP may be in use for TCP. */
+/** Maximum number of attempts to bind port 0. An attempt fails if the port chosen for UDP is already in use for TCP. */
 const portTriesMax = 16;
 /** How long the pipelined queries of one connection may run before other clients get a turn. */
 const sliceMs = 5;
@@ -213,7 +213,10 @@ export class DnsServer implements AsyncDisposable {
   }
 }
 
-/** Puts unread queries back into the socket. Reading resumes in the next tick, or when the socket has drained. */
+/**
+ * Puts unread queries back into the socket. If the socket is already paused, reading resumes on `drain`. Otherwise,
+ * reading resumes in the next turn of the event loop.
+ */
 function postpone(socket: Socket, queries: Buffer): void {
   if (!socket.isPaused()) setImmediate(() => socket.resume());
   socket.pause().unshift(queries);

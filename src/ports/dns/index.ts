@@ -17,9 +17,9 @@ export interface DnsOptions extends DnsZoneOptions {
 }
 
 /**
- * Starts a DNS server that answers queries about the members of a node's cluster and their services:
- * `web.service.folkmoot`, `db-1.node.folkmoot`. Opens the registry of the node if it is not open. The server
- * closes with the node.
+ * Starts a DNS server for the members and services of a node's cluster. The server answers queries for names such as
+ * `web.service.folkmoot` and `db-1.node.folkmoot`. This function opens the node's registry if it is not open yet. The
+ * server closes when the node closes.
  *
  * @throws FolkmootError `ERR_OPTION`; `ERR_BIND`; `ERR_STATE` if the node is not up.
  */

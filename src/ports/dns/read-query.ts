@@ -14,7 +14,8 @@ const noBytes = new Uint8Array(0);
 /** Decodes a DNS query. Returns `undefined` if the message must be dropped silently. */
 export function readQuery(bytes: Uint8Array): DnsQuery | undefined {
   if (bytes.length < dnsHeaderBytes) return undefined;
-  // Read the header without the decoder, because even a malformed query gets a response.
+  // Read the header without the decoder. The decoder fails on a malformed query, but such a query still gets a
+  // response, and that response needs the header's fields.
   const flags = uint16(bytes, 2);
   if ((flags & isResponseFlag) !== 0) return undefined;
   const { questions = [], additionals = [] } = decodeDns(bytes, limits) ?? {};

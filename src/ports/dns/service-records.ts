@@ -68,7 +68,7 @@ export function srvRecords(instances: readonly ServiceInstance[], setting: Recor
   return { records: [...ranks.keys()], ranks, additionals: [...additionals.values()] };
 }
 
-/** The SRV weight of an instance: normally at least 1. An instance with status `warning` may be given weight 0. */
+/** The SRV weight of an instance. It is at least 1, unless the status is `warning` and `warningWeight` is 0. */
 function srvWeight(instance: ServiceInstance, scale: number): number {
   if (instance.status === 'warning' && instance.warningWeight === 0) return 0;
   return Math.min(weightMax, Math.max(1, Math.round(weightOf(instance) * scale)));
@@ -82,8 +82,8 @@ function ipsOf(instance: ServiceInstance, setting: RecordSetting): readonly stri
 }
 
 /**
- * Returns the instance's tagged addresses `lan_ipv4` and `lan_ipv6`. As in Consul, they override its main address.
- * `lan_ipv6` comes last, because an SRV record uses the last address.
+ * Returns the instance's tagged addresses `lan_ipv4` and `lan_ipv6`. As in Consul, they override its main address. An
+ * SRV record uses the last address in the result, so `lan_ipv6` wins if the instance has both.
  */
 function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[] {
   return ['lan_ipv4', 'lan_ipv6'].flatMap((tag) => {
@@ -92,13 +92,16 @@ function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[]
   });
 }
 
-/** The host of an instance. If that host is the queried name, a CNAME would loop, so the member's IP is returned. */
+/** The host of an instance. Returns the member's IP instead if the host is the queried name, to avoid a CNAME loop. */
 function hostOf({ address, node }: ServiceInstance, { named, members }: RecordSetting): string {
   const host = address.endsWith('.') ? address.slice(0, -1) : address;
   return host.toLowerCase() === named.name.toLowerCase() ? (members.get(node)?.ip ?? '') : host;
 }
 
-/** The host name for an SRV record: `<member>.node.<domain>` for the member's own IP, or `<hex IP>.addr.<domain>`. */
+/**
+ * The target name for an SRV record. If `ip` is the member's own IP address, the name is `<member>.node.<domain>`.
+ * Otherwise, the name is `<hex IP>.addr.<domain>`.
+ */
 function nameOfIp(ip: string, node: string, { domain, members }: RecordSetting): string {
   const member = members.get(node);
   const name = `${node}.node.${domain}`;

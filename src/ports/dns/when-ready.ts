@@ -1,4 +1,4 @@
-/** Delays DNS queries until the node knows its cluster. An earlier answer could wrongly be NXDOMAIN. */
+/** Delays DNS queries until the node knows its cluster. Without the delay, an existing name could get NXDOMAIN. */
 
 import type { FolkmootNode } from '../../node/api.ts';
 import { readyMsMax, unreadyQueriesMax } from './dns-limits.ts';

@@ -106,12 +106,13 @@ export class Zone {
     };
     if (target.kind !== 'service' || ranks === undefined) return answer;
     const made = { ...answer, ready: new ReadyAnswer(answer, (record) => ranks.get(record) ?? 0) };
-    // Do not cache an answer that includes addresses looked up under another name. They could change unnoticed.
+    // Do not cache an answer that includes addresses which were looked up under another name. The cache would not
+    // notice a change of those addresses.
     if (ofTargets === undefined) this.#keep(`${type} ${name}`, target.service, made, source);
     return made;
   }
 
-  /** Follows CNAMEs in this server's domains and appends their records, because stub resolvers do not do this. */
+  /** Appends the records that a CNAME points to, if this server has them. Stub resolvers do not follow CNAMEs. */
   #followed(records: readonly DnsRecord[], type: number, source: ZoneSource): readonly DnsRecord[] {
     if (!followedTypes.has(type)) return records;
     const chain = [...records];
@@ -125,7 +126,10 @@ export class Zone {
     return chain;
   }
 
-  /** Looks up the A and AAAA records of the SRV targets. `undefined` if no target needs a look-up in this server. */
+  /**
+   * Looks up the A and AAAA records of the SRV targets. Skips targets that are already in `known`, and targets outside
+   * this server's domains. Returns `undefined` if every target was skipped.
+   */
   #addressesOfTargets(
     records: readonly DnsRecord[],
     known: readonly DnsRecord[],
@@ -142,7 +146,7 @@ export class Zone {
     );
   }
 
-  /** The records of `name`, the target of a CNAME or SRV record. `undefined` if this server does not know the name. */
+  /** Looks up the target of a CNAME or SRV record. Returns `undefined` if this server does not know `name`. */
   #recordsOf(name: string, type: number, source: ZoneSource): readonly DnsRecord[] | undefined {
     const lower = name.toLowerCase();
     const domain = this.#domainOf(lower);
@@ -311,7 +315,7 @@ function ownersOf(ip: string, domain: string, source: ZoneSource): readonly stri
     .map(({ name }) => `${name}.node.${domain}`)
     .find(isDnsName);
   if (ofMember !== undefined) return [ofMember];
-  // Normalise only IPv6 addresses before comparing, because an IPv4 address has just one spelling.
+  // An IPv6 address has many spellings, so normalise it before comparing. An IPv4 address has just one spelling.
   const isThere = ({ address }: ServiceInstance): boolean =>
     address === ip || (address.includes(':') && parseIp(address) === ip);
   return [...services()]

@@ -81,7 +81,7 @@ export function observedRegistry(
   });
 }
 
-/** Always throws. It replaces the registry methods that an observer lacks, in case untyped code calls them. */
+/** Always throws. Untyped code reaches this function if it calls a registry method that an observer lacks. */
 function refuse(): never {
   const message =
     "An observer's registry only finds services. For all else, create a node and its registry.";

@@ -47,7 +47,8 @@ export class ObserverLink {
         await this.#poll();
       } catch (error) {
         await this.#turnToNext();
-        // Retry without a delay. A member that is still starting waits a while before it answers "not ready".
+        // Retry at once. This loop cannot spin, because a member that is still starting holds the request for a while
+        // before it answers "not ready".
         failures = isNotReady(error) ? 0 : failures + 1;
         const isOver = failures === 0 ? processNow() >= deadline : failures === length;
         if (isOver) throw explained(error);

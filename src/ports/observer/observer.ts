@@ -53,8 +53,8 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   });
   await link.open();
   const { members, members$, member$, status$, suspicion$, changed$ } = view;
-  // Create the service view only after the first response, which lists all past failures at once. The view would
-  // mistake those for a mass failure, and would then keep the services of failed members.
+  // Create the service view only after the first response. That response lists all past failures at once. If the view
+  // saw them arrive together, it would assume a mass failure and keep the services of the failed members.
   const services = new ServiceView({
     ...resolved.registry,
     self: '',
@@ -83,7 +83,10 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   };
 }
 
-/** Adds an empty service list for each member in `store` that `states` lacks. This removes the member's services. */
+/**
+ * Returns `states` plus an empty service list for each member that is in `store` but not in `states`. When the store
+ * applies such an empty list, the store removes the services of that member.
+ */
 function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): readonly OwnerDelta[] {
   const present = new Set(states.map(({ owner }) => owner));
   const gone = [...store.owners].filter((owner) => !present.has(owner));

@@ -13,7 +13,7 @@ export interface RpcKeyReport {
   readonly responses: number;
 }
 
-/** The result of an operation on the encryption keys. As in Serf, only `list` sets `keys`; otherwise it is `null`. */
+/** The result of an operation on the encryption keys. As in Serf, `keys` is `null` unless the operation is `list`. */
 export interface BackendKeyReport extends Omit<RpcKeyReport, 'keys'> {
   /** The error message; empty if the operation succeeded on all members. */
   readonly error: string;

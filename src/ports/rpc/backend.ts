@@ -8,7 +8,7 @@ import type { BackendKeyReport } from './answers.ts';
 import type { LogLevel } from './log-level.ts';
 import type { MemberEventKind } from './event-filter.ts';
 
-/** An event on an RPC stream. As in Serf, member events are coalesced, and so are user events sent with `coalesce`. */
+/** An event on an RPC stream. As in Serf, coalescing applies to member events and to user events with `coalesce`. */
 export type AgentEvent =
   | { readonly kind: MemberEventKind; readonly members: readonly Member[] }
   | {
@@ -52,11 +52,14 @@ export interface BackendAnswer {
 export interface RpcBackend {
   /** A counter that increases whenever `members` changes, so that the server can cache the encoded member list. */
   readonly revision: number;
-  /** Lists the members. Return a new object for a changed member, because the server caches encodings by object. */
+  /**
+   * Lists the members. The server caches the encoded form of each `Member` object. So when a member changes, this
+   * method must return a new object for that member.
+   */
   members(): Iterable<Member>;
   /** Joins the cluster through these addresses. Resolves to the number of members that were reached. */
   join(addresses: readonly string[], replay: boolean): Promise<number>;
-  /** Leaves the cluster. Even if this fails, the server then responds to the client and calls `shutdown`. */
+  /** Leaves the cluster. Afterwards, the server calls `shutdown` and responds to the client, even if leaving failed. */
   leave(): Promise<void>;
   shutdown(): void;
   forceLeave(name: string, prune: boolean): Promise<void>;

@@ -1,4 +1,4 @@
-/** The fields of Consul's answers that filter expressions can select, and their types. */
+/** The names and types of the fields that a filter expression can select in a response. */
 
 /** The type of a field, which decides the operators that can be used with it. */
 export type FieldType =

@@ -153,7 +153,7 @@ class Parser {
     return operators.find(([pattern]) => this.#take(pattern) !== undefined)?.[1];
   }
 
-  /** Parses a selector, which consists of dot-separated names and of keys in brackets. */
+  /** Parses a selector, such as `Service.Meta.version` or `Service.Meta["version"]`. */
   #selector(): readonly string[] | undefined {
     const first = this.#take(identifier);
     if (first === undefined) return undefined;
@@ -231,7 +231,7 @@ const escapes: Readonly<Record<string, string | undefined>> = {
   '\\': '\\',
 };
 
-/** Resolves escape sequences as Go does; `undefined` if one is invalid. */
+/** Resolves escape sequences as Go does. Returns `undefined` if the text has an invalid escape sequence. */
 function unescaped(text: string): string | undefined {
   let isValid = !text.includes('\n');
   const result = text.replaceAll(

@@ -40,7 +40,7 @@ export class Following<T> {
     void this.#begin(); // Never rejects.
   }
 
-  /** Ends the stream. No callback is called after this. */
+  /** Ends the stream and cancels any planned restart. This method calls neither `ended` nor `closed`. */
   stop(): void {
     this.#hasEnded = true;
     clearTimeout(this.#retry);

@@ -15,7 +15,7 @@ export class Link {
     this.#options = options;
   }
 
-  /** Calls `follower` when the client is closed. `unfollow` cancels this. */
+  /** Calls `follower` when the client is closed. To remove the callback, call `unfollow`. */
   follow(follower: () => void): void {
     this.#followers.add(follower);
   }

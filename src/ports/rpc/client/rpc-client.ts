@@ -83,7 +83,7 @@ export class RpcClient implements AsyncDisposable {
     this.#link = new Link(options);
   }
 
-  /** Connects if there is no connection. With `reconnect`, every request connects automatically. */
+  /** Connects if there is no connection. If the option `reconnect` is set, each request does this automatically. */
   async connect(signal?: AbortSignal): Promise<void> {
     admitSignal(signal);
     await this.#link.connected(signal ?? undefined);
@@ -96,7 +96,7 @@ export class RpcClient implements AsyncDisposable {
     return connection.request(call);
   }
 
-  /** Sends a Folkmoot-only command. A Serf agent answers `Unsupported command`, and closes the connection. */
+  /** Sends a Folkmoot-only command. If the agent is a Serf agent, it answers `Unsupported command` and disconnects. */
   async ask(command: ExtensionName, body: unknown): Promise<unknown> {
     const connection = await this.#link.connected();
     const { Json } = await connection.request({
