@@ -43,7 +43,7 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   readonly givenAddress?: string;
   /** Additional addresses by name. */
   readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
-  /** The instance's metadata. If you look up with a service definition, the definition's schema has parsed it. */
+  /** The instance's metadata. If the lookup used a service definition, this is the output of its schema. */
   readonly meta: Meta;
   /** The worst status among the checks of the instance and of its node. */
   readonly status: CheckStatus;
@@ -53,13 +53,13 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
    */
   readonly nodeStatus: 'alive' | 'suspect' | 'leaving' | 'failed';
   /**
-   * Whether the instance is still listed although its member has failed or restarted. This happens while the registry
-   * is frozen (for example after a mass failure), and during `restartGraceMs`.
+   * Whether the instance is still listed although its member has failed or restarted. An instance stays listed while
+   * the registry is frozen (for example after a mass failure). It also stays for `restartGraceMs` during a restart.
    */
   readonly isStale: boolean;
   /** A number that increases each time the instance's node restarts. */
   readonly epoch: number;
-  /** The sequence number of the instance's last change. The node restarts this numbering with each new `epoch`. */
+  /** The sequence number of the instance's last change. The numbering begins again with each new `epoch`. */
   readonly version: number;
   /** The Lamport time of the instance's last change, for display only. It comes from the node's user event clock. */
   readonly time: number;
@@ -135,7 +135,7 @@ export interface WaitForOptions extends ResolveOptions {
 
 /** The instance counts and tags of one service, as `services` and `services$` list them. */
 export interface ServiceSummary {
-  /** The name of the service. If instances spell it in different letter case, the first instance decides. */
+  /** The name of the service. If the letter case differs between instances, the first instance's name is used. */
   readonly service: string;
   /** The number of all known instances. */
   readonly instances: number;
@@ -168,7 +168,7 @@ export type Freeze =
 export interface DrainOptions {
   /** How long to wait after the drain has been broadcast, in milliseconds. Default 1,000. */
   readonly graceMs?: number;
-  /** Aborts the wait. The service keeps draining. */
+  /** Aborts only the waiting. The service stays in the draining state. */
   readonly signal?: AbortSignal;
 }
 
@@ -186,7 +186,7 @@ export interface Registration extends AsyncDisposable {
    */
   update(change: ServiceChange): Promise<void>;
   /**
-   * Turns maintenance on or off. During maintenance, `resolve` does not return this instance on any node. Its checks
+   * Turns maintenance on or off. During maintenance, `resolve` skips this instance on all nodes. The instance's checks
    * keep running, and all nodes see the reason.
    */
   maintenance(isOn: boolean, reason?: string): Promise<void>;
@@ -210,7 +210,7 @@ export interface Served extends AsyncDisposable {
   /**
    * Resolves when the server is listening and registered.
    *
-   * @throws FolkmootError the errors of `register`. `ERR_STATE` if the server is closed first.
+   * @throws FolkmootError the errors of `register`. `ERR_STATE` if the server is closed before it is registered.
    */
   readonly registered: Promise<Registration>;
   /** The server's registration; `undefined` until the server is registered. */
@@ -239,9 +239,12 @@ export interface RegistryStats extends CatalogueStats {
   readonly metasRefused: number;
 }
 
-/** Lets a client that gets no response test whether the instance is only slow, or whether its machine is gone. */
+/**
+ * Tests whether a machine is still reachable. A client uses this test when an instance does not respond. The result
+ * tells the client whether the instance is only slow, or whether its machine is gone.
+ */
 export interface Reachability {
-  /** Call `isSilent` after this many milliseconds without a response. The value is 150 with the profile `lan`. */
+  /** How long to wait for a response before you call `isSilent`, in milliseconds. The profile `lan` uses 150. */
   readonly quietMs: number;
   /**
    * Pings a member, directly and through other members. Resolves to `true` if no ack arrives in time (350 ms with the
@@ -263,8 +266,8 @@ export interface Registry extends AsyncDisposable {
   /** Tests whether a member still answers. `undefined` if the registry does not run on gossip. */
   readonly reachability?: Reachability | undefined;
   /**
-   * Whether the registry has received the cluster's existing services. Until then, an empty result of `resolve` only
-   * means "not known yet".
+   * Whether the registry has received the cluster's existing services. While `isReady` is `false`, an empty result of
+   * `resolve` only means "not known yet".
    */
   readonly isReady: boolean;
   /**
@@ -287,9 +290,10 @@ export interface Registry extends AsyncDisposable {
     options: DefinedServiceOptions<MetaIn>,
   ): Promise<Registration>;
   /**
-   * Registers a server from `node:http`, `https`, `http2` or `net` as soon as it listens, and adds health checks.
-   * The service is drained before the server closes. This applies to `server.close()`, and to stopping the registry or
-   * its node. If the server is already listening, the call resolves after the registration; otherwise at once.
+   * Registers a server from `node:http`, `https`, `http2` or `net` as soon as the server listens, and adds health
+   * checks. If the server is already listening, the call resolves after the registration. Otherwise the call resolves
+   * at once. When you call `server.close()`, or stop the registry or its node, the service is drained before the server
+   * closes.
    *
    * @throws FolkmootError the errors of `register`.
    */
@@ -371,7 +375,7 @@ export interface Registry extends AsyncDisposable {
   outputs(instance: Pick<ServiceInstance, 'node' | 'id'>): Promise<readonly CheckOutput[]>;
   /** Turns maintenance on or off for all services of this node, including those registered later. */
   maintenance(isOn: boolean, reason?: string): Promise<void>;
-  /** Drains all services of this node at once. See {@link Registration.drain}. */
+  /** Drains all services of this node at the same time. See {@link Registration.drain}. */
   drain(options?: DrainOptions): Promise<void>;
   /** Returns the counters of the registry. */
   stats(): Promise<RegistryStats>;

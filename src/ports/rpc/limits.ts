@@ -15,7 +15,7 @@ export const rpcLimits = {
   filterProgramMax: 500,
   /** Maximum size of a response or record, enough for 100,000 members. A client disconnects if it receives more. */
   responseBytesMax: 64 * 1024 * 1024,
-  /** Maximum total number of list items and map entries in one response, such as members, tag names and tag values. */
+  /** Maximum total number of list items and map entries (such as members, tag names and tag values) in one response. */
   responseItemsMax: 2_097_152,
   /** Maximum number of connected clients. Further connections are closed. */
   connectionsMax: 4096,
@@ -23,7 +23,7 @@ export const rpcLimits = {
   streamsPerConnectionMax: 128,
   /** Maximum number of bytes buffered for one client that does not read. Beyond this, records are dropped. */
   unsentBytesMax: 1024 * 1024,
-  /** Maximum size of a state snapshot, such as a service's instance list, that is sent without a rate limit. */
+  /** Maximum size of a state snapshot that is sent without a rate limit. A service's instance list is one example. */
   promptStateBytesMax: 32 * 1024,
   /**
    * Maximum rate for sending state snapshots larger than `promptStateBytesMax`. A snapshot can list all instances of a
@@ -35,20 +35,20 @@ export const rpcLimits = {
    * largest buffers is closed.
    */
   heldBytesMax: 256 * 1024 * 1024,
-  /** Maximum number of incoming queries that one client has not yet answered. Beyond this, the oldest is dropped. */
+  /** Maximum number of incoming queries that one client has not yet answered. A further query evicts the oldest. */
   pendingQueriesMax: 1024,
   /**
    * Delay between a query's last answer and its `done` record. When Serf's Go client reads `done`, it drops the answers
-   * that it has not yet passed to the caller. The delay gives it time to pass them on.
+   * that its caller has not received yet. The delay gives the Go client time to deliver those answers.
    */
   queryQuietMs: 1_000,
   /** How long a registry command waits for the node to become ready. After that, the command is refused. */
   readyWaitMs: 2_000,
-  /** Time limit for the handshake, and for authentication if there is an auth key. */
+  /** Time limit for the handshake and authentication together. Without an auth key, only the handshake counts. */
   handshakeTimeoutMs: 10_000,
-  /** Maximum number of wrong auth keys per connection. When it is reached, the server closes the connection. */
+  /** Maximum number of wrong auth keys per connection. At this limit, the server closes the connection. */
   wrongKeysMax: 5,
-  /** Time limit for a client to read its responses when its output buffer is full. After that, it is disconnected. */
+  /** Time limit for a client to read its responses when its output buffer is full. A slower client is disconnected. */
   writeTimeoutMs: 30_000,
   /** Time limit for clients to read the remaining output when the server or the connection closes. */
   closeGraceMs: 1_000,
@@ -56,7 +56,7 @@ export const rpcLimits = {
   keepAliveMs: 15_000,
   /** Maximum number of requests that one client may have in flight. Further requests fail with `ERR_OVERLOAD`. */
   requestsWaitingMax: 1024,
-  /** A client's first delay before it restarts a stream. Failures double the delay, up to `reconnectDelayMsMax`. */
+  /** Initial delay before a client restarts a stream. Each failure doubles the delay, up to `reconnectDelayMsMax`. */
   reconnectDelayMsMin: 100,
   reconnectDelayMsMax: 5_000,
 } as const;

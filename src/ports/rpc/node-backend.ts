@@ -65,7 +65,7 @@ export class NodeBackend implements RpcBackend {
   shutdown(): void {
     const { shutdown } = this.#options;
     if (shutdown !== undefined) shutdown();
-    // `shutdown` never rejects, so no `catch` is needed.
+    // The node's `shutdown` method never rejects, so no `catch` is needed.
     else void this.#node.shutdown();
   }
 
@@ -169,8 +169,8 @@ export class NodeBackend implements RpcBackend {
 }
 
 /**
- * Builds one join event for the members that are already alive. Their real join events happened at start-up, before any
- * client could subscribe. Serf's agent also reports these members.
+ * Builds one join event for the members that are already alive. These members joined at start-up, before any client
+ * could subscribe. Serf's agent also sends a join event for such members.
  */
 function arrival({ members }: FolkmootNode): MemberEvent {
   const alive = [...members.values()].filter(({ status }) => status === 'alive');
@@ -178,7 +178,10 @@ function arrival({ members }: FolkmootNode): MemberEvent {
   return { kind: 'member-join', at: processNow(), members: alive, cause };
 }
 
-/** The node's events for RPC clients. As in Serf, it coalesces member events, and user events that set `coalesce`. */
+/**
+ * Returns the node's events for RPC clients. As in Serf, member events are always coalesced.
+ * A user event is coalesced only if its `coalesce` flag is set.
+ */
 function agentEvents(node: FolkmootNode, presentFirst: boolean): Observable<AgentEvent> {
   const member$ = defer(() =>
     presentFirst ? node.member$.pipe(startWith(arrival(node))) : node.member$,

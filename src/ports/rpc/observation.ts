@@ -24,8 +24,8 @@ export interface Observation {
   readonly hasRegistry: boolean;
   readonly cursor: ObserverCursor;
   /**
-   * The complete member list. It is sent only in the first response, and when the client has missed too many changes.
-   * In those responses, `owners` is complete too: it has the services of all members.
+   * The complete member list. It is sent only in two cases: in the first response, and when the client has missed too
+   * many changes. In both cases, `owners` has the services of all members.
    */
   readonly checkpoint: readonly Member[] | undefined;
   readonly facts: readonly Fact[];

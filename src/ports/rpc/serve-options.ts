@@ -33,13 +33,14 @@ const anywhere = { ip: '127.0.0.1', port: rpcPort };
 const countRule = { min: 1, max: Number.MAX_SAFE_INTEGER };
 
 /**
- * @throws FolkmootError `ERR_OPTION` for an invalid or misspelt option. If `authKey` is missing, names such as `token`
- * count as misspellings of it. Ignoring them would leave the port unprotected.
+ * @throws FolkmootError `ERR_OPTION` for an invalid or misspelt option. If `authKey` is missing, an option such as
+ * `token` counts as a misspelt `authKey`. Ignoring that option would leave the port unprotected.
  */
 export function resolveServeOptions(
   options: ServeRpcOptions,
 ): RpcServerOptions & NodeBackendOptions {
-  // Refuse an unknown option only if it looks like a typo. Programs written for 0.1.0 may pass extra options.
+  // Refuse an unknown option only if it looks like a typo. Programs written for 0.1.0 may pass other unknown options,
+  // and those programs must keep working.
   refuseMistyped(options, names);
   if (!options.authKey) {
     const secrets = Object.keys(options).filter((name) => /auth|key|token|secret|pass/i.test(name));

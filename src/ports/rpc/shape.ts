@@ -10,7 +10,7 @@ import type { MsgpackReader } from '../../wire/msgpack-reader.ts';
 import type { MsgpackWriter } from '../../wire/msgpack-writer.ts';
 
 export interface ValueShape<T> {
-  /** Returns the default for a field that was not sent (Go's zero value). Calls never share a mutable object. */
+  /** Returns the default for a field that was not sent (Go's zero value). A mutable default is new on each call. */
   zero(): T;
   write(writer: MsgpackWriter, value: T): void;
   /** Decodes a value. Throws a `WireError` if the data does not match this schema. */
@@ -93,7 +93,10 @@ export function list<T>(item: ValueShape<T>): ValueShape<readonly T[] | null> {
   };
 }
 
-/** The schema of a map with string keys. It is decoded as a `Map`, because keys are untrusted. Nil becomes `null`. */
+/**
+ * The schema of a map with string keys. MessagePack's nil is decoded as `null`.
+ * The result is a `Map`, because an untrusted key such as `__proto__` would be unsafe in a plain object.
+ */
 export function textMap<T>(item: ValueShape<T>): ValueShape<ReadonlyMap<string, T> | null> {
   return {
     zero: () => null,

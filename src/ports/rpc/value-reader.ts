@@ -60,7 +60,8 @@ export class ValueReader {
     this.#bytes = bytes;
     this.#start = 0;
     this.#end = size;
-    // The scanner's position is invalid in the new buffer, so rescan. The buffer doubles, so rescans are rare.
+    // The scanner's position is invalid in the new buffer, so the current value must be scanned again.
+    // Even a large value needs only a few scans, because each new buffer has twice the required size.
     this.#scanner = undefined;
   }
 }

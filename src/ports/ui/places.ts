@@ -1,4 +1,4 @@
-/** Caches the network coordinates of all nodes. All open pages share the cache, to save work in the engine's thread. */
+/** Caches the network coordinates of all nodes. All open pages share the cache, so the engine's thread works less. */
 
 import { internalsOf } from '../../node/internals.ts';
 import type { ShownPlace } from './protocol.ts';
@@ -27,7 +27,7 @@ export class Places {
   }
 
   async #ask(): Promise<readonly ShownPlace[]> {
-    // The result is unused. This call only throws a helpful error if coordinates are turned off.
+    // The result is unused. The only purpose of this call is to throw a helpful error if coordinates are turned off.
     await this.#node.coordinate();
     const view = await internalsOf(this.#node).runtime.coordinates();
     return [...view].map(([name, coordinate]) => ({ name, ...coordinate }));

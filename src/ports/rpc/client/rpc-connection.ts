@@ -221,7 +221,8 @@ export class RpcConnection {
     const seq = Number(Seq);
     const waiting = this.#waiting.get(seq);
     if (waiting !== undefined) return this.#takeResponse(seq, waiting, error);
-    // This is not a response. If it has no error, a stream record follows. Read it even if its stream has stopped.
+    // No request is waiting for this header. If the header has no error, a stream record follows.
+    // Read the record even if its stream has stopped.
     if (error === '') this.#expect((value) => this.#takeRecord(seq, value));
     return undefined;
   }

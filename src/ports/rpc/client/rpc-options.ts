@@ -15,7 +15,7 @@ export interface RpcClientOptions {
   readonly authKey?: string;
   /** Time limit for connecting, handshake and authentication together. Default 10,000. */
   readonly timeoutMs?: number;
-  /** Time limit for each response. For `join` and `leave`, it must cover the whole operation. Default 60,000. */
+  /** Time limit for each response. `join` and `leave` respond only when they have finished. Default 60,000. */
   readonly responseTimeoutMs?: number;
   /**
    * Whether to reconnect after a lost connection. If so, the next request opens a new connection, and streams resume.
@@ -36,7 +36,8 @@ export interface ResolvedRpcOptions {
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function parseRpcOptions(options: RpcClientOptions): ResolvedRpcOptions {
-  // Refuse an unknown option only if it looks like a typo. Programs written for 0.1.0 may pass extra options.
+  // Refuse an unknown option only if it looks like a typo. Programs written for 0.1.0 may pass other unknown options,
+  // and those programs must keep working.
   refuseMistyped(options, optionNames);
   const { address = '127.0.0.1', authKey = '', reconnect = false } = options;
   const { timeoutMs = 10_000, responseTimeoutMs = 60_000 } = options;

@@ -40,7 +40,7 @@ export function nodeExtensions(context: ExtensionContext): RpcExtensions {
     ['folkmoot-why', whyCommand(node, context.reword)],
     ['folkmoot-observe', observeCommand(node, registry)],
     ['folkmoot-top', topCommand(node, registry)],
-    ['folkmoot-doctor', internals.doctor as RpcExtension], // The `??=` above has set it.
+    ['folkmoot-doctor', internals.doctor as RpcExtension], // `internals.doctor` was set above.
     ['folkmoot-refusals', refusalsCommand(context)],
   ]);
 }

@@ -79,7 +79,7 @@ class ObserverFeed {
   }
 
   get #store(): CatalogueStore | undefined {
-    return (internalsOf(this.#node).registry as NodeCatalogue | undefined)?.store; // Set by `catalogueOf`.
+    return (internalsOf(this.#node).registry as NodeCatalogue | undefined)?.store; // `catalogueOf` sets `registry`.
   }
 
   #since(from: ObserverCursor | undefined): Observation {

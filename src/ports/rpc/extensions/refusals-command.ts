@@ -4,14 +4,17 @@ import type { FolkmootNode } from '../../../node/api.ts';
 import type { RpcExtension } from '../server/extensions.ts';
 import type { RpcServerStats } from '../server/rpc-server.ts';
 
-/** Counts of refused input, by group and reason. In `unreadable` and `disbelieved`, a missing reason means 0. */
+/**
+ * Counts of refused input, by group and then by reason.
+ * The groups `unreadable` and `disbelieved` omit the reasons whose count is 0.
+ */
 export type RefusalsAnswer = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
 export interface RefusalCounters {
   readonly node: FolkmootNode;
   /** Returns the statistics of the RPC server. Call it only after the server has opened. */
   readonly rpcStats: () => RpcServerStats;
-  /** The mDNS discovery, for its counts of ignored messages. `undefined` if the node does not use mDNS. */
+  /** The mDNS discovery, which counts the messages that it ignores. `undefined` if the node does not use mDNS. */
   readonly discovery?:
     { readonly stats: { readonly unreadable: number; readonly unanswered: number } } | undefined;
 }

@@ -28,10 +28,10 @@ export interface WatchRecord {
   readonly instances: readonly ServiceInstance[];
 }
 
-/** A response with all instances of several services, in any state. `folkmoot compare` and `mirror` use it. */
+/** A response with all instances of several services, healthy or not. `folkmoot compare` and `mirror` use it. */
 export interface InstancesAnswer {
   readonly instances: readonly ServiceInstance[];
-  /** If the registry is frozen (for example after a mass failure): why its data may be outdated. Otherwise empty. */
+  /** Why the instances may be outdated, for example a mass failure. Empty unless the registry is frozen. */
   readonly outdated: string;
   /** When the agent started, in milliseconds since the Unix epoch. A new agent may not know all instances yet. */
   readonly startedAt: number;
@@ -115,7 +115,10 @@ function listInstances(registry: ServiceRegistry, { services }: BodyFields): Ins
   };
 }
 
-/** Emits a counter once at the start, and after each batch of service changes. The client then fetches again. */
+/**
+ * Emits a rising number at the start and after each batch of service changes.
+ * Each number tells the client to fetch the instances again.
+ */
 function changes(registry: ServiceRegistry): Observable<number> {
   const change$ = merge(registry.changed$, registry.freeze$).pipe(auditTime(gatherMs));
   return onceReady(registry, change$.pipe(startWith(undefined))).pipe(map((_, index) => index));

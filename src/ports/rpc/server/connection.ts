@@ -20,7 +20,7 @@ export interface ConnectionOptions extends Omit<
 > {
   readonly socket: Socket;
   readonly held: HeldBytes;
-  /** Called when a stream record was dropped, because the client is not reading its output. */
+  /** Called when the server drops a stream record because the client is not reading. */
   dropped(): void;
   /** Called when the server disconnects the client: for invalid or oversized data, a timeout, or too much memory. */
   refused(reason: string): void;
@@ -90,7 +90,8 @@ export class ClientConnection implements Holder {
       this.#session.close();
       this.#output.flush();
       this.#socket.end();
-      // Keep reading, and discard the input. Otherwise the client would not notice that the connection has ended.
+      // Keep reading, and discard the input. While the server has unread input, the client would not notice that the
+      // connection has ended.
       this.#socket.resume();
     }
     clearTimeout(this.#grace);
@@ -102,7 +103,7 @@ export class ClientConnection implements Holder {
     if (this.#isOver) return;
     this.#values.push(chunk);
     this.#account();
-    // Reading pauses until the earlier requests are done, so that a fast client cannot fill the server's memory.
+    // Pause the socket until the earlier requests are done, so that a fast client cannot fill the server's memory.
     if (this.#isWorking) this.#socket.pause();
     else void this.#work(); // `#work` never rejects.
   }

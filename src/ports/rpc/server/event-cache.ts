@@ -5,7 +5,7 @@ import { encodeValues, valueOf } from '../messages.ts';
 import { memberEventRecord, userEventRecord } from '../protocol.ts';
 import { rpcMember } from './members-cache.ts';
 
-/** Any event except a query. Its encoding is the same for all clients, so it is encoded only once. */
+/** Any event except a query. A shared event has the same encoding for all clients, so it is encoded only once. */
 export type SharedEvent = Exclude<AgentEvent, { readonly kind: 'query' }>;
 
 export class EventCache {

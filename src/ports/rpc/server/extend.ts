@@ -11,7 +11,10 @@ type ExtensionExchange = Exchange<ExtensionBody>;
 
 const nothing: ExtensionBody = { Json: 'null' };
 
-/** Runs an extension command. To keep responses in order, it replies only after `before`, the previous response. */
+/**
+ * Runs an extension command. The promise `before` resolves when the previous request has been answered.
+ * This function waits for `before`, so that the responses stay in order.
+ */
 export async function runExtension(
   exchange: ExtensionExchange,
   extension: RpcExtension,

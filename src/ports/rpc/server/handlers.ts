@@ -105,7 +105,7 @@ export const handlers: Handlers = {
       answer$.subscribe({
         next: ({ kind: Type, from: From, payload: Payload }) =>
           running.send({ Type, From, Payload }),
-        // An error means that the query was aborted or that the node has ended, so end the query too.
+        // An error means that the query was aborted or that the node has ended. Send the `done` record then too.
         error: running.end,
         complete: running.end,
       });
@@ -173,7 +173,10 @@ async function runKeys(
   }
 }
 
-/** Converts a timeout from nanoseconds to milliseconds (minimum 1). Returns `undefined` (the default) if `ns <= 0`. */
+/**
+ * Converts a timeout from nanoseconds to milliseconds. The result is at least 1.
+ * If `ns <= 0`, the result is `undefined`, which selects the default timeout.
+ */
 function timeoutMsOf(ns: number | bigint): number | undefined {
   return ns > 0 ? Math.max(1, Math.round(Number(ns) / 1e6)) : undefined;
 }

@@ -9,7 +9,10 @@ import type { RequestOf } from '../protocol.ts';
 
 type Matches = (text: string) => boolean;
 
-/** Compiles a member filter. Adds `^` and `$`, as Serf does. Returns `undefined` for an invalid or oversized filter. */
+/**
+ * Compiles a member filter. Like Serf, it puts each regular expression between `^` and `$`.
+ * Returns `undefined` if the filter is invalid or too large.
+ */
 export function memberFilter({
   Name,
   Status,
@@ -44,7 +47,7 @@ export function isFilterTooLarge(
   );
 }
 
-/** Matches a regular expression that has no special characters. Such an expression is compared as plain text. */
+/** Detects a filter expression that has no special characters. Such an expression is compared as plain text. */
 const literal = /^[\w-]+$/;
 
 /**
@@ -60,7 +63,10 @@ function anchored(expression: string): Matches {
   return (text) => pattern.matcher(text).find();
 }
 
-/** Caches the results of `matches`. Members often have equal values, and the cache is 100 times faster than RE2. */
+/**
+ * Caches the results of `matches`, because many members have the same status or tag value.
+ * A cache lookup is 100 times faster than a match with RE2.
+ */
 function remembered(matches: Matches): Matches {
   const verdicts = new Map<string, boolean>();
   return (text) => {

@@ -30,7 +30,7 @@ export class MembersCache {
     return this.#body;
   }
 
-  /** Encodes a response with only the members that pass `isMeant`. Slow filters are spread over several ticks. */
+  /** Encodes a response with only the members that pass `isMeant`. If filtering is slow, it takes several ticks. */
   bodyOf(isMeant: (member: Member) => boolean): Promise<Uint8Array> {
     return this.#queue.resultOf(this.#select(isMeant));
   }
@@ -63,7 +63,7 @@ export class MembersCache {
   }
 }
 
-/** Converts a member to the RPC format. A suspected member is reported as `alive`, as Serf has no `suspect`. */
+/** Converts a member to the RPC format. Serf has no status `suspect`, so a suspected member is reported as `alive`. */
 export function rpcMember(member: Member): RpcMember {
   const { versions } = member;
   return {

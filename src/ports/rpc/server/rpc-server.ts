@@ -18,13 +18,13 @@ import { MembersCache } from './members-cache.ts';
 import { StatsCache } from './stats-cache.ts';
 
 export interface RpcServerOptions {
-  /** The address to listen on. Port 0: any free port. Serf's default is 127.0.0.1:7373. */
+  /** The address to listen on. Port 0 selects any free port. Serf's default is 127.0.0.1:7373. */
   readonly listen: Address;
   /** The key that clients have to present. If it is empty, no key is needed. */
   readonly authKey?: string;
   /**
-   * Whether to listen without `authKey` on an address that other machines can reach. Default false, because any client
-   * can make the node leave, and can list and change its encryption keys.
+   * Whether to listen without `authKey` on an address that other machines can reach. Default false. Without a key,
+   * anyone who can connect can make the node leave, and can list and change the node's encryption keys.
    */
   readonly allowUnauthenticated?: boolean;
   /** Maximum number of connected clients. Default `rpcLimits.connectionsMax`. */
@@ -47,8 +47,8 @@ export interface RpcServerStats {
   /** Number of connections closed right after `accept`, because of `connectionsMax` or too few file descriptors. */
   readonly overflowed: number;
   /**
-   * Number of clients that the server disconnected. They sent invalid data, were too slow to authenticate or to read,
-   * or had the largest buffers when `heldBytesMax` was reached.
+   * Number of clients that the server disconnected. The causes are invalid data, slow authentication, slow reading, and
+   * having the largest buffers when `heldBytesMax` was reached.
    */
   readonly refused: number;
   /** Number of wrong auth keys received. */

@@ -48,11 +48,11 @@ export interface SessionOptions {
   requested?(this: void, command: string): void;
   /** Called for each wrong auth key. */
   wrongKey?(this: void): void;
-  /** Called for each refused request, except for a wrong auth key (see `wrongKey`). */
+  /** Called for each refused request. Exception: for a wrong auth key, only `wrongKey` is called. */
   commandRefused?(this: void): void;
   /** Sends one message, given as a list of byte chunks, to the client. */
   send(this: void, parts: readonly Uint8Array[]): void;
-  /** Sends a stream record. If the client is too slow, the record is dropped and counted, unless `isRequired`. */
+  /** Sends a stream record. If the client is too slow and `isRequired` is false, drops the record and counts it. */
   sendRecord(parts: readonly Uint8Array[], isRequired: boolean): void;
   /** Emits once, as soon as the client's output buffer has room for more records. */
   readonly caughtUp$: Observable<unknown>;

@@ -39,7 +39,7 @@ export class StatsCache {
     return this.#kept.body;
   }
 
-  /** Clears the cache. Every Serf command except `stats` calls this, so that a client sees its own changes. */
+  /** Clears the cache. Every Serf command except `stats` calls this, so that `stats` shows the command's effect. */
   clear(): void {
     this.#kept = undefined;
   }
