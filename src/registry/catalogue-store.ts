@@ -36,7 +36,7 @@ export class CatalogueStore {
   readonly #parts = new Map<string, MutablePart>();
   #recordsUnreadable = 0;
 
-  /** `onUnreadable` is called when a member first sends a service record that cannot be decoded. */
+  /** `onUnreadable` is called for an undecodable service record, if the member had no such record before. */
   constructor(decode: DecodeRecord, onUnreadable?: (owner: string, id: string) => void) {
     this.#onUnreadable = onUnreadable;
     this.#decode = decode;
@@ -71,7 +71,8 @@ export class CatalogueStore {
 
   /**
    * Applies one delta, and returns whether anything changed. Skips duplicates, which the engine may send after a
-   * restart. A delta with `from === 0` replaces all of the member's services. If its epoch is also 0, it removes them.
+   * restart. A delta with `from === 0` replaces all of the member's services.
+   * A delta with `from === 0` and `epoch === 0` removes all of the member's services.
    */
   #take(delta: OwnerDelta): boolean {
     const { owner, epoch, from, to } = delta;
@@ -89,7 +90,7 @@ export class CatalogueStore {
     return true;
   }
 
-  /** Replaces all services of a member. Unchanged services keep their objects, so they need no decoding. */
+  /** Replaces all services of a member. Reuses the objects of unchanged services instead of decoding them again. */
   #replace({ owner, epoch, to, entries }: OwnerDelta, before: OwnerPart | undefined): void {
     const part: MutablePart = {
       epoch,

@@ -25,7 +25,7 @@ export interface AliasTargets {
 
 /**
  * Keeps alias checks up to date: each alias check copies the status of another service or node (its target).
- * `aliased` holds the registrations with alias checks. `aliased$` emits when one of them gets new checks.
+ * `aliased` holds the registrations that have alias checks. `aliased$` emits when such a registration gets new checks.
  */
 export function followAliases(
   aliased: ReadonlySet<LocalRegistration>,
@@ -33,8 +33,8 @@ export function followAliases(
   targets: AliasTargets,
 ): void {
   /**
-   * The last outcome sent to each alias check. Updating a service creates new `Alias` objects, so the outcomes of its
-   * checks are sent again.
+   * The last outcome that was sent to each alias check. An update of a service creates new `Alias` objects, which are
+   * not in this map. So after an update, each alias check of that service gets its outcome again.
    */
   const told = new WeakMap<Alias, string>();
   merge(aliased$, targets.changed$).subscribe(() => {
@@ -53,7 +53,10 @@ export function followAliases(
   });
 }
 
-/** Returns the worst status among the checks of the target and its node, as Consul does. Skips the check `itself`. */
+/**
+ * Returns the worst status among the checks of the target and of the target's node, as Consul does.
+ * The argument `itself` is the alias check, whose own status is ignored.
+ */
 function aliasOutcome(
   alias: Alias,
   { self, isAlive, instance, nodeRecord }: AliasTargets,

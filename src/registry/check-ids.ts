@@ -29,7 +29,7 @@ export class CheckIds {
   }
 
   /**
-   * Assigns an id to each check of a service. It takes the first available of these:
+   * Assigns an id to each check of a service. Each check gets the first of these candidates that is free:
    * - the id that the user gave
    * - the check's previous id, from `before`
    * - the name that the user gave

@@ -6,11 +6,11 @@ import type { CheckStatus } from '../model/service.ts';
 
 /** The options that all kinds of checks share. Their defaults are in `checkDefaults`. */
 export interface CheckOptions {
-  /** A name that is unique within the service. Default: the kind of check, numbered if there are several. */
+  /** A name that is unique within the service. Default: the kind of check, such as `http`, then `http-2`. */
   readonly name?: string;
   /**
-   * An id that is unique on the node, like Consul's `CheckID`. Default: the check's `name`, if you set it and it is not
-   * in use as an id. Otherwise the id is `service:SERVICE_ID`, plus `:CHECK_NAME` if the service has several checks.
+   * An id that is unique on the node, like Consul's `CheckID`. Default: the `name` that you set, unless another check
+   * has that id. Otherwise the id is `service:SERVICE_ID`, plus `:CHECK_NAME` if the service has several checks.
    */
   readonly id?: string;
   /** A human-readable name of the check. It is visible on all nodes. */
@@ -19,19 +19,19 @@ export interface CheckOptions {
   readonly notes?: string;
   /** Maximum size of the check's output, in bytes. Longer output is truncated. Default and maximum 4,096. */
   readonly outputBytesMax?: number;
-  /** The time between two runs. Default 10,000; for `eventLoop` 1,000. At least 100. */
+  /** The time between two runs. Default 10,000, or 1,000 for an `eventLoop` check. At least 100. */
   readonly intervalMs?: number;
   /** The timeout of one run. Default 5,000, or the interval if that is shorter. */
   readonly timeoutMs?: number;
-  /** How much the interval varies at random to spread the load, as a fraction of `intervalMs`. Default 0.1. */
+  /** The random variation of the interval, as a fraction of `intervalMs`. Jitter spreads the load. Default 0.1. */
   readonly jitter?: number;
-  /** How many good results in a row make a critical check recover. Default 2; for `ttl` 1. */
+  /** How many good results in a row make a critical check recover. Default 2, or 1 for TTL and alias checks. */
   readonly rise?: number;
-  /** How many bad results in a row make a check critical. Default 3; for `ttl` 1. */
+  /** How many bad results in a row make a check critical. Default 3, or 1 for TTL and alias checks. */
   readonly fall?: number;
   /** How many bad results in a row turn a passing check into `warning`. Must not exceed `fall`. Default: never. */
   readonly fallToWarning?: number;
-  /** The status before the first result; that result applies at once, without `rise` or `fall`. Default `critical`. */
+  /** The status until the first result arrives. The first result ignores `rise` and `fall`. Default `critical`. */
   readonly initialStatus?: CheckStatus;
   /**
    * Deregisters the service when the check has been critical for this long. A critical `initialStatus` does not start
@@ -50,7 +50,7 @@ export interface CheckTlsInput extends Omit<CheckTls, 'ca' | 'cert' | 'key'> {
   readonly key?: Pem;
 }
 
-/** A health check. It has the common options, and exactly one of the following kinds. */
+/** A health check. It has the common options, plus the options of exactly one of the following kinds of check. */
 export type CheckInput = CheckOptions &
   (
     | {
@@ -88,13 +88,13 @@ export type CheckInput = CheckOptions &
      */
     | { readonly ttlMs: number }
     /**
-     * Copies the status of the service with the id `service` on the node `node` (default: this node). Without
-     * `service`, it copies the status of that node. This kind of check has no interval, timeout or jitter.
+     * Copies the status of the service with the id `service` on the node `node` (default: this node). If `service` is
+     * omitted, the check copies the status of `node` itself. This kind of check has no interval, timeout or jitter.
      */
     | { readonly alias: { readonly service?: string; readonly node?: string } }
     /**
-     * A function that runs on the main thread. The check is critical if it throws or rejects. `signal` is
-     * aborted at the timeout.
+     * A function that runs on the main thread. If the function throws or rejects, the check is critical.
+     * `signal` is aborted at the timeout.
      */
     | { readonly run: (signal: AbortSignal) => CheckResult | Promise<CheckResult> }
     /** Measures the main thread's event-loop delay. With `true`, `warningMs` is 500 and `criticalMs` is 2,000. */
@@ -112,7 +112,7 @@ export const checkDefaults: CheckTiming = Object.freeze({
   deregisterCriticalAfterMs: undefined,
 });
 
-/** The defaults of TTL and alias checks. Their status changes at the first report, or the first missed report. */
+/** The defaults of TTL and alias checks. A single report, or a single expired TTL, is enough to change the status. */
 export const ttlDefaults = Object.freeze({ rise: 1, fall: 1 });
 
 export const eventLoopDefaults = Object.freeze({

@@ -116,7 +116,7 @@ function timingOf(option: string, given: CheckInput): CheckTiming {
   return { intervalMs, timeoutMs, jitter, ...verdictRules(option, given, checkDefaults) };
 }
 
-/** The timing of a TTL or alias check. These checks only receive reports, so `intervalMs` is the report deadline. */
+/** The timing of a TTL or alias check. Such a check never runs: `intervalMs` is the longest time between reports. */
 function reportTiming(option: string, given: CheckInput, probe: CheckProbe): CheckTiming {
   const ttlMs = probe.kind === 'ttl' ? probe.ttlMs : checkTimeMsMax;
   const remedy =
@@ -170,7 +170,7 @@ function descriptionOf(
   };
 }
 
-/** Returns the name that the user gave. The default is the check's kind, numbered if necessary: `http`, `http-2`. */
+/** Returns the check's name. The default is the check's kind. If that name is taken, a number is added: `http-2`. */
 function nameOf(
   option: string,
   given: string | undefined,

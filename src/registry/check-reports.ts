@@ -1,4 +1,4 @@
-/** Remembers the last report to each TTL check of one service, and the time of that report. */
+/** For each TTL check of one service, stores the last report and the time of that report. */
 
 import { isDeepStrictEqual } from 'node:util';
 

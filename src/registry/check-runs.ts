@@ -5,12 +5,12 @@ import { judgeCall } from '../model/check-result.ts';
 import type { CheckJudgement } from '../model/check-result.ts';
 import type { CheckFunction } from './check-options.ts';
 
-/** Maximum number of characters that are kept from a check function's output. The rest would be cut later anyway. */
+/** Maximum number of characters that are kept from a check function's output. No check can store a longer output. */
 export const functionOutputLengthMax = 4_096;
 
 export class CheckRuns {
   readonly #find: (id: string, check: string) => CheckFunction | undefined;
-  /** The check functions that are running, keyed by service id and check name. Checks may share a function. */
+  /** The running check functions. The key is the service id and check name, because checks may share a function. */
   readonly #running = new Map<string, CheckFunction>();
 
   constructor(find: (id: string, check: string) => CheckFunction | undefined) {

@@ -111,7 +111,7 @@ export function byEndpoint(
 
 const statusRank = { passing: 0, warning: 1, critical: 2 } as const;
 
-/** Of two instances with the same endpoint, whether to keep `a`. Swapping the arguments keeps the same instance. */
+/** Whether to keep `a` rather than `b`, which has the same endpoint. Ties are broken by node name and id. */
 function isPreferred(a: ServiceInstance, b: ServiceInstance): boolean {
   const rank = (one: ServiceInstance): readonly number[] => [
     isCopy(one) ? 1 : 0,

@@ -3,7 +3,7 @@
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Clock } from './clock.ts';
 
-/** Maximum age of the cached coordinates. A read after this time starts a refresh. Coordinates change slowly. */
+/** Maximum age of the cached coordinates, which change slowly. Reading older coordinates starts a refresh. */
 export const coordinatesAgeMsMax = 10_000;
 
 export class CoordinateCache {
@@ -28,8 +28,8 @@ export class CoordinateCache {
   }
 
   /**
-   * Fetches the coordinates. Never rejects. After a failure, the old coordinates are kept, which is harmless because
-   * they only affect the order of instances.
+   * Fetches the coordinates. Never rejects. If the fetch fails, the old coordinates are kept.
+   * Outdated coordinates are harmless, because they affect only the order of instances.
    */
   async refresh(): Promise<void> {
     this.#isFetching = true;

@@ -10,8 +10,8 @@ import { instancesMax, parseServiceName } from './service-values.ts';
 
 /**
  * Defines a service by its name and the schema of its metadata. Pass the result to `register`, `resolve` or `watch` to
- * get typed metadata. Such look-ups skip any instance whose metadata does not match the schema. `registry.stats()`
- * counts the skipped instances in `metasRefused`.
+ * get typed metadata. A look-up with a definition skips any instance whose metadata does not match the schema.
+ * `registry.stats()` counts the skipped instances in `metasRefused`.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid name or option.
  */

@@ -46,7 +46,7 @@ export interface Disagreement {
   readonly service: string;
   /** The method that was called, such as `resolve` or `register`. */
   readonly call: string;
-  /** How the two results differ. `from` values come from the registry `read`, and `to` values from `shadow`. */
+  /** How the two results differ. In each field, `from` is the value in `read`, and `to` is the value in `shadow`. */
   readonly differences: readonly Difference[];
   /** The error from the shadow registry, or `undefined` if the call succeeded there. */
   readonly error: unknown;
@@ -262,7 +262,7 @@ interface RegistrationTools {
   ended(this: void): void;
 }
 
-/** A service that is registered in both registries. `#second` is `undefined` if the shadow registry refused it. */
+/** A service that is registered in both registries. `#second` is `undefined` if registering in the shadow failed. */
 class TwoRegistrations implements Registration {
   readonly #first: Registration;
   readonly #second: Registration | undefined;

@@ -10,7 +10,7 @@ import type { FreezeEvent, FreezeOptions } from '../machines/freeze-machine.ts';
 import type { Freeze } from './api.ts';
 import type { Clock } from './clock.ts';
 
-/** The shortest pause of this process that freezes the registry. Shorter pauses are normal under load. */
+/** The registry freezes if this process pauses for at least this long. Shorter pauses are normal under load. */
 export const pauseMsMin = 1_000;
 
 interface Failure {
@@ -136,7 +136,7 @@ export class FreezeGuard {
     this.#freeze.complete();
   }
 
-  /** Forgets the failures before `time`. The loop can stop early, because failures are normally in time order. */
+  /** Deletes the failures older than `time`. The loop can stop early, because failures are normally in time order. */
   #forgetBefore(time: number): void {
     for (const [name, { at }] of this.#failures) {
       if (at >= time) return;

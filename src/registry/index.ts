@@ -1,6 +1,6 @@
 /** The public exports of `folkmoot/registry`, for registering, checking, resolving and watching services. */
 
-/** The name of the tag that marks members with a registry. Do not store its value, which changes at each restart. */
+/** The name of the tag that shows that a member has a registry. Do not store the value: each restart changes it. */
 export { capabilityKey as registryTag } from '../catalogue/capability.ts';
 export { readinessOf } from '../serving/readiness.ts';
 export { stopOnSignals } from '../serving/stop-on-signals.ts';

@@ -1,4 +1,4 @@
-/** The sorted instances of one service, and their counts. Both are updated incrementally. */
+/** The sorted list of one service's instances, with counts by health and tag. All data is updated incrementally. */
 
 import type { ServiceInstance } from './api.ts';
 import { isHealthy } from './selection.ts';
@@ -18,7 +18,7 @@ export class InstanceList {
     return this.#instances;
   }
 
-  /** The name of the service. If instances spell it in different letter case, the first instance decides. */
+  /** The name of the service. If the instances differ in letter case, the spelling of the first instance is used. */
   get name(): string {
     return this.#instances[0]?.service ?? '';
   }
@@ -45,7 +45,8 @@ export class InstanceList {
     const old = instances[index];
     const isKnown = old !== undefined && byNodeAndId(old, instance) === 0;
     instances.splice(index, isKnown ? 1 : 0, instance);
-    // Add the new tags before removing the old tags. An unchanged tag then never drops to 0, so `#tags` stays cached.
+    // Count the new instance before subtracting the old instance. The count of a tag that both instances have
+    // then never drops to 0, so `#tags` stays cached.
     this.#count(instance, 1);
     if (isKnown) this.#count(old, -1);
   }

@@ -1,4 +1,4 @@
-/** One service of this node. Sends each change, in order, to the registrar, which publishes and checks services. */
+/** One service of this node. Sends each change, in order, to the registrar (the scheduler of checks). */
 
 import type { CheckSpec, CheckStart, ModeState, RegistrationSpec } from '../checks/check-spec.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
@@ -79,7 +79,7 @@ export type NamedService = Omit<ServiceInput, 'checks'> & {
 /** Extra input for creating or editing a registration. `starts` has the initial states of the checks. */
 export interface CheckChanges {
   readonly starts?: readonly CheckStart[];
-  /** The checks that an API client is adding, by name. They are saved in `SavedService.added`. */
+  /** The names of the checks that an API client is adding. The names are saved in `SavedService.added`. */
   readonly added?: readonly string[];
 }
 
@@ -106,8 +106,9 @@ export class LocalRegistration implements Registration {
   readonly #reports = new CheckReports();
   #added: readonly string[] = [];
   #saved: { readonly from: readonly unknown[]; readonly value: SavedService } | undefined;
-  /** `#wasKnown`: the service was registered at some time. `#isKnown`: the current registrar has the service. */
+  /** Whether the service has ever been registered successfully. */
   #wasKnown = false;
+  /** Whether the registrar knows the service. The registrar forgets all services when it restarts. */
   #isKnown = false;
   #hasEnded = false;
   readonly #inOrder = callQueue(registrationCallsMax, () => {
@@ -155,12 +156,14 @@ export class LocalRegistration implements Registration {
     const isOfNode = this.service === nodeRecordService;
     const maintenance = isOfNode ? this.#setting.nodeMaintenance() : this.#mode.maintenance;
     const verdicts = this.instance?.checks;
-    // The cache key of `#saved`. The options are not needed here, because changing them raises `#reports.revision`.
+    // `from` is the cache key of `#saved`. The key does not need to contain the service's options,
+    // because every change of the options also increments `#reports.revision`.
     const from = [this.#mode, maintenance, verdicts, this.#reports.revision];
     if (this.#saved?.from.every((part, index) => part === from[index])) return this.#saved.value;
     const { mode, ...input } = this.input;
     const value = {
-      // Save `draining` only if the user set it with the option `mode`. Other drains must not survive a restart.
+      // Save the mode `draining` only if the user set it with the option `mode`.
+      // A drain that was started by calling `drain()` must not survive a restart.
       input: mode === 'draining' && this.#mode.isDraining ? { ...input, mode } : input,
       added: this.#added,
       ...(maintenance !== undefined && { maintenance }),
@@ -233,7 +236,7 @@ export class LocalRegistration implements Registration {
     await this.#setting.changed(false);
   }
 
-  /** Called when the maintenance of the whole node has been turned on or off. */
+  /** Called when maintenance mode has been turned on or off for the whole node. */
   async modeChanged(): Promise<void> {
     await this.#inOrder(async () => {
       if (!this.#hasEnded) await this.#sendMode(false);

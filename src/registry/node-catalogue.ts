@@ -21,10 +21,10 @@ export class NodeCatalogue {
   readonly #internals: NodeInternals;
   #opening: { readonly limits: CatalogueLimits; readonly done: Promise<void> } | undefined;
   #isTaken = false;
-  /** Disconnects the previous, closed registry from this catalogue. Called when a new registry is created. */
+  /** Disconnects the most recent registry from this catalogue. `take` calls it when the next registry opens. */
   #release: () => void = () => undefined;
 
-  /** Subscribes to the engine's service changes at once, so that `store` stays current even with no open registry. */
+  /** Subscribes to the engine's service changes immediately, so that `store` is updated even without a registry. */
   constructor(node: NodeInternals) {
     this.#internals = node;
     node.feed.catalogue$.subscribe({
@@ -43,7 +43,8 @@ export class NodeCatalogue {
 
   /**
    * Reserves the catalogue for one registry. Returns a function that ends the reservation.
-   * `release` must disconnect that registry from the catalogue. It is called when the next registry calls `take`.
+   *
+   * The argument `release` must disconnect that registry from the catalogue. The next `take` calls `release`.
    *
    * @throws FolkmootError `ERR_STATE` if another registry has reserved the catalogue.
    */
@@ -64,7 +65,7 @@ export class NodeCatalogue {
   /**
    * Makes the engine start exchanging services with other nodes. Further calls only wait for the first call to finish.
    *
-   * @throws FolkmootError `ERR_OPTION` if `limits` differ from those of the first call. Also any error from the engine.
+   * @throws FolkmootError `ERR_OPTION` if `limits` differ from those of the first call. Engine errors are rethrown.
    */
   async open(
     { limits, narrow }: Pick<CatalogueStart, 'limits' | 'narrow'>,

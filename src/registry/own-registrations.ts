@@ -55,7 +55,7 @@ export class OwnRegistrations {
     this.#parts.registrations.onChange = listener;
   }
 
-  /** Sets the `restartGraceMs` for services that set none. It affects only later registrations. */
+  /** Sets the default `restartGraceMs` of services. The new default applies only to later registrations. */
   set restartGraceMs(graceMs: number | undefined) {
     this.#parts.registrations.restartGraceMs = graceMs;
   }
@@ -95,7 +95,7 @@ export class OwnRegistrations {
     return registrations.register(input, resolveNodeRecord, { state: rest });
   }
 
-  /** Finds a check by id. Also accepts a check's name if it is unique, because names were the ids before 0.3.0. */
+  /** Finds a check by its id, or else by its name if the name is unique. Releases before 0.3.0 used names as ids. */
   check(id: string): OwnCheck | undefined {
     const byId = this.#checkById(id);
     if (byId !== undefined) return byId;
@@ -107,8 +107,8 @@ export class OwnRegistrations {
 
   /**
    * Registers a service, or replaces the service with the same id. Replacing a service does not end its maintenance.
-   * A check that is listed again keeps its status, and its TTL restarts. The other old checks are removed, unless
-   * `keepChecks` is set.
+   * An old check that is also in `service.checks` keeps its status, and its TTL restarts. The other old checks are
+   * removed, unless `keepChecks` is set.
    *
    * @throws FolkmootError the same errors as `register`. Nothing changes if the service is invalid.
    */
@@ -141,7 +141,7 @@ export class OwnRegistrations {
   }
 
   /**
-   * Adds a check to a service, or to the node if `serviceId` is empty. It replaces any check with the same id.
+   * Adds a check to a service, or to the node if `serviceId` is empty. Replaces any existing check with the same id.
    *
    * @throws FolkmootError the same errors as `register`. `ERR_STATE` if there is no such service.
    */
@@ -229,7 +229,10 @@ export class OwnRegistrations {
 
 const nodeInput: NamedService = { service: nodeRecordService, id: nodeRecordId, checks: [] };
 
-/** Merges `checks` into `before`. A new check replaces the old check with the same id or name. Others are appended. */
+/**
+ * Merges `checks` into `before`. A new check replaces the old check with the same id or name.
+ * A new check that matches no old check is appended.
+ */
 function withChecks(
   before: readonly NamedCheck[],
   checks: readonly NamedCheck[],

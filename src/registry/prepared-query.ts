@@ -45,8 +45,9 @@ export class PreparedQuery {
   }
 
   /**
-   * Picks an instance. The strategy `random` picks every instance once, in random order, before it repeats any.
-   * Fully random picks would often hit an instance that is still busy, and the client would need a second connection.
+   * Picks an instance. The strategy `random` picks every instance once, in random order, before it starts a new round.
+   * With independent random picks, a request would often go to an instance that is still handling an earlier request.
+   * The client would then need a second connection to that instance.
    */
   pick(): ServiceInstance | undefined {
     this.#refresh();

@@ -33,7 +33,7 @@ type Input<K extends CheckKind> = {
 type ValueOf<T, Key> = Key extends keyof T ? T[Key] : never;
 type Probe<K extends CheckKind> = Extract<CheckProbe, { kind: K }>;
 
-/** Maximum number of arguments of a script check, and of entries in the option `statuses`. */
+/** Maximum length of two arrays in the options of a check: `script` (the command and its arguments) and `statuses`. */
 export const checkItemsMax = 256;
 
 const parsers: {

@@ -11,7 +11,8 @@ export const registrarTriesMax = 3;
 
 /**
  * Sends a request to the registrar (the scheduler of checks). `what` describes the request for error messages, such as
- * "register a service". `prepare` runs before each attempt: if the registrar has restarted, it resends the lost state.
+ * "register a service". `prepare` runs before each attempt. Use `prepare` to resend state that the registrar has lost
+ * in a restart.
  */
 export type AskRegistrar = (
   what: string,
@@ -20,8 +21,8 @@ export type AskRegistrar = (
 ) => Promise<readonly CheckOutput[]>;
 
 /**
- * Creates the function that sends requests. Retrying is safe, because requests are idempotent. Each attempt calls
- * `request` again, so that the current state is sent.
+ * Creates the function that sends requests to the registrar. Retrying is safe, because requests are idempotent. Each
+ * attempt builds the request again by calling `request`, so a retry sends the current state.
  *
  * @throws FolkmootError the error of the registrar; `ERR_STATE` if the node is not up; `ERR_WORKER`.
  */

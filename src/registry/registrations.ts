@@ -45,15 +45,15 @@ export class Registrations {
   readonly #aliased = new Set<LocalRegistration>();
   readonly #aliasedChanged = new Subject<void>();
   readonly #expired = new Subject<Expired>();
-  /** The heartbeat of the main thread. It runs while any event-loop check is registered. */
+  /** The heartbeat of the main thread. It exists only while at least one event-loop check is registered. */
   #beat: MainBeat | undefined;
-  /** The last `#beat` that was sent to the registrar (the scheduler of checks). Reset if the registrar restarts. */
+  /** The last `#beat` that was sent to the registrar (the scheduler of checks). A registrar restart clears it. */
   #beatKnown: MainBeat | undefined;
   #maintenanceReason: string | undefined;
   #isClosed = false;
 
   onChange: ChangeListener | undefined;
-  /** The `restartGraceMs` for services that set none. A change affects only later registrations. */
+  /** The default `restartGraceMs` of services. A new default applies only to later registrations. */
   restartGraceMs: number | undefined;
   readonly view: ReadonlyMap<string, Registration> = new ReadOnlyMap(this.#byId);
   readonly expired$: Observable<Expired> = this.#expired.asObservable();
@@ -91,7 +91,7 @@ export class Registrations {
     return id === undefined ? undefined : this.get(id);
   }
 
-  /** Registers a service. `resolve` validates the service, now and at each update. It throws for invalid input. */
+  /** Registers a service. `resolve` must throw for invalid input. `resolve` is called now and at each update. */
   async register(
     input: ServiceInput,
     resolve: (input: ServiceInput) => ResolvedService,
@@ -133,7 +133,10 @@ export class Registrations {
     this.#expired.next({ service: registration.service, id, check });
   }
 
-  /** Call this after the engine's thread restarts. Registers the current services again, and removes all others. */
+  /**
+   * Registers the current services again after a restart of the engine's thread.
+   * Also removes any service of this node that is still in the catalogue but has no registration.
+   */
   restore(): void {
     this.#beatKnown = undefined;
     const { ask, log, ownIds } = this.#options;
@@ -177,7 +180,10 @@ export class Registrations {
     this.#expired.complete();
   }
 
-  /** Warns if a service has a loopback address, as many servers do by default. Other machines cannot reach it. */
+  /**
+   * Warns if a service has a loopback address, because other machines cannot reach such an address.
+   * Many servers listen on a loopback address by default.
+   */
   #warnOfLoopback({ service, id, instance }: LocalRegistration): void {
     const { log, nodeAddress } = this.#options;
     const address = instance?.address ?? nodeAddress;

@@ -44,7 +44,7 @@ export interface RegistryOptions {
   readonly minHealthy?: Readonly<Record<string, number>>;
   /**
    * If more than this share of the members fails at once, the registry freezes: it keeps the services of the failed
-   * members. At least three members must fail. A value of 1 turns freezing off. Default 0.3. More:
+   * members. This rule applies only if at least three members fail. A value of 1 turns freezing off. Default 0.3. More:
    * docs/REGISTRY.md#freezing.
    */
   readonly freezeShare?: number;
@@ -137,7 +137,7 @@ export function parseZone(option: string, zone: unknown): string {
   return parseText(option, zone, { bytesMin: 0, bytesMax: zoneBytesMax });
 }
 
-/** Throws if `input` is not an object. Without this test, a number or a string would be silently ignored. */
+/** Throws if `input` is not an object. Otherwise the caller would silently ignore a number or a string. */
 function demandObject(option: string, input: unknown, example: string): void {
   if (isObject(input)) return;
   throw optionError(option, input, `Give an object such as ${example}.`);
@@ -155,7 +155,7 @@ function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
 
 /**
  * The limits to assume for nodes that run a release before 0.3.0. Normally, these are the defaults of those releases.
- * If this node has a custom limit, the old nodes must have it too, because they require equal limits on all nodes.
+ * Those releases require equal limits on all nodes. So if this node has a custom limit, old nodes have the same limit.
  */
 function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
   const of = (name: keyof NarrowLimits): number =>

@@ -11,7 +11,7 @@ const range = 2 ** 52;
 
 /**
  * Orders instances by their score for `key`, best first. Instances of weight 0 come last. Each score is independent of
- * the other instances, so adding or removing an instance moves as few keys as possible.
+ * the other instances. So when an instance is added or removed, as few keys as possible get a different instance.
  *
  * Never change the hash: nodes with different versions of Folkmoot must get the same order.
  */
@@ -26,8 +26,9 @@ export function byRendezvous<T extends Pick<ServiceInstance, 'node' | 'id' | 'we
 }
 
 /**
- * Scores an instance for a key: the weight, divided by a hash with an exponential distribution. With this formula, an
- * instance's share of all keys is proportional to its weight. Weight 0 gives a negative score, which ranks last.
+ * Scores an instance for a key. The score is `weight / -ln(hash)`, where the hash is between 0 and 1.
+ * With this formula, an instance's share of all keys is proportional to its weight.
+ * An instance of weight 0 gets a negative score, so it ranks last.
  */
 function score({ node, id, weight }: Pick<ServiceInstance, 'node' | 'id' | 'weight'>, key: string) {
   const share = rendezvousHash([key, node, id]);

@@ -34,14 +34,17 @@ export class RestartGrace {
   readonly #latest = new Map<string, EpochOffer>();
   /** The services in their grace period, by member name and service id. */
   readonly #kept = new Map<string, Map<string, Kept>>();
-  /** For each member in `#kept`, the function that cancels the timer of its grace period. */
+  /** For each member in `#kept`, the function that cancels the member's grace-period timer. */
   readonly #timers = new Map<string, () => void>();
 
   constructor(options: RestartGraceOptions) {
     this.#options = options;
   }
 
-  /** Starts the grace period of a dead member's services. Call this before `offer`, which discards the services. */
+  /**
+   * Starts the grace period of a dead member's services.
+   * Call this method before `offer`, because `offer` forgets the services of a failed member.
+   */
   processEnded(owner: string): void {
     const offer = this.#latest.get(owner);
     this.#latest.delete(owner);
@@ -96,7 +99,7 @@ export class RestartGrace {
       this.#store(owner, new Map([...kept].filter(([, one]) => !isOver(one))));
   }
 
-  /** Stores a member's services that are in their grace period. Sets a timer for the earliest end of a period. */
+  /** Stores `kept`, a member's services in their grace period. Sets a timer for the grace period that ends first. */
   #store(owner: string, kept: Map<string, Kept>): void {
     const { clock, expired } = this.#options;
     this.#timers.get(owner)?.();

@@ -3,7 +3,7 @@
 import { nameKey } from '../model/service.ts';
 import type { Selection } from './selection.ts';
 
-/** Maximum number of counters. Beyond it, the least recently used counter is dropped. */
+/** Maximum number of counters. When the limit is exceeded, the least recently used counter is dropped. */
 export const roundRobinCountersMax = 1_024;
 
 export class RoundRobin {

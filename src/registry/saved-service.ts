@@ -7,7 +7,7 @@ import type { ServiceInput } from './api.ts';
 export interface SavedService {
   /** The options of the service. If this entry holds the node's own checks, only `checks` is used. */
   readonly input: ServiceInput & { readonly id: string };
-  /** The names of the checks that the agent's clients added, as opposed to those from its configuration. */
+  /** The names of the checks that the agent's clients added. Checks from the agent's configuration are not listed. */
   readonly added: readonly string[];
   /** Why the service is in maintenance. Absent if it is not. */
   readonly maintenance?: string;
@@ -45,7 +45,7 @@ export function startsOf(
   });
 }
 
-/** Merges two lists of initial check states. An entry in `starts` wins over `resumed`, and restarts the TTL. */
+/** Merges two lists of initial check states. For a check in both lists, `starts` has priority and the TTL restarts. */
 export function overridden(
   resumed: readonly CheckStart[],
   starts: readonly CheckStart[],

@@ -52,14 +52,14 @@ export function isFit(instance: ServiceInstance<unknown>, { healthy }: Selection
 
 /**
  * Whether an instance can be used: its mode is `serving`, its status is not critical, and its member has not failed.
- * A failed member is accepted if the instance has `isStale` set, which means that the registry keeps it on purpose.
+ * The member may have failed if `isStale` is set, because the registry then keeps the instance on purpose.
  */
 export function isHealthy(instance: ServiceInstance<unknown>): boolean {
   const { mode, status, nodeStatus, isStale } = instance;
   return mode === 'serving' && status !== 'critical' && (nodeStatus !== 'failed' || isStale);
 }
 
-/** Whether an unhealthy instance may be added to reach `minHealthy`. Draining and maintenance rule it out. */
+/** Whether an unhealthy instance may be added to reach `minHealthy`. Only instances in the mode `serving` qualify. */
 export function mayFillUp({ mode }: ServiceInstance<unknown>): boolean {
   return mode === 'serving';
 }

@@ -26,6 +26,6 @@ export interface DefineServiceOptions<Schema extends StandardSchema> {
    * Default: any metadata is accepted.
    */
   readonly meta?: Schema;
-  /** The `minHealthy` for look-ups that use this definition and do not set that option. Default 0. */
+  /** The default `minHealthy` for look-ups that use this definition. A look-up can override it. Default 0. */
   readonly minHealthy?: number;
 }

@@ -16,7 +16,7 @@ export interface InstanceState {
 
 /** The current services of one owner (the member that offers them). */
 export interface Offer {
-  /** The services by id. Each service keeps the same object until it changes. */
+  /** The services by id. The map must contain the same object for a service as long as that service is unchanged. */
   readonly services: ReadonlyMap<string, KnownService>;
   stateOf(this: void, service: KnownService): InstanceState;
 }
@@ -83,7 +83,7 @@ export class ServiceIndex {
       .sort(byNodeAndId);
   }
 
-  /** Returns a node's name in the letter case that the node itself uses. Knows only nodes that offer services. */
+  /** Returns a node's name in the letter case that the node itself uses. Works only for nodes that offer services. */
   spellingOf(node: string): string {
     return spellingIn(this.#byOwner, node);
   }

@@ -66,7 +66,7 @@ export interface ServiceInput {
   /** The initial mode: `'serving'`, `'maintenance'` or `'draining'`. Default `'serving'`. */
   readonly mode?: ServiceMode;
   /**
-   * How long other nodes keep the instance while its node restarts, in milliseconds. Default 0. More:
+   * How long other nodes keep listing the instance while this node restarts, in milliseconds. Default 0. More:
    * docs/REGISTRY.md#when-a-node-restarts.
    */
   readonly restartGraceMs?: number;

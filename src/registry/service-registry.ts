@@ -125,7 +125,8 @@ export class ServiceRegistry implements Registry {
   /** Returns the pseudo-instance that holds a node's own checks and maintenance state, if the node has one. */
   nodeRecord(node: string): ServiceInstance | undefined {
     const records = this.listed(nodeRecordService);
-    // Search by node name only. The record's id is unknown: it has a suffix if several processes share the node.
+    // Search by node name only, because the record's id is not predictable.
+    // The id gets a suffix if several processes share the node.
     const found = records[positionOf({ node, id: '' }, records)];
     return found?.node === node ? found : undefined;
   }

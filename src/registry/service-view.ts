@@ -1,6 +1,6 @@
 /**
  * The registry's view of the cluster. Builds the service index from the catalogue (all members' services), the member
- * list and the freeze state, and emits each change. A member change reaches the view before `node.member$` emits it.
+ * list and the freeze state, and emits each change. The view is updated before `node.member$` emits a member's change.
  */
 
 import { Subject, Subscription } from 'rxjs';
@@ -25,14 +25,14 @@ export interface ServiceViewOptions extends FreezeOptions {
   readonly members: ReadonlyMap<string, Member>;
   /** Emits the name of each member whose record changed. The view ends when this stream completes. */
   readonly members$: Observable<string>;
-  /** Returns the cause of the change that `members$` is emitting. It tells whether the member's process is dead. */
+  /** Returns the cause of the change that `members$` is emitting. A cause may prove that the process is dead. */
   readonly cause?: (() => Cause) | undefined;
   /** Emits the names of the members whose services have changed in `store`. */
   readonly owners$: Observable<ReadonlySet<string>>;
   readonly paused$: Observable<{ readonly forMs: number }>;
 }
 
-/** Maximum number of members whose services are updated in one tick. A freeze may affect thousands at once. */
+/** Maximum number of members whose services are updated in one tick. A freeze may affect thousands of members. */
 export const ownersPerSliceMax = 200;
 
 export class ServiceView {
@@ -146,7 +146,10 @@ export class ServiceView {
     this.#commit([name, ...this.#slice(held)]);
   }
 
-  /** Queues these members for an update, and returns the batch to update now. Later ticks update the others. */
+  /**
+   * Adds `names` to the queue of outdated members. Returns the batch of members that the caller must update now.
+   * The rest of the queue is processed in later ticks.
+   */
   #slice(names: readonly string[]): readonly string[] {
     for (const name of names) this.#outdated.add(name);
     if (this.#cancelSlice !== undefined) return [];
@@ -175,7 +178,8 @@ export class ServiceView {
 
   #commit(owners: Iterable<string>): void {
     const services = this.index.refresh(owners);
-    // Emit the start of a freeze before the instance changes. Delay its end until all instances are updated.
+    // When a freeze starts, emit the freeze state before emitting the changed instances.
+    // When a freeze ends, emit the freeze state only after all instances are updated.
     if (this.guard.isFrozen || this.#outdated.size === 0) this.guard.emitState();
     if (services.size > 0) this.#changed.next(services);
   }
@@ -184,7 +188,8 @@ export class ServiceView {
 /**
  * Returns the proof that a failed member's process is dead, rather than only unreachable.
  * - `seen`: this node saw that the process is gone.
- * - `hearsay`: another node saw it. The sign is a dead message with no suspicion before it.
+ * - `hearsay`: another node saw that the process is gone. This node infers that from a `dead` message for a member
+ *   that was not suspected.
  * - `none`: there is no proof.
  */
 function proofOfDeath(

@@ -86,8 +86,9 @@ function drawnByWeight<T extends ServiceInstance<unknown>>(
 }
 
 /**
- * Returns a shuffled copy (inside-out Fisher–Yates). Random numbers are slow to generate, so each one serves two steps:
- * the integer part of `drawn` is this step's position, and its fractional part is the next step's random number.
+ * Returns a shuffled copy (inside-out Fisher–Yates). `random()` is slow, so the loop calls it only at every second
+ * step. The integer part of `drawn` is the position for the current step. The fractional part of `drawn` is the random
+ * number for the next step.
  */
 function atRandom<T>(instances: readonly T[], random: Random): T[] {
   const order = [...instances];
@@ -118,7 +119,8 @@ function byWeight<T extends ServiceInstance<unknown>>(
   // `1 - random()` is never 0, so its logarithm is always finite.
   const timeOf = (weight: number): number =>
     weight > 0 ? -Math.log(1 - random()) / weight : Infinity;
-  // Shuffle first, so that ties end up in random order. All instances of weight 0 tie, with the time `Infinity`.
+  // The shuffle puts instances with equal times in random order.
+  // This matters for instances of weight 0, which all have the time `Infinity`.
   return atRandom(instances, random)
     .map((instance) => ({ instance, time: timeOf(weightOf(instance)) }))
     .sort((a, b) => (a.time === b.time ? 0 : a.time - b.time))

@@ -7,10 +7,10 @@
  * - `round-robin`: each call starts with the next instance. Each service and set of filters has its own counter.
  * - `weighted`: shuffled so that instances with a higher weight tend to come first. Weight 0 comes last.
  * - `least-rtt`: nearest first, measured from this node or from `near`. Instances at an unknown distance come last.
- * - `rendezvous`: by a hash of `key`, in the same order on every node. Adding or removing an instance moves as few keys
- *   as possible.
- * - `zone-first`: instances in this node's zone first. Each of the two groups is shuffled, or with `near` sorted by
- *   round-trip time.
+ * - `rendezvous`: by a hash of `key`, in the same order on every node. When an instance is added or removed, as few
+ *   keys as possible get a different instance.
+ * - `zone-first`: instances in this node's zone first. Each of the two groups is shuffled. If `near` is given, each
+ *   group is sorted by round-trip time instead.
  */
 export type Strategy =
   'random' | 'round-robin' | 'weighted' | 'least-rtt' | 'rendezvous' | 'zone-first';

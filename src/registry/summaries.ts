@@ -16,7 +16,7 @@ export class ServiceSummaries {
   /** Emits the current summaries on subscription, and again whenever a summary changes. */
   readonly services$: Observable<Summaries>;
 
-  /** Create this before other subscribers to `changed$`, so that `services` is up to date when they run. */
+  /** Must subscribe to `changed$` before anything else does, so that other subscribers see an updated `services`. */
   constructor(index: ServiceIndex, changed$: Observable<ServiceChanges>) {
     this.#index = index;
     this.#update(index.services);

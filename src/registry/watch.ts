@@ -8,7 +8,7 @@ import type { InstanceChange } from './service-index.ts';
 import { WatchedInstances } from './watched-instances.ts';
 import type { Difference, FindInstance } from './watched-instances.ts';
 
-/** The longest delay of a change in a watch, as a multiple of `settleMs`. It applies if changes keep coming. */
+/** Maximum time for which a watch delays a change while more changes keep arriving, as a multiple of `settleMs`. */
 export const settleTimesMax = 10;
 
 export interface WatchSource<Meta> {
@@ -46,7 +46,8 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
       cancel();
       cancel = clock.after(Math.max(0, Math.min(settleMs, waitMsMax)), emitChanges);
     };
-    // Subscribe before the first `emit`. The subscriber may react to it with a change, which must not be missed.
+    // Subscribe to `changed$` before the first `emit`. The subscriber may change a service during that `emit`,
+    // and the watch must see that change.
     subscriber.add(
       changed$.subscribe((changes) => {
         for (const { before, now } of changes) watched.touch((now ?? before) as ServiceInstance);
@@ -55,7 +56,8 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
       }),
     );
     emit({ added: present, removed: [], changed: [], previous: [] });
-    // Listen for completion after the first `emit`, so that even a stopped registry emits its instances once.
+    // Subscribe to completion only after the first `emit`. If the registry has stopped, `changed$` completes
+    // immediately, but the subscriber must still get the instances once.
     subscriber.add(
       changed$.subscribe({
         complete: () => {
