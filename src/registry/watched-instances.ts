@@ -6,7 +6,7 @@ import type { InstanceKey } from './instance-list.ts';
 
 export type Difference<Meta> = Pick<ChangeSet<Meta>, 'added' | 'removed' | 'changed' | 'previous'>;
 
-/** Looks up an instance that matches the watch, by key. An unchanged instance is always the same object. */
+/** Finds a watched instance by its key. Repeated calls return the same object until the instance changes. */
 export type FindInstance<Meta> = (key: InstanceKey) => ServiceInstance<Meta> | undefined;
 
 export class WatchedInstances<Meta> {

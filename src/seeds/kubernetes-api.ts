@@ -137,7 +137,7 @@ async function answerOf(
   }
 }
 
-/** Parses the response. Resolves to `undefined` if it is not JSON, such as a load balancer's error page. */
+/** Parses the response. Resolves to `undefined` if the body is not JSON. A load balancer may send HTML, for example. */
 async function bodyOf(response: IncomingMessage): Promise<Body | undefined> {
   const chunks: Buffer[] = [];
   let bytes = 0;

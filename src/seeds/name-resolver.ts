@@ -24,7 +24,7 @@ export type OpenResolver = (signal: AbortSignal | undefined) => NameResolver;
 
 const queries = { timeout: 2_000, tries: 2 };
 
-/** How long to wait for the second of the A and AAAA answers. Some DNS servers never answer AAAA queries. */
+/** Time to wait for the AAAA answer after the A answer, or vice versa. Some DNS servers ignore AAAA queries. */
 const otherFamilyMs = 100;
 
 /** Uses the system's resolver, which cannot look up SRV records. */
@@ -80,8 +80,8 @@ export const openResolver: OpenResolver = (signal) => {
       const listed = hostsEntries(host, await (hosts ??= textOf('/etc/hosts')));
       if (listed.length > 0) return listed;
       const found = await search(host, bothFamilies).catch((error: unknown) => {
-        // If the DNS server replied with an error, try the system's resolver. A server that replies cannot make it
-        // hang.
+        // If the DNS server replied with an error, fall back to the system's resolver. That resolver hangs only when a
+        // server does not reply.
         if (errorCode(error) === undefined || signal?.aborted === true) throw error;
         return [];
       });
@@ -112,7 +112,7 @@ async function bothFamilies(resolver: Resolver, name: string): Promise<readonly 
   return ips;
 }
 
-/** Reads a file. An unreadable file counts as empty, as it does for the system's resolver. */
+/** Reads a file, or returns `''` if the file is unreadable. The system's resolver also ignores such a file. */
 function textOf(path: string): Promise<string> {
   return readFile(path, 'utf8').catch(() => '');
 }

@@ -16,7 +16,7 @@ import type { Lifetime } from './lifetime.ts';
 export interface FollowedService<Meta> {
   readonly lifetime: Lifetime;
   watch(options: WatchOptions): Observable<ChangeSet<Meta>>;
-  /** Whether this very process offers the instance. `false` if another process on the same node offers it. */
+  /** Whether this process offers the instance. Returns `false` for an instance of another process on this node. */
   isOwn(instance: ServiceInstance<Meta>): boolean;
 }
 
@@ -49,7 +49,10 @@ export function followService<Meta>(
   return followers;
 }
 
-/** Whether the instance's member has failed. Returns `false` while the registry still keeps the instance as stale. */
+/**
+ * Whether the instance's member has failed. A stale instance does not count as failed. The registry lists stale
+ * instances on purpose, for example while it is frozen after a mass failure.
+ */
 function hasFailed({ nodeStatus, isStale }: ServiceInstance<unknown>): boolean {
   return nodeStatus === 'failed' && !isStale;
 }
@@ -58,7 +61,7 @@ function keyOf({ node, id }: ServiceInstance<unknown>): string {
   return `${encodeURIComponent(node)}/${id}`;
 }
 
-/** Identifies the process that offers an instance. `epoch` detects a restart at the same address. */
+/** Identifies the process that offers an instance. `epoch` changes when a node restarts, even at the same address. */
 function locationOf({ address, port, epoch }: ServiceInstance<unknown>): string {
   return `${address} ${port} ${epoch}`;
 }

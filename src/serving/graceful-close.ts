@@ -1,4 +1,4 @@
-/** Closes a Node.js server without losing a request, after all its services have drained. */
+/** Closes a Node.js server after all its services have drained, so that no request is lost. */
 
 import type { Server } from 'node:net';
 
@@ -41,7 +41,8 @@ export class GracefulClose {
   }
 
   /**
-   * Called when a service has drained. If no other service uses the server, closes it and waits for running requests.
+   * Called when a service has drained. If no other service uses the server, this method closes the server and waits for
+   * the running requests to finish.
    *
    * @throws FolkmootError `ERR_TIMEOUT` if requests were cut off at the deadline.
    */
@@ -61,7 +62,10 @@ export class GracefulClose {
     if (typeof onStopped === 'function') process.nextTick(onStopped);
   }
 
-  /** Calls the server's original `close`, but leaves idle connections open. A request may be about to arrive. */
+  /**
+   * Calls the server's original `close`, but prevents it from closing idle connections. A connection may look idle
+   * while a request is already on its way, and that request would be lost.
+   */
   #stopAccepting(onClosed: () => void): void {
     const server: Server & { closeIdleConnections?: () => void } = this.#server;
     if (server.closeIdleConnections === undefined) return void this.#close(onClosed);

@@ -27,7 +27,10 @@ export interface HealthAnswer {
   readonly status: string;
 }
 
-/** Returns 503 if the server is unhealthy, draining or in maintenance, and normally 200 otherwise. Never rejects. */
+/**
+ * Returns 503 if the server is unhealthy, draining or in maintenance, and 200 otherwise. The built-in check is an
+ * exception: its answer depends only on the server's health, and is 429 for a warning. Never rejects.
+ */
 export async function healthAnswer(question: HealthQuestion): Promise<HealthAnswer> {
   const { health, mode, isOwnCheck } = question;
   if (!isOwnCheck && mode !== 'serving') return { code: 503, status: mode };
@@ -37,7 +40,8 @@ export async function healthAnswer(question: HealthQuestion): Promise<HealthAnsw
     case 'passing':
       return { code: 200, status: 'ok' };
     case 'warning':
-      // Answer 429 to the built-in check, which treats it as a warning. Others get 200, as the server is still usable.
+      // The built-in check gets 429, because that check treats 429 as a warning. All other clients get 200, because the
+      // server is still usable.
       return { code: isOwnCheck ? 429 : 200, status: text || 'warning' };
     case 'critical':
       return { code: 503, status: text || 'not well' };

@@ -14,8 +14,8 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
   /** The path of the health route, or `false` for no route. Default `'/health'`. */
   readonly healthPath?: string | false;
   /**
-   * Reports whether the server is healthy. To report a problem, return `false` or a string that describes it, or throw.
-   * Default: always healthy.
+   * Reports whether the server is healthy. To report a problem, return `false`, return a description as a string, or
+   * throw. Default: always healthy.
    */
   readonly health?: HealthFunction;
   /** The options of the built-in health check, or `false` to turn it off. */
@@ -39,8 +39,8 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
 export const healthPathDefault = '/health';
 
 /**
- * Validates the options early, when `serve` is called. During the later registration, errors could only be logged.
- * `judge` is a function that throws if the registry would refuse the service.
+ * Validates the options as soon as `serve` is called. Registration may happen later, when an error can be logged but no
+ * longer thrown to the caller. `judge` is a function that throws if the registry would refuse the service.
  *
  * @throws FolkmootError `ERR_OPTION`, or the error from `judge`.
  */

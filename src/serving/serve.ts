@@ -64,7 +64,7 @@ export async function serve(
   for (const interceptor of interceptors) traffic.interceptors.add(interceptor);
   closer.add(served);
 
-  // `listen(port, ip)` sets `server.listening` asynchronously, so wait one tick in case it was just called.
+  // The caller may have just called `listen(port, ip)`, which sets `server.listening` asynchronously. Wait one tick.
   if (!server.listening) await nextTurn();
   if (!server.listening) {
     // Do not wait here for the server to listen. The caller may be awaiting `serve` before it calls `listen`.
@@ -82,7 +82,10 @@ export async function serve(
   }
 }
 
-/** Chooses the built-in health check. Uses HTTP if a request is sure to reach this process, else a function call. */
+/**
+ * Chooses the built-in health check. The check is an HTTP request to the health route if that request is sure to reach
+ * this process. Otherwise, the check calls the `health` function directly.
+ */
 async function ownCheckOf(server: Server, options: ServeOptions): Promise<OwnCheck> {
   const { healthPath: path = healthPathDefault, health } = options;
   const protocol = protocolOf(server);

@@ -59,7 +59,7 @@ export function serviceOptionsOf(
  * @throws FolkmootError `ERR_OPTION` if the server does not listen on a port.
  */
 export function addressInfo(address: AddressInfo | string | null | undefined): AddressInfo {
-  // A string is the path of a Unix socket, which cannot be registered.
+  // If the address is a string, the server listens on a Unix socket. Such a server cannot be registered.
   if (typeof address === 'object' && address !== null) return address;
   const where = typeof address === 'string' ? `on an IP address but on ${address}` : 'anywhere';
   const message = `The server does not listen ${where}, so it cannot be registered. Listen on a port.`;
@@ -83,7 +83,8 @@ function probeOf(ownCheck: OwnCheck, listening: AddressInfo): CheckInput {
 
 function localAddress({ address, family }: AddressInfo): string {
   if (!isWildcard(address)) return address;
-  // In a container with IPv6 turned off, a server can listen on `::` although `::1` does not exist. So check first.
+  // In a container with IPv6 turned off, a server can listen on `::` although `::1` does not exist. So use `::1` only
+  // if a network interface has that address.
   return family === 'IPv6' && hasAddress('::1') ? '::1' : '127.0.0.1';
 }
 

@@ -16,7 +16,7 @@ export interface Stoppable {
 
 /** The options of `stopOnSignals`. */
 export interface StopOnSignalsOptions extends StopOptions {
-  /** Runs after the stop and is awaited, for example to close a database. If it throws, the exit code is 1. */
+  /** A function to await after the stop. It can close a database, for example. If it throws, the exit code is 1. */
   readonly cleanUp?: (() => unknown) | undefined;
   /** Whether to call `process.exit()` at the end. Default `true`. */
   readonly exit?: boolean | undefined;
@@ -59,7 +59,8 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
     if (exit && calls.size === 0) process.exit();
   };
   const forget = processSignals().listen((signal) => {
-    // On a second signal, exit with the code that a shell would report. Re-raising the signal fails if this is PID 1.
+    // On a second signal, exit with the code that a shell would report for that signal. Raising the signal again would
+    // not end a process that runs as PID 1.
     if (isStopping) process.exit(128 + constants.signals[signal]);
     isStopping = true;
     void stop(); // Never rejects.

@@ -9,12 +9,12 @@ import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promi
 
 import { ownCheckHeader } from './health.ts';
 
-/** How long a server must get no requests before it assumes that clients have stopped sending. */
+/** The time without any request after which a server assumes that clients have stopped sending. */
 const quietMs = 250;
 
 const lookEveryMs = 10;
 
-/** A hook that handles a server event before the server's listeners. It calls `next` to pass the event on to them. */
+/** A hook that sees a server event before the server's listeners do. The hook calls `next` to pass the event on. */
 export type Interceptor = (event: string, args: readonly unknown[], next: () => boolean) => boolean;
 
 /** The events in which an HTTP/1 server emits a request and its response. */
@@ -50,8 +50,8 @@ export class Traffic {
   constructor(server: Server) {
     this.#server = server;
     this.#isHttp = protocolOf(server) !== 'other';
-    // Wrap `emit` to intercept each request before the application sees it. An event listener cannot intercept. Adding
-    // a listener would also change how Node.js treats upgrades and HTTP/2 streams.
+    // Wrap `emit` to intercept each request before the application sees it. An event listener could not hide a request
+    // from the application. A listener would also change how Node.js treats upgrades and HTTP/2 streams.
     const emit = server.emit.bind(server) as (event: string, ...args: unknown[]) => boolean;
     server.emit = (event: string, ...args: unknown[]): boolean => {
       this.#observe(event, args);

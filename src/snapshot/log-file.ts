@@ -19,8 +19,8 @@ export interface FileEnd {
 }
 
 /**
- * An append-only file of lines. Each method rejects on a disk error. A failed method leaves the file unchanged, except
- * that the last line may be incomplete.
+ * An append-only file of lines. Each method rejects on a disk error. After such an error, the file is unchanged, except
+ * that its last line may be incomplete.
  */
 export class LogFile {
   readonly #disk: Disk;
@@ -146,7 +146,7 @@ export class LogFile {
   }
 }
 
-/** Ignores the error of a cleanup step, so that it does not hide an earlier error. */
+/** Ignores the error of a cleanup step. That error could otherwise hide an earlier error. */
 async function quietly(attempt: Promise<unknown>): Promise<void> {
   try {
     await attempt;

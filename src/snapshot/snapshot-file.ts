@@ -21,13 +21,16 @@ import { SnapshotWriter } from './snapshot-writer.ts';
 /** Maximum time that a line is buffered before it is written. A killed process loses at most this much history. */
 export const flushIntervalMsDefault = 500;
 
-/** Minimum size of a file before it is compacted. Serf uses the same value. */
+/** The size that a file must exceed before it is compacted. Serf uses the same value. */
 export const compactBytesMinDefault = 128 * 1024;
 
-/** Serf's estimate of the file size per member. A file is compacted at twice its estimated size. */
+/** Serf's estimate of the file size per member. A file is compacted when it grows to twice its estimated size. */
 const bytesPerNode = 128;
 
-/** How long to wait before retrying after a disk error, as in Serf. Also how often to check that the file exists. */
+/**
+ * The delay before a retry after a disk error, as in Serf. The same value is the interval between checks that the file
+ * still exists.
+ */
 export const recoveryIntervalMs = 30_000;
 
 /** Maximum size of a snapshot. A larger file is refused, and nothing is appended beyond this size. */
@@ -98,7 +101,7 @@ export class SnapshotFile {
   readonly #compactBytesMin: number;
   /** Whether the last append failed. */
   #isFailing = false;
-  /** Whether the file has to be rewritten, because appending cannot make it correct. */
+  /** Whether the file has to be rewritten, because it was removed, was replaced or could not be read to its end. */
   #isLost: boolean;
   #wantsSync = false;
   #flushAt = 0;

@@ -5,7 +5,7 @@ import { portMax } from '../model/default-ports.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import type { SnapshotRecord } from './snapshot-line.ts';
 
-/** The latest Lamport times that this node has seen, or 0 if none. Serf's clocks run 1 ahead of these times. */
+/** The latest Lamport times that this node has seen, or 0 if none. Serf's clocks equal these times plus 1. */
 export interface SnapshotClocks {
   readonly memberTime: LamportTime;
   readonly eventTime: LamportTime;
@@ -89,15 +89,17 @@ export class SnapshotFold implements SnapshotClocks {
     }
   }
 
-  /** Whether a record is safe to apply although its line has no line break. A crash may have truncated that line. */
+  /** Whether the record from a last line without a line break is safe to apply. A crash may have cut the line. */
   isSafeIfCut(record: SnapshotRecord): boolean {
     switch (record.kind) {
       case 'alive':
       case 'failed':
-        // The port may be truncated (794 from 7946). Accept it only if one more digit would make it exceed 65535.
+        // The port may be truncated: 794 could be the start of 7946. A port is certainly complete only if one more
+        // digit would make it exceed 65535.
         return record.address.port * 10 > portMax;
       case 'not-alive': {
-        // The name may be truncated (`web-1` from `web-10`). Accept it only if no other known name starts with it.
+        // The name may be truncated: `web-1` could be the start of `web-10`. Accept the record only if this name is
+        // known and no other known name starts with it.
         const known = [...this.nodes.keys(), ...this.failed.keys()];
         const meant = known.filter((name) => name.startsWith(record.name));
         return meant.length === 1 && meant[0] === record.name;

@@ -17,7 +17,7 @@ export type SnapshotRecord =
   | { readonly kind: 'alive'; readonly name: string; readonly address: Address }
   /** The member left or failed. */
   | { readonly kind: 'not-alive'; readonly name: string }
-  /** The member at this address has failed. The line is a comment, which Serf and older Folkmoot releases skip. */
+  /** The member at this address has failed. The line starts with `#`, so Serf and older Folkmoot releases skip it. */
   | { readonly kind: 'failed'; readonly name: string; readonly address: Address }
   /** The latest time of one of Serf's three Lamport clocks: membership, user events or queries. */
   | { readonly kind: ClockKind; readonly time: LamportTime }
@@ -44,7 +44,7 @@ const failedPrefix = '# failed: ';
 /** Maximum length of a member name in the file, in UTF-16 units. Serf's own limit is 128 bytes. */
 export const nameUnitsMax = 4_096;
 
-/** Maximum size of a line that can be read, not counting the line break. Folkmoot never writes a line this long. */
+/** Maximum size of a line that can be read, not counting the line break. Folkmoot writes only shorter lines. */
 export const lineBytesMax = 3 * nameUnitsMax + 128;
 
 /** Maximum Lamport time in a snapshot. It is below `Number.MAX_SAFE_INTEGER`, so that clocks can keep counting. */
@@ -110,8 +110,8 @@ export function parseAddress(text: string): Address | undefined {
 }
 
 /**
- * Whether a member name is safe to write to the snapshot. Names that contain `alive: ` are refused. Such a name is
- * really two merged lines: Serf appended a new line to an incomplete line.
+ * Whether a member name is safe to write to the snapshot. A name that contains `alive: ` is refused, because it comes
+ * from two merged lines. Lines merge when Serf appends a new line to an incomplete line.
  */
 export function isRecordable(name: string): boolean {
   return (

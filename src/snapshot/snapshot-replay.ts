@@ -75,7 +75,7 @@ export class SnapshotReplay {
     };
   }
 
-  /** Whether the file is some other kind of file than a snapshot. A damaged snapshot still counts as a snapshot. */
+  /** Whether the file is not a snapshot at all. Returns `false` for a snapshot that is only damaged. */
   get isForeign(): boolean {
     if (this.#records > 0) return this.#faults > faultsPerRecordMax * this.#records;
     if (this.#faults > 0 || this.#hasComments || this.#tornBytes > tornFileBytesMax) return true;
@@ -105,7 +105,7 @@ export class SnapshotReplay {
     else this.#skip();
   }
 
-  /** Finishes the replay. A last line without a line break may be truncated; `isSafeIfCut` decides if it is used. */
+  /** Finishes the replay. If the last line has no line break, that line is used only if `isSafeIfCut` accepts it. */
   end(): void {
     if (this.#rest.length === 0) return;
     const parsed = this.#parse(this.#options.text.decode(this.#rest));
@@ -117,7 +117,7 @@ export class SnapshotReplay {
     this.#lacksLineBreak = true;
   }
 
-  /** The start of the file's last line, if that line was incomplete and therefore not replayed. */
+  /** The first characters of the file's last line, if that line was incomplete and therefore not replayed. */
   get tornLine(): string {
     return this.#options.text.decode(this.#rest.subarray(0, headBytes));
   }
@@ -166,10 +166,10 @@ export class SnapshotReplay {
   }
 }
 
-/** Maximum number of invalid lines per valid line. A file with more is not treated as a snapshot. */
+/** Maximum number of invalid lines per valid line. A file that exceeds this ratio is not treated as a snapshot. */
 const faultsPerRecordMax = 100;
 
-/** Maximum size of a damaged snapshot that has no valid line. A larger file is not treated as a snapshot. */
+/** Maximum size of a file that has no valid line but may be a damaged snapshot. A larger file is refused. */
 const tornFileBytesMax = 1024 * 1024;
 
 const headBytes = 256;

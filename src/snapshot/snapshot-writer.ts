@@ -1,6 +1,6 @@
 /**
- * Decides what is written to a snapshot file. Converts facts (recorded changes of members) and Lamport times to lines
- * to append. Can also produce the contents of a compacted file at any time. Does no I/O.
+ * Decides what is written to a snapshot file. Turns facts (recorded changes of members) and Lamport times into the
+ * lines that must be appended. Can also produce the contents of a compacted file at any time. Does no I/O.
  */
 
 import type { Address } from '../model/address.ts';
@@ -158,7 +158,7 @@ export class SnapshotWriter {
     this.#append(later);
   }
 
-  /** Starts a compaction. The result describes the current state, with pending changes, in the fewest lines. */
+  /** Starts a compaction. The new file describes the current state in the fewest lines, pending changes included. */
   compact(): Compaction {
     const covered = this.take();
     const wasIncomplete = this.#isIncomplete;
@@ -179,14 +179,17 @@ export class SnapshotWriter {
     if (address !== undefined) this.#record({ kind: 'alive', name, address });
   }
 
-  /** Records a member's failure, but keeps its address. After a restart, this node may have no other peer to join. */
+  /**
+   * Records a member's failure, but keeps the member's address in the file. When this node restarts, the failed members
+   * may be the only peers through which it can rejoin.
+   */
   #failed(name: string): void {
     const address = this.#file.nodes.get(name);
     this.#record({ kind: 'not-alive', name });
     if (address !== undefined) this.#record({ kind: 'failed', name, address });
   }
 
-  /** Records a member's new address. Serf does not, so a restarted Serf agent contacts the old address. */
+  /** Records a member's new address. Serf skips this step, so a restarted Serf agent contacts the old address. */
   #moved(name: string, address: Address): void {
     const recorded = this.#file.nodes.get(name);
     if (recorded === undefined || sameAddress(recorded, address)) return;
@@ -228,7 +231,8 @@ export class SnapshotWriter {
   #wholeFile(): readonly SnapshotRecord[] {
     const { nodes, failed, memberTime, eventTime, queryTime, left } = this.#file;
     const leave: readonly SnapshotRecord[] = left ? [{ kind: 'leave' }] : [];
-    // Without `rejoinAfterLeave`, a `leave` line cancels all lines before it. So in that case it must come first.
+    // Without `rejoinAfterLeave`, a `leave` line cancels all lines before it. The `leave` line must then come first in
+    // the file, so that it cancels nothing.
     const { rejoinAfterLeave } = this.#options;
     return [
       ...(rejoinAfterLeave ? [] : leave),

@@ -12,9 +12,9 @@ import type { MemberEvent } from './member-events.ts';
 export interface CoalesceOptions {
   /** Maximum time for which an event is buffered, in milliseconds. Default 3,000. */
   readonly periodMs?: number | undefined;
-  /** Buffered events are emitted once no new event has arrived for this many milliseconds. Default 1,000. */
+  /** The time without any new event after which the buffered events are emitted, in milliseconds. Default 1,000. */
   readonly quiescentMs?: number | undefined;
-  /** The scheduler for the timers, which tests can replace. Default: `asyncScheduler` of RxJS. */
+  /** The scheduler for the timers. Tests can pass their own scheduler. Default: `asyncScheduler` of RxJS. */
   readonly scheduler?: SchedulerLike | undefined;
 }
 
@@ -22,22 +22,22 @@ export interface CoalesceOptions {
 export interface Coalescer<T> {
   /** The number of buffered events. */
   readonly size: number;
-  /** Buffers an event. Returns `false` instead if the caller must emit the event immediately. */
+  /** Returns `true` if it buffered the event, or `false` if the caller must emit the event immediately. */
   hold(event: T): boolean;
   /** Returns the combined events, and empties the buffer. */
   flush(): readonly T[];
 }
 
-/** Maximum number of events that one operator buffers. A full buffer is emitted at once. */
+/** Maximum number of events that one operator buffers. When the buffer is full, the operator emits immediately. */
 export const heldEventsMax = 4_096;
 
 /**
  * An RxJS operator for `member$` that combines a burst of events. It keeps only the last event of each member. It then
- * emits one event per kind, which lists all affected members. `at` and `cause` come from the latest of the combined
- * events. For an update, `previous` has the tags from before the burst.
+ * emits one event per kind, and each event lists all affected members. `at` and `cause` come from the latest of the
+ * combined events. For an update, `previous` has the tags from before the burst.
  *
- * The operator never reports the same kind of event twice in a row for a member, except for `member-update`. Unlike
- * Serf, the operator does not repeat an update in later bursts.
+ * The operator never reports the same kind of event twice in a row for a member, except for `member-update`. The
+ * operator reports each update only once, whereas Serf repeats the update in later bursts.
  */
 export function coalesceMembers(
   options: CoalesceOptions = {},

@@ -42,7 +42,7 @@ export interface MemberReapEvent extends EventAbout {
 export type MemberEvent =
   MemberJoinEvent | MemberLeaveEvent | MemberFailedEvent | MemberUpdateEvent | MemberReapEvent;
 
-/** A member is suspected because it does not answer. It is declared failed unless it refutes this in time. */
+/** A member is suspected because it does not answer. It is declared failed unless it refutes the suspicion in time. */
 export interface MemberSuspectEvent extends EventAbout {
   readonly kind: 'member-suspect';
 }
@@ -57,7 +57,7 @@ export type SuspicionEvent = MemberSuspectEvent | MemberRefutedEvent;
 
 /**
  * Returns the event for a fact (a recorded change), or `undefined` if there is none. `before` and `after` are the
- * member's record before and after the change. Suspicions cause events only for nodes that are members.
+ * member's record before and after the change. A node that only the SWIM layer knows causes no suspicion events.
  */
 export function eventOf(
   fact: Fact,

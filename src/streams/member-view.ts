@@ -65,10 +65,10 @@ export class MemberView {
    */
   readonly member$: Observable<MemberEvent> = this.#member.asObservable();
 
-  /** Emits when a member is suspected, and when it refutes the suspicion. Otherwise behaves like `member$`. */
+  /** Emits when a member is suspected, and when the member refutes the suspicion. Delivery works as for `member$`. */
   readonly suspicion$: Observable<SuspicionEvent> = this.#suspicion.asObservable();
 
-  /** Emits every change of a member's status, right before `member$` emits. Otherwise behaves like `member$`. */
+  /** Emits every change of a member's status, right before `member$` emits. Delivery works as for `member$`. */
   readonly status$: Observable<StatusChange> = this.#status.asObservable();
 
   /**

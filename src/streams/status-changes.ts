@@ -8,8 +8,8 @@ import type { LifecycleState, StatusChange } from '../model/status-change.ts';
 /** Converts facts (recorded changes) to changes of status. The facts must be passed in order. */
 export class StatusChanges {
   /**
-   * Members that SWIM has just marked as dead or left, with their previous status. Their status change is emitted only
-   * once the Serf layer has decided between `left` and `failed`.
+   * The previous status of each member whose SWIM state has just become `dead` or `left`. The member's status change is
+   * emitted only after the Serf layer has decided between `left` and `failed`.
    */
   readonly #unsettled = new Map<string, LifecycleState>();
 
@@ -32,7 +32,7 @@ export class StatusChanges {
   }
 }
 
-/** Whether SWIM has marked the member as dead or left, while the Serf layer still lists it as alive or leaving. */
+/** Whether the member's SWIM state is `dead` or `left`, while its Serf state is still `alive` or `leaving`. */
 function isUnsettled({ nodeState, memberState }: Member): boolean {
   const isUp = nodeState === 'alive' || nodeState === 'suspect';
   return !isUp && (memberState === 'alive' || memberState === 'leaving');

@@ -8,7 +8,10 @@ export interface UserEvent<T = Uint8Array> {
   readonly payload: T;
   /** The event's Lamport time. It is higher than the time of every event that the sender had already seen. */
   readonly time: LamportTime;
-  /** Whether a newer event with the same name may replace this one. `false` if it arrived in a push/pull sync. */
+  /**
+   * Whether a newer event with the same name may replace this event. Always `false` for an event that this node
+   * received in a push/pull sync.
+   */
   readonly coalesce: boolean;
   /** When this node received the event, in Unix milliseconds. */
   readonly at: number;

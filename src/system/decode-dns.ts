@@ -9,8 +9,9 @@ export const dnsHeaderBytes = 12;
 const countOffsets = [4, 6, 8, 10];
 
 /**
- * Decodes a DNS message. Returns `undefined` if it is malformed or exceeds a limit. `recordsMax` is checked before
- * decoding, because dns-packet trusts the record counts in the header. A forged 100-byte message could take 0.3 s.
+ * Decodes a DNS message. Returns `undefined` if the message is malformed or exceeds a limit.
+ * The record counts in the header are checked against `recordsMax` before decoding, because dns-packet trusts them.
+ * With forged counts, decoding a 100-byte message could take 0.3 s.
  */
 export function decodeDns(
   bytes: Uint8Array,

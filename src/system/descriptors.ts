@@ -4,8 +4,9 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 
 /**
- * The number of file descriptors that are reserved for files, outgoing connections and a new thread. Incoming
- * connections may not use them. With no descriptors left, Node.js would silently close new connections.
+ * The number of file descriptors that incoming connections must leave free. The process needs this reserve to open
+ * files, make outgoing connections and start a thread. If the process ran out of descriptors, Node.js would silently
+ * close new connections.
  */
 export const descriptorsKept = 16;
 
@@ -13,7 +14,7 @@ let openMax: number | undefined;
 
 /**
  * Whether an accepted connection uses one of the reserved file descriptors. The system always assigns the lowest free
- * descriptor, so a high number means that few are left.
+ * descriptor. So if a socket's descriptor is close to the limit, few descriptors are left.
  */
 export function isAmongLast(socket: Socket): boolean {
   openMax ??= readOpenMax();

@@ -8,7 +8,7 @@ import { TextFault } from './read-text.ts';
 /**
  * Parses JSON. With `mayHaveMore`, ignores everything after the first value, as Go's decoder does.
  *
- * @throws TextFault with the line number and the reason. It never quotes the text, which may contain secrets.
+ * @throws TextFault with the line number and the reason. The error never quotes the text, which may contain secrets.
  */
 export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
   try {
@@ -21,7 +21,7 @@ export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
   }
 }
 
-/** Maximum length of a JSON text that may contain comments. Removing comments takes a lot of memory. */
+/** Maximum length of a JSON text that may contain comments. Removing them from a longer text needs too much memory. */
 const lenientLengthMax = 4 * 1024 * 1024;
 
 /** Replaces comments, trailing commas and non-JSON whitespace with spaces. Error positions stay the same. */

@@ -1,4 +1,4 @@
-/** Starts a child process so that it can be killed together with all its descendants. */
+/** Helps to start a child process in a way that allows killing the child together with all its descendants. */
 
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';

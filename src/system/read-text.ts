@@ -22,7 +22,7 @@ const chunkBytes = 64 * 1024;
 /** Maximum time to wait for another process to open a named pipe for writing. */
 export const pipeWriterMsMax = 2_000;
 
-/** Maximum time to wait for all data from a pipe. It is long, because the writing program may ask for a password. */
+/** Maximum time to wait for all data from a pipe. The time is long, because the writer may prompt for a password. */
 export const pipeMsMax = 60_000;
 
 /**
@@ -64,7 +64,7 @@ export function readBytes(path: string, bytesMax: number): Buffer {
   }
 }
 
-/** Returns the number of bytes read: 0 at the end of the file, or `undefined` if a pipe has no new data yet. */
+/** Returns the number of bytes read. Returns 0 at the end of the file, and `undefined` if a pipe has no data yet. */
 function readAvailable(file: number, buffer: Buffer): number | undefined {
   try {
     return readSync(file, buffer);
@@ -77,7 +77,7 @@ function readAvailable(file: number, buffer: Buffer): number | undefined {
 /**
  * Decodes text in UTF-8 or UTF-16, and removes its byte-order mark.
  *
- * @throws TextFault for other encodings, because a wrong guess would change characters.
+ * @throws TextFault for other encodings. Folkmoot would have to guess the encoding, and a wrong guess garbles the text.
  */
 export function decodeText(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes);

@@ -17,8 +17,8 @@ import { dirname } from 'node:path';
 import { errorCode } from '../model/error-message.ts';
 
 /**
- * Writes the content, and returns when it is on the disk. A new file gets the mode 0600. An existing file keeps its
- * permissions, and a symbolic link stays a link. Throws if the path is not a regular file.
+ * Replaces the file's content, and returns when the new content is on the disk. A new file gets the mode 0600. An
+ * existing file keeps its permissions, and a symbolic link stays a link. Throws if the path is not a regular file.
  */
 export function replaceFile(path: string, content: string): void {
   const target = existing(() => realpathSync(path)) ?? path; // Preserve a symbolic link.

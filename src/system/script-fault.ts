@@ -1,11 +1,11 @@
-/** Explains why running an existing script fails with "not found": the interpreter in its `#!` line is missing. */
+/** Explains a "not found" error for a script that exists. The cause is a missing interpreter in the `#!` line. */
 
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 
 /** Maximum number of bytes that Linux reads from a script's first line. */
 const firstLineBytesMax = 256;
 
-/** Returns a message that says how to fix a script's `#!` line. `undefined` if the line is fine or unreadable. */
+/** Returns advice on how to fix a script's `#!` line. Returns `undefined` if the line is fine or unreadable. */
 export function scriptFault(path: string): string | undefined {
   const line = /^#![ \t]*(?<interpreter>[^\s]+)[^\r\n]*(?<lineEnd>\r?)/.exec(beginningOf(path));
   const { interpreter, lineEnd } = line?.groups ?? {};

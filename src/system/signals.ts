@@ -9,8 +9,8 @@ export interface Signals {
 }
 
 /**
- * How long after a signal a repeat of that signal is ignored. Under npm, one Ctrl-C arrives twice: once from the
- * terminal, and once forwarded by npm.
+ * The period after a signal in which the same signal is ignored. Under npm, one Ctrl-C arrives twice: the terminal
+ * sends the signal, and npm also forwards it.
  */
 const echoMs = 400;
 

@@ -1,4 +1,4 @@
-/** Puts a timeout on the wait for an operation that may never complete, such as disk access. */
+/** Limits how long to wait for an operation that may never complete, such as disk access. */
 
 /** Waits for `attempt`, or resolves after `timeoutMs`. Rejects only if `attempt` rejects before the timeout. */
 export async function within(timeoutMs: number, attempt: Promise<unknown>): Promise<void> {

@@ -72,7 +72,7 @@ function answersToOne({ name, type }: Question, service: MdnsService): readonly 
     return [{ type: 'PTR', name: all, ttl, data: instance }, ...instanceRecords(service)];
   }
   if (!sameName(name, instance)) return [];
-  // Answer a PTR question with all records. Serf's agents send a PTR question when they lack any record.
+  // Answer a PTR question with all records. Serf's agents send a PTR question whenever one record is missing.
   return instanceRecords(service).filter((record) => isAny || record.type === type);
 }
 
@@ -82,8 +82,8 @@ function instanceRecords(service: MdnsService): readonly Answer[] {
   const name = instanceName(service);
   const ip = unmapIp(address.ip);
   const ttl = timeToLive;
-  // Use the instance name as the SRV target. The machine's real host name may resolve to a different address, and
-  // another mDNS responder may own that name.
+  // Use the instance name as the SRV target, not the machine's real host name. The real host name may resolve to a
+  // different address, and may belong to another mDNS responder.
   const data = { port: address.port, target: name, priority: 10, weight: 1 };
   return [
     { type: 'SRV', name, ttl, data },

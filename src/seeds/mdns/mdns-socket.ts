@@ -27,7 +27,7 @@ export class MdnsSocket {
   readonly #options: MdnsSocketOptions;
   /** Receives the messages that are sent to the multicast group on the mDNS port. */
   readonly #listener: Socket;
-  /** Sends questions from a separate port, because Serf's agents reply to the port that a question came from. */
+  /** Sends questions from its own port, and receives the replies. Serf's agents reply to the sender's port. */
   readonly #asker: Socket;
 
   constructor(options: MdnsSocketOptions) {
@@ -79,8 +79,9 @@ export class MdnsSocket {
 }
 
 /**
- * Returns the address to bind. Prefers the multicast address, which keeps out unicast packets from other networks. On
- * Windows, and for IPv6 without an interface name, that cannot be bound. Then returns `undefined` (all addresses).
+ * Returns the address to bind, normally the multicast address. Binding that address keeps out unicast packets from
+ * other networks. The multicast address cannot be bound on Windows, or for IPv6 without an interface name. In these two
+ * cases, the result is `undefined`, which means all addresses.
  */
 function listenAt(family: Family, name: string | undefined): string | undefined {
   if (process.platform === 'win32' || (family === 'IPv6' && name === undefined)) return undefined;

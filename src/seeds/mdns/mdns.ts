@@ -1,4 +1,4 @@
-/** Finds members of a cluster by mDNS, as Serf's agents do, and lets them find this node. */
+/** Finds members of a cluster by mDNS, as Serf's agents do. Also lets those members find this node. */
 
 import type { Buffer } from 'node:buffer';
 import type { RemoteInfo } from 'node:dgram';
