@@ -18,7 +18,7 @@ import {
 } from './catalogue-history.ts';
 import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
-/** Maximum number of members for which the whole catalogue is checked after every engine step. */
+/** Maximum number of members in a small catalogue. A small catalogue is fully checked after every engine step. */
 const ownersSwept = 16;
 /**
  * Number of engine steps between two checks of a whole catalogue, if it has more than `ownersSwept` members. In
@@ -26,7 +26,7 @@ const ownersSwept = 16;
  */
 const stepsPerSweep = 64;
 
-/** The tag that marks a member with a registry. Its value ends with `:` and the epoch (run id) in base 36. */
+/** The tag that marks a member with a registry. The tag's value ends with `:<epoch>`, the run id in base 36. */
 const capabilityTag = 'rg';
 
 /** Changes to a node's own services. Each entry adds or replaces a service, or deletes it if `body` is `null`. */
@@ -161,7 +161,8 @@ export class CatalogueChecker {
     if (seen !== undefined && isBefore(head, seen)) {
       this.#fail(`went back from ${describeHead(seen)} to ${describeHead(head)}`);
     }
-    // A member that has rejoined starts with no services (version 0). Skip this check until the member has services.
+    // A member that has rejoined must not show an older version than it had before it left. Such a member starts with
+    // no services (version 0), so compare the versions only when it has services again.
     const gone = this.#gone.get(owner);
     if (gone !== undefined && head.version > 0) {
       this.#gone.delete(owner);
@@ -219,8 +220,8 @@ export class CatalogueChecker {
   }
 
   /**
-   * Checks that the node's own services are the result of applying the user's requests in order. The most recent
-   * requests may not have been applied yet.
+   * Checks that the node's own services are the result of applying the user's requests in order. The check allows the
+   * most recent requests to be still pending.
    */
   #checkOwn(catalogue: CatalogueView): void {
     const head = catalogue.self;

@@ -61,7 +61,7 @@ function differenceOfHeads(holder: Holder, owners: readonly Holder[]): string | 
     const own = owner.catalogue.self;
     const seen = holder.catalogue.head(own.owner);
     if (seen?.epoch === own.epoch && seen.version === own.version) continue;
-    // For a member with no services (version 0), the epoch (the id of its registry's run) may differ.
+    // If a member has no services (version 0), the two nodes do not have to agree on that member's epoch (run id).
     if (own.version === 0 && (seen?.version ?? 0) === 0) continue;
     return `${holder.node.id} knows ${describeHead(seen)} of ${describeHead(own)}`;
   }
@@ -85,7 +85,7 @@ function leftover(
 ): string | undefined {
   for (const head of catalogue.heads()) {
     if (there.holders.has(head.owner) || there.paused.has(head.owner)) continue;
-    // A failed member may come back, so the catalogue keeps its services. They are only hidden from users.
+    // A failed member may come back. So the catalogue hides its services from users, but does not delete them.
     if (node.statusOf(head.owner) === 'failed') continue;
     return `${node.id} keeps ${describeHead(head)} of a member that is gone`;
   }

@@ -1,4 +1,4 @@
-/** Records every state of each member's services, so that the copies on other nodes can be checked against them. */
+/** Records every state of each member's services. The checks compare the copies on other nodes with these records. */
 
 import type { CatalogueEntry, OwnerHead } from '../model/catalogue-message.ts';
 import type { Bytes } from '../model/message.ts';
@@ -48,7 +48,7 @@ export function stateOf(catalogue: CatalogueView, owner: string): OwnerState {
   return new Map(delta.entries.map((entry) => [entry.id, entry]));
 }
 
-/** Whether version `a` is older than `b`. Compares the epochs (ids of a registry's runs) first, then the versions. */
+/** Whether `a` is older than `b`. The epoch (run id) decides. If the epochs are equal, the version decides. */
 export function isBefore(
   a: Pick<OwnerHead, 'epoch' | 'version'>,
   b: Pick<OwnerHead, 'epoch' | 'version'>,

@@ -21,8 +21,8 @@ import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 const readRate = 0.05;
 
 /**
- * Selects how much of a node's catalogue is checked. `own` checks only the node's own services. It still records those
- * services, so that the copies on other nodes can be compared with them.
+ * Selects how much of a node's catalogue is checked. With `own`, the checker examines only the node's own services. The
+ * checker also records those services, so that other nodes can check their copies.
  */
 export type CatalogueChecks = 'all' | 'own' | 'none';
 
@@ -75,8 +75,8 @@ export class CatalogueSide {
   }
 
   /**
-   * Returns the settings with which a new process opens its catalogue. `epoch` identifies this run of the process. Its
-   * value is the current time in ms, plus 1 if that would repeat the previous run's epoch.
+   * Returns the settings with which a new process opens its catalogue. `epoch` identifies this run of the process. The
+   * epoch is the current time in ms. If the previous run had the same epoch, 1 is added.
    */
   opening(limits: CatalogueLimits, wallMs: number): CatalogueStart {
     this.#limits = limits;
@@ -92,9 +92,11 @@ export class CatalogueSide {
   }
 
   /**
-   * Returns the start state for a restarted engine, built from the main thread's copy of the catalogue. That copy may
-   * lack the latest changes. So the caller must send the returned `services` in a `put-services` command. `without`
-   * lists the services that the user deregistered while no engine was running.
+   * Returns the start state for a restarted engine. The state comes from the main thread's copy of the catalogue, which
+   * can lack the latest changes. To restore the node's own services, the caller must send the returned `services` in a
+   * `put-services` command.
+   *
+   * `without` lists the services that the user deregistered while no engine was running.
    */
   resuming(
     without: readonly string[] = [],
@@ -211,7 +213,8 @@ export class CatalogueSide {
     const reported = this.#known.get(owner);
     const head = catalogue.head(owner);
     const state = stateOf(catalogue, owner);
-    // For a member with no services (version 0), the engine need not report a new epoch (run id). So ignore the epoch.
+    // If a member has no services (version 0), ignore its epoch (run id). The engine does not have to report a new
+    // epoch for such a member.
     const isNothing = (reported?.head.version ?? 0) === 0 && (head?.version ?? 0) === 0;
     const isSame = reported?.head.epoch === head?.epoch && reported?.head.version === head?.version;
     if ((isSame || isNothing) && sameState(reported?.state ?? nothing, state)) return;
@@ -222,8 +225,9 @@ export class CatalogueSide {
   }
 
   /**
-   * Updates the main thread's copy for each member that was added, was removed or restarted its registry (new epoch). A
-   * real node's main thread learns of such changes at once, together with the membership changes.
+   * Updates the main thread's copy for each member whose epoch has changed. Such a member is new, or is gone, or has
+   * restarted its registry. The main thread of a real node receives these changes at once, together with the membership
+   * changes.
    */
   #agreeOnEpochs(catalogue: CatalogueView): void {
     for (const owner of this.#unreadMarks) {

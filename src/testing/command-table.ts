@@ -23,7 +23,7 @@ export class CommandTable {
   readonly #open = new Map<number, OpenCommand>();
   #last = 0;
 
-  /** Makes generated command ids start above `first`. Lower ids stay free for callers that choose their own ids. */
+  /** After this call, all generated ids are greater than `first`. Callers can then choose lower ids themselves. */
   keepBelow(first: number): void {
     this.#last = Math.max(this.#last, first);
   }

@@ -10,7 +10,7 @@ import type { SimulatedNode } from './simulated-node.ts';
  * The rules that decide whether the nodes agree. `gone` sets how they must see a member that has failed or left.
  * - `not-alive`: each node lists the member as failed or left, or does not list it.
  * - `agreed`: in addition, all nodes that list the member give it the same status.
- * - `same`: in addition, all nodes list the member. Nodes that joined later cannot meet this rule.
+ * - `same`: in addition, all nodes list the member. A node fails this rule if it joined after the member was gone.
  */
 export interface ConvergenceRules {
   readonly gone: 'not-alive' | 'agreed' | 'same';
@@ -85,7 +85,8 @@ function differenceOf(node: SimulatedNode, truth: Truth): string | undefined {
     const said = describeDifference(seen, self);
     if (said !== undefined) return `${node.id} sees ${name} ${said}`;
   }
-  // All live nodes are listed correctly. Any other listed member must be paused, or be listed as left or failed.
+  // At this point, the node lists all live nodes correctly. Next, check the other members in its list. Each of them
+  // must be paused, or be listed as left or failed.
   if (members.size === truth.own.size) return undefined;
   for (const [name, seen] of members) {
     if (seen.memberState === 'none' || truth.own.has(name) || truth.open.has(name)) continue;

@@ -13,7 +13,7 @@ export class EventQueue<T extends Scheduled> {
   readonly #eventsMax: number;
   #sequence = 0;
 
-  /** `eventsMax` is the maximum number of events. {@link push} refuses any more. */
+  /** `eventsMax` is the maximum number of events. When the queue is full, {@link push} refuses new events. */
   constructor(eventsMax: number) {
     this.#eventsMax = eventsMax;
   }

@@ -22,14 +22,14 @@ export interface ClusterSetup {
 }
 
 export interface ClusterConstraints {
-  /** The names of the servers, their number, or the minimum and maximum number. Default: 3 to 5. */
+  /** The servers: a list of names, a number of servers, or a range for that number. Default: 3 to 5. */
   readonly nodes?: number | readonly string[] | { readonly min: number; readonly max: number };
 }
 
 export interface FaultConstraints {
   /** The kinds of faults that may occur. Default: all. */
   readonly kinds?: readonly FaultKind[];
-  /** Names of actions that servers perform between faults. Pass a function for each name to `play`. Default: none. */
+  /** Names of actions that servers perform between faults. `play` needs a function for each name. Default: none. */
   readonly actions?: readonly string[];
 }
 
@@ -44,7 +44,7 @@ export interface ScheduleConstraints extends ClusterConstraints, FaultConstraint
 
 const allKinds: readonly FaultKind[] = ['cut', 'crash', 'pause', 'disturb'];
 
-/** Generates the names of servers, and the seed that determines all randomness in a run. */
+/** Generates the setup of a cluster: the server names and a seed. The seed determines all randomness in a run. */
 export function clusters({
   nodes = { min: 3, max: 5 },
 }: ClusterConstraints = {}): Arbitrary<ClusterSetup> {

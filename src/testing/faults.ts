@@ -83,8 +83,8 @@ export class Faults {
   }
 
   /**
-   * Moves a machine's clock by `byMs`, which may be negative. After a backward jump, time appears to stand still for
-   * the process until the clock reaches its earlier value again.
+   * Moves a machine's clock by `byMs`, which may be negative. After a backward jump, the process sees a constant time
+   * until the clock is back at the value that it had before the jump.
    */
   jumpClock(id: string, byMs: number): void {
     const node = this.#node(id);

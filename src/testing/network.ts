@@ -5,12 +5,12 @@ import { defaultConditions, drawDelay } from './link.ts';
 import type { LinkConditions, LinkRule, Protocol } from './link.ts';
 import { quantise } from './node-clock.ts';
 
-/** Maximum number of link rules. Every rule is checked for every packet. */
+/** Maximum number of link rules. The number is limited because every rule is checked for every packet. */
 export const linkRulesMax = 256;
 
-/** The delay before a lost TCP segment is sent again (Linux's minimum). The delay doubles with each further loss. */
+/** The delay before a lost TCP segment is resent. The value is Linux's minimum. Each further loss doubles the delay. */
 const retransmissionTimeoutMs = 200;
-/** Maximum number of retransmissions of one TCP segment. After this many, the stream has timed out anyway. */
+/** Maximum number of retransmissions of one TCP segment. A stream times out before it needs more. */
 const retransmissionsMax = 8;
 
 /** A direction of traffic, given as the indexes of the sending and the receiving node. */

@@ -23,8 +23,8 @@ export class NodeClock {
   }
 
   /**
-   * The time that the node reads from this clock at virtual time `time`. The result never decreases, as engines
-   * require. After a backward jump, the result stays the same until the clock has caught up.
+   * The time that the node reads from this clock at virtual time `time`. Engines need a time that never decreases. So
+   * after a backward jump, the result stays the same until the clock has caught up.
    */
   read(time: number): number {
     const reading = this.wall(time);
@@ -32,7 +32,7 @@ export class NodeClock {
     return this.#latest;
   }
 
-  /** Lets {@link read} go back to the clock's raw time. A restarted process may see an earlier time than before. */
+  /** Resets {@link read} to the clock's raw time, which may be earlier. Called when a new process starts. */
   forget(now: number): void {
     this.#latest = this.wall(now);
   }
@@ -60,7 +60,7 @@ export class NodeClock {
     this.#base += quantise(byMs);
   }
 
-  /** From `now` on the clock runs `rate` times as fast as virtual time. */
+  /** Makes the clock run `rate` times as fast as virtual time. The change takes effect at the time `now`. */
   setRate(rate: number, now: number): void {
     this.#rebase(now);
     this.#rate = rate;

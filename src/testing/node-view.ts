@@ -10,8 +10,10 @@ import type { UserOutputListener } from './user-output.ts';
 import type { SimulatedEvent, SimulatedEventKind } from './member-event.ts';
 
 /**
- * Why a node is not running. `host-down`: the machine is off, so connections time out instead of being refused.
- * `thread-lost`: only the worker thread has died, and the port stays open. `name-lost`: the node lost a name conflict.
+ * Why a node is not running.
+ * - `host-down`: the machine is off, so connections time out instead of being refused.
+ * - `thread-lost`: only the worker thread has died, and the port stays open.
+ * - `name-lost`: the node lost a name conflict.
  */
 export type DownReason =
   'not-started' | 'crashed' | 'thread-lost' | 'host-down' | 'stopped' | 'name-lost';
@@ -29,7 +31,10 @@ export interface NodeView {
   /** Why the node is not running, or `undefined` if it is running. */
   readonly downReason: DownReason | undefined;
   readonly localState: LocalState;
-  /** The members that the node knows, or knew when it stopped. Also includes non-members (`memberState: 'none'`). */
+  /**
+   * All nodes that this node knows, including non-members (`memberState: 'none'`). If this node is down, the map shows
+   * what it knew when it stopped.
+   */
   readonly members: ReadonlyMap<string, Member>;
   /** The services of all members, as this node knows them. `undefined` until the node's registry is open. */
   readonly catalogue: CatalogueView | undefined;

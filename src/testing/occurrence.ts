@@ -11,7 +11,7 @@ export interface Datagram {
   readonly sender: string;
   readonly from: Address;
   readonly size: number;
-  /** The encoded datagram. Unused if the datagram is a compound message that is passed in `parts`. */
+  /** The encoded datagram. If the field `parts` is set, the receiver reads that field instead. */
   readonly bytes: Uint8Array;
   readonly parts: readonly Uint8Array[] | undefined;
   readonly checksum: boolean;
@@ -19,17 +19,17 @@ export interface Datagram {
   opened: { readonly with: Security; readonly packet: OpenedPacket } | undefined;
 }
 
-/** A TCP connection that a node has opened, together with the request that it sent. */
+/** A TCP connection that a node has opened, together with that node's request. */
 export interface SimulatedStream<Node = unknown> {
   readonly dialler: Node;
-  /** The connecting node's start count when it opened the stream. If that node restarts, the reply is dropped. */
+  /** The epoch (number of starts) of the connecting node. If that node restarts later, the reply is dropped. */
   readonly diallerEpoch: number;
   readonly listener: Node;
   readonly exchange: number;
   readonly from: Address;
   readonly request: Uint8Array;
   readonly expectsReply: boolean;
-  /** The id that the connecting node gave this stream, if it stays open as a tether (an idle TCP connection). */
+  /** The connecting node's id for this stream. Set only to request a tether (an idle TCP connection). */
   readonly tether: number | undefined;
 }
 
@@ -40,7 +40,7 @@ export type ExchangeOutcome =
 
 interface AtNode<Node> extends Scheduled {
   readonly node: Node;
-  /** The node's start count when this event was scheduled. The event is ignored if the node has restarted since. */
+  /** The node's epoch (number of starts) when this event was scheduled. A restart of the node cancels the event. */
   readonly epoch: number;
 }
 

@@ -39,7 +39,10 @@ export type Expectation =
 
 /** One step of a scenario. Nodes are identified by id; times are in virtual ms. */
 export type Operation =
-  /** Starts `count` nodes, with the next ids of `n1`, `n2`, … They join the node `via` (default: the first node). */
+  /**
+   * Starts `count` nodes. Their ids continue the series `n1`, `n2`, … The new nodes join the node `via`, which is the
+   * first node by default.
+   */
   | {
       readonly kind: 'start-many';
       readonly count: number;
@@ -108,7 +111,7 @@ export type Operation =
   | { readonly kind: 'run'; readonly forMs: number }
   /** Marks the current moment. A later `no-event` expectation counts only the events after this mark. */
   | { readonly kind: 'mark' }
-  /** Waits up to `withinMs` for the condition. The default is 0, so the condition must already hold. */
+  /** Waits up to `withinMs` for the condition. If `withinMs` is 0 (the default), the condition must already hold. */
   | { readonly kind: 'expect'; readonly that: Expectation; readonly withinMs?: number };
 
 /** A test scenario: a title and a sequence of operations. */

@@ -4,10 +4,10 @@ import type { Output } from '../core/output.ts';
 import type { DownReason } from './node-view.ts';
 
 export interface ProcessSide {
-  /** Called for each output of the engine. Return `true` if it was handled, so that the simulation skips it. */
+  /** Called for each output of the engine. Return `true` to tell the simulation that the output is handled. */
   heard(output: Output): boolean;
   /** Called after a pause, once the node has read all input that arrived during the pause. */
   resumed(): void;
-  /** Called when the engine has stopped. The process has ended too, unless `reason` is `thread-lost`. */
+  /** Called when the engine has stopped. The process keeps running only if `reason` is `thread-lost` or `stopped`. */
   stopped(reason: DownReason): void;
 }

@@ -1,8 +1,8 @@
 /** A kernel's receive buffer. It stores datagrams for a process, and drops new ones when it is full. */
 
 /**
- * The overhead per datagram that Linux counts against the receive buffer's size. In a measurement, the default buffer
- * of 212,992 B held 92 datagrams of 1,400 B, or 256 datagrams of 60 B.
+ * The bytes that each datagram uses in a Linux receive buffer, in addition to its payload. In a measurement, the
+ * default buffer of 212,992 B held 92 datagrams of 1,400 B, or 256 datagrams of 60 B.
  */
 const datagramOverheadBytes = 768;
 

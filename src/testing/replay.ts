@@ -40,9 +40,10 @@ export interface ReplayOptions {
 
 export interface ReplayResult {
   /**
-   * How the result was produced. `engine`: a new engine processed all inputs. `facts`: the membership changes were
-   * taken from the recording. That happens if the start of the recording is missing, or if this Folkmoot version
-   * behaves differently from the recorded one.
+   * How the result was produced.
+   * - `engine`: a new engine processed all inputs.
+   * - `facts`: the membership changes were copied from the recording. Folkmoot copies them if the recording lacks
+   *   its start, or if the new engine behaves differently from the recorded engine.
    */
   readonly by: 'engine' | 'facts';
   /** All facts (recorded changes), in order. */
@@ -51,7 +52,7 @@ export interface ReplayResult {
   readonly members: ReadonlyMap<string, Member>;
   /** The number of inputs in the recording. */
   readonly inputs: number;
-  /** The number of the first input whose effects differ from the recording. */
+  /** The position of the first input whose effects differ from the recording, counted from 1. */
   readonly mismatchAt: number | undefined;
   /** What differed from the recording at the input `mismatchAt`. */
   readonly mismatch: 'facts' | 'outputs' | 'error' | undefined;

@@ -1,6 +1,6 @@
 /**
- * A cache that saves simulated nodes from encoding and decoding the same bytes again and again. Each alive, suspect or
- * dead message is encoded and decoded only once. A compound message is passed as a list of parts, and only its length
+ * A cache that lets simulated nodes skip repeated encoding and decoding of the same bytes. Each `alive`, `suspect` or
+ * `dead` message is encoded and decoded only once. A compound message is passed as a list of parts, and only its length
  * is computed. A push/pull message is encoded to get its length, but never decoded. A test verifies that simulations
  * give the same results with and without this cache.
  */
@@ -18,7 +18,7 @@ import type { OpenedPacket } from '../wire/packet.ts';
 /** Maximum number of cached messages. When the cache is full, it is cleared. */
 export const sharedMessagesMax = 262_144;
 
-/** The size of the dummy buffer. Slices of this buffer stand in for compound messages, which avoids copying bytes. */
+/** The size of the dummy buffer. A slice of this buffer represents a compound message, so no bytes are copied. */
 const blankBytes = 65_536;
 
 const checksumBytes = 5;
@@ -59,7 +59,7 @@ export class SharedWire {
   readonly #blank = new Uint8Array(blankBytes);
   /** Maps each dummy buffer, which stands for a compound message, to the parts of that message. */
   readonly #compounds = new Map<Uint8Array, readonly Uint8Array[]>();
-  /** The last alive message that was encoded about each node, keyed by node name. */
+  /** The most recently encoded `alive` message about each node, keyed by node name. */
   readonly #alive = new Map<string, SharedAlive>();
   readonly #bytesOf = new WeakMap<PacketMessage, Uint8Array>();
   /** Maps the payload of a user message to the encoding of the whole message. */
@@ -83,8 +83,8 @@ export class SharedWire {
   }
 
   /**
-   * Takes a dummy buffer from {@link SharedWire.codec}, and returns the parts of the compound message that it replaces.
-   * This works only once per buffer. Returns `undefined` for later calls, and for a real message.
+   * Returns the parts of a compound message. `message` is the dummy buffer that {@link SharedWire.codec} returned for
+   * that message. Returns `undefined` if `message` is a real message, or if its parts were already returned.
    */
   partsOf(message: Uint8Array): readonly Uint8Array[] | undefined {
     const parts = this.#compounds.get(message);
@@ -92,12 +92,15 @@ export class SharedWire {
     return parts;
   }
 
-  /** Decodes the parts of a compound message. Throws on an invalid part, because an engine must never produce one. */
+  /** Decodes the parts of a compound message. Throws if a part is invalid, because that means a bug in the engine. */
   open(parts: readonly Uint8Array[]): OpenedPacket {
     return { messages: parts.map((part) => this.#read(part)), drops: [] };
   }
 
-  /** Caches a push/pull message so that the receiver need not decode it. Other stream messages are cheap to decode. */
+  /**
+   * Caches a stream message, so that the receiver can skip decoding it. Only push/pull messages are cached, because the
+   * other kinds are cheap to decode.
+   */
   written(bytes: Uint8Array, message: StreamMessage): void {
     if (message.kind === 'push-pull') this.#pushPulls.set(bytes, message);
   }

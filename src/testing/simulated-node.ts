@@ -36,7 +36,7 @@ import type { SimulatedEngine, World } from './world.ts';
 
 type TetherClosed = Extract<Input, { kind: 'tether-closed' }>;
 
-/** Maximum number of times that a node's timer may fire at one virtual time. More is reported as a livelock. */
+/** Maximum number of times that a node's timer may fire at one virtual time. Exceeding it counts as a livelock. */
 const stepsAtOneInstantMax = 1_000;
 /** The first id for commands from the simulator. Lower ids are reserved for commands from the simulated process. */
 const ownCommandsFrom = 2 ** 40;
@@ -99,7 +99,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.begin();
   }
 
-  /** Prepares a new process, and returns the engine's dependencies. Pass the new engine to {@link take} next. */
+  /** Prepares a new process. Create an engine with the returned dependencies, and pass the engine to {@link take}. */
   awaken(options: EngineOptions, keyring: KeyringAccess | undefined): EngineDependencies {
     const world = this.world;
     this.#epoch += 1;
@@ -119,7 +119,8 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
 
   take(options: EngineOptions, engine: SimulatedEngine): void {
     this.engine = engine;
-    // When resuming from a checkpoint, the engine has no state until its first step. So `begin` creates the checker.
+    // The checker starts from the engine's state. An engine that resumes from a checkpoint has no state until its first
+    // step. In that case, `begin` creates the checker after that step.
     this.#checker = options.resume === undefined ? this.#newChecker(options, engine) : undefined;
     this.#trace('start', `${options.name} at ${formatAddress(options.advertise)}`);
   }
@@ -130,7 +131,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#checker ??= this.#newChecker(this.startedWith, this.engine);
   }
 
-  /** Attaches a simulated process, which then receives the engine's outputs and answers its requests. */
+  /** Attaches a simulated process. The process receives the engine's outputs and answers the engine's requests. */
   attach(process: ProcessSide, security: Security): void {
     this.#process = process;
     this.security = security;
@@ -182,7 +183,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#process?.resumed();
   }
 
-  /** Sends a command to the engine, and calls `done` once it is answered. Without `id`, a new id is assigned. */
+  /** Sends a command to the engine. Calls `done` when the engine has answered. `id` defaults to a new id. */
   command(command: Command, done?: () => void, id?: number): PendingCommand {
     this.#running();
     const pending = this.#commands.add(command, done, id);
@@ -325,7 +326,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#streams.set(stream, connection);
     if (read.kind === 'message') {
       this.#trace('stream', `<- ${dialler.id} ${read.message.kind} (${request.length} B)`);
-      // Like a real socket, deliver the request even if the sender has stopped in the meantime.
+      // Deliver the request even if the sender has stopped in the meantime. A real socket does the same.
       this.#step({ kind: 'stream-request', stream, from, message: read.message });
       return;
     }

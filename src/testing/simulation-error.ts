@@ -1,6 +1,6 @@
 /** The error of a failed simulation. It says what went wrong, and how to reproduce the failure. */
 
-/** The number of lines from the end of the trace that an error includes. */
+/** The number of trace lines that an error includes. They are taken from the end of the trace. */
 export const failureTraceLines = 40;
 
 /** The state of a simulation when it failed. */
@@ -17,7 +17,7 @@ export interface FailureContext {
 /** Thrown when an invariant is violated, an expectation is not met, or an engine throws. */
 export class SimulationError extends Error {
   override readonly name = 'SimulationError';
-  /** What went wrong, without seed, time, script and trace. */
+  /** What went wrong. Unlike `message`, this text omits the seed, the time, the script and the trace. */
   readonly summary: string;
   readonly seed: number;
   readonly time: number;

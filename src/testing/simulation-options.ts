@@ -7,7 +7,7 @@ import type { TraceMode } from './trace.ts';
 import type { CheckMode, DriverStyle, EngineFactory } from './world.ts';
 import type { ProfileName } from '../node/profiles.ts';
 
-/** Overrides for the protocol limits of Serf and Folkmoot. A limit that is omitted keeps its default. */
+/** Custom values for the protocol limits of Serf and Folkmoot. A limit that is omitted keeps its default. */
 export type SimulatedLimits = Partial<Omit<ProtocolLimits, 'packetOverheadBytes'>>;
 
 /** Whether a node has a service registry. `true` uses the default limits. Pass an object to set other limits. */
@@ -76,8 +76,8 @@ export interface StartOptions {
 /** The options for starting a stopped node again. */
 export interface RestartOptions {
   /**
-   * What the restarted node remembers. With `none` (default), it remembers nothing, like a new process with the same
-   * name. With `checkpoint`, it keeps the state that it had when it stopped, as when only the worker thread restarts.
+   * What the restarted node remembers. With `none` (default), the node starts with no state, like a new process. With
+   * `checkpoint`, the node keeps its state from before the stop. This simulates a restart of only the worker thread.
    */
   readonly memory?: 'checkpoint' | 'none';
   /** The ids of services that the user deregistered while the node was down. Used only with `memory: 'checkpoint'`. */

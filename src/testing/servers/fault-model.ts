@@ -5,7 +5,7 @@ import type { Fault, FaultState } from './fault.ts';
 /** The kinds of faults: a network partition, packet loss and delay, a crash, and a paused process. */
 export type FaultKind = 'cut' | 'disturb' | 'crash' | 'pause';
 
-/** The random choices for one fault, which may turn out to be impossible. Smaller numbers give simpler faults. */
+/** The random choices for one fault. That fault is not always possible. Smaller numbers give simpler faults. */
 export interface Wish {
   readonly kind: FaultKind | 'do';
   /** Whether to end an active fault of this kind, if there is one, instead of starting a new fault. */
@@ -137,7 +137,10 @@ function pick(nodes: readonly string[], who: number): string | undefined {
 
 const bits = 30;
 
-/** Splits the servers into two groups by the bit mask `who`. Returns the smaller group, but at least one server. */
+/**
+ * Splits the servers into two groups by the bit mask `who`, and returns the smaller group. If that group is empty,
+ * returns the first server instead.
+ */
 function side(nodes: readonly string[], who: number): readonly string[] {
   const isChosen = (_: string, index: number): boolean => ((who >> (index % bits)) & 1) === 1;
   const chosen = nodes.filter(isChosen);

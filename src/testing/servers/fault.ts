@@ -15,7 +15,7 @@ export type Fault =
   | { readonly kind: 'calm' }
   /** The process ends as with `kill -9`. */
   | { readonly kind: 'crash'; readonly node: string }
-  /** Starts a server that is down, as a new process. */
+  /** A server that is down starts again in a new process. */
   | { readonly kind: 'restart'; readonly node: string }
   /** The process is paused, as with SIGSTOP. */
   | { readonly kind: 'pause'; readonly node: string }
@@ -24,7 +24,7 @@ export type Fault =
   | { readonly kind: 'do'; readonly node: string; readonly what: string }
   | { readonly kind: 'pass'; readonly ms: number };
 
-/** The state of a cluster that determines which faults are possible. */
+/** The part of a cluster's state that determines which faults are possible. */
 export interface FaultState {
   isRunning(node: string): boolean;
   isPaused(node: string): boolean;

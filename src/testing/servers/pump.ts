@@ -24,7 +24,7 @@ export class Pump {
     this.#check = check;
   }
 
-  /** Called when a server is about to run code. Virtual time stands still until that code finishes or waits. */
+  /** Called when a server is about to run code. Virtual time does not advance until that code finishes or waits. */
   running(): void {
     this.#hasRun = true;
     if (this.#isPumping) return;
@@ -37,7 +37,7 @@ export class Pump {
   wait(end: number, isDone: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#waiters.add({ end, isDone, resolve, reject });
-      if (!this.#isPumping) void this.#pump(); // Never rejects: the waiters receive its errors.
+      if (!this.#isPumping) void this.#pump(); // Never rejects: `#pump` passes errors to the waiters.
     });
   }
 
@@ -45,7 +45,7 @@ export class Pump {
     this.#isPumping = true;
     holdGlobals();
     try {
-      this.#hasRun = true; // The test may have just called a server's code, so let that code finish.
+      this.#hasRun = true; // The test may have just called a server's code. That code must finish first.
       while (this.#waiters.size > 0) {
         await this.#codeDone();
         this.#wake();

@@ -31,7 +31,7 @@ export class ReplacedProperties {
     const replaced = this.#replaced.toReversed();
     this.#replaced = [];
     for (const { target, key, before, now } of replaced) {
-      // Skip a property that other code has replaced in the meantime, such as a test runner with fake timers.
+      // Skip the property if other code has replaced it again. For example, a test runner may install fake timers.
       if (!isStill(Object.getOwnPropertyDescriptor(target, key), now)) continue;
       if (before === undefined) Reflect.deleteProperty(target, key);
       else Object.defineProperty(target, key, before);

@@ -17,7 +17,7 @@ export interface ScheduleInput {
   readonly steps: readonly Fault[];
 }
 
-/** Holds the options of a cluster and its faults. Call `startCluster(schedule, …)`, then `cluster.play(schedule)`. */
+/** Holds a cluster's options and a list of faults. Call `startCluster(schedule, …)`, then `cluster.play(schedule)`. */
 export class Schedule implements ScheduleInput {
   readonly nodes: readonly string[];
   readonly seed: number;

@@ -49,6 +49,7 @@ export function resolveServerOptions(
     runtime: 'inline',
     compression: false,
   });
-  // Use the system's resolver, because its `lookup` is the only DNS function that the simulator replaces.
+  // The simulator replaces only one DNS function: `lookup` of `node:dns/promises`.
+  // So use `systemResolver`, which calls no other DNS function.
   return { ...resolved, host: { openResolver: () => systemResolver, interfaces: () => ({}) } };
 }

@@ -40,7 +40,7 @@ export interface ServerParts<App> {
   /** The functions of `ProcessWorld` that all servers share. */
   readonly world: Pick<ProcessWorld, 'lookUp' | 'running'>;
   readonly others: () => readonly string[];
-  /** Picks the server to join. `tried` counts the attempts. Without this function, there is no automatic join. */
+  /** Picks the server to join. `tried` is the number of earlier attempts. `undefined` disables automatic joins. */
   readonly seed: ((tried: number) => string | undefined) | undefined;
   readonly crashed: (error: unknown) => void;
 }
@@ -168,7 +168,7 @@ export class Server<App> {
   }
 }
 
-/** Tries to join the other servers one after another, until one of them answers. */
+/** Joins the cluster. Tries the other servers in turn, and stops at the first successful join. */
 async function joinAny(
   node: FolkmootNode,
   seed: (tried: number) => string | undefined,

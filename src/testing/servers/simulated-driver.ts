@@ -1,4 +1,4 @@
-/** Does an engine's I/O on a simulated machine. On a real node, {@link ../../workers/driver.ts} does this. */
+/** Does an engine's I/O on a simulated machine. The counterpart on a real node is {@link ../../workers/driver.ts}. */
 
 import type { CatalogueView } from '../../catalogue/view.ts';
 import type { CoordinateView } from '../../coordinates/proximity.ts';
@@ -109,7 +109,8 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   }
 
   farewell(): void {
-    // Nothing to do. A real driver tells peers here that its worker thread is ending. A simulation has no threads.
+    // Nothing to do, because a simulation has no threads. In this method, a real driver tells its peers that its worker
+    // thread is ending.
   }
 
   /** Simulates closing the node's sockets. */
@@ -129,7 +130,8 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   heard(output: Output): boolean {
     if (isCarried(output)) return false;
     const emit = (): boolean => this.#emit(output);
-    // The user's code continues when a command is answered. Unlike `enter`, `run` stops virtual time for that code.
+    // An `answered` output resumes the user's code that awaits the command. Virtual time must not advance while that
+    // code runs. `run` ensures this, but `enter` does not.
     return output.kind === 'answered' ? this.#process.run(emit) : this.#process.enter(emit);
   }
 

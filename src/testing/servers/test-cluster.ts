@@ -25,7 +25,7 @@ const startWithinMs = 60_000;
 const waitWithinMsDefault = 60_000;
 const settleWithinMsDefault = 600_000;
 const quietMsDefault = 10_000;
-/** Interval between comparisons of the servers' member lists while waiting for them to agree, in virtual ms. */
+/** The interval between two checks of whether the servers agree on the members, in virtual ms. */
 const compareEveryMs = 500;
 
 export interface TestClusterOptions {
@@ -53,12 +53,16 @@ export interface UntilOptions {
 export interface SettleOptions {
   /** Virtual ms after which the wait fails. Default 600,000. */
   readonly withinMs?: number;
-  /** Virtual ms to keep running after the servers agree on the members, so their code can react. Default 10,000. */
+  /**
+   * How long to keep running after the servers agree on the members, in virtual ms. This gives the servers' code time
+   * to react. Default 10,000.
+   */
   readonly quietMs?: number;
 }
 
 /**
- * Starts servers that each have their own node and run `code`. Then lets time pass until the servers know each other.
+ * Starts the servers. Each server has its own node and runs `code`. Then this function lets time pass until the servers
+ * know each other.
  *
  * @throws FolkmootError `ERR_OPTION`; SimulationError if `code` throws, or does not return in time.
  */
@@ -185,7 +189,7 @@ export class TestCluster<App> {
     return this.until(called, { what: `what ${name} was called for`, ...options });
   }
 
-  /** Lets `forMs` virtual ms pass. */
+  /** Advances virtual time by `forMs` milliseconds. */
   async run(forMs: number): Promise<void> {
     await this.#pump.wait(this.now + forMs, () => false);
   }
@@ -254,8 +258,8 @@ export class TestCluster<App> {
   }
 
   /**
-   * Ends all network faults and pauses, but does not restart crashed servers. Then lets time pass until the running
-   * servers agree on the members, and gives their code some time to react.
+   * Ends all network faults and resumes all paused servers. Crashed servers stay down. Then lets time pass until the
+   * running servers agree on the members. Finally, gives the servers' code some time to react.
    *
    * @throws SimulationError if the servers do not agree in time.
    */

@@ -5,7 +5,7 @@ import { currentProcess } from './virtual-process.ts';
 const nsOfMs = 1_000_000n;
 const nsOfSecond = 1_000_000_000n;
 
-/** The `Date` class for simulated processes. {@link virtualDateNow} replaces `Date.now` separately. */
+/** The `Date` class for simulated processes. For the static method `Date.now`, see {@link virtualDateNow}. */
 export function virtualDate(before: DateConstructor): DateConstructor {
   const date: DateConstructor = new Proxy(before, {
     construct(target, args: unknown[], newTarget) {
@@ -21,7 +21,7 @@ export function virtualDateNow(before: () => number): () => number {
   return () => wallClock() ?? before();
 }
 
-/** Simulates `performance.now`. The sum `performance.timeOrigin + performance.now()` has no rounding error. */
+/** Simulates `performance.now`. Adding the result to `performance.timeOrigin` causes no rounding error. */
 export function virtualPerformanceNow(before: () => number): () => number {
   return () => {
     const process = currentProcess();

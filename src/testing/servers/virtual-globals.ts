@@ -30,7 +30,10 @@ const {
   clearTimeout: realClear,
 } = globalThis;
 
-/** How long the simulated timers and clocks stay installed after their last use. Each reinstall costs 0.1 ms. */
+/**
+ * How long the simulated timers and clocks stay installed after their last use. The delay avoids frequent reinstalls,
+ * which cost 0.1 ms each.
+ */
 const lingerMs = 20;
 
 /** Built-in modules can be patched only through `require`. `syncBuiltinESMExports` then updates their ES exports. */

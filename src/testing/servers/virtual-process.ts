@@ -8,7 +8,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Random } from '../../model/random.ts';
 import { VirtualTimer } from './virtual-timer.ts';
 
-/** Maximum number of event loop ticks at one virtual time. A process that runs more is in an endless loop. */
+/** Maximum number of event loop ticks at one virtual time. Above this limit, Folkmoot assumes an endless loop. */
 const ticksAtOneInstantMax = 100_000;
 
 /** What a process needs from the simulation. */
@@ -59,13 +59,16 @@ export class VirtualProcess {
     return this.#isOver;
   }
 
-  /** Calls `work` in this process. Virtual time stands still until `work` finishes or waits. */
+  /** Calls `work` in this process. Virtual time does not advance until `work` finishes or waits. */
   run<T>(work: () => T): T {
     this.world.running();
     return this.enter(work);
   }
 
-  /** Like {@link run}, but virtual time does not wait for `work`. Use it if `work` only schedules something. */
+  /**
+   * Calls `work` in this process. Unlike {@link run}, this method does not stop virtual time for `work`. Use it if
+   * `work` only schedules something.
+   */
   enter<T>(work: () => T): T {
     return processes.run(this, work);
   }

@@ -10,7 +10,7 @@ interface TimerSetup {
 /** The most recently assigned timer id. Ids start high, so that they do not collide with those of real timers. */
 let lastId = 2 ** 40;
 
-/** Maps numeric ids to timers, for `clearTimeout(id)`. Converting a timer to a number (`+timer`) adds it here. */
+/** Maps numeric ids to timers, for `clearTimeout(id)`. A timer is added when it is converted to a number (`+timer`). */
 const byNumber = new Map<number, VirtualTimer>();
 
 /** Returns the simulated timer that `value` refers to, or `undefined`. */
@@ -26,7 +26,7 @@ export class VirtualTimer implements Disposable {
   readonly #id = ++lastId;
   #isOpen = true;
   #isReferenced = true;
-  /** Counts the starts and refreshes of this timer. `ring` uses the count to ignore calls from an earlier start. */
+  /** Increases whenever this timer is started or refreshed. `ring` ignores a call that passes an outdated value. */
   arming = 0;
 
   constructor(call: () => void, setup: TimerSetup) {
