@@ -131,7 +131,7 @@ export class Simulation {
     return node;
   }
 
-  /** Starts nodes that already know each other. This is faster than joining them, and needs far less memory. */
+  /** Starts nodes that already know each other. No joins are needed, which saves time and a lot of memory. */
   startSettled(count: number): void {
     const added = Array.from({ length: count }, () => this.#add({}));
     const engines = added.map(({ engine }) => engine);
@@ -226,8 +226,8 @@ export class Simulation {
   }
 
   /**
-   * Registers several services of a node at once. `services` maps each service id to any string. The cluster replicates
-   * the string without reading it.
+   * Registers several services of a node at once. Each key of `services` is a service id, and each value is an
+   * arbitrary string. The cluster replicates these strings, but does not interpret them.
    */
   register(id: string, services: Readonly<Record<string, string>>): PendingCommand {
     const encoder = new TextEncoder();
@@ -244,14 +244,16 @@ export class Simulation {
     );
   }
 
-  /** Sends any engine command to a node. The result has an `id`, by which later commands can refer to this one. */
+  /** Sends any engine command to a node. Later commands can refer to this command by the `id` in the result. */
   command(id: string, command: Command): PendingCommand {
     return this.#running(id).command(command);
   }
 
   /**
-   * Ends a process without leaving the cluster. With `host: true`, the machine dies too, so connections to it time out
-   * instead of being refused. With `thread: true`, only the engine's thread dies, and stays dead until {@link restart}.
+   * Ends a node's process abruptly. The node does not announce that it leaves the cluster.
+   *
+   * With `host: true`, the machine dies too, so connections to the machine time out instead of being refused.
+   * With `thread: true`, only the engine's thread dies. The thread stays dead until {@link restart} is called.
    */
   crash(id: string, options: { readonly host?: boolean; readonly thread?: boolean } = {}): void {
     const node = this.#running(id);
@@ -340,7 +342,10 @@ export class Simulation {
     return this.#cluster.trace.hash();
   }
 
-  /** The latest lines of the trace, oldest first. With `trace: 'full'`, up to 200,000 lines; otherwise far fewer. */
+  /**
+   * The latest lines of the trace, oldest first. With `trace: 'full'`, the simulation keeps up to 200,000 lines. The
+   * other modes keep far fewer lines.
+   */
   traceLines(): readonly string[] {
     return this.#cluster.trace.lines();
   }
@@ -389,8 +394,8 @@ export class Simulation {
   }
 
   /**
-   * Returns a node's keys and label. Unencrypted nodes with the default label get the same object, which lets them
-   * share decoded packets.
+   * Returns a node's keys and label. All nodes that have no keys and use the default label get the same `Security`
+   * object. Nodes with the same object can share decoded packets.
    */
   #securityFor({ keys, label }: StartOptions): Security {
     if (keys === undefined && label === undefined && this.#security.keyring === undefined) {
@@ -459,7 +464,10 @@ function stateError(id: string, text: string): FolkmootError {
   return new FolkmootError('ERR_STATE', `${id} ${text}`, { id });
 }
 
-/** Whether every packet must be encoded to bytes: if all checks are on, or if a custom engine may read the bytes. */
+/**
+ * Whether every packet must be encoded to bytes. Returns `true` if all checks are on. Also returns `true` for a custom
+ * engine, because such an engine may read the bytes.
+ */
 function isCheckedFully({ checks = 'all', createEngine }: SimulationOptions): boolean {
   return checks === 'all' || createEngine !== undefined;
 }

@@ -95,7 +95,10 @@ export class SimulatedStreams {
     this.#end(dialler, connection.diallerEpoch, exchange, listener, closed('connection reset'));
   }
 
-  /** Sends the reply, unless it is `null`. Then closes the stream, or keeps it open as a tether (idle connection). */
+  /**
+   * Sends the reply, unless `message` is `null`. If `tether` is set, the stream then stays open as an idle connection.
+   * Otherwise the stream is closed.
+   */
   reply(listener: SimulatedNode, { stream, message, tether }: StreamReply): void {
     const connection = listener.takeStream(stream);
     if (connection === undefined || !connection.expectsReply) return;
@@ -172,8 +175,8 @@ export class SimulatedStreams {
 
   #roundTrip(node: SimulatedNode, host: SimulatedNode): number | undefined {
     const there = this.#flight(node, host);
-    // Use the connecting node's random generator for both directions. An incoming connection then does not change the
-    // random numbers that the listening node gets.
+    // Use the connecting node's random generator for both directions. With the listening node's generator, each
+    // incoming connection would change the random numbers that the listening node gets later.
     const route = { from: host.index, to: node.index };
     const back = this.#network.flight(route, node.networkRandom);
     return there === undefined || back === undefined ? undefined : there + back;

@@ -25,7 +25,7 @@ export class TetherLinks {
     this.#network = network;
   }
 
-  /** Called when the listening node agrees to keep a stream open. `tether` is that node's id for the stream. */
+  /** Called when the listening node agrees to keep a stream open. `tether` is the stream id on the listening node. */
   add(
     { dialler, diallerEpoch, listener, tether: dialled }: SimulatedStream<SimulatedNode>,
     tether: number,
@@ -64,8 +64,8 @@ export class TetherLinks {
   }
 
   /**
-   * Tells `node` that its peer has closed their tether (an idle TCP connection). If the network between them is cut,
-   * `node` is not told, and must rely on its failure detector.
+   * Tells `node` that its peer has closed the tether (an idle TCP connection) between them. If the network path from
+   * the peer is cut, `node` gets no notification and must rely on its failure detector.
    */
   #close({ node, epoch, tether }: End, from: SimulatedNode, hasParted: boolean): void {
     const route = { from: from.index, to: node.index };

@@ -8,7 +8,10 @@ import { wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 import { reservedIdPrefix } from '../model/service.ts';
 
-/** A deliberately invalid entry. It makes nodes older than 0.3.0 report that they cannot read some service record. */
+/**
+ * A deliberately invalid entry. A node older than 0.3.0 does not see wide entries. This entry makes such a node report
+ * an unreadable service record, so that the missing entries do not go unnoticed.
+ */
 const notice: CatalogueEntry = {
   id: `${reservedIdPrefix}wide`,
   version: wideVersion,
@@ -17,8 +20,9 @@ const notice: CatalogueEntry = {
 };
 
 /**
- * Splits a member's service changes into two lists: normal entries, and "wide" entries (too large for versions before
- * 0.3.0). Returns only one list if the member has never had a wide entry, or if `delta.isNarrowed` is set.
+ * Splits a member's service changes into two lists: normal entries and "wide" entries. A wide entry is too large for
+ * Folkmoot versions before 0.3.0.
+ * Returns only one list if the member has never had a wide entry, or if `delta.isNarrowed` is set.
  */
 export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry[])[] {
   const { from, to, entries, isNarrowed = false } = delta;
@@ -27,7 +31,8 @@ export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry
   const wide: CatalogueEntry[] = [];
   for (const entry of entries) {
     (entry.isWide === true ? wide : narrow).push(entry);
-    // Nodes before 0.3.0 cannot read a large ("wide") entry. Send them a deletion, so they drop their outdated copy.
+    // A node older than 0.3.0 cannot read a wide entry, but may still hold an earlier version of that entry. So the
+    // first list gets a deletion, which makes such a node drop the earlier version.
     if (entry.isWide === true && from > 0) narrow.push({ ...entry, body: null });
   }
   return [narrow.sort(byVersion), wide];

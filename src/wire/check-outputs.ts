@@ -12,7 +12,7 @@ import { textBytes } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
 const usPerMs = 1000;
-/** The bytes reserved for each health check's name, numbers and msgpack headers. The output text is extra. */
+/** The bytes reserved for the name, numbers and msgpack headers of one health check, without its output text. */
 const headerBytesPerOutput = 256;
 
 const kind: Shape<string> = {

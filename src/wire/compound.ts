@@ -9,8 +9,8 @@ const headerBytes = 2;
 const lengthBytes = 2;
 
 /**
- * Joins encoded messages into a compound message. Throws a `RangeError` unless there are 1 to 255 parts of 1 to 65,535
- * bytes each. Empty parts are refused because they crash older Serf agents.
+ * Joins encoded messages into a compound message. There must be 1 to 255 parts, and each part must have 1 to 65,535
+ * bytes. Otherwise the function throws a `RangeError`. An empty part would crash older Serf agents.
  */
 export function encodeCompound(parts: readonly Uint8Array[]): Uint8Array {
   assertSendable(

@@ -71,7 +71,7 @@ export function open(
   associated: Uint8Array,
 ): Uint8Array {
   const { start, end } = range;
-  // Check for an empty range first, because `bytes[start]` would then be outside the range.
+  // Check for an empty range first. If the range is empty, `bytes[start]` is outside the range.
   if (start >= end) throw wireErrors.undecryptable;
   const version = bytes[start];
   if (version !== 0 && version !== 1) throw wireErrors.undecryptable;

@@ -14,7 +14,7 @@ const quantified = /[*+?]/;
  */
 export function expressionSize(expression: string): number {
   if (compilingSteps(expression) > compilingStepsMax) return Infinity;
-  /** A stack of the open groups. `total` is a group's size so far, and `atom` is the size of its last element. */
+  /** A stack of the open groups. `total` is a group's size so far. `atom` is the size of the group's last element. */
   const open = [{ total: 0, atom: 0 }];
   let at = 0;
   while (at < expression.length) {

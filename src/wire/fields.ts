@@ -2,7 +2,10 @@
 
 import { encodeText } from './text.ts';
 
-/** The field names of a Go struct. Go writes a map in sorted order, and an array in order of declaration. */
+/**
+ * The field names of a Go struct, in two orders. If Go encodes the struct as a map, the fields are sorted by name. If
+ * Go encodes the struct as an array, the fields are in order of declaration.
+ */
 export class StructFields<Name extends string> {
   readonly declared: readonly Name[];
   readonly sorted: readonly Name[];

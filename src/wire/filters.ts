@@ -1,6 +1,6 @@
 /**
- * Encodes, reads and matches query filters, which select the members that a query is for. Regular expressions
- * are RE2, which matches in linear time.
+ * Encodes, reads and matches query filters. The filters select the members that a query is for. Folkmoot runs their
+ * regular expressions with RE2, which needs only linear time.
  */
 
 import type { RE2JS } from 're2js';
@@ -26,7 +26,7 @@ const readTagFilter = goStruct({ tag: ['Tag', readText, ''], expression: ['Expr'
 const expressionKey = encodeKey('Expr');
 const tagKey = encodeKey('Tag');
 
-/** The cost of compiling one regex instruction, in steps. A step is running one instruction on one character. */
+/** The cost of compiling one regex instruction, in steps. Running one instruction on one character costs one step. */
 const stepsPerInstruction = 50;
 
 /** The name and tags of a node. They decide whether the node matches a query's filters. */
@@ -82,7 +82,8 @@ export class FilterMatcher {
 
   /**
    * Whether the node `subject` matches all filters of a query. An unreadable or invalid filter never matches.
-   * `budget` limits the CPU work. Once it is used up, any regular expression that has not run yet fails to match.
+   * `budget` limits the CPU work. When the budget is used up, no further regular expressions are run. A skipped
+   * expression counts as "no match".
    */
   matches(
     filters: readonly Uint8Array[] | null,
@@ -112,8 +113,8 @@ export class FilterMatcher {
     if (budget === undefined) return find();
     const key = JSON.stringify([expression, subject]);
     if (!budget.results.has(key) && budget.steps > 0) {
-      // Deduct the cost of compiling from the budget, even if the expression is cached. The result must not depend on
-      // the cache, so that replaying recorded inputs gives the same result.
+      // Deduct the cost of compiling from the budget, even if the expression is cached. Otherwise the cache would
+      // affect whether a filter matches, and a replay of recorded inputs could give a different result.
       const size = Math.min(expressionSize(expression), limits.filterProgramMax);
       budget.steps -= compilingSteps(expression) + size * (stepsPerInstruction + subject.length);
       budget.results.set(key, find());

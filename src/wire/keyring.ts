@@ -8,8 +8,8 @@ import { FolkmootError } from '../model/error.ts';
 const keySizes: ReadonlySet<number> = new Set([16, 24, 32]);
 export const nonceBytes = 12;
 /**
- * The number of nonces that are generated in one call. Generating many at once is faster, because the overhead of a
- * call equals the cost of 100 nonces.
+ * The number of nonces that one call to the random generator produces. Large batches are faster, because each call has
+ * a fixed overhead. That overhead takes as long as generating 100 nonces.
  */
 const noncesDrawn = 256;
 

@@ -72,6 +72,8 @@ export const limits = {
   catalogueFieldsMax: 64,
   /** Maximum size of a buffer that an encoder keeps for reuse. A larger buffer is released after use. */
   scratchBytesMax: 64 * kibibyte,
-  /** Size of a memory block that several encoded messages share. One message in use keeps the whole block alive. */
+  /**
+   * Size of a memory block that several encoded messages share. The block stays in memory while any of them is used.
+   */
   messageBlockBytes: 4 * kibibyte,
 } as const;

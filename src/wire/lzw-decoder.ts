@@ -66,7 +66,10 @@ class LzwDecoder {
   #used = 0;
   /** The highest value that the next LZW code may have. Right after a table reset, this is `lzw.end`. */
   #high: number = lzw.end;
-  /** Where the previous code's string is in the output. If `#lastLength` is 0, the next code adds no table entry. */
+  /**
+   * The position and length of the previous code's string in the output.
+   * If `#lastLength` is 0, the next code adds no table entry.
+   */
   #lastStart = 0;
   #lastLength = 0;
 
@@ -79,7 +82,7 @@ class LzwDecoder {
     return this.#bytes.subarray(0, this.#used);
   }
 
-  /** Processes a code and returns its width in bits. */
+  /** Processes an LZW code. Returns the number of bits that this code takes up in the input. */
   widthRead(code: number): number {
     const { width } = this;
     if (code === lzw.clear) {

@@ -21,7 +21,7 @@ class LzwEncoder {
   readonly #bytes: Uint8Array;
   readonly #packedBytesMax: number;
   readonly #slots: Uint32Array;
-  /** The bit mask that maps a key to a slot: the number of slots in use (a power of two), minus 1. */
+  /** The bit mask that maps a key to a slot. The number of slots is a power of two, and the mask is one less. */
   readonly #slotMask: number;
   #packed: Uint8Array;
   #used = 0;

@@ -13,7 +13,7 @@ export interface NodeMeta {
   readonly tags: Tags;
 }
 
-/** Caches decoded node metadata. Most lookups hit, because a cluster usually has few distinct sets of tags. */
+/** Caches decoded node metadata. The hit rate is high, because a cluster usually has few distinct sets of tags. */
 export class MetaCache {
   readonly #kept = new Map<string, NodeMeta>();
 

@@ -1,9 +1,9 @@
-/** Helper functions that read msgpack lists and maps, and callbacks that read their items. */
+/** Functions that read msgpack lists and maps. This module also has the callbacks that read single items. */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 
-/** Reads a list. Memory is allocated as items are read, so a false length in the header costs nothing. */
+/** Reads a list. The array grows item by item, so a forged length in the header cannot cause a large allocation. */
 export function readList<T>(reader: MsgpackReader, read: (reader: MsgpackReader) => T): T[] | null {
   const length = reader.list();
   if (length < 0) return null;

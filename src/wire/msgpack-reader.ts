@@ -1,7 +1,7 @@
 /**
- * Reads msgpack values of an expected type, without losing information. Like newer versions of Go's msgpack library,
- * the reader is lenient. Strings and bytes may both be `raw` or `bin`, integers may have any encoding, and nil is read
- * as the type's zero value.
+ * Reads msgpack values of an expected type, without losing information. The reader is as lenient as newer versions of
+ * Go's msgpack library. It accepts either `raw` or `bin` for a string or a byte string. It accepts any encoding of an
+ * integer. It reads nil as the zero value of the expected type.
  */
 
 import type { Bytes, Uint64 } from '../model/message.ts';

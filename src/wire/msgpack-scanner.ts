@@ -45,7 +45,7 @@ export class MsgpackScanner {
   }
 }
 
-// The size of the length field that follows each msgpack type tag from 0xc0 to 0xdf.
+// For each msgpack type tag from 0xc0 to 0xdf: the size in bytes of the length field after the tag.
 const lengthBytesOf = [
   0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4,
 ] as const;

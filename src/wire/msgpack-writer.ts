@@ -68,7 +68,7 @@ export class MsgpackWriter {
     return bytes;
   }
 
-  /** Writes bytes without a header: a type byte, an encoded map key, or a payload whose header is already written. */
+  /** Writes bytes as they are, and adds no header. Used for type bytes, encoded map keys and payloads. */
   plain(bytes: Uint8Array): void {
     const length = bytes.length;
     this.#reserve(length);

@@ -41,7 +41,7 @@ export interface OpenedPacket {
 
 const checksumBytes = 5;
 
-/** Turns an encoded message into a packet: compresses, encrypts and labels it. Throws `RangeError` if it is empty. */
+/** Compresses, encrypts and labels an encoded message to make a packet. Throws a `RangeError` for an empty message. */
 export function sealPacket(message: Uint8Array, options: SealPacketOptions): Uint8Array {
   assertSendable(message.length > 0, 'an empty packet');
   const security = outgoing(options.security);
@@ -131,7 +131,7 @@ class Unfolding implements OpenedPacket {
 
   unfold(bytes: Uint8Array, start: number, end: number, nesting: number): void {
     if (this.#parts >= limits.packetPartsMax) {
-      // Report only once that the packet has too many parts, and ignore the rest of the packet.
+      // The packet has too many parts. Report this error only once, and ignore the rest of the packet.
       if (this.#parts === limits.packetPartsMax) this.drops.push('too-large');
       this.#parts = limits.packetPartsMax + 1;
       return;

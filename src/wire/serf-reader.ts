@@ -26,8 +26,8 @@ import { readState } from './serf-state-reader.ts';
 import { wireErrors } from './wire-error.ts';
 
 /**
- * Maximum nesting depth of relay messages. Serf never nests them, but an attacker could. Folkmoot reads the inner
- * messages to check that they are safe to forward.
+ * Maximum nesting depth of relay messages. Folkmoot reads each inner message to check that it is safe to forward, and
+ * this limit stops the recursion. Serf never nests relay messages, but an attacker could.
  */
 const relayNestingMax = 2;
 

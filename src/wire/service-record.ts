@@ -58,8 +58,8 @@ function mapOf<T>(value: Shape<T>): Shape<ReadonlyMap<string, T>> {
 }
 
 /**
- * The number that encodes "no port". It is not 0, because Folkmoot versions before 0.3.0 would then try to connect to
- * port 0. With this number, those versions skip the service record.
+ * The number that encodes "no port". The number 0 is not used, because Folkmoot versions before 0.3.0 would try to
+ * connect to port 0. Those versions see 65,536 as an invalid port, so they skip the service record.
  */
 const noPort = portMax + 1;
 
@@ -98,7 +98,7 @@ const check = struct<CheckSummary>({
  * end, with `optional(…)`.
  */
 const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
-  /** `text`: 1 to 255 characters, without control characters. Empty in the record of the node itself. */
+  /** `text`: 1 to 255 characters, without control characters. Empty if the record describes the node, not a service. */
   service: textThat((name) => name === nodeRecordService || isServiceName(name), 'a service name'),
   /**
    * `text`: an IP address or host name of up to 253 characters from `A-Za-z0-9_.:%-`. Empty means the member's address.
@@ -137,8 +137,8 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
 const writer = new MsgpackWriter();
 
 /**
- * Encodes a service record. If the record would exceed `bytesMax`, the texts that explain a maintenance are left out.
- * Starting maintenance therefore never makes a registered service too large.
+ * Encodes a service record. If the record would exceed `bytesMax`, the maintenance reasons are left out. A registered
+ * service can therefore always enter maintenance, and its record still fits.
  *
  * Throws a `RangeError` for a record that no reader would accept.
  */

@@ -81,8 +81,8 @@ export class StreamBody {
   }
 
   /**
-   * Decodes the node entries of a push/pull message. This happens only after all have arrived, so that unfinished
-   * streams use little memory. A decoded entry can be a hundred times larger than its bytes.
+   * Decodes the node entries of a push/pull message. A decoded entry can be a hundred times larger than its bytes. So
+   * the reader waits for all entries before it decodes any of them, and an unfinished stream uses little memory.
    */
   #nodes(bytes: Uint8Array, count: number): NodeEntry[] {
     const nodes: NodeEntry[] = [];

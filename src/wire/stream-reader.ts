@@ -56,7 +56,7 @@ type Stage =
 export class StreamReader {
   readonly #security: Security;
   readonly #isDialer: boolean;
-  /** The cluster label that the request had. An encrypted reply includes this label in its authenticated data. */
+  /** The cluster label of the request. An encrypted reply includes this label in its authenticated data. */
   #label: string;
   #stage: Stage;
   #bytes: Uint8Array = none;
@@ -131,8 +131,8 @@ export class StreamReader {
   }
 
   /**
-   * Whether to send the peer an error reply. Like Serf, Folkmoot replies to encryption and compression errors, but not
-   * to a wrong label or an invalid message body.
+   * Whether to send the peer an error reply. Like Serf, Folkmoot sends this reply if it cannot decrypt or decompress
+   * the request. Folkmoot sends no reply if the label is wrong or the message body is invalid.
    */
   #isAnswered(): boolean {
     if (this.#isDialer || this.#used === 0) return false;

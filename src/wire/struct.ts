@@ -10,8 +10,9 @@ import type { MsgpackWriter } from './msgpack-writer.ts';
 import { assertSendable, WireError, wireErrors } from './wire-error.ts';
 
 /**
- * Reads a struct, and throws if it has fewer than `required` fields. The callback `read` reads the first `known`
- * fields. Any other fields are skipped. Use this for frequent messages, because it is twice as fast as {@link struct}.
+ * Reads a struct, and throws if the struct has fewer than `required` fields. The callback `read` must consume the first
+ * `known` fields. Any later fields are skipped.
+ * Use `readStruct` for frequent messages, because it is twice as fast as {@link struct}.
  */
 export function readStruct<T>(
   reader: MsgpackReader,

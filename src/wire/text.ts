@@ -13,8 +13,8 @@ interface Slices {
   readonly latin1Slice: (this: Uint8Array, start: number, end: number) => string;
   readonly utf8Slice: (this: Uint8Array, start: number, end: number) => string;
 }
-// Undocumented Node.js functions that decode bytes to strings. On a node name, they are twice as fast as `TextDecoder`
-// (55 ns). They have no type declarations.
+// Undocumented Node.js functions that decode bytes to strings. They have no type declarations. They decode a node name
+// in about 55 ns, which is twice as fast as `TextDecoder`.
 const { latin1Slice, utf8Slice } = Buffer.prototype as unknown as Slices;
 
 /** Decodes `bytes[start, end)` to a string, and never fails. {@link encodeText} restores the same bytes. */
@@ -74,7 +74,10 @@ export function writeText(text: string, bytes: Uint8Array, start: number): numbe
   return to;
 }
 
-/** Replaces each lone surrogate with U+FFFD. Surrogates stand for invalid bytes, which Go's regexes see as U+FFFD. */
+/**
+ * Replaces each lone surrogate with U+FFFD. In decoded text, a lone surrogate represents a byte of invalid UTF-8. Go's
+ * regular expressions treat such a byte as U+FFFD.
+ */
 export function replaceInvalid(text: string): string {
   // The regex matches valid surrogate pairs too, so that their halves are not mistaken for lone surrogates.
   return text.replaceAll(/[\ud800-\udbff][\udc00-\udfff]|[\ud800-\udfff]/g, (units) =>

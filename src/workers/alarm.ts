@@ -6,7 +6,7 @@
  * (docs/internals/adr/0004-drain-before-judge.md).
  */
 
-/** Maximum number of event loop ticks that the alarm waits for sockets to be read, before it checks the deadlines. */
+/** Maximum number of event loop ticks that the alarm spends waiting for the sockets to be drained. */
 export const drainTicksMax = 256;
 
 /**
@@ -17,7 +17,7 @@ export const drainTicksMax = 256;
  */
 export const heartbeatMs = 1_000;
 
-/** The timer delay in ms above which the process is assumed to have been paused. */
+/** Maximum normal lateness of the timer, in ms. If the timer is later, the alarm assumes a pause of the process. */
 export const pauseThresholdMs = 200;
 
 export interface AlarmOptions {
@@ -46,7 +46,7 @@ export class Alarm {
     this.#options = options;
   }
 
-  /** The longest delay of a timer or event loop tick so far. */
+  /** The longest time so far by which the timer or an event loop tick was late. */
   get pausedMsMax(): number {
     return this.#pausedMsMax;
   }

@@ -1,10 +1,10 @@
-/** Wraps a keyring to report changes, because a restarted engine has to continue with the current keys. */
+/** Wraps a keyring and reports each change of its keys. After a restart, the new engine needs the current keys. */
 
 import type { KeyringAccess } from '../core/keyring.ts';
 
 /**
- * Calls `changed` after each attempt to change the keys, even a failed attempt. If only saving the keyring file failed,
- * the keys in memory have still changed.
+ * Calls `changed` after each attempt to change the keys, even if the attempt fails. An attempt can change the keys in
+ * memory and then fail to save the keyring file.
  */
 export function announcedKeyring(access: KeyringAccess, changed: () => void): KeyringAccess {
   const announced = (change: (key: Uint8Array) => string | undefined) => (key: Uint8Array) => {

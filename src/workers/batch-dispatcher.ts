@@ -29,8 +29,9 @@ export interface DispatcherParts {
 }
 
 /**
- * Delivers batches of engine outputs to the listener. The result of a health check or user callback goes back to the
- * engine that requested it. A restarted engine must not get such a result, because it reuses the request ids.
+ * Delivers batches of engine outputs to the listener. The result of a health check or user callback goes back only to
+ * the engine that made the request. After a restart, the new engine reuses the request ids. So the new engine would
+ * mistake an old result for the answer to one of its own requests.
  */
 export class BatchDispatcher {
   readonly #listener: RuntimeListener;
@@ -65,8 +66,9 @@ export class BatchDispatcher {
   }
 
   /**
-   * Prepares the listener for a large checkpoint (a full copy of the state), so that applying it does not block the
-   * event loop. Compares the checkpoint with the known members, and delivers the differences in small steps.
+   * Prepares the listener for a large checkpoint (a full copy of the state). Compares the checkpoint with the known
+   * members, and delivers the differences in small steps. Few changes then remain when the listener applies the
+   * checkpoint, so the listener does not block the event loop.
    */
   *#approach(members: readonly Member[], known: ReadonlyMap<string, Member>): SlicedJob {
     if (members.length <= membersPerStep) return;

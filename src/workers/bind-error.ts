@@ -1,4 +1,4 @@
-/** Converts a failure to listen into an error that names the address and a remedy. */
+/** Converts the error of a socket that cannot be bound. The new error names the address and suggests a remedy. */
 
 import { formatAddress } from '../model/address.ts';
 import type { Address } from '../model/address.ts';

@@ -23,7 +23,7 @@ export class CatalogueOpening {
     this.#start = start;
   }
 
-  /** Returns the catalogue settings for a new engine. Call this when starting that engine. */
+  /** Returns the catalogue settings for a new engine. Call this method each time an engine is started. */
   forNextInstance(): CatalogueStart | undefined {
     this.#isGivenToInstance = this.#start !== undefined;
     return this.#start;
@@ -54,7 +54,8 @@ export class CatalogueOpening {
       if (this.#isGivenToInstance) return;
       try {
         const value = await this.#runtime.open(start);
-        // Keep the engine's epoch (the id of this run of the node). Another process may have chosen it earlier.
+        // Store the epoch (the id of this run of the node) that the engine returns. It can differ from `start.epoch`,
+        // because another process that shares this node may have opened the catalogue first.
         if (value.kind === 'open-catalogue') this.#start = { ...start, epoch: value.epoch };
         return;
       } catch (error) {

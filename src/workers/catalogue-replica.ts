@@ -30,8 +30,9 @@ export class CatalogueReplica {
   }
 
   /**
-   * Like {@link states}, but for a restarted engine. Also makes the version of the local node (`own`) jump ahead. The
-   * jump avoids reusing version numbers that the crashed engine sent to peers but not to the main thread.
+   * Like {@link states}, but for a restarted engine. Also adds `resumeVersionSkip` to the catalogue version of the
+   * local node, `own`. The crashed engine may have sent versions to its peers that the main thread never received. The
+   * new engine must not use those version numbers again.
    */
   statesForNextInstance(own: Pick<OwnerDelta, 'owner' | 'epoch'>): readonly OwnerDelta[] {
     const known = this.#owners.get(own.owner);
@@ -42,7 +43,7 @@ export class CatalogueReplica {
   }
 
   #apply({ owner, epoch, from, to, entries }: OwnerDelta): void {
-    // An `epoch` (the id of the member's current run) of 0 means that the engine has forgotten the member.
+    // The epoch is the id of the member's current run. Epoch 0 means that the engine has forgotten the member.
     if (epoch === 0) {
       this.#owners.delete(owner);
       return;
