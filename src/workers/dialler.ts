@@ -187,7 +187,7 @@ class Exchange {
   readonly startedAt: number;
   readonly reader: StreamReader;
   connection: Connection | undefined;
-  /** Receives the connection's events after the exchange, if the connection stays open to detect the peer's death. */
+  /** Set if the connection stays open as a tether after the exchange. This listener then gets all further events. */
   heldBy: ConnectionListener | undefined;
   /** The number of bytes of the reply that have arrived so far. */
   bytes = 0;
@@ -217,7 +217,7 @@ const closedEarly: ExchangeFailure = {
   text: 'the peer closed the connection without an answer',
 };
 
-/** Maps the reason why a reply was dropped to the failure that the engine gets. The fallback is `unreadable`. */
+/** The failure to report to the engine when a reply is dropped, by drop reason. The fallback is `unreadable`. */
 const failureReasons: ReadonlyMap<DropReason, ExchangeFailure['reason']> = new Map([
   ['undecryptable', 'undecryptable'],
   ['not-encrypted', 'undecryptable'],

@@ -5,7 +5,7 @@ import { Sampler } from '../model/samples.ts';
 import type { Samples } from '../model/samples.ts';
 import type { TransportCounters } from './transport.ts';
 
-/** The metrics that Serf and memberlist report: counters, and the latest samples of each measure. */
+/** The same metrics as in Serf and memberlist: counters, and the latest samples of each measure. */
 export interface RuntimeMeasures extends EngineMeasures {
   readonly streamBytesReceived: number;
   readonly streamBytesSent: number;
@@ -13,7 +13,7 @@ export interface RuntimeMeasures extends EngineMeasures {
   readonly gossipMs: Samples;
   /** Durations of push/pull exchanges in ms. Joins and failed exchanges are included. */
   readonly pushPullMs: Samples;
-  /** Sizes of the sent push/pull messages, in bytes. `stateBytesReceived` is the same for received messages. */
+  /** `stateBytesSent` and `stateBytesReceived` hold the sizes of push/pull messages, in bytes. */
   readonly stateBytesSent: Samples;
   readonly stateBytesReceived: Samples;
 }

@@ -71,7 +71,7 @@ export interface DriverOptions {
   /** Milliseconds since the Unix epoch. If this clock goes backwards, the driver keeps using the latest time it saw. */
   now(): number;
   readonly listener: DriverListener;
-  /** The snapshot file. The caller opens it before the driver starts, and closes it afterwards. */
+  /** The snapshot file. The caller must open the file before the driver starts, and must also close the file. */
   readonly snapshot?: SnapshotKeeper | undefined;
 }
 

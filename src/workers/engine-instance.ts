@@ -19,8 +19,8 @@ export interface Loss {
 export interface InstanceListener {
   message(message: ToHost): void;
   /**
-   * If defined, this method receives a worker thread's messages instead of `message`. The listener calls `decode` to
-   * get the message, and can therefore postpone the work of decoding.
+   * If this method is defined, a worker thread's messages go here and not to the `message` method. The messages are
+   * still encoded. The listener can postpone the work of decoding by calling `decode` later.
    */
   encodedMessage?(decode: () => ToHost): void;
   /**

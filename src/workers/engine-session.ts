@@ -131,7 +131,8 @@ export class EngineSession {
     // When processes share a node, only the process that has bound the port may open the snapshot file.
     const bound = await this.#driver.open(this.#isShared ? openSnapshot : undefined);
     if (this.#hasResumed) {
-      // Start the engine before sending the full state, because starting restores members without reporting them.
+      // Start the engine before sending the full state. `start` restores members, but does not report them as member
+      // changes. So the main thread learns of these members only from the full state.
       this.#driver.start();
       outbox.sendCheckpoint();
     } else {
@@ -200,7 +201,7 @@ export class EngineSession {
     });
   }
 
-  /** Asks the main thread to release the gossip port. The main thread keeps the port open during an engine restart. */
+  /** Asks the main thread to release the gossip port. The main thread has held the port since the last engine ended. */
   #portFree(): Promise<void> {
     return new Promise((resolve) => {
       this.#goOn = resolve;
@@ -238,7 +239,7 @@ function securityOf(options: RuntimeOptions): Security {
   return { keyring, label, keyStage, labelStage };
 }
 
-/** Gives Serf's key queries access to the keyring. Calls `changed` after each change, before the query is answered. */
+/** Returns the keyring operations for Serf's key queries. `changed` runs after each change, before the reply. */
 function accessTo(
   { keyring, keyStage }: Security,
   file: string | undefined,

@@ -53,7 +53,7 @@ export async function startSession(
       },
       receipts: new Receipts(receipts),
       crashed: (error) => {
-        // Rethrow on purpose. The uncaught error ends this thread, which tells the main thread about the crash.
+        // Rethrow on purpose. The uncaught error ends this thread, and so the main thread learns of the crash.
         throw error;
       },
       closed: () => port.close(),

@@ -1,4 +1,4 @@
-/** Lets Serf's key queries change a node's keyring. Changes are also saved to the keyring file, if there is one. */
+/** Applies Serf's key queries to a node's keyring. Each change is also saved if the node has a keyring file. */
 
 import type { KeyringAccess } from '../core/keyring.ts';
 import { errorMessage } from '../model/error-message.ts';

@@ -11,7 +11,7 @@ export const keyringBytesMax = 1024 * 1024;
 
 const keySizes: ReadonlySet<number> = new Set([16, 24, 32]);
 
-/** Matches padded base64, as Go's standard encoding accepts it. Line breaks must be removed first. */
+/** Matches padded base64, the format of Go's standard encoding. Remove line breaks before matching. */
 const base64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
 /**

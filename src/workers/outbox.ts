@@ -1,8 +1,8 @@
 /**
  * Collects an engine's outputs into batches for the main thread (see {@link Batch}).
  *
- * Memory use is bounded even if the main thread is blocked. If a full batch cannot be sent, its member changes are
- * dropped. The main thread later gets the full state (a checkpoint) instead.
+ * Memory use is bounded even if the main thread is blocked. If a batch fills up and cannot be sent, the outbox drops
+ * the member changes in that batch. Later, the outbox sends the engine's whole state (a checkpoint) instead.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -24,8 +24,8 @@ import { RegistryOutbox } from './registry-outbox.ts';
 export const notesPerBatchMax = 64;
 
 /**
- * The number of unacknowledged batches at which the outbox starts to send only full batches. Only a few batches may be
- * unacknowledged at a time, so the outbox must not waste them on little data.
+ * The threshold for sending partly filled batches. While this many batches or more are unacknowledged, the outbox sends
+ * only full batches. Otherwise, nearly empty batches would quickly use up the limit `batchesUntakenMax`.
  */
 const batchesUntakenEager = 2;
 
@@ -54,7 +54,7 @@ export class Outbox {
   #notes: Note[] = [];
   #notesDropped = 0;
   #nameLost: Batch['nameLost'];
-  /** Whether the next batch must contain the full state: at the start, or after member changes were dropped. */
+  /** Whether the next batch must contain the full state. Set at the start, and when member changes are dropped. */
   #hasGap = false;
   #lastBatch = 0;
   #isScheduled = false;
@@ -133,7 +133,7 @@ export class Outbox {
     if (this.#isEmpty()) return;
     if (!this.#mayPost()) {
       this.#options.receipts.await();
-      // Check again: an acknowledgement may have arrived just before `await()`, and then no notification will come.
+      // Check again. An acknowledgement that arrived just before `await()` causes no notification.
       if (!this.#mayPost()) return;
     }
     this.#post();

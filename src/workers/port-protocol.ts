@@ -1,7 +1,8 @@
 /**
  * The messages between the main thread and an engine's thread. All are plain data. Messages from the engine are encoded
  * by {@link ./port-codec.ts}. Messages to the engine are cloned.
- * Processes that share a node also use these messages. If you change one, check the version in `sharing/protocol.ts`.
+ * Processes that share a node also use these messages. If you change a message, check whether the version in
+ * `sharing/protocol.ts` must increase.
  */
 
 import type {
@@ -32,8 +33,9 @@ export const messagesPerBatchMax = 256;
 export const batchesUntakenMax = 16;
 
 /**
- * The number of unacknowledged member changes allowed per member. In a large cluster, this allows more batches than
- * `batchesUntakenMax`. Without the extra batches, a burst of changes would often force a copy of the full state.
+ * The limit on unacknowledged member changes, as a multiple of the cluster size. In a large cluster, this limit lets
+ * the engine send more than `batchesUntakenMax` batches. Without those extra batches, the engine would often have to
+ * drop a burst of changes and send the full state instead.
  */
 export const factsUntakenPerMember = 4;
 
@@ -48,7 +50,7 @@ export type EngineMessage = Extract<
   }
 >;
 
-/** A message with its position in a batch. `facts` is the number of the batch's member changes that precede it. */
+/** A message in a batch. `facts` says how many member changes of the batch are delivered before the message. */
 export interface PositionedMessage {
   readonly facts: number;
   readonly message: EngineMessage;

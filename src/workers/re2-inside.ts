@@ -2,7 +2,7 @@
 
 import type { Re2Library } from '../wire/re2.ts';
 
-/** Loads RE2 lazily: its code first runs when this function is called. */
+/** Loads RE2 lazily. No RE2 code runs until this function is called. */
 export function loadRe2(): Re2Library {
   return require('re2js') as Re2Library;
 }

@@ -33,7 +33,9 @@ export type DrivenRegistrar = Pick<Registrar, 'request' | 'ran' | 'outputs' | 'c
 
 export type CreateRegistrar = (options: RegistrarOptions) => Promise<DrivenRegistrar>;
 
-/** Timeout for stopping all health checks. It allows for the one second that a script gets to exit after SIGTERM. */
+/**
+ * Timeout for stopping all health checks. It must exceed 1 s, because a check script gets 1 s to exit after SIGTERM.
+ */
 export const registrarCloseTimeoutMs = 1_500;
 
 export class RegistrarHost {
@@ -130,7 +132,8 @@ export class RegistrarHost {
     const id = this.#lastPut;
     return new Promise((resolve) => {
       this.#puts.set(id, resolve);
-      // Use `setImmediate`, so that an engine error crashes the thread instead of only rejecting this promise.
+      // Pass the command to the engine outside this promise. If the engine throws, the error must crash the thread.
+      // Without `setImmediate`, the error would only reject the promise.
       setImmediate(() => {
         if (this.#puts.has(id)) {
           this.#options.command(id, { kind: 'put-services', services, awaitSpread });

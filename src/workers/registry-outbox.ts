@@ -61,7 +61,10 @@ export class RegistryOutbox {
     this.#options.wake();
   }
 
-  /** Queues a run of a health check for the main thread. Replaces any queued run of the same check as timed out. */
+  /**
+   * Queues a run of a health check for the main thread. If an earlier run of the same check is still queued, that run
+   * has already timed out, so the new run replaces it.
+   */
   checkDue(run: CheckRun): void {
     this.#runs.set(`${run.id.length} ${run.id} ${run.check}`, run);
     this.#options.wake();

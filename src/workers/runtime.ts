@@ -44,7 +44,7 @@ export interface RuntimeOptions {
   readonly snapshot?: SnapshotSettings;
   /** The label that separates clusters on one network, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
-  /** The stage of the encryption rollout in a running cluster. `labelStage` is the stage of the label rollout. */
+  /** `keyStage` and `labelStage` say how far a running cluster is in the rollout of encryption and of the label. */
   readonly keyStage?: Stage;
   readonly labelStage?: Stage;
   /** Messages of at least this many bytes are compressed. `Infinity` turns compression off. */
@@ -93,7 +93,7 @@ export interface RuntimeStats extends EngineStats {
   readonly wireDrops: Readonly<Partial<Record<DropReason, number>>>;
 }
 
-/** The statistics of a single engine. They end when that engine ends, so they have no `restarts` counter. */
+/** The statistics of a single engine. `restarts` is omitted, because each restart creates a new engine. */
 export type DriverStats = Omit<RuntimeStats, 'restarts'>;
 
 /**
@@ -101,7 +101,7 @@ export type DriverStats = Omit<RuntimeStats, 'restarts'>;
  * starting. If a listener throws, the error becomes an uncaught exception, but the runtime continues.
  */
 export interface RuntimeListener {
-  /** Receives member changes in order, with no gaps. They continue from the previous call or {@link checkpoint}. */
+  /** Receives all member changes since the previous call of `facts` or {@link checkpoint}, in order. */
   facts(facts: readonly Fact[]): void;
   /**
    * Receives the engine's full state, which replaces the listener's state. Called at the start and after an engine
@@ -132,9 +132,12 @@ export interface RuntimeListener {
   /** Reports that the process was paused for `forMs` ms. Member changes from before the pause are delivered first. */
   paused?(pause: { readonly forMs: number; readonly at: number }): void;
   note(note: Note): void;
-  /** Another member has the same name as this node, and won the cluster's vote on it. The runtime is closing. */
-  nameLost(vote: { readonly matching: number; readonly responses: number }): void;
   /** This node lost a name conflict: the cluster voted for another member with the same name. The runtime closes. */
+  nameLost(vote: { readonly matching: number; readonly responses: number }): void;
+  /**
+   * Reports that the engine has ended unexpectedly (`lost`), is running again (`restored`), or will not be restarted
+   * (`given-up`). `restarts` is the number of restarts so far.
+   */
   supervision(event: {
     readonly kind: 'lost' | 'restored' | 'given-up';
     readonly restarts: number;

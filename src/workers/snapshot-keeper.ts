@@ -30,7 +30,7 @@ export interface SnapshotKeeperOptions extends SnapshotSettings {
   /** The local node's name. */
   readonly self: string;
   readonly nodesMax: number;
-  /** The state that the engine resumes from, if it replaces one that crashed. */
+  /** The state from which the engine resumes after a crash. `undefined` at the node's first start. */
   readonly resume: Checkpoint | undefined;
   /** Returns the current time. {@link SnapshotKeeper.expire} must be called with times from the same clock. */
   now(): number;
@@ -185,7 +185,7 @@ const noFile: SnapshotStats = {
   compactMs: noSamples,
 };
 
-/** Converts Lamport clocks to the "last seen" times in Serf's snapshot file. Each time is the clock's value minus 1. */
+/** Converts Lamport clocks to the "last seen" values in Serf's snapshot file, by subtracting 1 from each clock. */
 function lastSeen({ memberTime, eventTime, queryTime }: Clocks): Clocks {
   return { memberTime: memberTime - 1, eventTime: eventTime - 1, queryTime: queryTime - 1 };
 }

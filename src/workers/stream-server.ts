@@ -1,4 +1,4 @@
-/** Serves incoming TCP connections from peers. For each, it reads one request, sends the engine's reply, and closes. */
+/** Serves incoming TCP connections: reads one request, sends the engine's reply, and closes the connection. */
 
 import type { DropReason } from '../core/codec.ts';
 import type { Input } from '../core/input.ts';
@@ -80,8 +80,8 @@ export class StreamServer {
   /**
    * Sends the engine's reply (if `message` is not null), and closes the stream.
    *
-   * With a `tether` id, the stream stays open instead, to detect the peer's death. If the stream has already closed,
-   * nothing is sent, and the engine is told that this connection is lost.
+   * If `tether` is given, the stream stays open as a tether, which detects the peer's death. If the stream has already
+   * closed, nothing is sent, and the engine is told that the tether is lost.
    */
   reply({ stream: id, message, tether }: Omit<ReplyOutput, 'kind'>): void {
     const stream = this.#streams.get(id);
@@ -92,7 +92,8 @@ export class StreamServer {
     if (message !== null) {
       const { compressedBytesMin, tally } = this.#options;
       const security = stream.reader.replySecurity;
-      // Cache only replies that use the node's normal label. During a label rollout, a reply uses its request's label.
+      // During a label rollout, each reply uses the label of its request. Such a reply must not be cached, because the
+      // next request may have a different label.
       const isShared = security === this.#options.security;
       const bytes =
         this.#sealedReplies.get(message) ??
@@ -211,7 +212,7 @@ class Stream {
   /** The number of bytes of the request that have arrived so far. */
   bytes = 0;
   isReading = true;
-  /** Receives the connection's events after the reply, if the connection stays open to detect the peer's death. */
+  /** Set if the connection stays open as a tether after the reply. This listener then gets all further events. */
   heldBy: ConnectionListener | undefined;
 
   constructor(id: number, connection: Connection, deadline: number, security: Security) {

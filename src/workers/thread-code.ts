@@ -13,8 +13,8 @@ import { loadRe2By } from '../wire/re2.ts';
 export type ThreadCode = URL | string;
 
 /**
- * Finds the code of the worker thread. In a bundled program, this also loads the RE2 regex library from the bundle,
- * because the RE2 package is not installed there.
+ * Finds the code of the worker thread. In a bundled program, this function also loads the RE2 regex library from the
+ * bundle, because such a program has no installed RE2 package.
  */
 export async function threadCode(): Promise<ThreadCode> {
   const file = fileBesideThis();

@@ -1,4 +1,4 @@
-/** Starts an engine's thread. This module has few imports, so the thread can start before all of Folkmoot loads. */
+/** Starts an engine's thread. This module has few imports, so the thread can start while Folkmoot is still loading. */
 
 import { createRequire } from 'node:module';
 import type { ResourceLimits } from 'node:worker_threads';
@@ -38,7 +38,8 @@ export function createPool(code: ThreadCode, limits?: ResourceLimits): ThreadPoo
 }
 
 function filePool(file: URL, how: TextPoolOptions): ThreadPool {
-  // Use `require` so that bundlers leave Piscina out. Piscina needs a file in its own folder to start threads.
+  // Piscina does not work inside a bundle, because it starts threads from a file in its own folder. Load Piscina with
+  // `createRequire`, so that bundlers do not include it.
   const { Piscina } = createRequire(import.meta.url)('piscina') as typeof PiscinaPackage;
   return new Piscina<StartTask, StartResult>({
     ...how,

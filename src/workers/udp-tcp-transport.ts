@@ -189,7 +189,7 @@ export class UdpTcpTransport implements Transport {
     if (!this.#isReferenced) socket.unref();
   }
 
-  /** A dual-stack socket needs IPv4 destinations as IPv4-mapped IPv6 addresses. */
+  /** Returns `ip` in the form that the socket needs. A dual-stack socket needs IPv4 addresses in IPv4-mapped form. */
   #socketAddress(ip: string): string {
     const bare = unmapIp(ip);
     return this.#isDualStack && !bare.includes(':') ? `::ffff:${bare}` : bare;
@@ -210,7 +210,7 @@ export class UdpTcpTransport implements Transport {
   }
 }
 
-/** Whether the system or container has IPv6 disabled. */
+/** Whether `error` means that IPv6 is disabled in the system or container. */
 function lacksIpv6(error: unknown): boolean {
   return ['EAFNOSUPPORT', 'EADDRNOTAVAIL', 'EPROTONOSUPPORT'].includes(systemCode(error));
 }

@@ -1,4 +1,7 @@
-/** Renumbers the commands of processes that share an engine. Each process counts from 1, so their ids would collide. */
+/**
+ * Gives new ids to the commands of processes that share an engine. The original ids can collide, because each process
+ * numbers its commands from 1.
+ */
 
 import type { Command } from '../../core/input.ts';
 import type { CommandResult } from '../../core/output.ts';
@@ -21,7 +24,7 @@ export class CommandRoutes {
     this.#send = send;
   }
 
-  /** Sends a command to the engine. The result goes to the process in `route`. Without `route`, it is discarded. */
+  /** Sends a command to the engine. The result goes to the process in `route`, or is discarded if there is no route. */
   send(command: Command, route?: CommandRoute): void {
     this.#lastId += 1;
     if (route !== undefined) this.#routes.set(this.#lastId, route);

@@ -30,8 +30,8 @@ import { SharedTags } from './shared-tags.ts';
 import type { TagsChange } from './shared-tags.ts';
 
 /**
- * The time that other processes have to reconnect after the engine has moved to this process. If a process misses this
- * deadline, its services are deregistered.
+ * Maximum time to wait for the other processes to reconnect after the engine has moved to this process. If a process
+ * does not reconnect in time, its services are deregistered.
  */
 const reattachMs = 3_000;
 
@@ -45,11 +45,11 @@ interface Leave {
 interface Sharer {
   readonly process: string;
   readonly client: EngineClient;
-  /** How many ms the clock of `process` is ahead of the clock of the process that runs the engine. */
+  /** The clock of `process` minus the clock of the primary (the process that runs the engine), in ms. */
   readonly aheadMs: number;
   /**
-   * Whether the process has opened a service registry. Catalogue changes are sent only after that, because the registry
-   * must not miss any change.
+   * Whether the process has opened a service registry. Until then, the hub sends no catalogue changes to the process.
+   * A change is sent only once. If it arrived before the registry was open, the registry would never get it.
    */
   hasRegistry: boolean;
 }
@@ -73,7 +73,7 @@ export class Hub implements EngineAudience {
   #expectedTimer: NodeJS.Timeout | undefined;
   #started: Started | undefined;
   #limits: CatalogueLimits | undefined;
-  /** This process's leave command, postponed until the other processes have reconnected or timed out. */
+  /** The primary's own `leave` command. It waits until the other processes have reconnected or timed out. */
   #waitingLeave: Leave | undefined;
   #isEnding = false;
 
@@ -196,8 +196,8 @@ export class Hub implements EngineAudience {
       return undefined;
     if (keys !== undefined) this.#keys.adopt(keys);
     this.#tags.adopt(tagsChange);
-    // Mark the catalogue of the connecting process as version 0, so that the process gets the complete catalogue. Its
-    // version numbers came from an earlier engine, and may not match those of this engine.
+    // The connecting process got its catalogue from an earlier engine, whose version numbers may differ from those of
+    // this engine. Treat all versions as 0, so that the process gets the complete catalogue again.
     const catalogueSent = catalogue?.resume?.map((delta) => ({ ...delta, to: 0 }));
     const sharer = this.#add(
       process,
@@ -274,8 +274,9 @@ export class Hub implements EngineAudience {
     if (command.kind === 'open-catalogue') this.#openCatalogue(sharer, id, command.start);
     else if (command.kind !== 'leave') this.#routes.send(command, { client: sharer.client, id });
     else if (sharer === this.#primary) this.#leaveAsPrimary({ id, command });
-    // Ignore a leave command while this process is ending. The sender repeats the command on the next engine. This
-    // ensures that the last process to end makes the node leave the cluster gracefully.
+    // Ignore a secondary's leave command while the primary is ending. The secondary repeats the command after another
+    // process has taken over the engine. If the command succeeded here, all processes could end, and none of them would
+    // make the node leave the cluster gracefully.
     else if (!this.#isEnding) {
       this.#remove(sharer);
       sharer.client.answered(id, hasLeft);
@@ -316,7 +317,7 @@ export class Hub implements EngineAudience {
   #followCatalogue(sharer: Sharer, start: CatalogueStart): void {
     const { driver } = this.#base;
     sharer.hasRegistry = true;
-    // Open the engine's catalogue if it is still closed. That happens if the engine's own process has no registry.
+    // Open the engine's catalogue if necessary. The catalogue is still closed if the primary has no registry.
     if (driver.catalogue === undefined) {
       this.#limits = start.limits;
       this.#routes.send({ kind: 'open-catalogue', start });

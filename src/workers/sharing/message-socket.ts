@@ -75,7 +75,7 @@ export class MessageSocket<In, Out> {
 export async function connectToPrimary(path: string): Promise<Socket | undefined> {
   const found = lstatSync(path, { throwIfNoEntry: false });
   if (found === undefined) return undefined;
-  // Refuse a socket that belongs to another user, because this process trusts the keys and addresses it gets there.
+  // Refuse another user's socket, because this process trusts the keys and addresses that arrive on the socket.
   if (!found.isSocket() || found.uid !== process.geteuid?.()) {
     throw optionError(
       'sharedSocket',

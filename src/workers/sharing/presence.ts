@@ -18,7 +18,7 @@ import { KeptSocket } from './kept-socket.ts';
 /** The maximum length of a Unix socket's path, in bytes. */
 const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 
-/** Matches the end of the socket path that each process has for itself: a dot, then the process's random id. */
+/** Matches the suffix in the path of a process's own socket: a dot, followed by the random id of the process. */
 const suffix = /^\.[\da-f]{8}$/;
 
 /**

@@ -27,13 +27,16 @@ export interface Hello {
   readonly kind: 'hello';
   readonly process: string;
   readonly identity: NodeIdentity;
-  /** The sender's current time. Clocks differ between processes, because a process reads the system time only once. */
+  /**
+   * The sender's current time. Each process reads the system time only at its start, and then adds the elapsed time. So
+   * the clocks of two processes can differ.
+   */
   readonly now: number;
-  /** The sender's `tags` option. `undefined` if the sender was connected before, to an engine that has since ended. */
+  /** The sender's `tags` option. `undefined` if the sender is reconnecting because the previous engine has ended. */
   readonly tags: Tags | undefined;
   /** The sender's copy of the service catalogue, as received from the process that previously ran the engine. */
   readonly catalogue: CatalogueStart | undefined;
-  /** The current encryption keys of the sender. Absent if the keys never changed, or the sender is older than 0.3.0. */
+  /** The sender's encryption keys. Absent if the keys never changed. Folkmoot before 0.3.0 omits this field. */
   readonly keys?: VersionedKeys;
   /** The latest `setTags` call that the sending process knows of. Versions before 0.3.0 do not send this field. */
   readonly tagsChange?: TagsChange | undefined;

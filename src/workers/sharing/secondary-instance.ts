@@ -65,8 +65,8 @@ export class SecondaryInstance implements EngineInstance {
   #startBeat(intervalMs: number): void {
     const beat = (): void => this.#messages.send({ kind: 'beat', intervalMs });
     beat();
-    // `setImmediate` makes this process read the socket before it writes the heartbeat. The order matters if the other
-    // process has ended: the write then destroys the socket, and any unread messages are lost.
+    // `setImmediate` makes this process read the socket before it writes the heartbeat. If the primary has ended, the
+    // write destroys the socket. Any messages that are still unread would then be lost.
     this.#beat ??= setInterval(() => setImmediate(beat), intervalMs).unref();
   }
 }

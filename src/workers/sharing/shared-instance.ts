@@ -25,8 +25,8 @@ import { SecondaryInstance } from './secondary-instance.ts';
 import type { SecondaryListener } from './secondary-instance.ts';
 
 /**
- * The delay between the turns of the processes that try to take over an ended engine. Without the delay, all of these
- * processes would start a thread at once.
+ * The delay between takeover attempts. When the engine ends, the remaining processes try to take it over one after
+ * another. Without the delay, they would all start a thread at the same time.
  */
 const precedenceMs = 500;
 
@@ -99,7 +99,8 @@ export class SharedInstance implements EngineInstance {
     const isNew = runtime.engine.resume === undefined;
     const beganAt = performance.now();
     let bindAt = beganAt + predecessorsOf(sharing) * precedenceMs;
-    // If the socket's folder is missing, other processes may still be running. Give them time to recreate the socket.
+    // If the socket's folder was deleted, this process cannot find the other processes, even if they are running. Give
+    // them time to recreate the socket.
     if (isNew && !existsSync(dirname(path))) bindAt += 2 * lookEveryMs;
     for (let binds = 0; ;) {
       const socket = await connectToPrimary(path);
@@ -121,7 +122,7 @@ export class SharedInstance implements EngineInstance {
         if (loss.error?.code !== 'ERR_BIND' || binds === bindsMax) return loss;
         bindAt = performance.now() + precedenceMs;
       }
-      // The timer can be unreferenced, because the start timeout in `SupervisedRuntime` keeps the process alive.
+      // This timer does not need to keep the process alive. The start timeout in `SupervisedRuntime` does that.
       await pause(connectEveryMs, undefined, { ref: false });
     }
   }
@@ -181,9 +182,10 @@ function predecessorsOf({ process, successors }: Sharing): number {
 }
 
 /**
- * Makes the version of the node's services jump ahead, so that no version number is reused. Up to `predecessors` other
- * processes may have run the engine unnoticed. Each can have raised the version by up to 3 × `resumeVersionSkip`: two
- * jumps of `resumeVersionSkip`, plus its ordinary changes.
+ * Raises the version of the node's services, so that no version number is reused. Up to `predecessors` other processes
+ * may have run the engine before this process could connect to them. Each of them may have raised the version by up to
+ * 3 × `resumeVersionSkip`. That amount covers two jumps of `resumeVersionSkip`, and leaves the same room for ordinary
+ * service changes.
  */
 function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
   const { catalogue, name } = runtime.engine;

@@ -1,7 +1,8 @@
 /**
- * Keeps the encryption keys equal in all processes that share a node. Each key change increases a version number. A
- * process may take over the engine with outdated keys, because it was blocked or still starting. It then copies the
- * keys from any process that has a higher version.
+ * Keeps the encryption keys equal in all processes that share a node. A version number counts the changes of the keys.
+ *
+ * A process can miss a change while it is blocked or still starting. If that process takes over the engine, its keys
+ * are outdated. The process then copies the keys from any other process that has a higher version.
  */
 
 import type { KeyringAccess } from '../../core/keyring.ts';
@@ -18,7 +19,7 @@ export class SharedKeys {
   #present: VersionedKeys;
   #isAdopting = false;
 
-  /** The caller must call {@link changed} after each change of `keyring`. Without `keyring`, the keys are fixed. */
+  /** Call {@link changed} after each change of `keyring`. If `keyring` is undefined, the keys never change. */
   constructor(
     first: VersionedKeys,
     keyring: KeyringAccess | undefined,

@@ -1,4 +1,7 @@
-/** Runs a node that several processes share. If the engine's process ends, the other processes see an engine crash. */
+/**
+ * Runs a node that several processes share. One process runs the engine. When that process ends, the other processes
+ * react as if the engine had crashed.
+ */
 
 import type { Command } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -21,8 +24,8 @@ import { showPresence } from './presence.ts';
 import { SharedInstance } from './shared-instance.ts';
 
 /**
- * Allows many engine restarts, without back-off. In a rolling restart of the program, the engine can move from process
- * to process many times, and each move counts as an engine restart.
+ * Supervision settings that allow many engine restarts, without back-off. In a rolling restart of the program, the
+ * engine can move from process to process many times, and each move counts as an engine restart.
  */
 const supervision: Partial<SupervisionOptions> = {
   restartsMax: 120,
@@ -47,8 +50,9 @@ export async function startShared(
     runtime: options,
     listener,
     launch: (resumed, instanceListener) => {
-      // Other processes use this socket to see that this process is alive. Recreate its file, in case the file was
-      // deleted. Otherwise a new process could start the engine without knowing the members.
+      // Recreate the file of the presence socket, in case the file was deleted. The presence socket shows that this
+      // process is alive. Without the file, a new process would not wait for this process to take over. The new process
+      // could then start the engine without knowing the members.
       void presence?.then((socket) => socket?.keep());
       const message = (told: ToHost): void => {
         if (told.kind === 'keys') remember({ keysVersion: told.version ?? 0 });
@@ -78,7 +82,10 @@ class SharedRuntime extends SupervisedRuntime {
     return command.kind === 'leave' ? this.#leave(command) : super.command(command, listener);
   }
 
-  /** Runs the leave command. Retries if the process with the engine ends first, as when all processes stop at once. */
+  /**
+   * Runs the leave command. Retries if the process that runs the engine ends before it has answered. That can happen
+   * when all processes stop at the same time.
+   */
   async #leave(command: Command): Promise<CommandValue> {
     for (;;) {
       await this.running();

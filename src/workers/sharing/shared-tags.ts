@@ -1,6 +1,7 @@
 /**
- * Tracks the latest `setTags` call on a node that several processes share. A process may take over the engine with
- * outdated tags, because it was blocked. It then gets the latest tags from the other processes when they connect.
+ * Tracks the latest `setTags` call on a node that several processes share. A process can miss a call while it is
+ * blocked. If that process takes over the engine, its tags are outdated. The process then gets the latest tags from the
+ * other processes when they connect.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -11,8 +12,8 @@ import type { Tags } from '../../model/member.ts';
 export interface TagsChange {
   readonly tags: Tags;
   /**
-   * The time of the `setTags` call. The change with the latest time wins. A counter would not work here, because a
-   * process may have missed some calls.
+   * The time of the `setTags` call. The change with the latest time wins. A counter cannot replace the time: a process
+   * that has missed some calls would give the next call a number that is too low.
    */
   readonly at: number;
 }
