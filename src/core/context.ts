@@ -73,7 +73,7 @@ export class Context implements StepScope {
   /** The alive messages of the current engine step that claim a known node name for a different address. */
   readonly contested: ContestedAlive[] = [];
   readonly recentIntents = new RecentIntents();
-  /** Alive messages that give a different address for a known node name. Collected during one engine step. */
+  /** The members whose removal was requested. Each is removed as soon as SWIM reports it as failed or left. */
   readonly pendingPrunes = new Set<string>();
   /** How long a failed or left member stays listed, in ms, keyed by member name. Overrides the general timeouts. */
   readonly keepGoneMs = new Map<string, number>();
