@@ -205,8 +205,8 @@ class RunningAgent {
       () => 'late' as const,
       () => 'again' as const,
     );
-    // Subscribe to signals before printing this message. A program that reads the message may send a second signal
-    // immediately.
+    // This message must come after the signal subscription above. A program that reads the message may send a second
+    // signal immediately.
     console.announce('Gracefully shutting down agent...');
     stop.abort();
     componentLogger(agent.log.logger, 'agent').info({}, 'requesting graceful leave from Serf');

@@ -144,14 +144,14 @@ export class EntryStore {
 }
 
 /**
- * Whether the server's new `entry` may be the result of an outage instead of a real change. There are two such cases.
- * The server has marked the entry as dead, or a restored backup has replaced a healthy entry with an unhealthy entry.
+ * Whether the server's new `entry` may be the result of an outage instead of a real change. This is true if the server
+ * has marked the entry as dead. It is also true if restoring a backup has turned a healthy entry unhealthy.
  */
 function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   if (!entry.isAlive) return true;
-  // A version below the known version means that the server was restored from a backup. The first low version that
-  // arrives is the backup's version. A different version after that is a real update by the entry's owner, even if it
-  // is still below the known version.
+  // If `entry` has a lower version than the known entry, the server was restored from a backup. The first such entry
+  // comes from the backup, and is stored in `instead`. If a later entry has a different version than `instead`, its
+  // owner has written it. That entry is a real update, even if its version is still lower than the known version.
   const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }

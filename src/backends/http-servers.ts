@@ -129,7 +129,8 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Close all streams to the previous server. That server gets no more requests, so a hang would go unnoticed.
+    // Close all streams to the previous server. Only a failed request reveals that a server hangs, and the previous
+    // server gets no more requests. Its streams could therefore stall unnoticed.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 

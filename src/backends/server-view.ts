@@ -41,8 +41,8 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly #changed = new Subject<ServiceChanges>();
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
   /**
-   * Whether the entries are stale after a lost connection. This field is separate from `#freeze`, because the instances
-   * must show a new state before `#freeze` emits that state.
+   * Whether the entries are stale after a lost connection. Each instance's `isStale` flag is computed from this field.
+   * The field is separate from `#freeze`, so that those flags can be updated before `#freeze` notifies its subscribers.
    */
   #state: Freeze = steady;
   #freezes = 0;
@@ -235,7 +235,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return listed;
   }
 
-  /** Returns a copy of the service that uses the entry's key on the server as its id. The result is cached. */
+  /** Returns a copy of the service with a different id. The new id is the entry's server key. The copy is cached. */
   #renamed({ key, known }: Stored): KnownService {
     const renamed = this.#byKey.get(known) ?? {
       ...known,

@@ -30,7 +30,10 @@ export async function askOwn(
   });
 }
 
-/** Reports an error, and resolves to the exit code. If the agent lacks the command, names the kind of agent. */
+/**
+ * Reports an error, and resolves to the exit code. For an unsupported command, the message also says what kind of
+ * program is listening at the RPC address.
+ */
 export async function ownFailure(context: CommandContext, error: unknown): Promise<number> {
   const isUnknown =
     FolkmootError.is(error) && error.details['error'] === rpcErrors.unsupportedCommand;

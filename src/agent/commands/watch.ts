@@ -91,8 +91,8 @@ async function follow(
 }
 
 /**
- * Computes the changes between two lists of service instances. The agent skips updates for a slow client, so that
- * client would miss changes. The agent therefore sends the whole list in each update.
+ * Computes the changes between two lists of service instances. The agent sends whole lists instead of changes, because
+ * it may skip updates for a slow client.
  */
 function changesBetween(
   before: readonly ServiceInstance[],

@@ -35,7 +35,7 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
   },
 };
 
-/** Removes control characters from the explanation. Also removes line breaks from the names and texts it quotes. */
+/** Makes the explanation safe to print. Keeps its line breaks, except those inside a name or a step's text. */
 function printableText(text: string, { name, observer, chain }: Omit<WhyAnswer, 'text'>): string {
   const parts = [...chain.map((step) => step.text), name, observer];
   const whole = parts.reduce((shown, part) => shown.replaceAll(part, printable), text);

@@ -44,7 +44,7 @@ export async function readConfigFiles(paths: readonly string[]): Promise<readonl
   return sources;
 }
 
-/** Warns about each file that is in a configuration folder and looks like configuration, but is not read. */
+/** Searches the folders for files that look like configuration but are not read. Returns one warning per file. */
 export async function overlookedFiles(paths: readonly string[]): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const path of paths) {

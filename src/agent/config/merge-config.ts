@@ -30,7 +30,10 @@ function merge(base: AgentConfig, over: AgentConfig, boolean: MergeBoolean): Age
   return Object.fromEntries(merged);
 }
 
-/** Whether a value means "not set": `''`, a negative protocol version, or 0 for a key without `isZeroValid`. */
+/**
+ * Whether a value means "not set". This is true for an empty string and for a negative protocol version. It is also
+ * true for 0, unless the key accepts 0 as a real value (`isZeroValid`).
+ */
 function saysNothing(name: ConfigName, value: unknown): boolean {
   const { isZeroValid = false }: ConfigKey = configKeys[name];
   if (value === '' || (value === 0 && !isZeroValid)) return true;

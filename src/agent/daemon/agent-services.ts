@@ -127,8 +127,8 @@ export class AgentServices {
     const { node, log, closers } = this.#setting;
     let kept = this.#kept();
     const write = (): void => {
-      // A leaving node resets the statuses of its checks, and those statuses must not be saved. So while the node
-      // leaves, write the last saved state again. Remove only the services that are no longer registered.
+      // A leaving node resets the statuses of its checks. The reset statuses must not be saved. So a leaving node
+      // writes the last saved state again, without the services that have been deregistered since then.
       const present = this.#kept();
       const ids = new Set(present.map(({ input }) => input.id));
       kept = node.state === 'alive' ? present : kept.filter(({ input }) => ids.has(input.id));

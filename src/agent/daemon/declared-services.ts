@@ -49,8 +49,8 @@ export class DeclaredServices {
       ({ registration }) => registrations.get(registration.id) === registration,
     );
     const { services = [], nodeChecks = [] } = this.#next ?? {};
-    // Include the services that `follow` is still registering. Each registration saves the registrations file, and that
-    // save must know which services come from the configuration.
+    // Include the services that `follow` is still registering. The agent writes the registrations file after each
+    // registration. At that moment, the agent must already know that the new service comes from the configuration.
     const inputs = new Map([...byId(live.map(({ input }) => input)), ...byId(services)]);
     return {
       services: [...inputs.values()],

@@ -66,8 +66,8 @@ export function restorationOf(kept: readonly KeptService[], rules: RestoreRules)
   for (const { declaredMode, maintenance, statuses = [], ...one } of kept) {
     const { service, id, checks = [] } = one.input;
     const input = inputs.get(id);
-    // Skip a configured service that has been removed from the configuration. Also skip a saved service if the
-    // configuration uses its id for a service with another name.
+    // Skip a saved service in two cases. Either the service came from the configuration and is no longer listed there,
+    // or the configuration assigns the saved id to a service with another name.
     if (input === undefined ? declaredMode !== undefined : input.service !== service) continue;
     const refused: readonly CheckInput[] = rules.scriptChecks
       ? []

@@ -105,7 +105,7 @@ export class RegistrationsFile {
     replaceFile(this.path, text);
   }
 
-  /** Backs up the file. The backup keeps the services that failed to restore, which the next save would lose. */
+  /** Backs up the file, because the next save drops the services that could not be restored. */
   keepCopy(): void {
     const copy = `${this.path}.refused`;
     try {

@@ -13,8 +13,8 @@ export const feedTimes = {
   /** Interval for reading the node's counters if metrics are sent to a server. */
   pollMs: 2_000,
   /**
-   * Interval for reading the node's counters if there is no metrics server. This interval is longer than `pollMs`,
-   * because each read wakes the main thread and the worker thread.
+   * Interval for reading the node's counters if there is no metrics server. Each read wakes the main thread and the
+   * worker thread. To save CPU time, this interval is longer than `pollMs`.
    */
   restfulPollMs: metricTimes.intervalMs,
   /** A failed member that comes back within this time counts as flapping, as in Serf. */

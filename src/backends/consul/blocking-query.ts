@@ -23,8 +23,8 @@ export async function followQuery({ ask, take, now, pause }: BlockingQuery): Pro
   let index = 0;
   let last = 0;
   /**
-   * The time at which the next request would be due at the limited rate. Each response adds `pacedMs` to this time. The
-   * loop pauses if this time is more than `answersAtOnceMax * pacedMs` in the future.
+   * The clock of the rate limiter. Each response moves this clock forward by `pacedMs`. The loop pauses when this clock
+   * is more than `answersAtOnceMax * pacedMs` ahead of the real time.
    */
   let dueAt = now();
   for (;;) {

@@ -102,8 +102,8 @@ export class CatalogBackend implements Backend {
       services: Object.values(objectOf(objectOf(node)['Services'])),
       checks,
     } as Found;
-    // Also remove the services of earlier processes. Services in the catalog never expire. Even a removed service can
-    // come back when an operator restores a Consul snapshot.
+    // Also remove the services of earlier processes, because services in the catalog never expire. Every audit repeats
+    // this step, because restoring a Consul snapshot can bring removed services back.
     const sweep = straysOf(found, wanted, this.#owner.ownedSince).map((ServiceID) =>
       this.#write('deregister', { ServiceID }, signal),
     );

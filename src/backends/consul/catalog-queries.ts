@@ -84,9 +84,9 @@ export class CatalogQueries {
   async #ask({ path, query }: Query, index: number, signal: AbortSignal): Promise<ConsulAnswer> {
     const { client, datacenter: dc } = this.#options;
     const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
-    // A blocking query may take `waitMs`, plus up to 1/16 more because Consul adds jitter. A plain read does not wait,
-    // but still gets a wait time of 1 ms. Any request with a wait time uses the connection pool for blocking queries.
-    // The read therefore cannot delay TTL renewals, which use the other pool.
+    // A blocking query may take `waitMs`, plus up to 1/16 more because Consul adds jitter.
+    // A plain read must not delay TTL renewals, so it must use the connection pool for blocking queries. The client
+    // chooses that pool for any request with a wait time. A plain read therefore gets a dummy wait time of 1 ms.
     const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
     const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
     const answer = await client.send(request, signal);

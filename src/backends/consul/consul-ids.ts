@@ -1,6 +1,7 @@
 /**
  * The ids of services and checks in Consul. Ids appear in request paths, and Consul's router redirects or rejects some
- * paths. URL encoding does not help, because the router decodes the path first. So such ids get a special escaping.
+ * paths. URL encoding does not help, because the router decodes the path first. Folkmoot therefore uses its own
+ * escaping for any id that would be unsafe in a path.
  */
 
 import type { Entry } from '../backend.ts';

@@ -55,9 +55,9 @@ export class EtcdClient {
   readonly #servers: HttpServers;
   readonly #login: Login | undefined;
   /**
-   * The login token, shared by concurrent requests. The token is dropped when the connection is lost, because etcd may
-   * lose its data during an outage. The old token would then name a revision that etcd has not reached yet. Requests
-   * with such a token hang.
+   * The login token, shared by concurrent requests. The client drops the token when the connection is lost, because
+   * etcd may lose its data during an outage. A token contains a revision number. A request waits until etcd has reached
+   * the token's revision. After a data loss, requests with the old token would therefore hang.
    */
   #token: Promise<string> | undefined;
 

@@ -15,7 +15,7 @@ export interface MirrorCandidate {
   readonly since: number;
 }
 
-/** A dummy port that the mirror does not listen on. Agents before 0.3.0 require a port for each service. */
+/** A dummy port for the mirror's own registration. Agents before 0.3.0 reject a service that has no port. */
 const noPort = 1;
 
 export function candidateInput({ name, group, since }: MirrorCandidate): ServiceInput {

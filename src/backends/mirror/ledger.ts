@@ -11,7 +11,7 @@ export interface LastingDifference extends Difference {
 export interface Judgement {
   /** The differences that have lasted for at least `settleMs`. */
   readonly lasting: readonly LastingDifference[];
-  /** When the next difference will have lasted for `settleMs`. `undefined` if every difference is in `lasting`. */
+  /** The earliest time at which another difference reaches the age `settleMs`; `undefined` if all have that age. */
   readonly nextAt: number | undefined;
 }
 
@@ -24,7 +24,10 @@ export class Ledger {
     this.#settleMs = settleMs;
   }
 
-  /** Records the current differences. A difference's age keeps growing while its endpoint differs in any way. */
+  /**
+   * Records the current differences and tracks their age. The age is tracked per endpoint (service, address and port).
+   * So the age does not restart when one kind of difference replaces another at the same endpoint.
+   */
   judge(differences: readonly Difference[], now: number): Judgement {
     const since = new Map<string, number>();
     const all = differences.map((difference) => {

@@ -131,7 +131,7 @@ export class ZooKeeperBackend implements Backend {
     return this.#client.close();
   }
 
-  /** Deletes this session's znodes for services that are no longer registered. Skips concurrently changed znodes. */
+  /** Deletes this session's znodes for deregistered services. If a znode changes during the deletion, it is kept. */
   async #deleteStrays(connection: ZkConnection, has: Wanted['has']): Promise<void> {
     const reply = await connection.ask('getEphemerals', (body) => body.text('/'));
     for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);
