@@ -3,7 +3,7 @@
 import type { Tags } from '../model/member.ts';
 import { epochMax } from './order.ts';
 
-/** The tag's key. The tag's value is `<protocol versions>:<epoch in base 36>`. Versions look like `1` or `1-2`. */
+/** The key of the catalogue tag. The tag's value is `<protocol versions>:<epoch in base 36>`, such as `1-2:k3f9`. */
 export const capabilityKey = 'rg';
 
 /** The version of the catalogue's protocol that this code speaks. */

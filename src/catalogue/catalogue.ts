@@ -20,8 +20,8 @@ const refusedRetryMs = 60_000;
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
 /**
- * Maximum number of one member's records that this node may skip because of its size limits. A member has one record
- * for each service, and one more record for its own health.
+ * Maximum number of records per member that this node may skip because of local size limits. A member has one record
+ * for each service, and one more record for the member's own health.
  */
 const leftOutMax = catalogueBounds.servicesMax + 1;
 
@@ -109,7 +109,7 @@ export class Catalogue {
     return this.#digest.toBytes();
   }
 
-  /** Returns the version of each member in the buckets where a peer's digest (`hashes`) differs from the local one. */
+  /** Compares a peer's digest with the local digest. Returns the versions of all members in the differing buckets. */
   headsThatDiffer(hashes: Uint8Array): OwnerHead[] {
     const buckets = this.#digest.differing(hashes);
     if (buckets.size === 0) return [];

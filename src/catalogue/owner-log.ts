@@ -65,7 +65,7 @@ export class OwnerLog {
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
-  /** The version that was restored after a crash of the gossip thread. The restored state may lack some services. */
+  /** The log may lack services up to this version, because the log was restored after the gossip thread crashed. */
   #incompleteUpTo = 0;
 
   constructor(owner: string, epoch: number) {
@@ -162,7 +162,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** Counts the services that this node skipped because of a limit, and that the given delta does not replace. */
+  /** Returns the number of services that stay left out (not stored) because the delta does not replace them. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -277,9 +277,9 @@ export class OwnerLog {
   }
 
   /**
-   * Recomputes which services are narrow. Only narrow services are sent to releases before 0.3.0, so they must fit the
-   * lower `limits` of those releases. The first loop makes services wide until the dummy entry fits (see
-   * `catalogue-wide.ts`). The second loop makes a wide service narrow if there is room for it.
+   * Recomputes which services are _narrow_ and which are _wide_. Releases before 0.3.0 receive only the narrow
+   * services, so those services must fit `limits`. The first loop makes services wide until there is room for the dummy
+   * entry (see `catalogue-wide.ts`). The second loop makes each wide service narrow if that service fits.
    */
   #rebalance(limits: NarrowLimits): void {
     const fits = (bytes?: number): boolean => this.#narrow.fits(limits, wideVersion, bytes);

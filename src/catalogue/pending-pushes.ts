@@ -4,8 +4,8 @@
  */
 
 /**
- * Maximum number of counters per member. Each queued change has a counter for how often the change was sent. At this
- * limit, further changes share the last counter.
+ * Maximum number of send counters per member. Normally each queued change has its own counter, which records how often
+ * the change was sent. When the limit is reached, further changes share the last counter.
  */
 const boundariesMax = 32;
 

@@ -264,8 +264,8 @@ export class Registrar {
 
   #announce(registered: Registered, awaitSpread: boolean): Promise<CommandResult> {
     const { id, isOfNode, record, recordBytesMax } = registered;
-    // The node's own health may have changed. Republish the services before the node's record, so that the services are
-    // up to date when the caller gets its reply.
+    // Each service record includes the node's own health, which may have changed. So republish the services first, and
+    // write the node's record afterwards. The services are then up to date when the caller gets its reply.
     if (isOfNode) this.#followNodeHealth();
     const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
     let body: Bytes;

@@ -207,7 +207,7 @@ export class Chooser {
     return { ...this.#shared.options.selection, ...(tag !== undefined && { tag }), ...order };
   }
 
-  /** Returns the first instance with the best (lowest) rank. Returns `best` if no rank is better than `bestRank`. */
+  /** Returns the first instance with the lowest rank. `best` and `bestRank` describe the best candidate so far. */
   #best(
     instances: readonly ServiceInstance[],
     best?: ServiceInstance,

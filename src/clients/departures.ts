@@ -29,8 +29,8 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
   }
 
   /**
-   * Starts to track a connection. The option `minHealthy` may have selected an unhealthy instance on purpose. So this
-   * method does not test the instance's health. The next change of the service triggers that test.
+   * Starts to track a connection, even if its instance is unhealthy. The option `minHealthy` may have selected such an
+   * instance on purpose. This class tests the instance's health when the service next changes.
    */
   add(connection: Connection): void {
     const { service } = connection.instance;

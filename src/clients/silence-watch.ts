@@ -39,7 +39,7 @@ export class SilenceWatch {
     return this.#pings?.avoided.has(node) === true;
   }
 
-  /** Starts to watch a request. With `node:http`, the argument is a connection, which is added once per request. */
+  /** Starts to watch a request. The `node:http` client passes the request's connection as the argument. */
   add(request: InFlight): void {
     request.quietTicks = -1;
     this.#requests.add(request);

@@ -91,7 +91,10 @@ export class ZonePreference {
     this.#isLeaving = this.#share < 1 && this.#random() >= this.#share;
   }
 
-  /** Whether this instance is preferred for the next request. `observe` decides if that request leaves the zone. */
+  /**
+   * Whether this instance is preferred for the next request. If `observe` has decided that the request stays in the
+   * zone, the instances in the zone are preferred. Otherwise the instances outside the zone are preferred.
+   */
   isPreferred({ zone }: ServiceInstance): boolean {
     return (zone === this.#options.zone) !== this.#isLeaving;
   }

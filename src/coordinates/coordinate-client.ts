@@ -140,8 +140,8 @@ export class CoordinateClient {
   }
 
   /**
-   * Pulls the coordinate towards the origin. If all coordinates drift in the same direction, the distances stay the
-   * same, so no measurement would correct the drift.
+   * Pulls the coordinate towards the origin. Without this pull, all coordinates could drift in the same direction.
+   * Measurements cannot correct such a drift, because the distances between the nodes stay the same.
    */
   #gravitate(): void {
     const pull = distance(this.#origin, this.#coordinate) / this.#config.gravityRho;

@@ -1,8 +1,8 @@
 /**
- * Stops gossiping about a join when most nodes already know about it. If many nodes join at once, that gossip would
- * fill all packets for minutes. If a random push/pull partner knows about a join, this node assumes that most nodes do.
- * A node drops such gossip only if its queue is long. The remaining nodes learn about the join from an extra push/pull
- * ({@link ./final-sync.ts}).
+ * Stops gossiping about a join when most nodes already know about it. If many nodes join at once, the gossip about
+ * their joins would fill all packets for minutes. So if the gossip queue is long, this node stops sending a join if a
+ * push/pull partner already knows it. The partner is chosen at random, so most nodes probably know that join too. The
+ * remaining nodes learn about the join from an extra push/pull ({@link ./final-sync.ts}).
  */
 
 import { nodeStateNumbers } from '../model/member.ts';
@@ -50,7 +50,8 @@ function isInStartingFleet(ctx: Context): boolean {
 }
 
 function hasBacklog(ctx: Context, queue: BroadcastQueue): boolean {
-  // Without push/pulls, only gossip spreads the joins. So this node must keep all its retransmissions.
+  // Without push/pulls, only gossip spreads the joins, so every retransmission is needed. The result `false` makes the
+  // callers keep all retransmissions.
   if (ctx.options.pushPullIntervalMs === 0) return false;
   return ctx.roster.size > smallClusterNodes && queue.size > smallClusterNodes;
 }

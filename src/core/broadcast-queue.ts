@@ -40,7 +40,7 @@ export class BroadcastQueue {
   #size = 0;
   #unsent = 0;
   #queued = 0;
-  /** No queued message is smaller than this size. So a packet with less free space than this size is full. */
+  /** A lower bound for the size of each queued message. A packet is full if its free space is below this bound. */
   #bytesMin = 0;
 
   /** `wrap` converts each added message into the form that packets carry. */
@@ -204,7 +204,7 @@ interface Row extends Shelf {
   readonly next: number;
 }
 
-/** Finds the oldest message that is next in its list and fits into `bytesFree`. Returns that message's list. */
+/** Looks at the next message of each row. Returns the row with the oldest message that fits into `bytesFree`. */
 function oldestOf<R extends Row>(rows: readonly R[], bytesFree: number): R | undefined {
   let oldest: R | undefined;
   for (const row of rows) {

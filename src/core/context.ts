@@ -66,7 +66,7 @@ export class Context implements StepScope {
   readonly suspicions = new Suspicions();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
-  /** The answers to outdated suspect and dead messages. All answers to one incoming packet are sent together. */
+  /** The alive messages that answer the outdated accusations in one incoming packet. They are sent together. */
   readonly staleAnswers: Uint8Array[] = [];
   readonly delegateCalls = new DelegateCalls();
   readonly heldAlives = new Map<string, HeldAlive>();

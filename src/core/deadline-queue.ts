@@ -75,8 +75,8 @@ export class DeadlineQueue<T> {
   }
 
   /**
-   * Swaps two entries. The three swaps do not share a helper function. With a shared helper, V8 would allocate memory
-   * for each deadline that it moves.
+   * Swaps two entries in each of the three arrays. The code is repeated on purpose. With a shared helper function, V8
+   * would allocate memory for each deadline that it moves.
    */
   #swap(a: number, b: number): void {
     const at = this.#deadlines[a] as number;

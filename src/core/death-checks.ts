@@ -1,7 +1,7 @@
 /**
  * Checks whether another node's process is dead, after the tether (an idle TCP connection) to that node has closed. The
- * evidence is a refused connection, which packet loss cannot cause. This node tries to connect twice, and asks the
- * peers of its other tethers to do the same. The member is declared failed when two nodes each report two refusals.
+ * evidence is a refused connection, which packet loss cannot cause. This node tries to connect twice. It asks the other
+ * nodes to which it has a tether to do the same. The member is declared failed when two nodes each report two refusals.
  * SWIM keeps running and detects all other failures.
  */
 
@@ -44,7 +44,7 @@ interface Check {
   readonly witnesses: Set<string>;
   /** The other nodes that asked this node to run the check. */
   readonly requesters: Set<string>;
-  /** The next three fields describe the latest connection attempt. `sequence` is the number of its ping. */
+  /** `sequence`, `attemptedAt` and `incarnation` describe the latest connection attempt and its ping. */
   sequence: number;
   attemptedAt: number;
   incarnation: number;
@@ -132,7 +132,7 @@ export class DeathChecks {
     ctx.arm(delayMs, { kind: 'death-check', name, token: check.token });
   }
 
-  /** Called by the timer. Tries to connect again. After `reportsMax` reports, suspects the checked node instead. */
+  /** Called by the timer. Connects again, or marks the node as suspect if `reportsMax` reports were already sent. */
   due(ctx: Context, name: string, token: number): void {
     const check = this.#running.get(name);
     if (check?.token !== token) return;
@@ -209,8 +209,9 @@ export class DeathChecks {
   }
 
   /**
-   * Returns the recipients of this node's refusal reports. These are the nodes that requested the check and, if
-   * `hadTether` is set, the peers of this node's tethers (idle TCP connections). Nodes that seem dead are left out.
+   * Returns the recipients of this node's refusal reports. The reports go to the nodes that requested the check. If
+   * this node started the check, the reports also go to all nodes to which this node has a tether (an idle TCP
+   * connection). Nodes that seem dead are left out.
    */
   #others(check: Check): ReadonlySet<string> {
     const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...check.requesters]);

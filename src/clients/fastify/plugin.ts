@@ -61,7 +61,8 @@ export async function folkmoot(
   });
   server.addHook('onListen', () => service.register());
   drainBeforeClose(root, service);
-  // The program may have saved Fastify's original `close`, which bypasses `drainBeforeClose`. So drain in a hook too.
+  // The program may hold a reference to Fastify's original `close` method. A call through that reference bypasses
+  // `drainBeforeClose`. So this hook drains the service too.
   server.addHook('preClose', () => service.drain({ isPatient: true }));
   server.addHook('onClose', () => service.deregister());
 }

@@ -21,8 +21,8 @@ export type BalancerChoice = Parameters<typeof experimental.selectLbConfigFromLi
 const typeName = 'folkmoot';
 
 /**
- * The key of the attribute that passes {@link ChannelInstances} from the resolver to the balancer. Without the key's
- * prefix, grpc-js would open new connections whenever the attribute's value changes.
+ * The key of the attribute that passes {@link ChannelInstances} from the resolver to the balancer. The key starts with
+ * a special prefix, so that grpc-js keeps its connections when the attribute's value changes.
  */
 export const instancesKey = `${experimental.SUBCHANNEL_ARGS_EXCLUDE_KEY_PREFIX}.folkmoot`;
 
@@ -62,7 +62,7 @@ class LossBalancerConfig implements experimental.TypedLoadBalancingConfig {
 class LossBalancer implements experimental.LoadBalancer {
   readonly #inner: experimental.ChildLoadBalancerHandler;
   #channel: ChannelInstances | undefined;
-  /** The instance for which each subchannel was created. Needed if the registry no longer lists that instance. */
+  /** Maps each subchannel to its original instance. A call uses this map if the instance has left the registry. */
   readonly #firstInstances = new WeakMap<RealSubchannel, ServiceInstance>();
   readonly #watched = new WeakMap<Subchannel, Subchannel>();
   /** The current picker of the inner balancer. */

@@ -28,8 +28,8 @@ const faults: ReadonlySet<status> = new Set([
 ]);
 
 /**
- * Maximum size of a gRPC call that may be retried on another instance, in bytes sent. A retry needs the buffered
- * messages of the call, and grpc-js might not buffer a larger call.
+ * Maximum number of bytes that a gRPC call can send and still be retried on another instance. A retry needs the
+ * buffered messages of the call, and grpc-js might stop buffering above this limit.
  */
 const movedBytesMax = 65_536;
 

@@ -1,4 +1,4 @@
-/** Makes Node's agents count pending connections towards their limits. Each pending connection gets a dummy socket. */
+/** Gives Node's agent a dummy socket for each pending connection, so that the agent's socket limits still apply. */
 
 import type { Agent, ClientRequestArgs } from 'node:http';
 import { Socket } from 'node:net';

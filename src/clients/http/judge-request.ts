@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 
 import type { Trial } from '../outlier-detector.ts';
 
-/** The diagnostics channel on which Node reports the arrival of response headers. The word `finish` is misleading. */
+/** The diagnostics channel for HTTP responses. Despite its name, the channel fires when the headers arrive. */
 const answerChannel = 'http.client.response.finish';
 
 /** Maps each socket to the measurement of its latest request. Using requests as keys would create more garbage. */
@@ -15,8 +15,8 @@ const trials = new WeakMap<Socket, Trial>();
 let isSubscribed = false;
 
 /**
- * Subscribes to all HTTP responses through a diagnostics channel, once per process. A `response` listener is not an
- * option, because Node discards an unread response only if the request has no `response` listener.
+ * Subscribes to all HTTP responses through a diagnostics channel, once per process. A `response` listener would have a
+ * side effect: Node would stop discarding the responses that nobody reads.
  */
 function followAnswers(): void {
   if (isSubscribed) return;
@@ -40,7 +40,8 @@ export function judgeRequest(
     const trial = begin(socket);
     if (trial === undefined) return;
     trials.set(socket, trial);
-    // Record a timeout as a failure immediately. Most programs then destroy the request, which hides the cause.
+    // Record the failure as soon as the timeout fires. Most programs react to a timeout by destroying the request. The
+    // resulting error does not show that the instance was too slow.
     request.on('timeout', () => {
       trial.end('failure');
     });
@@ -54,8 +55,8 @@ export function judgeRequest(
 }
 
 /**
- * Whether the error is the instance's fault. The error code does not show whose fault it is, because Node also reports
- * `ECONNRESET` when the caller destroys the request.
+ * Whether the error is the instance's fault. This function tests the socket's state instead of the error code. The code
+ * `ECONNRESET` is ambiguous, because Node also reports it when the caller destroys the request.
  */
 function isFault(error: Error, socket: Socket): boolean {
   const { name } = error.cause instanceof Error ? error.cause : error;

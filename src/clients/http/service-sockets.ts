@@ -231,7 +231,7 @@ export class ServiceSockets {
     const head = resendableHead(socket);
     const other = head === undefined ? undefined : chooser.instead(instance, [], this.#key);
     if (head === undefined || other === undefined) return;
-    // Prevent a second resend. A resend requires that `receivedBefore` equals `received`, and `received` is never -1.
+    // Prevent a second resend. The value -1 never equals `received`, so the next call of this method returns early.
     // `release` resets `receivedBefore` after the request.
     connection.receivedBefore = -1;
     try {

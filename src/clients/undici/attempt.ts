@@ -107,8 +107,8 @@ export abstract class Attempt extends InFlight {
   }
 
   #countStream(body: Readable): void {
-    // While undici is connecting, increase the counter anyway, so that the attempt is not aborted as stalled. An early
-    // abort would not help, because a request with a stream body cannot be retried.
+    // No data is sent while undici is connecting. Increase `#streamed` anyway, so that the attempt is not aborted as
+    // stalled. An abort would not help, because a request with a stream body cannot be retried.
     if (!this.isSent) this.#streamed += 1;
     else if (!this.#isCounting && body.readableFlowing !== null) {
       // A `data` listener is safe here. Undici is already reading the stream, so undici still gets every chunk.

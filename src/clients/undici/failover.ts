@@ -145,8 +145,8 @@ export class Failover implements AttemptOwner {
 
   ended(forward: () => void): void {
     this.#end();
-    // Set `#isNotified` last. If the caller's handler throws, that error must still be passed to the handler, which
-    // happens only while `#isNotified` is false. Undici's retry handler throws here on purpose, to restart a request.
+    // Set `#isNotified` last, because the caller's handler may throw. `#fail` passes that error back to the handler,
+    // but only if `#isNotified` is false. Undici's retry handler throws here on purpose, to restart a request.
     this.notify(forward);
     this.#isNotified = true;
   }
@@ -195,7 +195,7 @@ export class Failover implements AttemptOwner {
     return this.#attempts.some((other) => other !== attempt && other.isRunning);
   }
 
-  /** Returns how an attempt failed, or `undefined` if a retry is not allowed, for example once a response began. */
+  /** Returns how an attempt failed. Returns `undefined` if the request must not be retried. */
   #failureOf({ isSent, lostError }: Attempt, error: Error): Failure | undefined {
     if (this.control.aborted || this.#answered !== undefined) return undefined;
     if (!isSent) return lostError !== undefined || isConnectError(error) ? 'refused' : undefined;

@@ -37,7 +37,10 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
     return this.#keptBytes <= this.#keptBytesMax;
   }
 
-  /** Whether the body is unread or completely read. A partly read body may yet grow beyond `keptBytesMax`. */
+  /**
+   * Whether the body is either unread or completely read. If the body is only partly read, its final size is unknown.
+   * The body could still exceed `keptBytesMax`, and a replay would then be impossible.
+   */
   get isAtRest(): boolean {
     return this.#taken === 0 || this.#isDone;
   }

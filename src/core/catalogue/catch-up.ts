@@ -19,8 +19,8 @@ const failuresMax = 3;
 const olderAnswersWanted = 2;
 
 /**
- * Time after which this node stops waiting for a peer's services. If `streamTimeoutMs` is longer, this node waits for
- * `streamTimeoutMs`. A working peer's services arrive within this time, by gossip or by a catalogue comparison.
+ * Time after which this node stops waiting for a peer's services. If `streamTimeoutMs` is longer, that option sets the
+ * time instead. The services of a working peer arrive within this time, by gossip or by a catalogue comparison.
  */
 const settleMsMin = 10_000;
 
@@ -31,7 +31,7 @@ interface Unknown {
   olderAnswers: number;
 }
 
-/** Says which members are covered by a peer's answer, when this node has requested the whole catalogue. */
+/** Describes which members a peer's answer covers. Applies only if this node requested the whole catalogue. */
 export interface Coverage {
   /** The members named in the request, each with the version of its services that this node had at the time. */
   readonly asked: readonly OwnerHead[];

@@ -53,7 +53,10 @@ interface Started extends Running {
 export interface PullAnswer extends Pick<CatalogueDeltas, 'deltas' | 'unsure'> {
   /** The catalogue versions that this node sent in its request. Set only for a request for the whole catalogue. */
   readonly asked: readonly OwnerHead[] | undefined;
-  /** Whether to gossip the received changes. False after a full fetch or a comparison: most nodes have that data. */
+  /**
+   * Whether this node should gossip the received changes. The value is `false` if this node fetched the whole catalogue
+   * or compared catalogues. In those cases, most nodes already have the changes.
+   */
   readonly shouldForward: boolean;
 }
 

@@ -33,9 +33,9 @@ export class StreamFallback {
   }
 
   /**
-   * Called once per digest interval. Compares the catalogue over TCP with a peer that has sent no UDP packet lately. If
-   * all peers are silent, the comparison runs at every call. Otherwise the comparison runs once per push/pull interval,
-   * because UDP may be blocked for only some peers.
+   * Called once per digest interval. Compares the catalogue over TCP with a peer that has sent no UDP packet lately.
+   * UDP may be blocked for only some peers, so this node looks for such a peer once per push/pull interval. If no UDP
+   * packets arrive from any peer (see `silentTicksMax`), this node runs a comparison at every call.
    */
   tick(): void {
     const { ctx, peers, catalogue } = this.#state;
