@@ -4,8 +4,8 @@
  * minute away.
  *
  * A node makes an extra push/pull when the cluster has grown by 2 % (at least two nodes) since its last push/pull. The
- * extra push/pulls continue as long as they reveal new nodes. The 2 % threshold may be too low for a cluster with a
- * constant churn of several per cent.
+ * extra push/pulls continue as long as they reveal new nodes. A cluster that constantly replaces several per cent of
+ * its nodes may need a threshold above 2 %.
  */
 
 import { backOffMs } from '../model/back-off.ts';
@@ -18,8 +18,8 @@ const growthMin = 0.02;
 const delayMsMin = 250;
 
 /**
- * Minimum delay of an extra push/pull, in ms per known node, before jitter is applied. A push/pull finds more new nodes
- * after a longer delay.
+ * Minimum delay of an extra push/pull, in ms per known node, before jitter is applied. A node in a larger cluster waits
+ * longer, so that a single push/pull finds most of the new nodes.
  */
 const delayMsPerNode = 2;
 

@@ -1,6 +1,6 @@
 /**
- * Schedules an extra push/pull in two cases: this node has joined a large cluster, or many nodes have joined or gone at
- * once. In both cases gossip often misses a node, and the next regular push/pull is minutes away.
+ * Schedules an extra push/pull in two cases: this node has joined a large cluster, or many nodes have joined or gone in
+ * a short time. In both cases gossip often misses a node, and the next regular push/pull is minutes away.
  */
 
 import type { StepScope } from './step-scope.ts';
@@ -41,8 +41,9 @@ export class FinalSync {
   /** Called after each push/pull. `revealed` is the number of membership changes that the push/pull found. */
   synced(ctx: Scope, revealed: number, isFirst: boolean): void {
     if (isFirst) this.#hasEntered = ctx.roster.size > smallClusterNodes;
-    // The count of changes restarts after the first push/pull, and after any push/pull that finds no change.
-    // Otherwise the count continues, because nodes may still be joining or failing.
+    // Membership changes are counted, because a high count triggers an extra push/pull. The count restarts after the
+    // first push/pull, and after any push/pull that finds no change. After other push/pulls the count continues,
+    // because nodes may still be joining or failing.
     if (revealed === 0 || isFirst) this.#changesAtSync = ctx.liveChanges;
   }
 

@@ -27,7 +27,7 @@ export function wrapUserMessage(message: Uint8Array): Uint8Array {
   return wrapped;
 }
 
-/** Sends one round of gossip to random members. For a recently failed member, calls `greet` to send a ping instead. */
+/** Sends one round of gossip to random members. A recently failed member gets a ping from `greet` instead of gossip. */
 export function gossip(ctx: Context, greet: (member: Member) => void): void {
   ctx.tally.gossipRounds += 1;
   for (const name of sample(ctx.roster.names, ctx.options.gossipNodes, ctx.random, isTarget(ctx))) {
@@ -177,8 +177,8 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   const { counts, copies } = filling;
   const { retransmitMult } = ctx.options;
   const firstBroadcast = parts.length;
-  // If this is true, the packet takes only broadcasts that have been sent before. The first transmission of each
-  // broadcast is then the task of first-gossip.ts.
+  // If `isForSent` is true, the packet takes only broadcasts that have been sent before. New broadcasts are then sent
+  // by first-gossip.ts.
   const isForSent = counts && hasFirstRounds(ctx);
   let { bytesFree } = filling;
   const take = (queue: BroadcastQueue, nodes: number): void => {

@@ -158,6 +158,6 @@ export type Input =
   | { readonly kind: 'verdict'; readonly consult: number; readonly verdict: Verdict }
   /** The health check outputs requested by `outputs-wanted`. `body` is `null` if there is no such service. */
   | { readonly kind: 'check-outputs'; readonly stream: number; readonly body: Uint8Array | null }
-  /** This process was suspended for `forMs`. The engine does not suspect nodes whose answers it missed in that time. */
+  /** This process was suspended for `forMs`. Answers that were missed during the pause do not cause suspicions. */
   | { readonly kind: 'paused'; readonly forMs: number }
   | { readonly kind: 'command'; readonly id: number; readonly command: Command };

@@ -19,7 +19,7 @@ const gapMs = 50;
 /** In a small cluster, how long a batch of joins waits for the next join before the batch is answered. */
 const smallGapMs = 20;
 
-/** Number of joins at the start of a burst that are answered at once. Batching starts only in a longer burst. */
+/** Number of joins at the start of a burst that are answered immediately. Only the later joins are batched. */
 const promptJoins = 4;
 
 /** Maximum time that a join request waits for a batched reply: a quarter of Serf's shortest TCP timeout. */
@@ -133,7 +133,7 @@ function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boo
  * A normal reply does not, because the sender builds a normal reply before it merges the join.
  *
  * The result is also true if this process has restarted at its old address, and the cluster still lists the old process
- * as alive. That error is harmless: as after a batch, the cluster already knows all nodes in the reply.
+ * as alive. This false positive is harmless, because the cluster already knows all nodes in the reply.
  */
 export function isBatchReply(ctx: Context, { nodes }: PushPull): boolean {
   if (ctx.hasMerged || nodes.length > smallClusterNodes) return false;

@@ -33,9 +33,9 @@ const againMsMin = 100;
 const againMsMax = 1_000;
 
 /**
- * Delay before a join is retried, in ms per node in the cluster. A retry succeeds only after the cluster has declared
- * this node's old process failed. A large cluster needs more time for that. Each retry also transfers the whole member
- * list.
+ * Delay before a join is retried, in ms per node in the cluster. A large cluster needs a longer delay for two reasons.
+ * First, each retry transfers the whole member list. Second, a retry succeeds only after the cluster has declared this
+ * node's old process failed. A large cluster takes longer to detect that failure.
  */
 const againMsPerNode = 3;
 

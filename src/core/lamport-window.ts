@@ -32,7 +32,7 @@ const slotBytesMax = 1024 * 1024;
 export const windowBytesMax = 8 * 1024 * 1024;
 
 /**
- * Remembers the items that have one of the `size` most recent Lamport times. Large items make this window shorter. An
+ * Remembers recent items. The window covers the last `size` Lamport times, and is shorter if the items are large. An
  * item that is older than the window cannot be checked, so it is treated as a duplicate.
  */
 export class LamportWindow<T> {

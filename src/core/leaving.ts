@@ -150,7 +150,7 @@ export class Leaving {
 
 /**
  * Sends messages directly to every live node, if the cluster is small enough. Direct sending keeps the messages in
- * order. Gossip can reorder them, because a Go agent forwards a dead message before a leave intent.
+ * order. Gossip can change the order, because a Go agent forwards `dead` messages first and leave intents second.
  * @returns whether the cluster was small enough
  */
 function sendToEach(ctx: Context, messagesFor: (member: Member) => readonly Uint8Array[]): boolean {

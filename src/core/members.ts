@@ -59,8 +59,8 @@ export function handleJoinIntent(
   if (member === undefined) return buffer(ctx, node, 'join', time);
   if (!isNewerIntent(time, member)) return false;
   if (ctx.isSelf(node) && ctx.localState === 'alive' && origin.kind === 'push-pull') {
-    // In a push/pull, some nodes report a leave intent as a join intent. So this report may really be a false leave
-    // intent about this node. This node overrides the report with a newer join intent.
+    // In a push/pull, some nodes report a leave intent as a join intent. So the sender may wrongly believe that this
+    // node is leaving. This node corrects the sender by broadcasting a newer join intent.
     broadcastJoinIntent(ctx);
     return false;
   }
@@ -85,8 +85,8 @@ export function handleLeaveIntent(
   const member = knownMember(ctx, node);
   if (member === undefined) return buffer(ctx, node, 'leave', time);
   if (ctx.isSelf(node) && ctx.localState === 'alive') {
-    // The test is `>=`, because the leave intent may have the same Lamport time as this node's last join intent. If the
-    // leave intent reached a node before that join intent, the node has ignored the join intent.
+    // The test `>=` includes a leave intent with the same Lamport time as this node's last join intent. Nodes that
+    // received the leave intent first have ignored that join intent. Those nodes need a newer join intent.
     if (time >= member.statusTime) broadcastJoinIntent(ctx);
     return false;
   }
@@ -119,8 +119,9 @@ export function reapMember(
 }
 
 /**
- * Removes a member on request. If SWIM still reports the member as up, the removal waits until the member is gone. SWIM
- * does not report a running member a second time. So a member that is removed too early would stay hidden forever.
+ * Removes a member on request. If SWIM still reports the member as up, the removal waits until the member is gone. The
+ * wait is needed because SWIM reports a running member only once, when the member joins. So a member that is removed
+ * while it is running would never be listed again.
  */
 function pruneMember(ctx: Context, name: string): void {
   if (isLive(ctx.members.get(name))) ctx.pendingPrunes.add(name);

@@ -34,8 +34,10 @@ const contestMsMax = 60_000;
 
 /**
  * Number of consecutive address changes after which this node assumes that all members are changing their addresses.
- * This node then accepts the new address of a failed member without a check. Otherwise every node would dial every old
- * address. Two changes are consecutive if they are at most {@link contestMsMax} apart.
+ * Two changes are consecutive if they are at most {@link contestMsMax} apart.
+ *
+ * During such a mass move, this node accepts the new address of a failed member without checking the old address. The
+ * checks would be too expensive, because every node would dial every old address.
  */
 const massMoveNames = 16;
 
@@ -74,7 +76,7 @@ export class NameContests {
     for (const [name, contest] of this.#contests) this.#judge(ctx, name, contest);
   }
 
-  /** Called when the wait for a dead message about the old process is over. Checks the member's old address. */
+  /** Handles the `name-contest` timer. Checks the old address, unless the old process is known to be dead. */
   due(ctx: Context, name: string, token: number): void {
     const contest = this.#contests.get(name);
     const member = ctx.members.get(name);

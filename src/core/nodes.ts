@@ -268,8 +268,9 @@ function refute(ctx: Context, seenIncarnation: number, state: NodeState, accuser
 }
 
 /**
- * Whether a node's list of protocol versions is complete and compatible. Unlike memberlist, Folkmoot requires the list.
- * If one member had no list, every push/pull would fail the version check. All real agents send the full list.
+ * Whether a node's list of protocol versions is complete and compatible. Unlike memberlist, Folkmoot requires the list,
+ * because a single member without a list would make every push/pull fail the version check. All real agents send the
+ * full list.
  */
 function hasSaneVersions(bytes: Uint8Array | null): boolean {
   if (bytes?.length !== versionBytes) return false;

@@ -25,7 +25,7 @@ export interface ProtocolTiming {
   readonly retransmitMult: number;
   /** A suspicion lasts at least `suspicionMult × max(1, log10 n) × probeIntervalMs`. */
   readonly suspicionMult: number;
-  /** The factor by which a suspicion's timeout exceeds its minimum if no other member confirms the suspicion. */
+  /** A suspicion that no other member confirms lasts this many times its minimum duration. */
   readonly suspicionMaxTimeoutMult: number;
   /**
    * The time between two exchanges of the full state with a random member (0 turns them off). The interval grows in
@@ -105,7 +105,10 @@ export interface Clocks {
 /** The state from which a restarted engine resumes. */
 export interface Checkpoint extends Clocks {
   readonly members: readonly Member[];
-  /** Whether the checkpoint is up to date. If so, the engine announces and fetches nothing. The simulator sets this. */
+  /**
+   * Whether the checkpoint is up to date. If so, the resumed engine does not announce itself, and does not need an
+   * immediate push/pull. The simulator sets this field.
+   */
   readonly isCurrent?: boolean;
 }
 

@@ -11,7 +11,7 @@ import type { UserEventRequest } from './user-events.ts';
 
 /**
  * Maximum number of unsent user events in the gossip queue, including events of other nodes. At this limit, new events
- * of this node wait. A full queue delays each event, but members still accept events that are much older.
+ * of this node wait. The limit is low enough that members do not reject a queued event as too old.
  */
 const eventsUnsentMax = 128;
 

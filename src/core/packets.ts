@@ -219,9 +219,9 @@ function answerPing(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * Answers a ping from a member that is listed as failed or left. The answer is a dead message about that member, so the
- * member can refute the message at once. This helps a restarted process that has not heard that its old process was
- * declared dead.
+ * Answers a ping from a member that is listed as failed or left. The answer is a `dead` message about that member,
+ * which the member can refute immediately. A restarted member needs this answer, because the member may not know that
+ * its old process was declared dead.
  */
 export function answerGone(ctx: Context, ping: Ping, from: Address): void {
   const member = ctx.members.get(ping.sourceNode);

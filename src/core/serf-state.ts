@@ -90,8 +90,8 @@ function mergeIntents(
   retireKnownJoins(ctx, statusTimes);
   const left = new Set(state.leftMembers);
   for (const node of left) {
-    // Skips a member that has rejoined. Each push/pull adds 1 to the Lamport time of a leave (see below). So an old
-    // leave could get a higher time than the rejoin, and mark the member as left again.
+    // Skips a member that has rejoined. Each push/pull adds 1 to the Lamport time of a leave (see below). Without the
+    // skip, an old leave could get a higher time than the rejoin. The member would then be marked as left again.
     if (returned.has(node)) continue;
     const time = statusTimes.get(node) ?? 0;
     if (typeof time !== 'number') ctx.drop('bad-time');

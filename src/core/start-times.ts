@@ -20,8 +20,9 @@ export function startTimes({ resume, startClocks = noPast }: Past): Clocks {
 }
 
 /**
- * Returns the Lamport times below which events and queries are ignored. After a crash, these times cover only what the
- * crashed engine delivered to the user. So the new engine still accepts undelivered events and queries.
+ * Returns the Lamport times below which events and queries are ignored. After a crash, these times are based on the
+ * events and queries that the user has received. So the new engine still accepts events and queries that the crashed
+ * engine did not deliver.
  */
 export function ignoredBefore({ resume, startClocks }: Past): Clocks {
   return resume ?? startClocks ?? noPast;

@@ -58,7 +58,7 @@ interface Tether {
   readonly isDialled: boolean;
 }
 
-/** A node that must not be dialled before the time `until`. For a node without tether support, that is `Infinity`. */
+/** A node that must not be dialled before `until`. If the node does not support tethers, `until` is `Infinity`. */
 interface PassedOver {
   readonly incarnation: number;
   readonly failures: number;

@@ -1,4 +1,4 @@
-/** A periodic timer that is armed only while there is work. An idle process thus saves over half of its CPU time. */
+/** A periodic timer that is armed only while there is work. This cuts an idle process's CPU time by more than half. */
 
 import type { Context } from './context.ts';
 import type { Timer } from './timer.ts';

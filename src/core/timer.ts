@@ -6,8 +6,8 @@
 import type { JoinTarget } from './input.ts';
 
 /**
- * The timed tasks of the service catalogue. The task `put-deadline` ends the wait of a `put-services` command. The task
- * `collect` removes old records of deleted services.
+ * The timed tasks of the service catalogue. The task `put-deadline` completes a `put-services` command whose change has
+ * not spread in time. The task `collect` removes old records of deleted services.
  */
 export type CatalogueTask =
   | 'push'

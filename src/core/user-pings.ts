@@ -14,7 +14,7 @@ import { addressOf, pingFor } from './prober.ts';
 /** Maximum number of user pings that may be in progress at the same time. Further pings are refused. */
 export const userPingsMax = 256;
 
-/** Bytes that the encoding adds to the padding of a ping: the field name and a length prefix (for up to 64 KiB). */
+/** Overhead of the padding field of a ping, in bytes: the field name and a length prefix (for up to 64 KiB). */
 const paddingHeadBytes = 7;
 
 type Request = Extract<Command, { kind: 'ping' }>;

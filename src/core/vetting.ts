@@ -55,7 +55,7 @@ export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | und
   return foreignPool(consulPool, found);
 }
 
-/** Estimated memory for one node that waits for the answer of the user's delegate. The estimate includes tags. */
+/** Estimated bytes per entry of a remote member list, including tags. The list is held until the delegate answers. */
 const nodeBytes = 1024;
 
 /**

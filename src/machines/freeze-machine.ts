@@ -28,7 +28,7 @@ export type FreezeReason =
 export interface FreezeOptions {
   /** The registry freezes if more than this fraction of the members fails. The value 1 turns freezing off. */
   readonly freezeShare: number;
-  /** The time window for counting failures. A freeze also ends when a whole window has no failure or suspicion. */
+  /** The time window for counting failures. A freeze ends when a whole window passes without a failure or suspicion. */
   readonly freezeWindowMs: number;
   /** Maximum duration of a freeze. */
   readonly freezeMsMax: number;

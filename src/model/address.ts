@@ -29,7 +29,7 @@ export function ipToBytes(ip: string): Uint8Array {
   return Uint8Array.from(ipaddr.parse(ip).toByteArray());
 }
 
-/** Converts an IP address to canonical form, and removes its zone (`%eth0`). Returns `undefined` for other text. */
+/** Returns an IP address in canonical form, without its zone (`%eth0`). Returns `undefined` if `text` is not an IP. */
 export function parseIp(text: string): string | undefined {
   const bare = text.replace(/%.*$/, '');
   if (ipaddr.IPv4.isValidFourPartDecimal(bare)) return ipFromBytes(ipToBytes(bare));

@@ -71,9 +71,8 @@ function draftOf(member: Member): Draft {
 }
 
 /**
- * Whether a fact (a recorded change) alters the member's record. Three kinds of facts leave the record unchanged.
- * Confirmations and name conflicts have no field in the record. `member-updated` reports new tags, but the previous
- * fact has already stored those tags.
+ * Whether a fact (a recorded change) alters the member's record. The record has no field for confirmations or for name
+ * conflicts. The fact `member-updated` reports new tags, but the previous fact has already stored those tags.
  */
 function changesRecord({ kind }: Fact): boolean {
   return kind !== 'suspicion-confirmed' && kind !== 'name-conflicted' && kind !== 'member-updated';
@@ -109,8 +108,8 @@ function change(member: Draft, fact: Fact): void {
     case 'member-time-advanced':
       return enterMemberState(member, member.memberState, fact.statusTime);
     case 'member-left':
-      // A member is removed after a timeout that starts at `goneSince`. A forced leave must not restart that timeout,
-      // so `goneSince` keeps the time at which the member failed.
+      // `goneSince` is the start of the timeout for removing the member. If `forced` is set, the member has failed
+      // earlier. The timeout is then already running, and must not restart.
       if (!fact.forced) member.goneSince = fact.at;
       return enterMemberState(member, 'left', fact.statusTime);
     case 'member-failed':

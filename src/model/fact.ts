@@ -59,8 +59,8 @@ type CauseKind =
     }
   /**
    * The member's process has died. `witnesses` lists the nodes that verified the death, starting with this node. Each
-   * witness tried twice to connect by TCP, and was refused both times. Its pings also got no answer. `checkedForMs` is
-   * the duration of this node's check.
+   * witness tried twice to connect by TCP, and was refused both times. The member did not answer pings either.
+   * `checkedForMs` is the duration of this node's check.
    */
   | {
       readonly kind: 'process-gone';

@@ -113,7 +113,7 @@ function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check, verdict: 'fail', text, remedy: openUdp }];
 }
 
-/** Returns the phrase about the packet size. A constant would load the locale at import, which takes 20 ms. */
+/** Describes the packet size. The text is built on demand, because `toLocaleString` would slow the import by 20 ms. */
 function sizeText(): string {
   return `, with packets of ${fullBytes.toLocaleString('en')} bytes`;
 }

@@ -36,8 +36,9 @@ export class AddressBook {
   }
 
   /**
-   * Returns the name of the node at an `ip:port`. The port may not match, because TCP connections come from random
-   * source ports. In that case, returns the name of the node with that IP address, if there is exactly one such node.
+   * Returns the name of the node at an `ip:port`. TCP connections come from random source ports, so the lookup can
+   * fail. The method then looks up the IP address alone, and returns a name only if exactly one node has that IP
+   * address.
    */
   nameAt(address: string): string | undefined {
     const known = this.#names.get(address);

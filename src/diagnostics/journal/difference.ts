@@ -115,7 +115,8 @@ function hasNodeJoined(before: Member | undefined, now: Member): boolean {
     return before.nodeState === 'alive' && now.nodeState === 'alive' && !isSame;
   }
   if (isUp(now.nodeState)) return true;
-  // SWIM has forgotten the node, so its SWIM state cannot show a rejoin. `hasMemberJoined` detects such a rejoin.
+  // SWIM has forgotten the node, so the SWIM state cannot show a rejoin. `hasMemberJoined` checks the Serf state
+  // instead.
   if (now.nodeState === 'unknown') return false;
   const isSame = before.nodeState === now.nodeState && before.nodeStateSince === now.nodeStateSince;
   return !isSame || !sameDescription(before, now);
@@ -133,8 +134,8 @@ function addDescription(facts: NodeFacts, now: Member, at: number): void {
     facts.add({ kind: 'node-refuted', at: now.nodeStateSince, ...descriptionOf(now) });
     return;
   }
-  // The node may also have changed its state to suspect, failed or left. In that case, `node-refreshed` keeps the old
-  // incarnation, and `addNodeState` sets the new incarnation.
+  // If the node's state has changed to suspect, failed or left, `addNodeState` adds a fact with the new incarnation. In
+  // that case, `node-refreshed` keeps the old incarnation.
   const isNext = before.nodeState !== now.nodeState && now.nodeState !== 'alive';
   const described = isNext ? { ...now, incarnation: before.incarnation } : now;
   if (!sameDescription(before, described)) {

@@ -9,7 +9,7 @@ import type { KnownStatus, NarratedFact } from './narrator.ts';
 /** Maximum number of steps in an explanation. A longer explanation keeps its first step and its newest steps. */
 export const stepsMax = 64;
 
-/** Maximum number of name conflicts in an explanation. The local node's refutations have a separate, equal limit. */
+/** Maximum number of name conflicts in an explanation, and also the maximum number of refutations by the local node. */
 export const asidesMax = 3;
 
 /** One step in the explanation of a member's status. */

@@ -18,7 +18,7 @@ export interface JournalEntry {
 }
 
 export interface JournalOptions {
-  /** Maximum number of entries to keep, at least 1. The journal applies each entry that it drops to `base`. */
+  /** Maximum number of entries to keep, at least 1. When an old entry is dropped, its change is applied to `base`. */
   readonly journalEntriesMax?: number;
 }
 

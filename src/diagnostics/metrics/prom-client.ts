@@ -26,8 +26,8 @@ class Collector {
   readonly #source: NodeMetrics;
 
   constructor({ name, help, type, isOfProcess }: Metric, source: NodeMetrics, isShared: boolean) {
-    // If all processes report the same value, use `max`, because a sum would count the value several times. All
-    // processes report the same gauges about the cluster. If they share one node, they also report the same counters.
+    // Uses `max` for a value that is the same in all processes, because a sum would count that value several times.
+    // Gauges about the cluster are the same in all processes. Counters are the same if the processes share one node.
     this.aggregator = isOfProcess !== true && (type === 'gauge' || isShared) ? 'max' : 'sum';
     this.name = name;
     this.help = help;

@@ -27,8 +27,8 @@ export class KeyGuard {
   /** A secret salt for the dummy values. Without it, an attacker could use a recording to verify a guessed key. */
   readonly #salt = randomBytes(32);
   /**
-   * The byte strings to hide. Each encryption key has two entries: one for its raw bytes, and one for its base64 text.
-   * The map key of an entry is the entry's byte string, encoded as base64.
+   * The byte strings to hide, indexed by their base64 encoding. Each encryption key is stored twice, because the key
+   * can appear as raw bytes or as base64 text.
    */
   readonly #secrets = new Map<string, Secret>();
 

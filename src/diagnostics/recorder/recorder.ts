@@ -47,7 +47,7 @@ export interface RecorderOptions {
   readonly now: number;
 }
 
-/** Batch size for removing old items from `#changes`. Removals are batched because each one copies the array. */
+/** Maximum number of obsolete items in `#changes`. They are removed together, because a removal copies the array. */
 const movedUpAfter = 1_024;
 
 export class Recorder {
@@ -75,7 +75,7 @@ export class Recorder {
     };
   }
 
-  /** Begins a step. Call it before the engine gets `input`. Returns the input to pass to {@link Recorder.record}. */
+  /** Begins a step. Call it before the engine gets `input`. Pass the return value to {@link Recorder.record}. */
   begin(input: Input): Input {
     this.#replies = [];
     return this.#guard.inspect(input);
@@ -107,8 +107,8 @@ export class Recorder {
     const start = { options, seed, at: now, hasKeyring: dependencies.keyring !== undefined };
     const { length, pieces } = this.#tape;
     const parts = { start, dropped: this.#dropped, base: [...this.#base.values()], steps: length };
-    // `record` has replaced the encryption keys that were known at each step. An early step may still contain a key
-    // that the guard learned later, so replace the keys in the whole recording.
+    // `record` can hide only the encryption keys that the guard already knows. So an early step may contain a key that
+    // the guard learned later. To hide those keys too, the guard scans the whole recording again.
     return new Uint8Array(this.#guard.bytes(this.#encoder.recording(parts, pieces)));
   }
 
