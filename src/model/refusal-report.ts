@@ -1,8 +1,8 @@
 /** The message that tells other nodes that a process seems to be dead. Serf agents never receive this message. */
 
 /**
- * Reports that `node` refuses TCP connections. Each receiver then tries to connect to `node` too. When `node` has
- * refused connections from two different nodes, it is declared failed.
+ * Reports that `node` refuses TCP connections. Each receiver of the report then tries to connect to `node`. If `node`
+ * refuses connections from two different nodes, the cluster declares `node` failed.
  */
 export interface RefusalReport {
   readonly kind: 'refusal-report';

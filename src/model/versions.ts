@@ -15,7 +15,7 @@ export const ownVersions: Versions = {
 
 const ownBytes = write(ownVersions);
 
-/** Decodes the six version bytes. Missing bytes count as 0. Folkmoot's own versions are returned as `ownVersions`. */
+/** Decodes the six version bytes. Missing bytes count as 0. The result may be the shared object `ownVersions`. */
 export function versionsFromBytes(bytes: Uint8Array | null): Versions {
   if (sameBytes(bytes, ownBytes)) return ownVersions;
   const at = (index: number): number => bytes?.[index] ?? 0;

@@ -21,7 +21,7 @@ import { defaultLimits } from './profiles.ts';
  */
 export type DelegateVerdict = boolean | Verdict;
 
-/** The origin of the information about the candidate members. The delegates `merge` and `alive` receive it. */
+/** Tells the delegates `merge` and `alive` where the information about the candidate members came from. */
 export interface CandidateOrigin {
   /** The `ip:port` of the sender: the node that told this node about the candidate members. */
   readonly via: string;

@@ -39,12 +39,12 @@ export interface Following<Peer> extends AsyncDisposable {
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** If the user's function runs for at least this long before it fails, the back-off starts from the beginning. */
+/** How long the user's function must run to count as working. A failure after that time resets the back-off. */
 const workedAfterMs = 10_000;
 
 /**
- * The first warning is logged after this many consecutive failures. A few failures are normal: a peer that shuts down
- * closes its connections before the cluster learns that the peer has left.
+ * The number of consecutive failures at which the first warning is logged. A few failures are normal: a peer that shuts
+ * down closes its connections before the cluster learns that the peer has left.
  */
 const firstWarnedFailure = 3;
 const warnEveryFailures = 60;
@@ -54,7 +54,7 @@ interface Run<Peer> {
   peer: Peer;
   readonly location: string;
   failures: number;
-  /** The latest call, running or finished. `undefined` before the first call, and from a failure until the retry. */
+  /** The latest call, running or finished. `undefined` before the first call, and while a retry is pending. */
   call: { readonly peer: Peer; readonly controller: AbortController } | undefined;
   retry: NodeJS.Timeout | undefined;
 }

@@ -95,8 +95,8 @@ const here = import.meta.url as string | undefined;
 
 /**
  * The folder in which this package is installed. If a program has two copies of the package, the folder identifies each
- * copy. A module-level variable cannot identify a copy, because each entry point of the package has its own modules,
- * and so would have its own variable.
+ * copy. A module-level variable cannot identify a copy. Each entry point of the package has its own modules, so one
+ * copy would have several such variables.
  */
 const home = here?.replace(/\/(?:dist|src)\/.*$/, '') ?? '';
 

@@ -181,8 +181,8 @@ export interface NodeOptions {
   /** Maximum number of membership changes that the journal keeps. Default 10,000. More: docs/OBSERVING.md. */
   readonly journalEntriesMax?: number | undefined;
   /**
-   * Records the latest inputs of the protocol for a replay, if set to `true` or `{ inputsMax, bytesMax }`. Recording
-   * costs up to `bytesMax` of memory, and a few microseconds per input. Default: off. More:
+   * Set to `true` or `{ inputsMax, bytesMax }` to record the protocol's latest inputs, so that you can replay them.
+   * Recording costs up to `bytesMax` of memory, and a few microseconds per input. Default: off. More:
    * docs/OBSERVING.md#the-flight-recorder.
    */
   readonly recorder?: RecorderInput | undefined;

@@ -13,8 +13,8 @@ export interface PingOptions extends WaitOptions {
   /** The transport: `'udp'` (default), as used by gossip, or `'tcp'`, as used by push/pull syncs. */
   readonly over?: 'udp' | 'tcp' | undefined;
   /**
-   * The size of the ping in bytes, from 1 to 65,000. The node pads the ping to this size, but never shortens it. A UDP
-   * ping is limited to `limits.packetBytesMax`. Default: `limits.packetBytesMax` (1,400).
+   * The size of the ping in bytes, from 1 to 65,000. The node pads a smaller ping to this size, and does not truncate a
+   * larger ping. A UDP ping is limited to `limits.packetBytesMax`. Default: `limits.packetBytesMax` (1,400).
    */
   readonly bytes?: number | undefined;
   /** How long to wait for the ack, in milliseconds. Default 2,000. */

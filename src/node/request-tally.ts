@@ -5,7 +5,7 @@ export class RequestTally {
   readonly http = new Map<string, number>();
   /** The number of DNS responses by response code. */
   readonly dns = new Map<string, number>();
-  /** Each open HTTP server adds one function, which counts the server's pending blocking queries (long polls). */
+  /** One function for each open HTTP server. The function counts that server's pending blocking queries. */
   readonly waiting = new Set<() => number>();
 
   answered(by: 'http' | 'dns', code: string): void {

@@ -60,7 +60,7 @@ type LeaveCommand = Extract<Command, { kind: 'leave' }>;
 /** How long a new node may take to appear in its own member list. Normally this takes a few milliseconds. */
 const arrivalTimeoutMs = 10_000;
 
-/** The extra time that `await using` adds to the leave timeouts. When the total has passed, the node shuts down. */
+/** A safety margin that `await using` adds to its time limit for leaving the cluster. */
 const disposeSlackMs = 1_000;
 
 /** Starts a node, and resolves when the node appears in its own member list. */

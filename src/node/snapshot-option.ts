@@ -12,8 +12,8 @@ export interface SnapshotInput {
   /** The path of the file, which is created if it does not exist. Each node needs its own file. */
   readonly path: string;
   /**
-   * Whether a node that has left gracefully still rejoins the cluster and keeps its Lamport times when it restarts.
-   * Default `false`, as in Serf.
+   * Whether a node that has left gracefully rejoins the cluster after a restart. If so, the node also keeps its Lamport
+   * times. Default `false`, as in Serf.
    */
   readonly rejoinAfterLeave?: boolean | undefined;
   /**

@@ -13,7 +13,7 @@ import { optionError } from './option-values.ts';
 export interface VerifyInput {
   /** Whether incoming messages must be encrypted (`encryptVerify`) or labelled (`labelVerify`). Default `true`. */
   readonly incoming?: boolean | undefined;
-  /** Whether to encrypt or label outgoing messages. Default `true`. `outgoing: false` needs `incoming: false`. */
+  /** Whether to encrypt or label outgoing messages. Default `true`. May be `false` only if `incoming` is `false`. */
   readonly outgoing?: boolean | undefined;
 }
 

@@ -7,7 +7,7 @@ import type { Member } from '../../model/member.ts';
 import type { StatusChange } from '../../model/status-change.ts';
 import { isLive } from '../../model/status-change.ts';
 
-/** When this fraction of the members has failed, the node suspects a partition, and looks up the seeds sooner. */
+/** The fraction of failed members at which the node suspects a partition. The node then looks up the seeds sooner. */
 const lostShare = 0.25;
 
 export interface MemberSource {

@@ -29,8 +29,8 @@ export interface DiallerSetting {
 const firstWave = 2;
 
 /**
- * The growth factor of the waves (batches) of dials. With a large factor, the dialler needs only a few waves to reach
- * all seeds. The dialler can therefore wait longer for an answer after each wave.
+ * The factor by which each wave (batch) of dials is larger than the previous wave. With a large factor, a few waves
+ * reach all seeds. So the dialler can wait longer after each wave, and the total time still stays short.
  */
 const growth = 4;
 

@@ -29,7 +29,7 @@ export interface SeedPlan {
   readonly minMembers: number;
   /** Whether the node skips the user events that were sent before it joined its cluster. */
   readonly ignoreOld: boolean;
-  /** If `true`, the search for seeds begins only when `NodeSeeder.start` is called. The agent sets `true`. */
+  /** If `true`, the search for seeds waits for a call of `NodeSeeder.start`. The agent always defers the search. */
   readonly isDeferred: boolean;
 }
 

@@ -30,7 +30,7 @@ export function nextLookUpMs({ lookUps, members, intervalMs }: Situation, random
   }
   if (intervalMs === 0) return Infinity;
   const firstMs = Math.max(clusterFirstMsMin, clusterFirstMsPerMember * members);
-  // The back-off has reached `intervalMs`. Add only positive jitter, so that the delay is at least `intervalMs`.
+  // Once the back-off reaches `intervalMs`, the jitter is only positive. The delay is then at least `intervalMs`.
   if (firstMs * 2 ** (lookUps - 1) >= intervalMs) return intervalMs * (1 + random() / 4);
   return backOffMs(lookUps, { firstMs, maxMs: intervalMs }, random);
 }

@@ -34,7 +34,7 @@ export class SeedRecord {
   #unknown: readonly FailedAddress[] = [];
   #error: string | undefined;
   #isAnswerInDoubt = false;
-  /** The latest join failure for each seed address. An entry is removed when the source no longer lists it. */
+  /** The latest join failure for each seed address. An entry is removed when the source stops listing the address. */
   readonly #failures = new Map<string, FailedAddress>();
   #logged: string | undefined;
 
@@ -60,7 +60,7 @@ export class SeedRecord {
     return this.#reasons.some((reason) => refusals.has(reason));
   }
 
-  /** `true` if a look-up or a dial failed, and the failure does not show whether a cluster exists. */
+  /** `true` if a look-up or a dial failed without a clear answer. The node then cannot tell if a cluster exists. */
   get isInDoubt(): boolean {
     return this.#isAnswerInDoubt || this.#reasons.some((reason) => doubts.has(reason));
   }

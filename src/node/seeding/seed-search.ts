@@ -1,4 +1,4 @@
-/** Asks one seed source for addresses repeatedly. Passes them to the dialler, except the addresses of live members. */
+/** Polls one seed source for addresses. Passes each address to the dialler, unless a live member has that address. */
 
 import type { JoinTarget } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
@@ -158,8 +158,8 @@ export class SeedSearch {
     if (this.#isClosed || live.addresses.has(address)) return false;
     if (live.isAlone) return true;
     if (this.#aliases < aliasesPerLookUpMax) return this.#dials < dialsPerLookUpMax;
-    // Skip the address, because it is probably an alias: a second address of a known member. The seed source has
-    // already returned several aliases.
+    // Several addresses from this look-up were aliases: second addresses of known members. This address is probably an
+    // alias too, so skip it.
     this.#tried.add(address);
     return false;
   }

@@ -154,8 +154,9 @@ export class Seeder implements NodeSeeder {
   }
 
   /**
-   * Updates the stage of the search. Marks the node as ready when the node has joined a cluster. If no seed answers,
-   * the node counts as the first member of a new cluster. In both cases, readiness also needs `minMembers` members.
+   * Updates the stage of the search, and decides whether the node is ready. The node becomes ready after it has joined
+   * a cluster. If no seed answers, the node becomes ready as the first member of a new cluster. The node always waits
+   * until the cluster has at least `minMembers` live members.
    */
   #consider(): void {
     if (this.#setting === undefined || this.#isClosed) return;

@@ -176,7 +176,7 @@ export class ConsulCluster {
     this.indexes.touch(isOfNode ? this.#keysOfHealth(node) : keysOf({ service, node }));
   }
 
-  /** Stores a member's address and metadata. Returns `true` if this changes the catalog's entry for the member. */
+  /** Stores a member's address and metadata. Returns `true` if the member's catalog entry has changed. */
   #note({ name, ip, tags }: Member, state: LifecycleState): boolean {
     const before = this.#nodes.get(name);
     const shown = isListed(state) ? JSON.stringify([ip, metaOf(tags)]) : undefined;

@@ -23,7 +23,10 @@ export interface ServerSetting {
 /** The listen backlog. It is large, because all clients reconnect at once after a restart. The OS may cap it. */
 const backlog = 4_096;
 
-/** Maximum number of connections beyond `connectionsMax` that get a 429 response. Any more are closed at once. */
+/**
+ * Maximum number of surplus connections (above `connectionsMax`) that get a 429 response. The server closes all further
+ * connections at once.
+ */
 const surplusMax = 100;
 
 export class ConsulHttpServer implements AsyncDisposable {

@@ -65,8 +65,8 @@ export class Indexes {
   }
 
   /**
-   * Waits until the key's index exceeds `after`, `waitMs` has passed, or `signal` is aborted. Resolves at once if
-   * `after` is an index from another agent, or from an earlier run of this agent.
+   * Waits until the key's index is higher than `after`. The wait also ends after `waitMs`, or when `signal` is aborted.
+   * Resolves at once if `after` is an index from another agent, or from an earlier run of this agent.
    */
   passes(asked: string, { after, waitMs }: Wait, signal: AbortSignal): Promise<void> {
     const key = nameKey(asked);

@@ -85,7 +85,12 @@ export function consulHandler(
   return Object.assign(answer, { close });
 }
 
-/** @throws FolkmootError `ERR_BIND`. `ERR_OPTION` if other machines could reach a server that has no write token. */
+/**
+ * Opens the Consul HTTP server.
+ *
+ * @throws FolkmootError `ERR_BIND` if the server cannot listen. `ERR_OPTION` if the server has no write token and other
+ * machines could reach it.
+ */
 export async function openConsulHttp(
   node: FolkmootNode,
   { listen, tls }: Omit<ServerSetting, 'connectionsMax'>,

@@ -37,7 +37,7 @@ interface Asked {
 const answersMax = 256;
 const bytesMax = 32 * 1024 * 1024;
 
-/** Matches the blocking-query keys of cacheable responses. The index of such a key rises whenever its data changes. */
+/** Matches the keys of cacheable responses. For these keys, the blocking-query index rises with every data change. */
 const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
 export class ReadyAnswers {

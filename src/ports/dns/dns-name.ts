@@ -12,8 +12,8 @@ export type Target =
       readonly service: string;
       readonly tag: string | undefined;
       /**
-       * Whether to ignore `tag` if no instance has that tag. This is set for the label `_udp`, because a client can
-       * mean either the tag `udp` or the protocol UDP.
+       * Whether to ignore `tag` if no instance has that tag. The field is `true` for a name such as `_web._udp`. In
+       * such a name, `_udp` can mean either the tag `udp` or the protocol UDP.
        */
       readonly isTagOptional?: boolean;
       /** The zone (location) that the DNS name selects. The datacenter's name selects all zones. */

@@ -62,7 +62,7 @@ export class ReadyAnswer implements ReadyRecords {
   fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled {
     let at = start;
     let answers = 0;
-    /** Each key holds the address records of one SRV target. The value is the offset of that target's name. */
+    /** Maps the address records of each SRV target to the offset of that target's name in `buffer`. */
     const targets = new Map<readonly Uint8Array[], number>();
     for (const group of this.#groups) {
       for (let index = 0; index < group.length; index += 1) {

@@ -92,7 +92,10 @@ function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[]
   });
 }
 
-/** The host of an instance. Returns the member's IP instead if the host is the queried name, to avoid a CNAME loop. */
+/**
+ * Returns the host of an instance. If that host equals the queried name, a CNAME record would point to itself. In that
+ * case, the function returns the member's IP address.
+ */
 function hostOf({ address, node }: ServiceInstance, { named, members }: RecordSetting): string {
   const host = address.endsWith('.') ? address.slice(0, -1) : address;
   return host.toLowerCase() === named.name.toLowerCase() ? (members.get(node)?.ip ?? '') : host;

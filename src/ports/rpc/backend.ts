@@ -8,7 +8,7 @@ import type { BackendKeyReport } from './answers.ts';
 import type { LogLevel } from './log-level.ts';
 import type { MemberEventKind } from './event-filter.ts';
 
-/** An event on an RPC stream. As in Serf, coalescing applies to member events and to user events with `coalesce`. */
+/** An event on an RPC stream. As in Serf, member events are coalesced. User events are too, if `coalesce` is set. */
 export type AgentEvent =
   | { readonly kind: MemberEventKind; readonly members: readonly Member[] }
   | {

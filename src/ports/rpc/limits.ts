@@ -48,7 +48,7 @@ export const rpcLimits = {
   handshakeTimeoutMs: 10_000,
   /** Maximum number of wrong auth keys per connection. At this limit, the server closes the connection. */
   wrongKeysMax: 5,
-  /** Time limit for a client to read its responses when its output buffer is full. A slower client is disconnected. */
+  /** Time limit for a client to read from a full output buffer. After this time, the server disconnects the client. */
   writeTimeoutMs: 30_000,
   /** Time limit for clients to read the remaining output when the server or the connection closes. */
   closeGraceMs: 1_000,

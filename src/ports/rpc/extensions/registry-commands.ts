@@ -31,7 +31,7 @@ export interface WatchRecord {
 /** A response with all instances of several services, healthy or not. `folkmoot compare` and `mirror` use it. */
 export interface InstancesAnswer {
   readonly instances: readonly ServiceInstance[];
-  /** Why the instances may be outdated, for example a mass failure. Empty unless the registry is frozen. */
+  /** Why the instances may be outdated, for example a mass failure. It is `''` if the registry is not frozen. */
   readonly outdated: string;
   /** When the agent started, in milliseconds since the Unix epoch. A new agent may not know all instances yet. */
   readonly startedAt: number;
