@@ -43,7 +43,7 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   readonly givenAddress?: string;
   /** Additional addresses by name. */
   readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
-  /** The instance's metadata. If the lookup used a service definition, this is the output of its schema. */
+  /** The instance's metadata. If the lookup used a service definition, `meta` is the output of the schema. */
   readonly meta: Meta;
   /** The worst status among the checks of the instance and of its node. */
   readonly status: CheckStatus;
@@ -168,7 +168,7 @@ export type Freeze =
 export interface DrainOptions {
   /** How long to wait after the drain has been broadcast, in milliseconds. Default 1,000. */
   readonly graceMs?: number;
-  /** Aborts only the waiting. The service stays in the draining state. */
+  /** A signal that ends the wait early. It does not undo the drain: the service stays in the draining state. */
   readonly signal?: AbortSignal;
 }
 

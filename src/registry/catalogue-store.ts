@@ -36,7 +36,7 @@ export class CatalogueStore {
   readonly #parts = new Map<string, MutablePart>();
   #recordsUnreadable = 0;
 
-  /** `onUnreadable` is called for an undecodable service record, if the member had no such record before. */
+  /** `onUnreadable` is called when a member's count of undecodable service records rises from 0. */
   constructor(decode: DecodeRecord, onUnreadable?: (owner: string, id: string) => void) {
     this.#onUnreadable = onUnreadable;
     this.#decode = decode;

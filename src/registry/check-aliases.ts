@@ -55,7 +55,7 @@ export function followAliases(
 
 /**
  * Returns the worst status among the checks of the target and of the target's node, as Consul does.
- * The argument `itself` is the alias check, whose own status is ignored.
+ * The alias check can be one of those checks. It is passed as `itself`, so that its own status can be ignored.
  */
 function aliasOutcome(
   alias: Alias,

@@ -6,11 +6,12 @@ import type { CheckStatus } from '../model/service.ts';
 
 /** The options that all kinds of checks share. Their defaults are in `checkDefaults`. */
 export interface CheckOptions {
-  /** A name that is unique within the service. Default: the kind of check, such as `http`, then `http-2`. */
+  /** A name that is unique within the service. Default: the kind of check, such as `http` (`http-2` for the second). */
   readonly name?: string;
   /**
-   * An id that is unique on the node, like Consul's `CheckID`. Default: the `name` that you set, unless another check
-   * has that id. Otherwise the id is `service:SERVICE_ID`, plus `:CHECK_NAME` if the service has several checks.
+   * An id that is unique on the node, like Consul's `CheckID`. Default: the `name` that you set, if that id is free.
+   * If you set no name, or if that id is taken, the default is `service:SERVICE_ID`.
+   * If the service has several checks, that form becomes `service:SERVICE_ID:CHECK_NAME`.
    */
   readonly id?: string;
   /** A human-readable name of the check. It is visible on all nodes. */

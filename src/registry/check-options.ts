@@ -116,7 +116,10 @@ function timingOf(option: string, given: CheckInput): CheckTiming {
   return { intervalMs, timeoutMs, jitter, ...verdictRules(option, given, checkDefaults) };
 }
 
-/** The timing of a TTL or alias check. Such a check never runs: `intervalMs` is the longest time between reports. */
+/**
+ * The timing of a TTL or alias check. These checks only receive reports, so `intervalMs` holds the TTL.
+ * An alias check has no TTL, and gets the maximum value.
+ */
 function reportTiming(option: string, given: CheckInput, probe: CheckProbe): CheckTiming {
   const ttlMs = probe.kind === 'ttl' ? probe.ttlMs : checkTimeMsMax;
   const remedy =

@@ -10,7 +10,7 @@ export const functionOutputLengthMax = 4_096;
 
 export class CheckRuns {
   readonly #find: (id: string, check: string) => CheckFunction | undefined;
-  /** The running check functions. The key is the service id and check name, because checks may share a function. */
+  /** The running check functions, by service id and check name. Two checks can run the same function at once. */
   readonly #running = new Map<string, CheckFunction>();
 
   constructor(find: (id: string, check: string) => CheckFunction | undefined) {

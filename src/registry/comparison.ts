@@ -111,7 +111,10 @@ export function byEndpoint(
 
 const statusRank = { passing: 0, warning: 1, critical: 2 } as const;
 
-/** Whether to keep `a` rather than `b`, which has the same endpoint. Ties are broken by node name and id. */
+/**
+ * Whether to keep `a` rather than `b`. Both instances have the same endpoint.
+ * If their ranks are equal, the node name and the id decide.
+ */
 function isPreferred(a: ServiceInstance, b: ServiceInstance): boolean {
   const rank = (one: ServiceInstance): readonly number[] => [
     isCopy(one) ? 1 : 0,

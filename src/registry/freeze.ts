@@ -10,7 +10,7 @@ import type { FreezeEvent, FreezeOptions } from '../machines/freeze-machine.ts';
 import type { Freeze } from './api.ts';
 import type { Clock } from './clock.ts';
 
-/** The registry freezes if this process pauses for at least this long. Shorter pauses are normal under load. */
+/** The shortest process pause that makes the registry freeze. Shorter pauses are normal under load. */
 export const pauseMsMin = 1_000;
 
 interface Failure {

@@ -18,7 +18,7 @@ export class InstanceList {
     return this.#instances;
   }
 
-  /** The name of the service. If the instances differ in letter case, the spelling of the first instance is used. */
+  /** The name of the service. If the instances spell the name in different letter case, the first instance decides. */
   get name(): string {
     return this.#instances[0]?.service ?? '';
   }
@@ -45,8 +45,8 @@ export class InstanceList {
     const old = instances[index];
     const isKnown = old !== undefined && byNodeAndId(old, instance) === 0;
     instances.splice(index, isKnown ? 1 : 0, instance);
-    // Count the new instance before subtracting the old instance. The count of a tag that both instances have
-    // then never drops to 0, so `#tags` stays cached.
+    // Count the new instance before subtracting the old instance. Both instances may have the same tag.
+    // In this order, the count of that tag never drops to 0, so `#tags` stays cached.
     this.#count(instance, 1);
     if (isKnown) this.#count(old, -1);
   }

@@ -47,7 +47,7 @@ export class Registrations {
   readonly #expired = new Subject<Expired>();
   /** The heartbeat of the main thread. It exists only while at least one event-loop check is registered. */
   #beat: MainBeat | undefined;
-  /** The last `#beat` that was sent to the registrar (the scheduler of checks). A registrar restart clears it. */
+  /** The last heartbeat that was sent to the registrar (the scheduler of checks). Reset when the registrar restarts. */
   #beatKnown: MainBeat | undefined;
   #maintenanceReason: string | undefined;
   #isClosed = false;
@@ -91,7 +91,7 @@ export class Registrations {
     return id === undefined ? undefined : this.get(id);
   }
 
-  /** Registers a service. `resolve` must throw for invalid input. `resolve` is called now and at each update. */
+  /** Registers a service. The callback `resolve` runs now and at each update, and must throw for invalid input. */
   async register(
     input: ServiceInput,
     resolve: (input: ServiceInput) => ResolvedService,
@@ -182,7 +182,7 @@ export class Registrations {
 
   /**
    * Warns if a service has a loopback address, because other machines cannot reach such an address.
-   * Many servers listen on a loopback address by default.
+   * This mistake is common, because many servers listen on a loopback address by default.
    */
   #warnOfLoopback({ service, id, instance }: LocalRegistration): void {
     const { log, nodeAddress } = this.#options;

@@ -137,7 +137,7 @@ export function parseZone(option: string, zone: unknown): string {
   return parseText(option, zone, { bytesMin: 0, bytesMax: zoneBytesMax });
 }
 
-/** Throws if `input` is not an object. Otherwise the caller would silently ignore a number or a string. */
+/** Throws if `input` is not an object. Without this check, a number or a string would be silently ignored. */
 function demandObject(option: string, input: unknown, example: string): void {
   if (isObject(input)) return;
   throw optionError(option, input, `Give an object such as ${example}.`);
@@ -154,8 +154,9 @@ function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
 }
 
 /**
- * The limits to assume for nodes that run a release before 0.3.0. Normally, these are the defaults of those releases.
- * Those releases require equal limits on all nodes. So if this node has a custom limit, old nodes have the same limit.
+ * Returns the limits to assume for old nodes, which run a release before 0.3.0.
+ * If this node uses the default for a limit, assume that old nodes use their own default.
+ * If this node has a custom limit, assume the same value, because old releases require equal limits on all nodes.
  */
 function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
   const of = (name: keyof NarrowLimits): number =>

@@ -42,8 +42,8 @@ export class RestartGrace {
   }
 
   /**
-   * Starts the grace period of a dead member's services.
-   * Call this method before `offer`, because `offer` forgets the services of a failed member.
+   * Starts the grace period of a member's services, after the member's process has ended.
+   * If the member has failed, call this method before `offer`, because `offer` forgets a failed member's services.
    */
   processEnded(owner: string): void {
     const offer = this.#latest.get(owner);
@@ -99,7 +99,7 @@ export class RestartGrace {
       this.#store(owner, new Map([...kept].filter(([, one]) => !isOver(one))));
   }
 
-  /** Stores `kept`, a member's services in their grace period. Sets a timer for the grace period that ends first. */
+  /** Stores a member's services that are in their grace period. Sets a timer for the grace period that ends first. */
   #store(owner: string, kept: Map<string, Kept>): void {
     const { clock, expired } = this.#options;
     this.#timers.get(owner)?.();

@@ -45,7 +45,10 @@ export function startsOf(
   });
 }
 
-/** Merges two lists of initial check states. For a check in both lists, `starts` has priority and the TTL restarts. */
+/**
+ * Merges two lists of initial check states. If a check is in both lists, the entry in `starts` has priority.
+ * The TTL of such a check begins again.
+ */
 export function overridden(
   resumed: readonly CheckStart[],
   starts: readonly CheckStart[],

@@ -52,7 +52,7 @@ export function isFit(instance: ServiceInstance<unknown>, { healthy }: Selection
 
 /**
  * Whether an instance can be used: its mode is `serving`, its status is not critical, and its member has not failed.
- * The member may have failed if `isStale` is set, because the registry then keeps the instance on purpose.
+ * If `isStale` is set, a failure of the member is ignored, because the registry keeps the instance on purpose.
  */
 export function isHealthy(instance: ServiceInstance<unknown>): boolean {
   const { mode, status, nodeStatus, isStale } = instance;

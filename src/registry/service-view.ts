@@ -25,7 +25,7 @@ export interface ServiceViewOptions extends FreezeOptions {
   readonly members: ReadonlyMap<string, Member>;
   /** Emits the name of each member whose record changed. The view ends when this stream completes. */
   readonly members$: Observable<string>;
-  /** Returns the cause of the change that `members$` is emitting. A cause may prove that the process is dead. */
+  /** Returns the cause of the change that `members$` is emitting. Some causes prove that a member's process is dead. */
   readonly cause?: (() => Cause) | undefined;
   /** Emits the names of the members whose services have changed in `store`. */
   readonly owners$: Observable<ReadonlySet<string>>;
@@ -188,8 +188,8 @@ export class ServiceView {
 /**
  * Returns the proof that a failed member's process is dead, rather than only unreachable.
  * - `seen`: this node saw that the process is gone.
- * - `hearsay`: another node saw that the process is gone. This node infers that from a `dead` message for a member
- *   that was not suspected.
+ * - `hearsay`: another node saw that the process is gone. The evidence is a `dead` message that arrived without an
+ *   earlier suspicion.
  * - `none`: there is no proof.
  */
 function proofOfDeath(

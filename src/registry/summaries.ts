@@ -16,7 +16,7 @@ export class ServiceSummaries {
   /** Emits the current summaries on subscription, and again whenever a summary changes. */
   readonly services$: Observable<Summaries>;
 
-  /** Must subscribe to `changed$` before anything else does, so that other subscribers see an updated `services`. */
+  /** Create this object before other code subscribes to `changed$`. That code then sees an updated `services`. */
   constructor(index: ServiceIndex, changed$: Observable<ServiceChanges>) {
     this.#index = index;
     this.#update(index.services);

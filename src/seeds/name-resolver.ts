@@ -80,8 +80,8 @@ export const openResolver: OpenResolver = (signal) => {
       const listed = hostsEntries(host, await (hosts ??= textOf('/etc/hosts')));
       if (listed.length > 0) return listed;
       const found = await search(host, bothFamilies).catch((error: unknown) => {
-        // If the DNS server replied with an error, fall back to the system's resolver. That resolver hangs only when a
-        // server does not reply.
+        // If the DNS server replied with an error, fall back to the system's resolver.
+        // Do not fall back after a timeout: the system's resolver would hang on a server that does not reply.
         if (errorCode(error) === undefined || signal?.aborted === true) throw error;
         return [];
       });

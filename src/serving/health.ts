@@ -40,7 +40,7 @@ export async function healthAnswer(question: HealthQuestion): Promise<HealthAnsw
     case 'passing':
       return { code: 200, status: 'ok' };
     case 'warning':
-      // The built-in check gets 429, because that check treats 429 as a warning. All other clients get 200, because the
+      // Send 429 to the built-in check, which reads that code as a warning. Send 200 to all other clients, because the
       // server is still usable.
       return { code: isOwnCheck ? 429 : 200, status: text || 'warning' };
     case 'critical':

@@ -39,8 +39,9 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
 export const healthPathDefault = '/health';
 
 /**
- * Validates the options as soon as `serve` is called. Registration may happen later, when an error can be logged but no
- * longer thrown to the caller. `judge` is a function that throws if the registry would refuse the service.
+ * Validates the options as soon as `serve` is called, so that the caller gets the error. The registration may happen
+ * after `serve` has returned, and an error at that point can only be logged.
+ * `judge` is a function that throws if the registry would refuse the service.
  *
  * @throws FolkmootError `ERR_OPTION`, or the error from `judge`.
  */

@@ -9,7 +9,7 @@ import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promi
 
 import { ownCheckHeader } from './health.ts';
 
-/** The time without any request after which a server assumes that clients have stopped sending. */
+/** The length of a quiet period. If no request arrives for this long, the server assumes that clients have stopped. */
 const quietMs = 250;
 
 const lookEveryMs = 10;

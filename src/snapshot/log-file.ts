@@ -146,7 +146,7 @@ export class LogFile {
   }
 }
 
-/** Ignores the error of a cleanup step. That error could otherwise hide an earlier error. */
+/** Ignores the error of a cleanup step, so that this error does not hide an earlier error. */
 async function quietly(attempt: Promise<unknown>): Promise<void> {
   try {
     await attempt;

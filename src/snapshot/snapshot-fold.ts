@@ -89,7 +89,7 @@ export class SnapshotFold implements SnapshotClocks {
     }
   }
 
-  /** Whether the record from a last line without a line break is safe to apply. A crash may have cut the line. */
+  /** Whether `record` is safe to apply if a crash may have cut its line. Used when the last line has no line break. */
   isSafeIfCut(record: SnapshotRecord): boolean {
     switch (record.kind) {
       case 'alive':

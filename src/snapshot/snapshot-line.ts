@@ -110,8 +110,8 @@ export function parseAddress(text: string): Address | undefined {
 }
 
 /**
- * Whether a member name is safe to write to the snapshot. A name that contains `alive: ` is refused, because it comes
- * from two merged lines. Lines merge when Serf appends a new line to an incomplete line.
+ * Whether a member name is safe to write to the snapshot. A name that contains `alive: ` is refused. Such a name is the
+ * result of two merged lines. Lines merge when Serf appends a new line to an incomplete line.
  */
 export function isRecordable(name: string): boolean {
   return (

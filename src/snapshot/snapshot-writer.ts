@@ -158,7 +158,7 @@ export class SnapshotWriter {
     this.#append(later);
   }
 
-  /** Starts a compaction. The new file describes the current state in the fewest lines, pending changes included. */
+  /** Starts a compaction. The new file holds the current state in the fewest lines. It includes pending changes. */
   compact(): Compaction {
     const covered = this.take();
     const wasIncomplete = this.#isIncomplete;

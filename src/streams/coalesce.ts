@@ -12,7 +12,7 @@ import type { MemberEvent } from './member-events.ts';
 export interface CoalesceOptions {
   /** Maximum time for which an event is buffered, in milliseconds. Default 3,000. */
   readonly periodMs?: number | undefined;
-  /** The time without any new event after which the buffered events are emitted, in milliseconds. Default 1,000. */
+  /** How long the input must be quiet before the buffered events are emitted, in milliseconds. Default 1,000. */
   readonly quiescentMs?: number | undefined;
   /** The scheduler for the timers. Tests can pass their own scheduler. Default: `asyncScheduler` of RxJS. */
   readonly scheduler?: SchedulerLike | undefined;

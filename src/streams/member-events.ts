@@ -57,7 +57,7 @@ export type SuspicionEvent = MemberSuspectEvent | MemberRefutedEvent;
 
 /**
  * Returns the event for a fact (a recorded change), or `undefined` if there is none. `before` and `after` are the
- * member's record before and after the change. A node that only the SWIM layer knows causes no suspicion events.
+ * member's old and new record. There are no suspicion events for a node that is known only to the SWIM layer.
  */
 export function eventOf(
   fact: Fact,

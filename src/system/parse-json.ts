@@ -21,7 +21,7 @@ export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
   }
 }
 
-/** Maximum length of a JSON text that may contain comments. Removing them from a longer text needs too much memory. */
+/** Maximum length of a JSON text that may contain comments. In a longer text, comment removal needs too much memory. */
 const lenientLengthMax = 4 * 1024 * 1024;
 
 /** Replaces comments, trailing commas and non-JSON whitespace with spaces. Error positions stay the same. */

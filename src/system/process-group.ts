@@ -1,4 +1,4 @@
-/** Helps to start a child process in a way that allows killing the child together with all its descendants. */
+/** Gives a child process its own process group, so that the child and all its descendants can be killed together. */
 
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';

@@ -26,7 +26,7 @@ const ownersSwept = 16;
  */
 const stepsPerSweep = 64;
 
-/** The tag that marks a member with a registry. The tag's value ends with `:<epoch>`, the run id in base 36. */
+/** The tag that marks a member with a registry. Its value ends with `:<epoch>`. The epoch is a run id in base 36. */
 const capabilityTag = 'rg';
 
 /** Changes to a node's own services. Each entry adds or replaces a service, or deletes it if `body` is `null`. */
@@ -161,8 +161,8 @@ export class CatalogueChecker {
     if (seen !== undefined && isBefore(head, seen)) {
       this.#fail(`went back from ${describeHead(seen)} to ${describeHead(head)}`);
     }
-    // A member that has rejoined must not show an older version than it had before it left. Such a member starts with
-    // no services (version 0), so compare the versions only when it has services again.
+    // The version of a member's services must not go back when the member leaves and rejoins.
+    // A rejoined member appears with version 0 (no services) at first. Skip the comparison for version 0.
     const gone = this.#gone.get(owner);
     if (gone !== undefined && head.version > 0) {
       this.#gone.delete(owner);

@@ -1,4 +1,4 @@
-/** Caches the network coordinates of all nodes. All open pages share the cache, so the engine's thread works less. */
+/** Caches the network coordinates of all nodes. Open pages share the cache, which saves requests to the engine. */
 
 import { internalsOf } from '../../node/internals.ts';
 import type { ShownPlace } from './protocol.ts';

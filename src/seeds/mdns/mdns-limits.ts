@@ -3,7 +3,7 @@
 export interface MdnsLimits {
   /** How long a search waits for answers. Answers that arrive later are used by the next search. */
   readonly mdnsWaitMs: number;
-  /** Maximum number of mDNS instances per search, and likewise of hosts. The rest are left for a later search. */
+  /** Maximum number of mDNS instances, and maximum number of hosts, per search. The rest wait for a later search. */
   readonly mdnsNamesMax: number;
   /** Maximum number of mDNS answers that this node sends per second. Further questions are ignored. */
   readonly mdnsAnswersMax: number;

@@ -72,7 +72,7 @@ function answersToOne({ name, type }: Question, service: MdnsService): readonly 
     return [{ type: 'PTR', name: all, ttl, data: instance }, ...instanceRecords(service)];
   }
   if (!sameName(name, instance)) return [];
-  // Answer a PTR question with all records. Serf's agents send a PTR question whenever one record is missing.
+  // Answer a PTR question with all records. A Serf agent asks this question when it lacks a record of the instance.
   return instanceRecords(service).filter((record) => isAny || record.type === type);
 }
 

@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 /** The kind of output: responses or stream records. Some clients fail if one socket write contains both kinds. */
 export type OutputKind = 'answers' | 'records';
 
-/** Size limit for joining chunks into one buffer. If the average chunk is larger, each chunk is written separately. */
+/** Maximum average chunk size for joining chunks into one buffer. Above this average, each chunk is written alone. */
 const joinedPartBytesMax = 1024;
 
 export class ClientOutput {
@@ -49,8 +49,8 @@ export class ClientOutput {
     this.#parts = [];
     this.#partBytes = 0;
     if (parts.length === 0 || socket.destroyed) return;
-    // Joining the chunks copies them, so join them only if the socket has no queued output. In the queue, a copy would
-    // take extra memory for each connection. The original chunks are shared by all connections.
+    // All connections share the original chunks, but joining makes a copy. A copy that waits in the socket's queue
+    // would take extra memory for each connection. So join the chunks only if the queue is empty.
     if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
       socket.write(Buffer.concat(parts, bytes), this.#onSent);
       return;

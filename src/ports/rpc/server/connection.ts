@@ -90,7 +90,7 @@ export class ClientConnection implements Holder {
       this.#session.close();
       this.#output.flush();
       this.#socket.end();
-      // Keep reading, and discard the input. While the server has unread input, the client would not notice that the
+      // Keep reading, and discard the input. If the server left input unread, the client would not notice that the
       // connection has ended.
       this.#socket.resume();
     }

@@ -23,8 +23,8 @@ export interface RpcServerOptions {
   /** The key that clients have to present. If it is empty, no key is needed. */
   readonly authKey?: string;
   /**
-   * Whether to listen without `authKey` on an address that other machines can reach. Default false. Without a key,
-   * anyone who can connect can make the node leave, and can list and change the node's encryption keys.
+   * Whether the server may run without `authKey` on an address that other machines can reach. Default false.
+   * Without a key, any client can make the node leave. Any client can also list and change the node's encryption keys.
    */
   readonly allowUnauthenticated?: boolean;
   /** Maximum number of connected clients. Default `rpcLimits.connectionsMax`. */
