@@ -76,7 +76,7 @@ export class CatalogueSide {
 
   /**
    * Returns the settings with which a new process opens its catalogue. `epoch` identifies this run of the process. The
-   * epoch is the current time in ms. If the previous run had the same epoch, 1 is added.
+   * epoch is normally `wallMs`, rounded down. If that value equals the previous epoch, this method adds 1.
    */
   opening(limits: CatalogueLimits, wallMs: number): CatalogueStart {
     this.#limits = limits;
@@ -226,8 +226,8 @@ export class CatalogueSide {
 
   /**
    * Updates the main thread's copy for each member whose epoch has changed. Such a member is new, or is gone, or has
-   * restarted its registry. The main thread of a real node receives these changes at once, together with the membership
-   * changes.
+   * restarted its registry. The main thread of a real node receives these changes without delay, together with the
+   * membership changes.
    */
   #agreeOnEpochs(catalogue: CatalogueView): void {
     for (const owner of this.#unreadMarks) {

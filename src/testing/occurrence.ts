@@ -11,7 +11,7 @@ export interface Datagram {
   readonly sender: string;
   readonly from: Address;
   readonly size: number;
-  /** The encoded datagram. If the field `parts` is set, the receiver reads that field instead. */
+  /** The encoded datagram. If `parts` is set, the receiver reads `parts` instead of `bytes`. */
   readonly bytes: Uint8Array;
   readonly parts: readonly Uint8Array[] | undefined;
   readonly checksum: boolean;
@@ -29,7 +29,7 @@ export interface SimulatedStream<Node = unknown> {
   readonly from: Address;
   readonly request: Uint8Array;
   readonly expectsReply: boolean;
-  /** The connecting node's id for this stream. Set only to request a tether (an idle TCP connection). */
+  /** The connecting node's id for a requested tether (an idle TCP connection). `undefined` for a normal stream. */
   readonly tether: number | undefined;
 }
 

@@ -18,7 +18,7 @@ import type { OpenedPacket } from '../wire/packet.ts';
 /** Maximum number of cached messages. When the cache is full, it is cleared. */
 export const sharedMessagesMax = 262_144;
 
-/** The size of the dummy buffer. A slice of this buffer represents a compound message, so no bytes are copied. */
+/** The size of a dummy buffer. A compound message is not encoded: the codec returns a slice of this buffer instead. */
 const blankBytes = 65_536;
 
 const checksumBytes = 5;
@@ -83,8 +83,8 @@ export class SharedWire {
   }
 
   /**
-   * Returns the parts of a compound message. `message` is the dummy buffer that {@link SharedWire.codec} returned for
-   * that message. Returns `undefined` if `message` is a real message, or if its parts were already returned.
+   * Returns the parts of a compound message, given the dummy buffer that {@link SharedWire.codec} returned for it.
+   * Returns `undefined` if the argument is not a dummy buffer, or if an earlier call has already returned the parts.
    */
   partsOf(message: Uint8Array): readonly Uint8Array[] | undefined {
     const parts = this.#compounds.get(message);

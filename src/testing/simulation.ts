@@ -244,7 +244,7 @@ export class Simulation {
     );
   }
 
-  /** Sends any engine command to a node. Later commands can refer to this command by the `id` in the result. */
+  /** Sends any engine command to the node `id`. The result has a command id, which later commands can refer to. */
   command(id: string, command: Command): PendingCommand {
     return this.#running(id).command(command);
   }

@@ -9,8 +9,8 @@ import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 import { reservedIdPrefix } from '../model/service.ts';
 
 /**
- * A deliberately invalid entry. A node older than 0.3.0 does not see wide entries. This entry makes such a node report
- * an unreadable service record, so that the missing entries do not go unnoticed.
+ * A deliberately invalid entry that acts as a warning. A node older than 0.3.0 does not see "wide" (very large)
+ * entries. The invalid entry makes such a node report an unreadable service record, so that users notice the problem.
  */
 const notice: CatalogueEntry = {
   id: `${reservedIdPrefix}wide`,
@@ -31,8 +31,8 @@ export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry
   const wide: CatalogueEntry[] = [];
   for (const entry of entries) {
     (entry.isWide === true ? wide : narrow).push(entry);
-    // A node older than 0.3.0 cannot read a wide entry, but may still hold an earlier version of that entry. So the
-    // first list gets a deletion, which makes such a node drop the earlier version.
+    // A node older than 0.3.0 reads only the `narrow` list. That node may still hold an earlier version of the wide
+    // entry. So add a deletion to `narrow`, which makes that node drop the earlier version.
     if (entry.isWide === true && from > 0) narrow.push({ ...entry, body: null });
   }
   return [narrow.sort(byVersion), wide];

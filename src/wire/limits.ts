@@ -73,7 +73,8 @@ export const limits = {
   /** Maximum size of a buffer that an encoder keeps for reuse. A larger buffer is released after use. */
   scratchBytesMax: 64 * kibibyte,
   /**
-   * Size of a memory block that several encoded messages share. The block stays in memory while any of them is used.
+   * Size of a memory block that several encoded messages share. The whole block stays in memory while at least one of
+   * those messages is in use.
    */
   messageBlockBytes: 4 * kibibyte,
 } as const;

@@ -17,7 +17,7 @@ export const drainTicksMax = 256;
  */
 export const heartbeatMs = 1_000;
 
-/** Maximum normal lateness of the timer, in ms. If the timer is later, the alarm assumes a pause of the process. */
+/** The threshold for detecting a process pause, in ms. A timer delay above this value counts as a pause. */
 export const pauseThresholdMs = 200;
 
 export interface AlarmOptions {

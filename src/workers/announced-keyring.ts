@@ -1,4 +1,4 @@
-/** Wraps a keyring and reports each change of its keys. After a restart, the new engine needs the current keys. */
+/** Wraps a keyring and reports each change of its keys, so that a restarted engine can be given the current keys. */
 
 import type { KeyringAccess } from '../core/keyring.ts';
 

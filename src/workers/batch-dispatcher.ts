@@ -30,8 +30,8 @@ export interface DispatcherParts {
 
 /**
  * Delivers batches of engine outputs to the listener. The result of a health check or user callback goes back only to
- * the engine that made the request. After a restart, the new engine reuses the request ids. So the new engine would
- * mistake an old result for the answer to one of its own requests.
+ * the engine that made the request. The reason is that a restarted engine reuses the request ids. If the restarted
+ * engine got an old result, it would mistake that result for the answer to one of its own requests.
  */
 export class BatchDispatcher {
   readonly #listener: RuntimeListener;

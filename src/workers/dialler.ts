@@ -187,7 +187,7 @@ class Exchange {
   readonly startedAt: number;
   readonly reader: StreamReader;
   connection: Connection | undefined;
-  /** Set if the connection stays open as a tether after the exchange. This listener then gets all further events. */
+  /** The listener that gets all socket events once the connection is a tether (kept open after the exchange). */
   heldBy: ConnectionListener | undefined;
   /** The number of bytes of the reply that have arrived so far. */
   bytes = 0;

@@ -25,7 +25,7 @@ export const notesPerBatchMax = 64;
 
 /**
  * The threshold for sending partly filled batches. While this many batches or more are unacknowledged, the outbox sends
- * only full batches. Otherwise, nearly empty batches would quickly use up the limit `batchesUntakenMax`.
+ * only full batches. Without this rule, nearly empty batches would quickly use up the limit `batchesUntakenMax`.
  */
 const batchesUntakenEager = 2;
 

@@ -33,9 +33,9 @@ export const messagesPerBatchMax = 256;
 export const batchesUntakenMax = 16;
 
 /**
- * The limit on unacknowledged member changes, as a multiple of the cluster size. In a large cluster, this limit lets
- * the engine send more than `batchesUntakenMax` batches. Without those extra batches, the engine would often have to
- * drop a burst of changes and send the full state instead.
+ * Maximum number of unacknowledged member changes, per cluster member. In a large cluster, this limit is higher than
+ * what `batchesUntakenMax` batches can hold. The engine then uses the higher limit for member changes. With the lower
+ * limit, the engine would often drop a burst of changes and send the full state instead.
  */
 export const factsUntakenPerMember = 4;
 

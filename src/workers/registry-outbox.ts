@@ -62,8 +62,8 @@ export class RegistryOutbox {
   }
 
   /**
-   * Queues a run of a health check for the main thread. If an earlier run of the same check is still queued, that run
-   * has already timed out, so the new run replaces it.
+   * Queues a health check request for the main thread. The new request replaces any queued request for the same check,
+   * because the older request has already timed out.
    */
   checkDue(run: CheckRun): void {
     this.#runs.set(`${run.id.length} ${run.id} ${run.check}`, run);

@@ -92,8 +92,8 @@ export class StreamServer {
     if (message !== null) {
       const { compressedBytesMin, tally } = this.#options;
       const security = stream.reader.replySecurity;
-      // During a label rollout, each reply uses the label of its request. Such a reply must not be cached, because the
-      // next request may have a different label.
+      // While a cluster label is being introduced (`labelStage` is set), each reply uses the label of its request.
+      // Such a reply must not be cached, because the next request may have a different label.
       const isShared = security === this.#options.security;
       const bytes =
         this.#sealedReplies.get(message) ??
@@ -212,7 +212,7 @@ class Stream {
   /** The number of bytes of the request that have arrived so far. */
   bytes = 0;
   isReading = true;
-  /** Set if the connection stays open as a tether after the reply. This listener then gets all further events. */
+  /** The listener that gets all socket events once the connection is a tether (kept open after the reply). */
   heldBy: ConnectionListener | undefined;
 
   constructor(id: number, connection: Connection, deadline: number, security: Security) {

@@ -5,7 +5,10 @@ import type { Fault, FaultState } from './fault.ts';
 /** The kinds of faults: a network partition, packet loss and delay, a crash, and a paused process. */
 export type FaultKind = 'cut' | 'disturb' | 'crash' | 'pause';
 
-/** The random choices for one fault. That fault is not always possible. Smaller numbers give simpler faults. */
+/**
+ * The random choices for one fault. Smaller numbers give simpler faults. The chosen fault may be impossible in the
+ * cluster's current state, so {@link FaultModel.grant} decides what really happens.
+ */
 export interface Wish {
   readonly kind: FaultKind | 'do';
   /** Whether to end an active fault of this kind, if there is one, instead of starting a new fault. */

@@ -40,7 +40,10 @@ export interface ServerParts<App> {
   /** The functions of `ProcessWorld` that all servers share. */
   readonly world: Pick<ProcessWorld, 'lookUp' | 'running'>;
   readonly others: () => readonly string[];
-  /** Picks the server to join. `tried` is the number of earlier attempts. `undefined` disables automatic joins. */
+  /**
+   * A function that picks another server to join. `tried` is the number of earlier attempts. Without this function,
+   * this server does not join the cluster automatically.
+   */
   readonly seed: ((tried: number) => string | undefined) | undefined;
   readonly crashed: (error: unknown) => void;
 }

@@ -109,8 +109,8 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   }
 
   farewell(): void {
-    // Nothing to do, because a simulation has no threads. In this method, a real driver tells its peers that its worker
-    // thread is ending.
+    // A real driver tells its peers here that its worker thread is ending. A simulation has no threads, so this method
+    // does nothing.
   }
 
   /** Simulates closing the node's sockets. */
@@ -130,8 +130,8 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   heard(output: Output): boolean {
     if (isCarried(output)) return false;
     const emit = (): boolean => this.#emit(output);
-    // An `answered` output resumes the user's code that awaits the command. Virtual time must not advance while that
-    // code runs. `run` ensures this, but `enter` does not.
+    // An `answered` output resolves a promise that the user's code awaits, so that code runs next. Virtual time must
+    // not advance meanwhile. `run` makes virtual time wait for the user's code, but `enter` does not.
     return output.kind === 'answered' ? this.#process.run(emit) : this.#process.enter(emit);
   }
 

@@ -258,8 +258,8 @@ export class TestCluster<App> {
   }
 
   /**
-   * Ends all network faults and resumes all paused servers. Crashed servers stay down. Then lets time pass until the
-   * running servers agree on the members. Finally, gives the servers' code some time to react.
+   * Ends all network faults and resumes all paused servers, but does not restart crashed servers. Then time passes
+   * until the running servers agree on the members. After that, the servers' code gets some time to react.
    *
    * @throws SimulationError if the servers do not agree in time.
    */

@@ -21,7 +21,10 @@ export function virtualDateNow(before: () => number): () => number {
   return () => wallClock() ?? before();
 }
 
-/** Simulates `performance.now`. Adding the result to `performance.timeOrigin` causes no rounding error. */
+/**
+ * Simulates `performance.now`. The result is the time since the simulated process started. The sum
+ * `performance.timeOrigin + performance.now()` is the current time of that process, without any rounding error.
+ */
 export function virtualPerformanceNow(before: () => number): () => number {
   return () => {
     const process = currentProcess();

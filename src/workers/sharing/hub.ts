@@ -49,7 +49,7 @@ interface Sharer {
   readonly aheadMs: number;
   /**
    * Whether the process has opened a service registry. Until then, the hub sends no catalogue changes to the process.
-   * A change is sent only once. If it arrived before the registry was open, the registry would never get it.
+   * The hub sends each change only once, so a change that arrived before the registry was open would be lost.
    */
   hasRegistry: boolean;
 }
@@ -275,8 +275,8 @@ export class Hub implements EngineAudience {
     else if (command.kind !== 'leave') this.#routes.send(command, { client: sharer.client, id });
     else if (sharer === this.#primary) this.#leaveAsPrimary({ id, command });
     // Ignore a secondary's leave command while the primary is ending. The secondary repeats the command after another
-    // process has taken over the engine. If the command succeeded here, all processes could end, and none of them would
-    // make the node leave the cluster gracefully.
+    // process has taken over the engine. If the command succeeded here, all processes could end before the node has
+    // announced its leave to the cluster.
     else if (!this.#isEnding) {
       this.#remove(sharer);
       sharer.client.answered(id, hasLeft);

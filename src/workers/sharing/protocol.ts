@@ -28,8 +28,8 @@ export interface Hello {
   readonly process: string;
   readonly identity: NodeIdentity;
   /**
-   * The sender's current time. Each process reads the system time only at its start, and then adds the elapsed time. So
-   * the clocks of two processes can differ.
+   * The sender's current time. The clocks of two processes can differ, because a process does not follow changes of the
+   * system time. Each process reads the system time once, at its start, and then adds the elapsed time.
    */
   readonly now: number;
   /** The sender's `tags` option. `undefined` if the sender is reconnecting because the previous engine has ended. */

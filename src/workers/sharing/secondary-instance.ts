@@ -65,8 +65,8 @@ export class SecondaryInstance implements EngineInstance {
   #startBeat(intervalMs: number): void {
     const beat = (): void => this.#messages.send({ kind: 'beat', intervalMs });
     beat();
-    // `setImmediate` makes this process read the socket before it writes the heartbeat. If the primary has ended, the
-    // write destroys the socket. Any messages that are still unread would then be lost.
+    // If the primary has ended, writing a heartbeat destroys the socket, and all unread messages are lost. So delay the
+    // write with `setImmediate`, which lets this process read the socket first.
     this.#beat ??= setInterval(() => setImmediate(beat), intervalMs).unref();
   }
 }

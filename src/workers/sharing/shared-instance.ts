@@ -25,8 +25,8 @@ import { SecondaryInstance } from './secondary-instance.ts';
 import type { SecondaryListener } from './secondary-instance.ts';
 
 /**
- * The delay between takeover attempts. When the engine ends, the remaining processes try to take it over one after
- * another. Without the delay, they would all start a thread at the same time.
+ * The delay between the takeover attempts of two processes. When the engine ends, the remaining processes take turns
+ * trying to start a new engine. Without the delay, all processes would start a thread at the same time.
  */
 const precedenceMs = 500;
 
@@ -122,7 +122,7 @@ export class SharedInstance implements EngineInstance {
         if (loss.error?.code !== 'ERR_BIND' || binds === bindsMax) return loss;
         bindAt = performance.now() + precedenceMs;
       }
-      // This timer does not need to keep the process alive. The start timeout in `SupervisedRuntime` does that.
+      // This timer is unreferenced, because the start timeout in `SupervisedRuntime` already keeps the process alive.
       await pause(connectEveryMs, undefined, { ref: false });
     }
   }
@@ -183,9 +183,11 @@ function predecessorsOf({ process, successors }: Sharing): number {
 
 /**
  * Raises the version of the node's services, so that no version number is reused. Up to `predecessors` other processes
- * may have run the engine before this process could connect to them. Each of them may have raised the version by up to
- * 3 × `resumeVersionSkip`. That amount covers two jumps of `resumeVersionSkip`, and leaves the same room for ordinary
- * service changes.
+ * may have run the engine without this process noticing.
+ *
+ * Each of those processes may have raised the version by up to 3 × `resumeVersionSkip`. A takeover adds
+ * `resumeVersionSkip` twice: once in the main thread and once in the engine. The third `resumeVersionSkip` is a margin
+ * for ordinary service changes.
  */
 function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
   const { catalogue, name } = runtime.engine;

@@ -50,9 +50,9 @@ export async function startShared(
     runtime: options,
     listener,
     launch: (resumed, instanceListener) => {
-      // Recreate the file of the presence socket, in case the file was deleted. The presence socket shows that this
-      // process is alive. Without the file, a new process would not wait for this process to take over. The new process
-      // could then start the engine without knowing the members.
+      // The presence socket shows that this process is alive. Recreate the socket's file, in case it was deleted.
+      // Without the file, a new process would not notice this process. The new process could then start the engine
+      // itself, although the new process does not know the members.
       void presence?.then((socket) => socket?.keep());
       const message = (told: ToHost): void => {
         if (told.kind === 'keys') remember({ keysVersion: told.version ?? 0 });
@@ -83,8 +83,8 @@ class SharedRuntime extends SupervisedRuntime {
   }
 
   /**
-   * Runs the leave command. Retries if the process that runs the engine ends before it has answered. That can happen
-   * when all processes stop at the same time.
+   * Runs the leave command. Retries the command if the primary (the process that runs the engine) ends without
+   * answering. That can happen when all processes stop at the same time.
    */
   async #leave(command: Command): Promise<CommandValue> {
     for (;;) {

@@ -1,7 +1,7 @@
 /**
- * Tracks the latest `setTags` call on a node that several processes share. A process can miss a call while it is
- * blocked. If that process takes over the engine, its tags are outdated. The process then gets the latest tags from the
- * other processes when they connect.
+ * Tracks the latest `setTags` call on a node that several processes share. A blocked process may not learn of another
+ * process's call. If the blocked process later takes over the engine, its tags are outdated. The other processes then
+ * send the latest tags when they reconnect.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -12,8 +12,8 @@ import type { Tags } from '../../model/member.ts';
 export interface TagsChange {
   readonly tags: Tags;
   /**
-   * The time of the `setTags` call. The change with the latest time wins. A counter cannot replace the time: a process
-   * that has missed some calls would give the next call a number that is too low.
+   * The time of the `setTags` call. The change with the latest time wins. A counter would not work here. A process that
+   * has missed some calls would have an outdated counter, so its next call would lose against older calls.
    */
   readonly at: number;
 }
