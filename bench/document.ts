@@ -47,7 +47,9 @@ const introduction = `# Benchmarks
 
 This page compares Folkmoot with HashiCorp Serf's own agent. Less is better, except for figures with an arrow (↑).
 
-Agents are processes of \`serf agent\` and \`folkmoot agent\` with the same flags, on loopback, and the same client observes them over RPC. The sides take turns (Go, Folkmoot, mixed, Go, …), because the speed of a shared machine changes from minute to minute. Figures are medians. The pictures show the ranges, as ratios to the Go agents' median where there is one. The paragraph below each picture says how and when it was measured. The load average is the machine's, just before each run.
+The Go agents are \`serf agent\` processes, and the Folkmoot agents are \`folkmoot agent\` processes. All agents run on loopback with the same flags, and the same client observes them over RPC. A "mixed" cluster has half Go agents and half Folkmoot agents. The runs alternate between the kinds of cluster (Go, Folkmoot, mixed, Go, …), because the speed of a shared machine changes from minute to minute.
+
+Figures are medians. The pictures show the ranges of the samples. If a benchmark includes Go agents, its picture shows ratios to the median of the Go agents. The paragraph below each picture says how and when the benchmark was run. That paragraph also gives the load average of the machine, which is read just before each run.
 
 \`\`\`
 npm run bench # everything; takes hours

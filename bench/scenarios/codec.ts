@@ -31,7 +31,7 @@ export const codec: Scenario = {
   name: 'codec',
   title: 'Codec: one message',
   about:
-    'The figures are CPU time, including garbage collection. The Go side is the go-msgpack library that Debian builds Serf with, called in the same way as memberlist calls it.',
+    'The figures are CPU time, including garbage collection. The Go figures measure the go-msgpack library that Debian uses to build Serf. The benchmark calls this library in the same way as memberlist does.',
   kinds: ['go', 'ours'],
   figures,
   cases: [onlyCase],

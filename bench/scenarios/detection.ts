@@ -17,7 +17,7 @@ export const detection: Scenario = {
   name: 'detection',
   title: 'Process death: `kill -9` until it is known',
   about:
-    'One member after another is killed. The table shows three times: until the first survivor reports the failure, until half of the survivors do, and until all do.',
+    'The members are killed one at a time. The table shows three times: until the first survivor reports the failure, until half of the survivors do, and until all do.',
   kinds: ['go', 'released', 'ours', 'mixed'],
   figures: { first: seconds, half: seconds, all: seconds },
   cases: [sized(10, 'lan'), sized(30, 'lan'), sized(10, 'local'), sized(30, 'local')],

@@ -22,7 +22,7 @@ export const price: Scenario = {
   name: 'price',
   title: 'Beside version 0.2.0',
   about:
-    'Both versions start with warm code caches. Memory is measured ten seconds after the join, as the difference to an empty Node process. The RPC client keeps 32 `members` requests in flight for 3 s.',
+    'Both versions start with warm code caches. Memory is measured ten seconds after the join. "Memory added by embedding" is the memory of a program that embeds a node, minus the memory of an empty Node process. The RPC client keeps 32 `members` requests in flight for 3 s.',
   kinds: ['released', 'ours'],
   figures: {
     'memory added by embedding': lower('MB'),

@@ -12,7 +12,7 @@ export const scale: Scenario = {
   name: 'scale',
   title: 'Changes among thousands',
   about:
-    'One real process runs among simulated members. The simulated members all join at once. Each offers five services and changes a tag. Then 30 % of them fail. One more failure freezes the registry, which thaws ten seconds later. CPU time is the sum of all threads, divided by the number of members. "Blocked" is the longest time for which the main thread was busy without a break. "Sent" is the traffic that passes one change on, measured in the simulator. The watched service is on every member, the resolved one on every tenth.',
+    'One real process runs among simulated members. The simulated members all join at once. Each offers five services and changes a tag. Then 30 % of them fail. When one more member fails, the registry [freezes](../REGISTRY.md#freezing): it keeps returning the instances of failed members. The freeze ends ten seconds later (the "thaw"). CPU time is the sum over all threads of the real process, divided by the number of members that the change affects. "Blocked" is the longest time for which the main thread was busy without a break. "Sent" is the number of bytes that a member sends to forward one change. These bytes are counted in the simulator. The real process watches a service that every simulated member offers. It calls `pick` and `resolve` for another service, which one member in ten offers.',
   kinds: ['embedded'],
   figures: {
     ...Object.fromEntries(changes.map((change) => [`${change}, CPU time`, microseconds])),

@@ -13,7 +13,7 @@ export const simulator: Scenario = {
   name: 'simulator',
   title: 'The simulator',
   about:
-    'One process simulates a cluster in the lan profile, without invariant checks and without a trace. All nodes start at once and join one seed, until each node lists all others. When the gossip about these joins has ended, the benchmark measures how fast virtual time passes in the idle cluster. CPU time includes the threads of the garbage collector and the compiler.',
+    'One process simulates a cluster with the `lan` profile, without invariant checks and without a trace. All nodes start at once and join one seed. The cluster has converged when each node lists all others. When the gossip about these joins has ended, the benchmark measures how fast virtual time passes in the idle cluster. CPU time includes the threads of the garbage collector and the compiler.',
   kinds: ['ours'],
   figures: {
     'boots and converges': { unit: 's', better: 'lower' },

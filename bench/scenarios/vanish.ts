@@ -25,10 +25,10 @@ export const vanish: Scenario = {
   name: 'vanish',
   title: 'Clients: a machine vanishes',
   about: [
-    'Three callers, one for each client, each send 200 GETs a second to five instances. The gRPC method has a `retryPolicy`.',
+    'There are three callers: one uses undici, one uses `node:http`, and one uses gRPC. Each caller sends 200 GETs a second to five instances. The gRPC caller has a `retryPolicy` for the method that it calls.',
     'One instance is then stopped and disconnected, so that no reset and no answer comes from it.',
-    'It "still gets requests" until the caller last chooses it for a request.',
-    `Afterwards a new process joins and is killed ${youngMs} ms later.`,
+    'The rows "still gets requests for" show the time from this stop until the caller chooses the stopped instance for the last time.',
+    `In a second test, a new process (the "young process") joins and is killed ${youngMs} ms later.`,
     'A member is "known as failed" when all three callers have reported it.',
   ].join(' '),
   kinds: ['released', 'ours'],
