@@ -28,7 +28,7 @@ export interface AgentHost {
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly network: HostNetwork;
   readonly parts: AgentParts;
-  /** A worker thread for the gossip node, if one was started in advance. */
+  /** The thread pool that supplies the gossip node's worker thread. Set only if that thread was started in advance. */
   readonly pool?: ThreadPool;
 }
 

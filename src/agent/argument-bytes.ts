@@ -10,7 +10,7 @@ export function argumentBytes(argument: string): Uint8Array {
   return argument.includes(replacement) ? (asGiven(argument) ?? asRead) : asRead;
 }
 
-/** Finds an argument's original bytes in the command line (Linux only). Uses the last argument that matches. */
+/** Finds an argument's original bytes in the command line (Linux only). If several arguments match, the last wins. */
 function asGiven(argument: string): Uint8Array | undefined {
   let all: string;
   try {

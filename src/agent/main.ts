@@ -24,7 +24,7 @@ const calledAs = basename(process.argv[1] ?? '');
 /** The process name: `folkmoot`, or the name of the symlink (such as `serf`) that was used to start the program. */
 const commandName = calledAs.endsWith('.js') ? 'folkmoot' : calledAs;
 
-/** Sets the process name that `ps -C`, `pgrep` and `pkill` search for. The default name is `node`. */
+/** Sets the process name that `ps -C`, `pgrep` and `pkill` search for. Without this call, the name is `node`. */
 function nameProcess(): void {
   try {
     writeFileSync('/proc/self/comm', commandName);

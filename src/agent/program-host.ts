@@ -12,7 +12,7 @@ export interface ProgramHost {
   readonly terminal: Terminal | undefined;
   readonly isErrTerminal: boolean;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** The original bytes of an argument, which may be invalid UTF-8. */
+  /** Returns the original bytes of an argument. These bytes might not be valid UTF-8. */
   readonly argumentBytes: (argument: string) => Uint8Array;
   readonly version: string;
   /** Returns an `AbortSignal`. After this call, Ctrl-C aborts that signal instead of ending the process. */

@@ -1,6 +1,6 @@
 /**
- * Converts entries to and from JSON, for etcd and ZooKeeper. docs/BACKENDS.md describes the format. Other software may
- * write this format too, and may omit most fields.
+ * Converts entries to and from JSON, for etcd and ZooKeeper. docs/BACKENDS.md describes the format. Other software can
+ * also write entries in this format. Most fields are therefore optional.
  */
 
 import type {
@@ -31,8 +31,8 @@ export interface StoredEntry extends Omit<
   readonly epoch: number;
   readonly ttlMs?: number;
   /**
-   * The port, or `null` if the service has none. It is not stored as 0, because Folkmoot before 0.3.0 would try to
-   * connect to port 0. Those versions skip an entry whose port is `null`.
+   * The port, or `null` if the service has no port. Folkmoot versions before 0.3.0 skip an entry whose port is `null`.
+   * If the value were 0, those versions would try to connect to port 0.
    */
   readonly port: number | null;
   readonly meta: Readonly<Record<string, string>>;

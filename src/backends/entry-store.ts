@@ -14,7 +14,7 @@ export interface Stored {
   readonly known: KnownService;
   /** Whether this entry is kept although the server has lost it. It is kept until `release` is called. */
   readonly isHeld: boolean;
-  /** While `isHeld` is true: the dead or outdated entry that the server has in place of `entry`, if any. */
+  /** The server's dead or outdated version of `entry`, if there is one. Set only while `isHeld` is true. */
   readonly instead?: Entry | undefined;
 }
 
@@ -87,7 +87,7 @@ export class EntryStore {
     return changed;
   }
 
-  /** Makes the store match the server again. Removes or replaces the entries that were kept during an outage. */
+  /** Removes or replaces the entries that were kept during an outage. Afterwards, the store matches the server. */
   release(): ReadonlySet<string> {
     const changed = new Set<string>();
     for (const { key, isHeld, instead } of this.#byKey.values()) {
@@ -144,14 +144,14 @@ export class EntryStore {
 }
 
 /**
- * Whether the server's new `entry` may be the result of an outage instead of a real change. This is true if the server
- * has marked the entry as dead. It is also true if restoring a backup has turned a healthy entry unhealthy.
+ * Whether the new `entry` might come from an outage instead of a real change. Returns true if the server has marked the
+ * entry as dead. Also returns true if an unhealthy entry from a backup has replaced a healthy entry.
  */
 function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   if (!entry.isAlive) return true;
-  // If `entry` has a lower version than the known entry, the server was restored from a backup. The first such entry
-  // comes from the backup, and is stored in `instead`. If a later entry has a different version than `instead`, its
-  // owner has written it. That entry is a real update, even if its version is still lower than the known version.
+  // A lower version means that the server was restored from a backup. `instead` remembers the entry from the backup. If
+  // the version then changes again, the owner has written the entry. Such an entry is a real update, even if its
+  // version is still lower than `known.version`.
   const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }

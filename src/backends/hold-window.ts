@@ -32,7 +32,7 @@ export class HoldWindow {
   /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
   heard(nextMs: number): void {
     if (this.#isAway) this.open();
-    // Assume an outage after 1.5 renewal intervals without an answer. After two intervals, a lease may have expired.
+    // Assume an outage after 1.5 renewal intervals without an answer. A lease can expire after just two intervals.
     this.#silentAt = this.#options.clock.now() + 1.5 * nextMs;
   }
 
@@ -64,8 +64,8 @@ export class HoldWindow {
   }
 
   /**
-   * Whether the server is unavailable. This getter reads the clock instead of relying on a timer. When a paused server
-   * resumes, it reports its expired entries. That report could arrive before the timer fires.
+   * Whether the server is unavailable. This getter reads the clock, because a timer could fire too late. A server that
+   * resumes after a pause reports its expired entries at once, possibly before a timer would fire.
    */
   get #isAway(): boolean {
     return this.#isLost || this.#options.clock.now() > this.#silentAt;

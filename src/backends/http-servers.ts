@@ -14,7 +14,7 @@ const bodyBytesMax = 64 * 1024 * 1024;
 /** The default timeout of a request. A request's `waitMs` is added to it. */
 const requestTimeoutMs = 10_000;
 
-/** Time after which an idle connection is closed. Servers allow only a limited number of connections. */
+/** Time after which the client closes an idle connection. Idle connections count against a server's limit. */
 const idleMs = 10_000;
 
 /** The idle time after which TCP keep-alive probes begin. */
@@ -47,7 +47,7 @@ export interface ServerAnswer {
 
 export class HttpServers {
   readonly #options: HttpServersOptions;
-  /** Separate connection pools for blocking requests, so that those requests cannot delay ordinary requests. */
+  /** The connection pools for blocking requests. Ordinary requests use `#prompt`, so that they are not delayed. */
   readonly #waiting = agentsOf(Infinity);
   readonly #prompt: Agents;
   readonly #streams = new Set<IncomingMessage>();
@@ -118,8 +118,8 @@ export class HttpServers {
     try {
       return await ask(url);
     } catch (error) {
-      // Switch servers only if this request used the current server. Several requests can fail on one server at the
-      // same time. If each of them switched, working servers would be skipped.
+      // Switch servers only if no other request has switched already. Several requests can fail on one server at the
+      // same time. If each of these requests switched, the client would skip working servers.
       const isFailure = !signal.aborted && !(error instanceof TooLargeError);
       if (isFailure && url === this.url) this.#useNext(error as Error);
       throw error;
@@ -129,8 +129,8 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Close all streams to the previous server. Only a failed request reveals that a server hangs, and the previous
-    // server gets no more requests. Its streams could therefore stall unnoticed.
+    // Close all streams to the previous server. That server gets no more requests, so no request would fail if the
+    // server hangs. Its streams could then stall unnoticed.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 
@@ -261,7 +261,7 @@ export function jsonOf(text: string): unknown {
   return value;
 }
 
-/** Returns the first line of a response body for use in messages, shortened and without control characters. */
+/** Returns the first line of a response body, for messages. Shortens the line and replaces control characters. */
 export function firstLine(text: string): string {
   return (text.trim().slice(0, 300).split('\n')[0] ?? '').replaceAll(/\p{Cc}/gu, ' ').trim();
 }

@@ -10,7 +10,7 @@ export interface Terminal {
   readonly rows: () => number;
   readonly columns: () => number;
   readonly colour: boolean;
-  /** Emits each key that is pressed; `undefined` if the input is not a terminal. */
+  /** Emits each key that the user presses. This field is `undefined` if the input is not a terminal. */
   readonly key$?: Observable<string> | undefined;
   /** Emits when the window is resized. */
   readonly resized$?: Observable<unknown>;
@@ -25,7 +25,7 @@ export interface CommandContext {
   readonly terminal: Terminal | undefined;
   /** Whether standard error is a terminal. */
   readonly isErrTerminal: boolean;
-  /** The original bytes of an argument, which may be invalid UTF-8. */
+  /** Returns the original bytes of an argument. These bytes might not be valid UTF-8. */
   readonly argumentBytes: (argument: string) => Uint8Array;
   /** Aborted by the first Ctrl-C. */
   readonly signal: AbortSignal;

@@ -1,6 +1,6 @@
 /**
- * Writes JSON exactly as Go's encoder does with an indent of two spaces. Like Go, it keeps the order of keys, escapes
- * `<`, `>` and `&`, and replaces invalid UTF-8.
+ * Writes JSON exactly as Go's encoder does with an indent of two spaces. Escapes `<`, `>` and `&`, and replaces invalid
+ * UTF-8. Writes the keys in the given order, as Go does for the fields of a struct.
  */
 
 import { isUtf8 } from 'node:buffer';
@@ -10,7 +10,7 @@ import { unicodeEscape } from './printable.ts';
 export type GoJson =
   string | number | boolean | null | Uint8Array | readonly GoJson[] | ReadonlyMap<string, GoJson>;
 
-/** Returns JSON without a final newline. Does not sort keys. To match a Go map, the caller must sort them first. */
+/** Formats a value as JSON, with no final newline. Go sorts the keys of a map, but here the caller must sort them. */
 export function goJson(value: GoJson, indent = ''): string {
   const inner = `${indent}  `;
   if (typeof value === 'string') return quoted(value);

@@ -52,7 +52,7 @@ function goQuoted(text: string): string {
     if (named !== undefined) return named;
     if (/^[ \p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(character)) return character;
     const point = character.codePointAt(0) ?? 0;
-    // The decoder turns each byte of invalid UTF-8 into a lone surrogate. Print the original byte.
+    // Folkmoot decodes each byte of invalid UTF-8 as a lone surrogate. Print the original byte instead.
     if (point >= 0xdc80 && point <= 0xdcff) return `\\x${hex(point & 0xff, 2)}`;
     if (point < 0x20 || point === 0x7f) return `\\x${hex(point, 2)}`;
     return point < 0x1_0000 ? `\\u${hex(point, 4)}` : `\\U${hex(point, 8)}`;

@@ -1,4 +1,4 @@
-/** `folkmoot members`: lists the members of the cluster, once or after each change. */
+/** `folkmoot members`: lists the members of the cluster. It can also print the list again after each change. */
 
 import { Option } from 'commander';
 

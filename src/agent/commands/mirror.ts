@@ -15,8 +15,8 @@ import type { SubcommandSpec } from './subcommand.ts';
 import { interrupted } from './with-agent.ts';
 
 /**
- * Minimum value of `-ttl`. Mirror processes use a lease to detect each other's failure. That lease lasts a third of
- * `-ttl`, and cannot be shorter than 1 s.
+ * Minimum value of `-ttl`. Each mirror process holds a lease, so that other mirrors can detect its failure. The lease
+ * lasts a third of `-ttl`. A lease must last at least 1 s, so `-ttl` must be at least 3 s.
  */
 const ttlMsMin = 3_000;
 

@@ -78,7 +78,7 @@ export class QueryText implements QueryView {
 
 const newline = 0x0a;
 
-/** Prints all answers at the end, in Serf's JSON format with sorted names. */
+/** Prints all answers at the end, in Serf's JSON format. Sorts the answers by member name. */
 export class QueryJson implements QueryView {
   readonly #context: CommandContext;
   readonly #progress: Progress;

@@ -17,7 +17,7 @@ export interface SubcommandSpec<Flags> {
   readonly summary: string;
   /** The usage text after the subcommand's name, such as `[flags] <name> [payload]`. */
   readonly usage: string;
-  /** Completes the help's sentence `Exit code 1 if …`. Name only failures that are specific to this subcommand. */
+  /** The text after `Exit code 1 if` in the help. List only the failures that are specific to this subcommand. */
   readonly failure?: string;
   /** Additional text that the subcommand's help prints below the summary. */
   readonly details?: string;
@@ -30,7 +30,7 @@ export interface SubcommandSpec<Flags> {
   readonly run: (context: CommandContext, given: Given<Flags>) => Promise<number>;
 }
 
-/** A subcommand with flags of any type. This type does not check the flags; each subcommand's definition does. */
+/** A subcommand with flags of any type. Only the subcommand's own definition checks the types of its flags. */
 export type Subcommand = SubcommandSpec<never>;
 
 /** Reports a usage error with a pointer to `--help`, and returns the exit code. */

@@ -9,17 +9,17 @@ import { clipped, wrapped } from './wrapped.ts';
 
 interface TopViewOptions {
   readonly colour: boolean;
-  /** The size of the terminal window. The output is truncated to fit only if this size is given. */
+  /** The size of the terminal window. If no size is given, the output is not truncated to fit a window. */
   readonly window?: { readonly rows: number; readonly columns: number };
 }
 
 /** Maximum number of history entries shown if the output does not go to a terminal window. */
 const stepsMax = 12;
-/** Maximum number of lines for one history entry in a window. */
+/** Maximum number of lines that one history entry can fill in a terminal window. */
 const stepLinesMax = 4;
 /** Maximum length of a name when the output goes to a terminal. The limit leaves room for the rest of the line. */
 const nameMax = 30;
-/** The fractions of the window's height for unhealthy members and for the event history. Services get the rest. */
+/** The shares of the window's height that unhealthy members and the event history get. Services get the rest. */
 const illShare = 0.2;
 const historyShare = 0.4;
 

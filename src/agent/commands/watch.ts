@@ -91,8 +91,8 @@ async function follow(
 }
 
 /**
- * Computes the changes between two lists of service instances. The agent sends whole lists instead of changes, because
- * it may skip updates for a slow client.
+ * Computes the changes between two lists of service instances. The agent sends whole lists instead of changes, so that
+ * it can skip updates for a slow client.
  */
 function changesBetween(
   before: readonly ServiceInstance[],

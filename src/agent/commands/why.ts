@@ -35,7 +35,7 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
   },
 };
 
-/** Makes the explanation safe to print. Keeps its line breaks, except those inside a name or a step's text. */
+/** Makes the explanation safe to print. Keeps line breaks, except inside a member name or an entry of `chain`. */
 function printableText(text: string, { name, observer, chain }: Omit<WhyAnswer, 'text'>): string {
   const parts = [...chain.map((step) => step.text), name, observer];
   const whole = parts.reduce((shown, part) => shown.replaceAll(part, printable), text);

@@ -13,7 +13,7 @@ export const interrupted = 130;
 
 /**
  * Connects to the agent, runs `work`, and closes the connection. If `work` rejects, prints the `failure` text and the
- * reason. On Ctrl-C, this function waits for `work` only if `handlesInterrupt` is set.
+ * reason. Ctrl-C normally stops the wait for `work`. If `handlesInterrupt` is set, `work` must handle Ctrl-C itself.
  */
 export async function withAgent(
   context: CommandContext,

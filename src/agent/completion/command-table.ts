@@ -11,7 +11,7 @@ export interface CompletedFlag {
   /** The flag's name without leading dashes. */
   readonly name: string;
   readonly summary: string;
-  /** The values to suggest: none (a boolean flag), file names, free text, or one of a list. */
+  /** What the flag takes: no value (`none`), a file name (`file`), free text (`any`), or one value from a list. */
   readonly value: 'none' | 'file' | 'any' | readonly string[];
 }
 

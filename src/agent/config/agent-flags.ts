@@ -58,7 +58,7 @@ function pathOf(text: string, where: string): string {
   throw configError(where, `it has no path. Write ${where}=/etc/folkmoot, or leave it out.`);
 }
 
-/** Parses a flag's value. For a list, each flag gives one item. The value is not split at commas. */
+/** Parses a flag's value. If the key holds a list, the whole value is one item, even if it contains commas. */
 function parseFlag(name: ConfigName, text: string, where: string): unknown {
   const { kind } = configKeys[name];
   if (kind === 'texts') return [text];

@@ -39,7 +39,7 @@ export function wrappedVariables(environment: Variables): readonly string[] {
 
 function wrappingOf(name: ConfigName, text: string): 'quotes' | 'blanks' | undefined {
   const { kind } = configKeys[name];
-  // An event handler may have quotes around it. The shell that runs the handler removes the quotes.
+  // Do not warn about quotes around an event handler. The shell that runs the handler removes the quotes.
   if (name === 'eventHandlers' || !['text', 'texts', 'tags'].includes(kind)) return undefined;
   if (/^(?<quote>["']).*\k<quote>$/s.test(text)) return 'quotes';
   // Do not warn about spaces around array items, because parsing removes them.
@@ -67,7 +67,7 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
       // such as `[::1]`.
       if (/^\[\s*(?:"|\])/.test(text)) return decodeKey(name, parseText(text, where, false), where);
       if (name === 'retryJoin') return partsOf(text, '\n').flatMap(seedsOf);
-      // Split event handlers at line breaks only, because one handler can contain commas between its filters.
+      // A handler can contain commas between its filters. So event handlers are separated only by line breaks.
       const separator = name === 'eventHandlers' ? '\n' : ',';
       return partsOf(text, separator);
     }
@@ -89,8 +89,8 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
 }
 
 /**
- * Splits a line at commas into seeds. An address provider such as `exec=…` may contain commas, so the provider extends
- * to the end of the line.
+ * Splits a line at commas into seeds. An address provider such as `exec=…` can contain commas. The rest of the line
+ * therefore counts as part of that provider.
  */
 function seedsOf(line: string): readonly string[] {
   const equals = line.indexOf('=');

@@ -2,11 +2,11 @@
 
 import { formatGoDuration } from '../../model/go-duration.ts';
 
-/** The type of a configuration key's value. It also decides how values from several sources are merged. */
+/** The type of a configuration key's value. Each type has its own rule for merging values from several sources. */
 export type KeyKind =
   /** A string. The last value wins, unless it is empty. */
   | 'text'
-  /** A boolean. As in Serf, a later file cannot turn `true` off again. Only a variable or a flag can do that. */
+  /** A boolean. As in Serf, a later file cannot change `true` to `false`. Only a variable or a flag can do that. */
   | 'bool'
   /** An integer. The last value wins, unless it is 0. */
   | 'integer'
@@ -42,7 +42,7 @@ export interface ConfigKey {
   readonly range?: Range;
   /** Marks a value that must not appear in error messages. */
   readonly isSecret?: boolean;
-  /** Whether 0 is a real value. Otherwise 0 means "not set", as in Serf. */
+  /** Whether 0 is a valid setting for this key. For all other keys, 0 means "not set", as in Serf. */
   readonly isZeroValid?: boolean;
   /** Marks a key that exists only in Folkmoot. Serf's Go agent rejects a file that contains such a key. */
   readonly own?: true;

@@ -9,7 +9,7 @@ import { consulKeys } from './consul-keys.ts';
 import { nodeLimitKeys, registryLimitKeys } from './limit-keys.ts';
 import { ownKeys } from './own-keys.ts';
 
-/** The valid range of a duration: one second or more. As in Serf, a shorter value is raised to one second. */
+/** The range for a duration of at least one second. As in Serf, the agent raises a shorter value to one second. */
 const secondOrMore: Range = { min: 1_000, max: timerMsMax };
 
 export const configKeys = {

@@ -11,7 +11,7 @@ import { configError } from './config-error.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Allows script checks in configuration files. This adds no risk: those files can already run event handlers. */
+/** Rules that allow script checks. Such checks add no risk, because a configuration file can already run scripts. */
 const rules = { scriptChecks: true };
 
 /** Reads a service in Folkmoot's format if it has a `service` field, and in Consul's format otherwise. */

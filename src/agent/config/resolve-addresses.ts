@@ -20,7 +20,7 @@ import type { MergedConfig } from './config-source.ts';
 
 /** The system functions that address resolution needs. Tests replace them. */
 export interface HostNetwork {
-  /** Resolves to all IP addresses of a host name. Rejects if the host has none. */
+  /** Looks up all IP addresses of a host name. Rejects if the host has no address. */
   readonly lookUp: (host: string) => Promise<readonly string[]>;
   readonly interfaces: () => Interfaces;
 }

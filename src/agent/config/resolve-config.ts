@@ -146,8 +146,8 @@ const oldestProtocol = 2;
 const newestProtocol = configKeys.protocol.initial;
 
 /**
- * Rejects a node name with characters other than letters, digits, dots and dashes, as Serf's library does. Folkmoot
- * makes this check only if `validate_node_names` is set. Serf's own agent ignores that key.
+ * Rejects a node name with characters other than letters, digits, dots and dashes. This check runs only if
+ * `validate_node_names` is set. Serf's library has the same check, but Serf's agent ignores that configuration key.
  */
 function refuseUnusualName({ origin }: MergedConfig, name: string): void {
   if (/^[A-Za-z0-9.-]+$/.test(name)) return;

@@ -73,8 +73,8 @@ function providerFault(seed: string): string | undefined {
 }
 
 /**
- * Validates keys such as `encrypt_verify_incoming`. With these keys, a running cluster can turn on encryption or a
- * label gradually.
+ * Validates settings such as `encrypt_verify_incoming`. These settings let a running cluster introduce encryption or a
+ * label one member at a time.
  *
  * @throws FolkmootError `ERR_OPTION`
  */

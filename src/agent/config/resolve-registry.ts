@@ -50,8 +50,8 @@ export function resolveRegistry(
 }
 
 /**
- * Chooses the file that stores the clients' registrations. The name must not end in `.json`, or `-config-dir` could
- * load the file as configuration. Without `data_dir`, the path is the snapshot's path plus `.registrations`.
+ * Chooses the file that stores the clients' registrations. Without `data_dir`, the path is the snapshot's path plus
+ * `.registrations`. The name must not end in `.json`, because `-config-dir` loads such files as configuration.
  */
 function statePlace({ config, origin }: MergedConfig): StatePlace | undefined {
   const { dataDir, snapshotPath } = config;

@@ -1,4 +1,4 @@
-/** Manages an agent's services, both configured and registered by clients. Restores them after a restart. */
+/** Manages the configured services and the services that clients register. Restores both kinds after a restart. */
 
 import { uptime } from 'node:os';
 
@@ -24,8 +24,8 @@ import { Saver } from './saver.ts';
 export { RegistrationsFile };
 
 /**
- * The time for which other members keep this agent's services if the agent stops without leaving the cluster. It gives
- * the agent time to restart.
+ * The grace period for a restart. It begins when the agent stops without leaving the cluster. During this period, other
+ * members keep the agent's services.
  */
 const restartGraceMs = 5_000;
 
@@ -98,7 +98,7 @@ export class AgentServices {
     const first = await this.#resume(declared);
     const hasNodeRecord = first.some(({ service }) => service === nodeRecordService);
     this.declared.adopt({ ...plan, ...(!hasNodeRecord && { nodeChecks: [] }) });
-    // Register the configured services first, so that clients' services cannot use up the registry's limits.
+    // Register the configured services before the clients' services, which could use up the registry's limits.
     await this.declared.follow(plan);
     const others = await this.#resume(registered);
     for (const registration of others) this.#restored.add(registration);
@@ -127,8 +127,8 @@ export class AgentServices {
     const { node, log, closers } = this.#setting;
     let kept = this.#kept();
     const write = (): void => {
-      // A leaving node resets the statuses of its checks. The reset statuses must not be saved. So a leaving node
-      // writes the last saved state again, without the services that have been deregistered since then.
+      // A node resets the statuses of its checks when it leaves. The file must keep the earlier statuses. So while the
+      // node leaves, write the last saved state again, and only remove the deregistered services from that state.
       const present = this.#kept();
       const ids = new Set(present.map(({ input }) => input.id));
       kept = node.state === 'alive' ? present : kept.filter(({ input }) => ids.has(input.id));
@@ -139,8 +139,8 @@ export class AgentServices {
     const verdicts = this.registry.changed$
       .pipe(filter((changes) => hasNewVerdict(changes, node.name)))
       .subscribe(() => void saver.now()); // `now()` never rejects.
-    // Rewrite the file at start-up. The file may still list services that this start has dropped, and a later start
-    // must not restore them.
+    // Rewrite the file at start-up, to remove any services that the agent has not restored. Otherwise the next start
+    // could restore those services.
     if (file.exists || kept.length > 0) saver.soon();
     closers.add(() => {
       verdicts.unsubscribe();

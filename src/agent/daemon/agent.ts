@@ -219,7 +219,7 @@ async function openRpc(
     signal,
     ...(tagsFile !== undefined && {
       beforeTags: (tags) => {
-        // Validate the tags before saving them. A file with oversized tags would make the agent's next start fail.
+        // `parseTags` throws if the tags are too large. Saving such tags would make the agent's next start fail.
         saveTagsFile(tagsFile, withoutConsulTags(parseTags(tags), resolved.node.consul));
       },
     }),
@@ -228,8 +228,8 @@ async function openRpc(
     eventHandlers: () => handlers.byEvent(),
     presentFirst: true,
   });
-  // `event$` emits all buffered events before it completes. Scripts therefore also run for the event that this node
-  // emits when it leaves.
+  // `event$` emits all buffered events before it completes. The handlers therefore also receive this node's own
+  // `member-leave` event.
   backend.event$.subscribe((event) => {
     own.info({}, `Received event: ${eventText(event)}`);
     handlers.handle(event);

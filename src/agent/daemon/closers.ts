@@ -1,4 +1,4 @@
-/** Closes resources once, in reverse order of opening. If one fails to close, the others are still closed. */
+/** Closes resources in reverse order of opening. Closes each resource only once. Continues after a failure. */
 
 export class Closers {
   readonly #closers: (() => Promise<void> | void)[] = [];

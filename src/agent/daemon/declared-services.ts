@@ -50,7 +50,7 @@ export class DeclaredServices {
     );
     const { services = [], nodeChecks = [] } = this.#next ?? {};
     // Include the services that `follow` is still registering. The agent writes the registrations file after each
-    // registration. At that moment, the agent must already know that the new service comes from the configuration.
+    // registration. Without these services, the file would list a configured service as a client's service.
     const inputs = new Map([...byId(live.map(({ input }) => input)), ...byId(services)]);
     return {
       services: [...inputs.values()],
@@ -68,8 +68,9 @@ export class DeclaredServices {
   }
 
   /**
-   * Registers, updates and deregisters services and checks to match the configuration. Changes a client's service only
-   * if a configured service has the same id. If the registry refuses a change, the other changes are still made.
+   * Registers, updates and deregisters services and checks to match the configuration. A service that a client
+   * registered stays unchanged, unless a configured service has the same id. If the registry refuses a change, the
+   * other changes are still made.
    *
    * @throws FolkmootError `ERR_OPTION`, naming the first service or check that was refused, and why.
    */
@@ -182,7 +183,7 @@ export async function replace(
   return known;
 }
 
-/** Builds an update that sets every field except the mode. Fields that `input` lacks return to their defaults. */
+/** Builds an update that sets every field except the mode. A field that is missing in `input` gets its default. */
 function changeTo(input: ServiceInput, zone: string): ServiceChange {
   // `warningWeight` has no default value, so it is reset with `null`.
   const all = { ...serviceDefaults, warningWeight: null, zone, ...input };

@@ -88,9 +88,8 @@ export interface RetrySetting {
 /**
  * Waits until the agent knows another member. Logs each failed attempt to join. Rejects only when aborted.
  *
- * Resolves to `true` if the agent may keep running. When the last attempt fails, the result is normally `false`. The
- * exception is an agent whose own address is in the join list. That agent may be the cluster's first member, so the
- * result is `true`.
+ * Resolves to `true` if the agent should keep running. If all attempts fail, the result is `true` only if the join list
+ * contains the agent's own address. Such an agent might be the cluster's first member.
  */
 export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> {
   const { seeder, log, plan, pause, signal } = setting;
@@ -111,8 +110,8 @@ export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> 
     stage = await Promise.race([met, pause(retryIntervalMs, signal).then(() => 'tried' as const)]);
   }
   if (stage === 'met') {
-    // The agent knows another member, so the log must show at least 1 join. `joins` can still be 0: the statistics may
-    // not be updated yet, or the other member may have started the join.
+    // Report at least 1 join, because the agent knows another member. `joins` can be 0 if the statistics are not
+    // updated yet, or if the other member started the join.
     const joins = seeder.stats.reduce((sum, source) => sum + source.joins, 0);
     log.info({}, `Join completed. Synced with ${Math.max(1, joins)} initial agents`);
   }

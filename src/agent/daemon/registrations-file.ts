@@ -52,7 +52,7 @@ export class RegistrationsFile {
   /**
    * Opens the file. If the file is damaged or has a newer format version, renames the file and logs an error.
    *
-   * Returns `undefined` if there is no `place`, or if the file is next to the snapshot and cannot be used there.
+   * Returns `undefined` if there is no `place`. Without `data_dir`, an unusable file also gives `undefined`.
    *
    * @throws FolkmootError `ERR_OPTION` if `data_dir` is not writable, or if the file in `data_dir` is not readable.
    */
@@ -69,8 +69,8 @@ export class RegistrationsFile {
         const remedy = 'Give a folder that this user can write to, and whose files it can read.';
         throw configError(dataDirOrigin, `${text} ${remedy}`, cause);
       }
-      // Without `data_dir`, the file is in the snapshot's folder. That folder may be read-only, and the agent must
-      // still start. So only log a warning.
+      // Without `data_dir`, the file is in the snapshot's folder. The agent must start even if that folder is
+      // read-only, so this error is only a warning.
       log.warn({}, `${text} Give -data-dir.`);
       return undefined;
     }
@@ -105,7 +105,7 @@ export class RegistrationsFile {
     replaceFile(this.path, text);
   }
 
-  /** Backs up the file, because the next save drops the services that could not be restored. */
+  /** Backs up the file. Call this method if a service could not be restored: the next save drops that service. */
   keepCopy(): void {
     const copy = `${this.path}.refused`;
     try {

@@ -12,10 +12,10 @@ import type { Agent } from './agent.ts';
 import type { ChangedIds } from './declared-services.ts';
 import { withoutRegistry } from './tags-file.ts';
 
-/** The settings that a reload returns. They decide whether SIGTERM and SIGINT make the agent leave the cluster. */
+/** The result of a reload: the settings that decide whether the agent leaves the cluster on SIGTERM or SIGINT. */
 export type Reloaded = Pick<ResolvedAgent, 'leaveOnTerminate' | 'skipLeaveOnInterrupt'>;
 
-/** Applies the reloaded settings one by one. A setting that fails keeps its old value, and `complain` is called. */
+/** Applies the reloaded settings one by one. If a setting cannot be applied, calls `complain` and continues. */
 export async function reload(
   agent: Agent,
   resolved: ResolvedAgent,
@@ -41,7 +41,7 @@ export async function reload(
   return resolved;
 }
 
-/** Applies the tags from the reloaded configuration. Unlike Serf, skips this step if the agent uses a tags file. */
+/** Applies the tags from the reloaded configuration. Unlike Serf, Folkmoot ignores them if a tags file is set. */
 async function retag(
   { node }: Agent,
   { tags, tagsFile, node: { consul } }: ResolvedAgent,

@@ -1,6 +1,6 @@
 /**
- * Schedules the writes of a file. The method `now` writes at once. The method `soon` waits up to a second, and is meant
- * for frequent changes such as renewals of TTL checks. A failed write is retried after a second.
+ * Schedules the writes of a file. `now()` writes at once. `soon()` waits up to a second, and is meant for frequent
+ * changes such as renewals of TTL checks. A failed write is retried after a second.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -15,7 +15,7 @@ export class Saver {
   readonly #write: () => void;
   readonly #log: NodeLogger;
   #next: Promise<void> | undefined;
-  /** A one-second timer that starts after each write. While it runs, {@link soon} postpones the next write. */
+  /** A one-second timer that starts after each write. {@link soon} does not write until this timer has fired. */
   #rest: NodeJS.Timeout | undefined;
   #isDirty = false;
   #isClosed = false;

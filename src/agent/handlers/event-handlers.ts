@@ -91,7 +91,7 @@ class ScriptHandlers implements EventHandlers {
   #drop(event: AgentEvent): void {
     this.#dropped += 1;
     this.#options.metrics.count('agent.invoke.dropped');
-    // Log only the first dropped event. The total number of dropped events is logged once the queue is empty.
+    // Log only the first dropped event. Later, when the queue is empty, another log line gives the total.
     if (this.#dropped > 1) return;
     const waiting = this.#events.length;
     const text = eventText(event);
@@ -183,7 +183,7 @@ class ScriptHandlers implements EventHandlers {
   }
 }
 
-/** Explains why a script that exists could not be run. The shell says only "not found". */
+/** Returns a hint about a broken `#!` line. The shell reports such a script as "not found", although it exists. */
 function hint(script: string, failure: string): string {
   const [path = ''] = /^[\w./-]+/.exec(script) ?? [];
   const fault = failure === 'exit status 127' ? scriptFault(path) : undefined;

@@ -7,7 +7,7 @@ export interface HandlerLimits {
   readonly handlerOutputBytesMax: number;
   /** The run time after which a script is logged as slow, as in Serf. */
   readonly handlerSlowMs: number;
-  /** The time that a script gets to exit after SIGTERM, before it is sent SIGKILL. */
+  /** The delay between sending SIGTERM and sending SIGKILL to a script. */
   readonly handlerKillMs: number;
   /** How long to wait after SIGKILL for output that is still in the pipe. */
   readonly handlerDrainMs: number;

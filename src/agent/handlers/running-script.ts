@@ -87,7 +87,7 @@ export class RunningScript {
       ? spawn(script, { ...options, shell: true })
       : spawn('/bin/sh', ['-c', outerScript, script], options);
     child.once('error', (error) => this.#end(error.message));
-    // Without a pid, the spawn has failed and the pipes may not exist. The `error` event will report the failure.
+    // A missing pid means that the spawn failed. The pipes might not exist, and the `error` event reports the failure.
     if (child.pid === undefined) return;
     this.#process = child;
     for (const stream of [child.stdout, child.stderr]) {

@@ -35,7 +35,7 @@ const levels = {
   error: 'ERR',
 } as const satisfies Record<NodeLevel, LogLevel>;
 
-/** The indent of log lines on the console. As in Serf, it sets them apart from the `==>` status messages. */
+/** The indent of log lines on the console. As in Serf, only the `==>` status messages start in the first column. */
 const indent = '    ';
 
 class RunningLog implements AgentLog {

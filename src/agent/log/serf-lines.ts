@@ -8,7 +8,7 @@ import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { MemberEvent } from '../../streams/member-events.ts';
 
-/** Logs the members that are alive, and then each change. Stops at shutdown, or when the caller unsubscribes. */
+/** Logs the alive members first. Then logs each membership change, until shutdown or until the caller unsubscribes. */
 export function logMembers(
   node: Pick<FolkmootNode, 'members' | 'member$' | 'suspicion$'>,
   logger: NodeLogger,

@@ -17,7 +17,7 @@ export interface MetricAddress {
 export interface MetricConnection {
   /** Sends lines without blocking. Drops them if too much data is still unsent. */
   send(lines: readonly string[]): void;
-  /** Closes the connection. Before that, waits at most `closeMs` until all lines are sent. Never rejects. */
+  /** Waits at most `closeMs` for all lines to be sent, and then closes the connection. Never rejects. */
   close(): Promise<void>;
 }
 
@@ -33,7 +33,7 @@ export const openStatsd: OpenConnection = async ({ host, port }, failed) => {
   const socket = createSocket(family === 6 ? 'udp6' : 'udp4').unref();
   socket.connect(port, address);
   await once(socket, 'connect');
-  // If nothing listens at the port, an error arrives after a packet has been sent.
+  // A UDP `connect` succeeds even if no server listens. The socket reports an error only after it has sent a packet.
   socket.on('error', failed);
   let sending = 0;
   let drained = (): void => undefined;

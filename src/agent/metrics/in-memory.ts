@@ -61,7 +61,7 @@ export class InMemory {
 
   #current(now: number): Interval {
     const latest = this.#intervals.at(-1);
-    // Use the latest interval until it ends. This also applies if the system clock was set back.
+    // Use the latest interval until it ends, even if the system clock was set back to before the interval's start.
     if (latest !== undefined && now < latest.startedAt + metricTimes.intervalMs) return latest;
     const startedAt = now - (now % metricTimes.intervalMs);
     const values = { count: new Map(), sample: new Map(), gauge: new Map() };
@@ -109,7 +109,7 @@ function aggregateText(one: Aggregate): string {
 
 function deviationOf({ count, sum, sumOfSquares }: Aggregate): number {
   if (count < 2) return 0;
-  // If all samples are equal, rounding errors may make the difference slightly negative.
+  // If all samples are equal, rounding errors can make the subtraction below slightly negative.
   const spread = Math.max(0, count * sumOfSquares - sum * sum);
   return Math.sqrt(spread / (count * (count - 1)));
 }

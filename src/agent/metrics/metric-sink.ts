@@ -29,7 +29,7 @@ export class MetricSink {
 
   /** Queues a line without blocking. Drops the line if the queue is full. */
   push(line: string): void {
-    // Also drop lines while the server is unreachable. They would be outdated when the server returns.
+    // Also drop lines while the server is unreachable. The lines would be outdated after the reconnect.
     if (this.#retry !== undefined || this.#lines.length >= metricLimits.linesWaitingMax) return;
     this.#lines.push(line);
   }

@@ -1,7 +1,7 @@
 /**
- * Registers services directly in Consul's catalog, without a Consul agent. The services belong to a Folkmoot node that
- * is a member of Consul's gossip pool. They count as healthy while that node is alive. All reading is delegated to
- * {@link ConsulBackend}.
+ * Registers services directly in Consul's catalog, without a Consul agent. The services belong to a Folkmoot node,
+ * which is a member of Consul's gossip pool. The services count as healthy while that node is alive. This backend uses
+ * {@link ConsulBackend} to read services.
  */
 
 import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
@@ -32,7 +32,7 @@ export interface CatalogOwner {
   isAlive(this: void): boolean;
 }
 
-/** Maximum time that a write waits for the member to appear in the catalog. A write that times out is retried. */
+/** Timeout for the member to appear in the catalog. A write fails after this timeout, and is retried later. */
 const arrivalMs = 3_000;
 
 export class CatalogBackend implements Backend {
@@ -83,7 +83,7 @@ export class CatalogBackend implements Backend {
     await this.#write('deregister', { ServiceID: plainServiceId(entry) }, signal);
   }
 
-  /** These services have no lease to renew. So this method only tests whether Consul answers. */
+  /** Only tests whether Consul answers. Services in the catalog have no lease, so there is nothing to renew. */
   renew(_entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
     return this.#reader.renew([], signal);
   }

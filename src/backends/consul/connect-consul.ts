@@ -23,9 +23,9 @@ export interface ConsulOptions extends ServerRegistryOptions {
   /** An ACL token. It needs `service:write` to register services, and `service:read` and `node:read` to read them. */
   readonly token?: string;
   /**
-   * A Folkmoot node that owns the services instead of the Consul agent. The node must be created with the `consul`
-   * option. The services then have no TTL, and live as long as the node does. The registry closes when the node leaves.
-   * The registry's `name` defaults to the node's name. Default: none.
+   * A Folkmoot node that replaces the Consul agent as the owner of the services. The node must be created with the
+   * `consul` option. The services then have no TTL, and live as long as the node does. The registry closes when the
+   * node leaves. The registry's `name` defaults to the node's name. Default: none.
    */
   readonly node?: FolkmootNode;
   /**
@@ -34,8 +34,8 @@ export interface ConsulOptions extends ServerRegistryOptions {
    */
   readonly datacenter?: string;
   /**
-   * The maximum number of connections for watching services. Up to this number of services, each service gets its own
-   * connection. With more services, all services share the connections. Default 8.
+   * The maximum number of connections for watching services. If there are enough connections, each service gets its own
+   * connection. Otherwise all services share the connections. Default 8.
    */
   readonly connectionsMax?: number;
 }

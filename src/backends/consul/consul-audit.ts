@@ -21,8 +21,8 @@ export interface Found {
 
 /**
  * Returns the Consul ids of leftover services. A leftover service is still in Consul, but this registry does not offer
- * it. Only services from two writers are considered: this registry, and any registry with the same name that started
- * before the time `ownedSince`.
+ * it. The service's writer must be this registry, or an earlier registry with the same name. An earlier registry counts
+ * only if it started before the time `ownedSince`.
  */
 export function straysOf(
   { services }: Found,
@@ -57,7 +57,7 @@ export function wrongEntries(
   });
 }
 
-/** Returns the start time of the registry that wrote this service, or 0 if the writer's name is not `node`. */
+/** Returns the start time of the registry that wrote this service. Returns 0 unless that registry is named `node`. */
 function epochOf({ Meta }: Service, node: string): number {
   const { own } = readMeta(Meta ?? {});
   return own.get('node') === node ? Number(own.get('epoch')) : 0;

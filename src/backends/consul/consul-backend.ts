@@ -84,7 +84,7 @@ export class ConsulBackend implements Backend {
     const before = this.#registered.get(id);
     const isSame = before !== undefined && isSameButForResults(before, registration);
     if (!isSame || !(await this.#report(registration, before, signal))) {
-      // Clear the cached registration first. After a failed request, it is unknown which registration the agent has.
+      // Clear the cached registration first. If the request fails, the agent might have the old or the new version.
       this.#registered.delete(id);
       const query = { 'replace-existing-checks': 'true' };
       const path = ['agent', 'service', 'register'];
@@ -123,8 +123,8 @@ export class ConsulBackend implements Backend {
   /** Compares `wanted` with the services in the local Consul agent. That agent itself keeps the catalog up to date. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    // To shrink the response, ask only for ids that contain the last word of the registry's name. That word needs no
-    // escaping. The filter may also match the ids of other registries. The comparison below ignores those ids.
+    // Filter the ids to shrink the response. The filter uses only the end of the registry's name, because that part
+    // needs no escaping. Ids of other registries can match too, but the comparison below ignores those ids.
     const part = /[\w-]+$/.exec(wanted.node)?.[0];
     const read = async (list: string, field: string): Promise<unknown> => {
       const query = { filter: part && `"${part}/" in ${field}` };

@@ -242,8 +242,8 @@ function modeOf(checks: readonly ConsulCheck[]): ServiceMode {
 }
 
 /**
- * Gives each check a unique name, because Consul allows duplicate names. `ownId` is the service's id in Consul if
- * Folkmoot registered the service, and `undefined` otherwise.
+ * Gives each check a unique name. Consul allows duplicate names, but Folkmoot does not. `ownId` is the service's id in
+ * Consul if Folkmoot registered the service, and `undefined` otherwise.
  */
 function named(
   checks: readonly ConsulCheck[],

@@ -10,10 +10,10 @@ import { pacedMs } from './blocking-query.ts';
 import { waitMs } from './catalog-queries.ts';
 import type { CatalogQueries, CatalogQueryOptions } from './catalog-queries.ts';
 
-/** The pause between two reads while all services are being read again, one by one. */
+/** The pause between two services during a full refresh. A full refresh reads all watched services one by one. */
 const turnMs = 20;
 
-/** Maximum length of the list of names in a filter, because the filter is part of a URL. */
+/** Maximum length of the list of names in a filter. The filter is part of a URL, and servers reject long URLs. */
 const filterLengthMax = 2_000;
 
 export interface SharedWatchOptions extends Pick<CatalogQueryOptions, 'pause'> {
@@ -100,8 +100,8 @@ export class SharedWatch {
 
   #run(): void {
     const { readsMax, failed } = this.#options;
-    // Read no service until the query for health checks has answered once. Otherwise a check could change unnoticed
-    // between the read and that first answer.
+    // Wait for the first response to the health check query before reading any service. Otherwise a check could change
+    // unnoticed between the reading of a service and that response.
     if (this.#fingerprints === undefined) return;
     for (const name of this.#due) {
       if (this.#reading.size >= readsMax) break;

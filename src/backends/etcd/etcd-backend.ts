@@ -23,7 +23,7 @@ export interface EtcdBackendOptions extends EtcdReaderOptions {
 
 /** What this registry has written, or tried to write, to etcd for one service. */
 interface Written {
-  /** The service's etcd key. After a rename, the set also holds the old keys until they are deleted. */
+  /** The service's etcd keys. Normally there is one key. After a rename, the old keys stay until they are deleted. */
   readonly keys: ReadonlySet<string>;
   readonly lease: string;
 }

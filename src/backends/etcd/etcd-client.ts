@@ -202,8 +202,8 @@ function isServed(answer: Answer): boolean {
 }
 
 /**
- * Matches the errors that mean the client must log in again: users or roles have changed, or access control was turned
- * on. The wording depends on etcd's version.
+ * Matches the errors after which the client must log in again. etcd sends these errors after a change to users or
+ * roles, or after access control was turned on. The wording depends on etcd's version.
  */
 const outdatedLogin = /revision in header is old|revision of auth store is old|user name is empty/;
 

@@ -22,7 +22,7 @@ export interface EtcdPrefixes {
   readonly grpc: string;
 }
 
-/** The marker in the gRPC endpoints that Folkmoot writes. Folkmoot skips marked endpoints when it reads services. */
+/** The marker on the gRPC endpoints that Folkmoot writes. Folkmoot skips them, since they duplicate full records. */
 const mark = 'folkmoot';
 
 export function serviceKey(
@@ -45,8 +45,8 @@ export function serviceValue(entry: Entry): string {
 }
 
 /**
- * Returns the etcd value that lists an instance for gRPC clients. Returns `undefined` if the instance must not get
- * requests. Such an instance must not be listed, because gRPC clients use every listed instance, healthy or not.
+ * Returns the etcd value that lists an instance for gRPC clients. Those clients use every listed instance, healthy or
+ * not. So this function returns `undefined` for an instance that must not get requests.
  */
 export function endpointValue({ record }: Entry): string | undefined {
   if (!isOffered(record)) return undefined;

@@ -15,8 +15,8 @@ import type { EtcdPrefixes } from './etcd-layout.ts';
 const pageKeysMax = 500;
 
 /**
- * Maximum number of etcd watches, each of which needs its own connection. Above this limit, the reader uses just two
- * wide-range watches: one for service records, and one for gRPC endpoints.
+ * Maximum number of etcd watches. Each watch needs its own connection. If more watches would be needed, the reader uses
+ * just two watches with wide key ranges: one for service records, and one for gRPC endpoints.
  */
 const watchesMax = 8;
 

@@ -1,6 +1,6 @@
 /**
- * Registers services through an agent's RPC port. The agent may outlive this process, so each service gets a TTL check
- * that this process renews. The agent deregisters the service when that check expires.
+ * Registers services through an agent's RPC port. The agent might keep running after this process dies. So each service
+ * gets a TTL check that this process renews. The agent deregisters the service when that check expires.
  */
 
 import { FolkmootError } from '../../model/error.ts';
@@ -51,7 +51,7 @@ export class AgentOffers implements CopyTarget {
     const id = input.id ?? input.service;
     if (orphan === undefined) await this.#put(id, input);
     else {
-      // Replace one copy at a time. Each replacement briefly needs room on the agent for one extra service.
+      // Replace one orphan at a time. During a replacement, the agent briefly holds both the old and the new copy.
       const replaced = this.#replaced.then(() => this.#replace(orphan, id, input));
       this.#replaced = replaced.catch(() => undefined);
       await replaced;
@@ -80,7 +80,7 @@ export class AgentOffers implements CopyTarget {
       await this.#put(id, input);
     } catch (error) {
       if (!isRefused(error) || !error.message.includes('The limit ')) throw error;
-      // The agent has no room for both copies of the service, so deregister the old copy first.
+      // The agent has no room for an extra service. Deregister the old copy (`orphan`), then register the new copy.
       await this.#deregister(orphan);
       return this.#put(id, input);
     }
