@@ -70,7 +70,8 @@ export class OwnEntries {
       return { ok: true, value: { kind: 'put-services', version: own.version, complete: true } };
     } catch (error) {
       if (!FolkmootError.is(error)) throw error;
-      // The server refused the write. If the service is new, forget it. Otherwise the caller restores the old record.
+      // The server refused the write. If the service is new, forget the service.
+      // If the service already existed, the caller restores the old record.
       if (before === null) this.#forget(own);
       return { ok: false, error: error.toRecord() };
     }
@@ -258,7 +259,7 @@ export class OwnEntries {
     await this.#removeFormer(record, signal);
   }
 
-  /** Deletes an earlier process's entry for the same service, address and port, to avoid a duplicate instance. */
+  /** Prevents a duplicate instance: deletes entries that earlier processes wrote for this service, address and port. */
   async #removeFormer(record: ServiceRecord, signal: AbortSignal): Promise<void> {
     const { service, address, port, id } = record;
     // Delete nothing if the service has no port. Without a port, the service name and the address could also match the
@@ -272,8 +273,8 @@ export class OwnEntries {
   }
 
   /**
-   * Deletes each entry that matches `isLeft` and was written by an earlier process. Errors are only logged, because the
-   * entries expire with their leases anyway.
+   * Deletes each entry that matches `isLeft` and was written by an earlier process. Logs errors instead of throwing
+   * them, because the entries expire with their leases anyway.
    */
   async #removeLeft(isLeft: (entry: Entry) => boolean, signal: AbortSignal): Promise<void> {
     const { backend, view, log } = this.#options;

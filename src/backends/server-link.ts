@@ -21,7 +21,7 @@ import type { ServerView } from './server-view.ts';
 const reconnectMsMin = 100;
 const reconnectMsMax = 10_000;
 
-/** Minimum interval between lease renewals, even if entries on the server have very short TTLs. */
+/** Minimum interval between lease renewals. A very short TTL on the server cannot reduce the interval further. */
 const paceMsMin = 333;
 
 /** The time that a connection must last before the reconnect back-off is reset. */
@@ -145,15 +145,15 @@ export class ServerLink {
   }
 
   /**
-   * The interval between lease renewals. Renewals also serve as heartbeats, and this registry must notice a paused
-   * server before any lease expires. So the interval is shorter if any entry on the server has a short TTL.
+   * The interval between lease renewals. A late answer to a renewal shows that the server is paused. This registry must
+   * notice such a pause before any lease expires. So a short TTL on any entry shortens the interval.
    */
   get #paceMs(): number {
     const { backend, view } = this.#options;
     return Math.min(backend.renewMs, Math.max(paceMsMin, view.shortestTtlMs / 3));
   }
 
-  /** Renews the lease periodically. Renewals do not wait for writes, so a slow write cannot let the lease expire. */
+  /** Renews the lease periodically. Renewals do not wait for writes, so the lease survives a slow write. */
   async #renew(own: OwnEntries, signal: AbortSignal): Promise<never> {
     const { view, pause } = this.#options;
     await pause(this.#paceMs, signal);

@@ -22,9 +22,9 @@ export interface ServerRegistryOptions extends Pick<
   'zone' | 'limits' | 'minHealthy'
 > {
   /**
-   * The name of this process. Its service instances show this name as `node`. It must be unique among running
-   * processes. A process that restarts with the same name replaces its earlier services. Default: the host name and a
-   * random suffix.
+   * The name of this process. The name must be unique among running processes. The process's service instances show the
+   * name in their field `node`. A process that restarts with the same name replaces its earlier services. Default: the
+   * host name and a random suffix.
    */
   readonly name?: string;
   /** The address at which other machines reach this machine. Default: detected from the connection to the server. */
@@ -113,8 +113,8 @@ function parseAddress(address: unknown): string {
 }
 
 /**
- * Returns each service name in two forms: URL-encoded and unchanged. Both are needed, because Folkmoot encodes names in
- * keys and paths, but other software may not.
+ * Returns each service name in two forms: URL-encoded and unchanged. Folkmoot encodes names in keys and paths, but
+ * other software might store them unchanged.
  */
 export function pathNamesOf(services: readonly string[]): readonly string[] {
   return [...new Set(services.flatMap((name) => [encodeURIComponent(name), name]))];

@@ -148,7 +148,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return entries;
   }
 
-  /** Returns each entry that matches `isFormer` and was written by a process that started before this process. */
+  /** Returns the entries that match `isFormer`. Considers only entries from processes older than this process. */
   leftBy(isFormer: (entry: Entry) => boolean): readonly Stored[] {
     const { epoch } = this.#options;
     return [...this.#store.all].filter(
@@ -210,9 +210,9 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   }
 
   /**
-   * Returns a node's entries, keyed by service id. A failover between Consul agents can leave two entries for one
-   * service. In that case, the newer entry wins. An entry from other software never replaces another entry. If the
-   * service id is already in use, such an entry is listed under the key that it has on the server.
+   * Returns a node's entries, keyed by service id. Two entries can have the same id, for example after a failover
+   * between Consul agents. If Folkmoot wrote both entries, only the newer entry is listed. If other software wrote an
+   * entry and its id is taken, that entry is listed under its key on the server.
    */
   #listed(node: string): ReadonlyMap<string, Stored> {
     const { self, epoch } = this.#options;
@@ -235,7 +235,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return listed;
   }
 
-  /** Returns a copy of the service with a different id. The new id is the entry's server key. The copy is cached. */
+  /** Returns a cached copy of the service. The copy's id is the key under which the server stores the entry. */
   #renamed({ key, known }: Stored): KnownService {
     const renamed = this.#byKey.get(known) ?? {
       ...known,

@@ -14,7 +14,7 @@ const lanes = 2;
 /** The size of a digest in bytes. A digest has one hash for each bucket. */
 export const digestBytes = bucketCount * lanes * laneBytes;
 
-/** The hash of a member's name. It is stored so that it is computed only once. */
+/** The cached hash of a member's name. */
 export interface OwnerKey {
   readonly bucket: number;
   readonly low: number;
@@ -42,7 +42,7 @@ export class BucketDigest {
   readonly #words = new Uint32Array(bucketCount * lanes);
   #bytes: Uint8Array | undefined;
 
-  /** XORs a member's version into the digest. A second call removes it again. Version 0 has no effect. */
+  /** XORs a member's version into the digest. A second identical call undoes the first. Version 0 has no effect. */
   toggle({ bucket, low, high }: OwnerKey, known: CatalogueVersion): void {
     if (known.version === 0) return;
     this.#bytes = undefined;

@@ -9,19 +9,19 @@ import { countOf, OwnerLog } from './owner-log.ts';
 import type { OwnChange } from './owner-log.ts';
 import type { CatalogueLimits, CatalogueStart, NarrowLimits } from './settings.ts';
 
-/** The delay before this node fetches a refused update again. This node refuses an update that is too large. */
+/** How long this node waits before it retries the fetch of an update that it refused as too large. */
 const refusedRetryMs = 60_000;
 
 /**
- * Maximum difference (100 years) between the epoch that a peer reports for a member and the epoch that the member
- * itself announced. An epoch is a process start time. Without this limit, one hostile packet could raise an epoch to
- * the maximum.
+ * Maximum amount (100 years) by which a member's epoch, as reported by a peer, can exceed the epoch that the member
+ * itself announced. An epoch is the start time of a process. Without this limit, one hostile packet could raise an
+ * epoch to `epochMax`.
  */
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
 /**
- * Maximum number of records per member that this node may skip because of local size limits. A member has one record
- * for each service, and one more record for the member's own health.
+ * Maximum number of one member's records that this node skips because of local size limits. A member has one record for
+ * each service. The `+ 1` is for the record of the member's own health.
  */
 const leftOutMax = catalogueBounds.servicesMax + 1;
 
@@ -136,8 +136,8 @@ export class Catalogue {
   }
 
   /**
-   * Removes the services of a member that has left the cluster or the catalogue. Peers need not be told, because each
-   * peer sees the departure in its own member list.
+   * Removes a member's services. Called when the member leaves the cluster or stops taking part in the catalogue. This
+   * node does not tell its peers, because each peer sees the change in its own member list.
    * @returns whether any version of the member's services was known
    */
   drop(owner: string): boolean {
@@ -248,8 +248,8 @@ export class Catalogue {
   }
 
   /**
-   * Returns the members whose services should be fetched again. A member qualifies if this node skipped some of the
-   * member's services because of a limit, and the limits allow more services again.
+   * Returns the members whose services should be fetched again. This node skipped some of their services because of a
+   * limit, and has room for more services now.
    */
   refillable(): readonly OwnerHead[] {
     const { servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } = this.limits;

@@ -15,7 +15,7 @@ export const narrowDefaults: NarrowLimits = {
   nodeBytesMax: 64 * 1024,
 };
 
-/** Tracks the number and size of a member's narrow services: those that releases before 0.3.0 can read. */
+/** Counts a member's narrow services and their bytes. A service is narrow if releases before 0.3.0 can read it. */
 export class NarrowPart {
   #services = 0;
   #bytes = 0;

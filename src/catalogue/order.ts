@@ -9,8 +9,8 @@ export type CatalogueVersion = Pick<OwnerHead, 'epoch' | 'version'>;
 export const noVersion: CatalogueVersion = { epoch: 0, version: 0 };
 
 /**
- * Maximum accepted epoch (the id of one run of a node). Epochs are milliseconds since 1970, so this limit is about
- * 140,000 years away. It leaves room to increment an epoch without losing precision.
+ * Maximum accepted epoch (the id of one run of a node). An epoch is a time in milliseconds since 1970, and this limit
+ * is about 140,000 years in the future. An epoch at the limit can still be incremented without losing precision.
  */
 export const epochMax = 2 ** 52;
 
@@ -18,8 +18,8 @@ export const epochMax = 2 ** 52;
 export const versionMax = 2 ** 52;
 
 /**
- * How far the node raises its version after a crash of the gossip thread. The crashed thread may have sent new versions
- * to peers without telling the main thread. Raising the version prevents reuse of those version numbers.
+ * The amount that the node adds to its version after the gossip thread crashes. That thread may have sent new versions
+ * to peers without telling the main thread. The node must not reuse those version numbers.
  */
 export const resumeVersionSkip = 2 ** 20;
 

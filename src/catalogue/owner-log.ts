@@ -44,7 +44,7 @@ export interface ChangeContext {
   readonly narrow?: NarrowLimits | undefined;
 }
 
-/** Maximum number of entries in a delta. The `- 1` leaves room for the dummy entry in `catalogue-wide.ts`. */
+/** Maximum number of entries in a delta. The `- 1` leaves room for the entry `notice` that `catalogue-wide.ts` adds. */
 const deltaEntriesMax = catalogueBounds.servicesMax + catalogueBounds.tombstonesMax - 1;
 
 /** A map that all empty logs share, to save memory: most members offer no services. The map is never modified. */
@@ -56,7 +56,7 @@ export class OwnerLog {
   /** The epoch (run id) that the member itself last announced in its tags. */
   announced: number;
   #head: OwnerHead;
-  /** The log may lack deletions up to this version. So a peer that is behind this version gets the complete state. */
+  /** The version up to which the log might lack deletions. A peer with a lower version gets the complete state. */
   #floor = 0;
   /** The entries, sorted by version. A changed entry moves to the end. */
   #entries = noEntries;
@@ -65,7 +65,7 @@ export class OwnerLog {
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
-  /** The log may lack services up to this version, because the log was restored after the gossip thread crashed. */
+  /** The version up to which the log might lack services. Set when the log is restored after a gossip thread crash. */
   #incompleteUpTo = 0;
 
   constructor(owner: string, epoch: number) {
@@ -162,7 +162,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** Returns the number of services that stay left out (not stored) because the delta does not replace them. */
+  /** Returns how many of the services that are left out (not stored) would still be left out after the delta. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -203,7 +203,7 @@ export class OwnerLog {
     this.#head = { owner, epoch, version: to };
   }
 
-  /** Empties the log, because the member has started a new run (epoch). */
+  /** Empties the log, and sets its version to 0 in the given epoch (run id). */
   reset(epoch: number): void {
     this.#clear();
     this.#floor = 0;
@@ -230,8 +230,8 @@ export class OwnerLog {
   }
 
   /**
-   * Starts a new epoch (run id) with the current services. Peers are then sent the complete state. The version does not
-   * restart at 0, because an earlier process may have used the same epoch with low versions.
+   * Starts a new epoch (run id) with the current services. Afterwards, peers get the complete state. The version does
+   * not restart at 0, because an earlier process might have used the low version numbers in the same epoch.
    */
   renew(epoch: number, now: number): void {
     const kept = [...this.#entries.values()].filter(({ body }) => body !== null);
@@ -245,7 +245,7 @@ export class OwnerLog {
     this.#head = { owner: this.owner, epoch, version };
   }
 
-  /** Jumps to a higher version that no peer knows yet. Peers are then sent the complete state, not a delta. */
+  /** Jumps to a higher version that no peer knows yet. After the jump, peers get the complete state, not a delta. */
   skipTo(version: number): void {
     const { owner, epoch } = this.#head;
     this.#head = { owner, epoch, version };
@@ -268,7 +268,7 @@ export class OwnerLog {
     }
   }
 
-  /** Appends a change to this node's own services, and gives the change the next version number. */
+  /** Appends an entry to the log of this node's own services, and gives the entry the next version number. */
   #append(entry: Omit<KeptEntry, 'version'>): void {
     const { owner, epoch, version: last } = this.#head;
     const version = Math.max(last, entry.isWide === true ? wideVersion : 0) + 1;

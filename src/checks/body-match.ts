@@ -6,8 +6,9 @@ import { expressionSize } from '../wire/expression-size.ts';
 import { compileRe2 } from '../wire/re2.ts';
 
 /**
- * Maximum size of a compiled regular expression, in RE2 instructions. The gossip thread is blocked while it searches a
- * body. At this size, a search of the largest allowed body typically takes 30 ms, and under a second at worst.
+ * Maximum size of a compiled regular expression, in RE2 instructions. A search of a response body blocks the gossip
+ * thread. With an expression of this size, searching the largest allowed body typically takes 30 ms. The worst case
+ * takes less than a second.
  */
 export const matchProgramMax = 500;
 

@@ -21,7 +21,7 @@ import { checksRunningMax, Semaphore } from './semaphore.ts';
 
 /**
  * Maximum number of quick retries for a check that has never passed. A quick retry does not wait for the check's
- * interval. This number of retries takes about two minutes.
+ * interval. A check that keeps failing reaches this limit after about two minutes.
  */
 export const checkStartRunsMax = 480;
 
@@ -61,7 +61,7 @@ export class CheckHost {
   readonly #options: CheckHostOptions;
   readonly #slots = new Semaphore(checksRunningMax);
   readonly #scriptSlots = new Semaphore(checksRunningMax);
-  /** Checks on the main thread have their own concurrency limit, so that they cannot delay other checks. */
+  /** The concurrency limit for checks on the main thread. A separate limit keeps them from delaying other checks. */
   readonly #mainSlots = new Semaphore(checksRunningMax);
   readonly #mainRuns: MainRuns;
   readonly #beat: BeatWatch;

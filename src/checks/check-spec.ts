@@ -21,7 +21,7 @@ export interface CheckTiming {
   readonly fallToWarning?: number;
   /** The status until the first run has ended. The first result applies at once, regardless of `rise` and `fall`. */
   readonly initialStatus: CheckStatus;
-  /** Deregister the service once this check has been critical for this long. If `undefined`, never deregister. */
+  /** How long this check can stay critical before the service is deregistered. `undefined` means no limit. */
   readonly deregisterCriticalAfterMs: number | undefined;
 }
 
@@ -99,7 +99,7 @@ export interface CheckSpec extends CheckTiming {
 /** The initial status and output of a check, used until its first result. Overrides `initialStatus`. */
 export interface CheckStart {
   readonly name: string;
-  /** Without `status`, the new check takes over the status and output of the existing check with the same name. */
+  /** The initial status. If omitted, the status and the output come from the existing check with the same name. */
   readonly status?: CheckStatus;
   readonly output?: string;
   /** The time within which a TTL check must receive its first status report. Defaults to the whole TTL. */
@@ -115,7 +115,7 @@ export interface RegistrationSpec {
   readonly checks: readonly CheckSpec[];
   /** Maximum size of the encoded service record. The record must fit for every possible status of its checks. */
   readonly recordBytesMax?: number;
-  /** The last known statuses of the checks. After a restart of the worker thread, the checks start with these. */
+  /** The last known statuses of the checks. They become the initial statuses after the worker thread restarts. */
   readonly resumed?: readonly CheckSummary[];
   /** The checks to restart even if their definition is unchanged, for example to reset a TTL timer. */
   readonly starts?: readonly CheckStart[];

@@ -37,7 +37,7 @@ export function readHealthResponse(body: Uint8Array): ServingStatus | undefined 
   return status === undefined ? undefined : (servingStatuses[status] ?? 'UNKNOWN');
 }
 
-/** Returns the protobuf field 1 (`status`), and skips all others. If the field is repeated, the last value wins. */
+/** Returns the protobuf field 1 (`status`), and skips all others. If the field occurs again, the last value wins. */
 function readStatus(cursor: Cursor): number | undefined {
   let status = 0;
   while (!cursor.isAtEnd) {

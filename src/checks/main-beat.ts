@@ -34,7 +34,7 @@ export class BeatWriter {
   }
 }
 
-/** Writes heartbeats on a timer until it is stopped. The timer does not keep the process alive. */
+/** Writes heartbeats on a timer until `stop` is called. The timer does not keep the process alive. */
 export class MainBeat extends BeatWriter {
   readonly #timer: NodeJS.Timeout;
 

@@ -52,7 +52,7 @@ export class Registered {
     for (const check of this.#checks.values()) check.start();
   }
 
-  /** Stops all checks that are not shared with `other`. Resolves when the runs of the stopped checks have ended. */
+  /** Stops the checks, except those that `other` also uses. Resolves when the runs of the stopped checks have ended. */
   async stop(other?: Registered): Promise<void> {
     const own = [...this.#checks.values()].filter(
       (check) => other?.check(check.spec.name) !== check,

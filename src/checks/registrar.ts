@@ -3,8 +3,8 @@
  * thread, so a blocked main thread neither delays checks nor hides their results. A result is written to the service
  * catalogue only if the status changes.
  *
- * Checks have no thread of their own, because they mostly wait and a thread costs 10 to 17 MB. Reconsider this if
- * checks measurably delay the replies to gossip probes.
+ * Checks have no thread of their own, because they mostly wait and a thread costs 10 to 17 MB. Consider a separate
+ * thread if checks measurably delay the replies to gossip probes.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -71,7 +71,7 @@ export class Registrar {
   readonly #order = new InOrder();
   /** The worst status among the node's own checks. It is published in the record of each service on this node. */
   #nodeHealth: CheckStatus = 'passing';
-  /** Stopped checks whose last run has not ended yet, such as scripts that are being killed. */
+  /** Promises for stopped checks whose last run has not ended yet. For example, a script is still being killed. */
   readonly #ending = new Set<Promise<void>>();
   #isClosed = false;
 
@@ -120,7 +120,7 @@ export class Registrar {
     return registered === undefined ? null : encodeCheckOutputs(registered.outputs);
   }
 
-  /** Stops all checks, and resolves when their scripts have ended or were killed. Services stay registered. */
+  /** Stops all checks. Resolves when all check scripts have ended or were killed. Services stay registered. */
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const registered of [...this.#registered.values(), ...this.#replaced]) {
@@ -264,8 +264,8 @@ export class Registrar {
 
   #announce(registered: Registered, awaitSpread: boolean): Promise<CommandResult> {
     const { id, isOfNode, record, recordBytesMax } = registered;
-    // Each service record includes the node's own health, which may have changed. So republish the services first, and
-    // write the node's record afterwards. The services are then up to date when the caller gets its reply.
+    // The node's health may have changed, and each service record includes that health. Republish the services before
+    // writing the node's record. The services are then up to date when the caller gets its reply.
     if (isOfNode) this.#followNodeHealth();
     const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
     let body: Bytes;

@@ -23,7 +23,7 @@ export interface RunningCheckOptions {
   readonly spec: CheckSpec;
   readonly resumed: CheckStatus | undefined;
   readonly start: CheckStart | undefined;
-  /** Maximum number of quick retries before the check first passes. A quick retry comes sooner than `intervalMs`. */
+  /** Maximum number of quick retries for a check that has never passed. Quick retries ignore `intervalMs`. */
   readonly startRuns: number;
   /** Returns the delay before the next retry of a check that has never passed. */
   readonly retryMs: () => number;

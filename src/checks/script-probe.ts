@@ -29,7 +29,7 @@ interface Exit {
   readonly killedBy: NodeJS.Signals | null;
 }
 
-/** Runs the command without a shell and without stdin. Resolves when its process group has ended or was killed. */
+/** Runs the command without a shell or stdin. Resolves when the command's process group has ended or was killed. */
 export async function runScriptProbe(
   probe: ScriptProbe,
   signal: AbortSignal,
@@ -58,8 +58,8 @@ export async function runScriptProbe(
 }
 
 /**
- * Explains why a child process could not start. Uses the child's `error` event instead of its output, because such a
- * child may have no pipes, for example if no file descriptors were left.
+ * Explains why a child process could not start. The reason comes from the child's `error` event. The child's output
+ * cannot be used, because the pipes might not exist, for example if no file descriptors were left.
  */
 async function whyNotStarted(
   child: ChildProcess,

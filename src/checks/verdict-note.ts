@@ -3,7 +3,7 @@
 import type { Note } from '../core/output.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 
-/** Maximum length of a check's output in the log. Only the first line is logged. `outputs` has the full text. */
+/** Maximum length of a check's output in the log. Only the first line is logged. `registry.outputs` has the rest. */
 export const loggedOutputLengthMax = 256;
 
 /** Identifies a check in a log entry. */
@@ -13,7 +13,7 @@ export interface Judged {
   readonly check: string;
 }
 
-/** Creates the log entry for a check's new status. `critical` stops traffic, so it is logged at the level `warn`. */
+/** Creates the log entry for a check's new status. The level is `warn` for `critical`, because traffic then stops. */
 export function verdictNote(judged: Judged, { status, output }: CheckOutcome): Note {
   const [line = ''] = output.split('\n', 1);
   return {

@@ -20,7 +20,7 @@ const waitingMax = 1_024;
 
 /**
  * How an attempt ended without a response. `refused`: there was no connection, so nothing was sent. `broken`: the
- * connection broke or the client abandoned the attempt. After `broken`, the instance may be tried again.
+ * connection broke or the client abandoned the attempt. Only `broken` allows a retry on the same instance.
  */
 export type Failure = 'refused' | 'broken';
 
@@ -78,9 +78,9 @@ export class Chooser {
   }
 
   /**
-   * Chooses the instance for a retry, and charges the retry budget. The first choice is an untried instance. The second
-   * choice is an instance whose connection broke. Such an instance may be healthy, because healthy servers also close
-   * idle connections. An instance that refused the connection is never chosen.
+   * Chooses the instance for a retry, and counts the retry against the retry budget. Prefers an untried instance.
+   * Otherwise takes an instance whose connection broke, because healthy servers also close idle connections. Never
+   * takes an instance that refused the connection.
    */
   retry(failures: readonly FailedAttempt[], key?: string): ServiceInstance | undefined {
     if (failures.length >= this.#shared.options.attemptsMax) return undefined;

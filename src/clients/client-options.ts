@@ -55,8 +55,8 @@ export interface ClientOptions extends Pick<
   /** Sends only a few requests to a new instance at first. `true` uses the default settings. Default `false`. */
   readonly slowStart?: boolean | SlowStartOptions;
   /**
-   * Sends requests to this zone, as long as enough of the zone's instances are healthy. Otherwise some requests go to
-   * other zones. In contrast, the strategy `zone-first` uses other zones only when this zone has no instance at all.
+   * Sends requests to the given zone, as long as enough of the zone's instances are healthy. Otherwise some requests go
+   * to other zones. In contrast, the strategy `zone-first` leaves a zone only if that zone has no instance at all.
    */
   readonly preferZone?: string | ZonePreferenceOptions;
   /**

@@ -29,8 +29,8 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
   }
 
   /**
-   * Starts to track a connection, even if its instance is unhealthy. The option `minHealthy` may have selected such an
-   * instance on purpose. This class tests the instance's health when the service next changes.
+   * Starts to track a connection, even if its instance is unhealthy. The option `minHealthy` can select unhealthy
+   * instances on purpose. The health of the instance is not tested until the next change of the service.
    */
   add(connection: Connection): void {
     const { service } = connection.instance;

@@ -11,7 +11,7 @@ export abstract class InFlight implements Listed {
   lastReceived = 0;
   /** How long this request has been waiting for data, in whole ticks of the `PingWatch` timer. */
   quietTicks = -1;
-  /** This request causes another ping to the instance's node only when {@link quietTicks} reaches this value. */
+  /** The value that {@link quietTicks} must reach before this request triggers another ping. */
   pingAfterTicks = 0;
   /**
    * The state that shows whether the request has stalled. It exists only while the instance's node counts as failed.
@@ -29,8 +29,8 @@ export abstract class InFlight implements Listed {
   }
 
   /**
-   * Called repeatedly while the instance's node does not answer pings. The node may only be paused, so the request must
-   * not fail: it either keeps waiting or moves to another instance.
+   * Called repeatedly while the instance's node does not answer pings. The node might just be paused, so the request
+   * must not fail. The request either keeps waiting or moves to another instance.
    */
   abstract unreachable(): void;
 

@@ -38,7 +38,7 @@ class Host {
   readonly latencies = new Latencies();
   failuresInARow = 0;
   ejectedUntil = 0;
-  /** How often the instance was ejected. The count decreases by one for each interval without an ejection. */
+  /** The number of times that the instance was ejected. Each interval without an ejection subtracts one. */
   ejections = 0;
 
   get volume(): number {

@@ -49,7 +49,7 @@ export class PingWatch {
     return this.#reachability.quietMs / ticksPerQuiet;
   }
 
-  /** Returns whether the request has received data since the last check. If so, marks the instance's node as alive. */
+  /** Returns whether the request has received data since the previous call. If so, marks the target node as alive. */
   listen(request: InFlight): boolean {
     const { received, instance } = request;
     if (received === request.lastReceived) return false;
@@ -93,7 +93,7 @@ export class PingWatch {
     if (peer.pingedAt === undefined) void this.#ping(node, peer);
   }
 
-  /** Pings a node until it answers, sends response data, or is declared failed. */
+  /** Pings a node repeatedly. Stops when the node answers a ping, sends response data, or is declared failed. */
   async #ping(node: string, peer: Peer): Promise<void> {
     const pingedAt = this.#tick;
     peer.pingedAt = pingedAt;

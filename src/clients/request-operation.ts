@@ -1,4 +1,4 @@
-/** Describes an HTTP request to a service for tracers, with the attribute names of OpenTelemetry. */
+/** Describes an HTTP request, so that tracers can record it. Uses the attribute names of OpenTelemetry. */
 
 import type { OperationInfo, Outcome } from '../system/operations.ts';
 import type { ServiceHost } from './service-host.ts';

@@ -1,6 +1,6 @@
 /**
- * An unordered set for short-lived objects, such as requests. A built-in `Set` would waste memory here: it rebuilds its
- * hash table every few requests, and the old tables keep finished requests alive until a full garbage collection.
+ * `Roster` is an unordered set for short-lived objects, such as requests. A built-in `Set` would waste memory here. A
+ * `Set` rebuilds its hash table often, and old tables keep finished requests alive until a full garbage collection.
  */
 
 export interface Listed {

@@ -7,13 +7,13 @@ import type { Registry } from '../registry/api.ts';
 export interface ServiceName {
   readonly service: string;
   /**
-   * The tag that instances must have, or `undefined` for any instance. It may contain dots, as in
-   * `v1.2.log.service.folkmoot`.
+   * The tag that instances must have, or `undefined` for any instance. The tag can contain dots: the host name
+   * `v1.2.log.service.folkmoot` has the tag `v1.2`.
    */
   readonly tag: string | undefined;
 }
 
-/** A parsed host name. `service` is the last label before the suffix. For dotted names, see {@link meaningOf}. */
+/** A parsed host name. `service` is the last label before the suffix. {@link meaningOf} finds longer service names. */
 export interface ServiceHost extends ServiceName {
   /** The host name in lower case, without a port. */
   readonly host: string;

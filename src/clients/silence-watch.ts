@@ -8,7 +8,7 @@ import type { InFlight } from './in-flight.ts';
 import { PingWatch } from './ping-watch.ts';
 import { Roster } from './roster.ts';
 
-/** Maximum interval between scans of the requests in flight. A scan looks for requests to failed nodes. */
+/** Maximum time between two scans. A scan finds the requests in flight whose target node has failed. */
 const checkMsMax = 1_000;
 
 type ByNode = ReadonlyMap<string, readonly ServiceInstance[]>;
@@ -47,8 +47,8 @@ export class SilenceWatch {
   }
 
   /**
-   * Stops watching a request. The timers keep running, so that they need not be restarted for every request. The
-   * periodic scan stops them when it finds no requests.
+   * Stops watching a request. The timers keep running, because restarting them for every request would be wasteful. The
+   * periodic scan stops the timers when no request is left.
    */
   delete(request: InFlight): void {
     if (this.#requests.delete(request)) this.#pings?.listen(request);

@@ -13,11 +13,11 @@ export interface SlowStartOptions {
   /** How long an instance counts as new, in milliseconds. Default 30,000. */
   readonly slowStartWindowMs?: number;
   /**
-   * Controls how fast a new instance's share of requests grows. Above 1, most of the growth comes early in
-   * `slowStartWindowMs`. Below 1, most of it comes late. Default 1, which is linear.
+   * Controls how fast a new instance's share of requests grows. With a value above 1, the share grows fastest at the
+   * start of `slowStartWindowMs`. With a value below 1, it grows fastest at the end. Default 1, which is linear.
    */
   readonly aggression?: number;
-  /** The minimum percentage of its normal load that a new instance gets. Default 10. */
+  /** The minimum load of a new instance, as a percentage of the instance's normal load. Default 10. */
   readonly minWeightPercent?: number;
 }
 

@@ -52,9 +52,9 @@ export class Copier {
   }
 
   /**
-   * Updates the target registry to hold the `wanted` service copies. Resolves when each write has been tried. Call
-   * again to retry failed writes. `orphans` maps endpoints to the ids of copies left by dead mirror processes. A new
-   * copy replaces the orphan that has the same endpoint.
+   * Writes the `wanted` service copies to the target registry, and removes this mirror's other copies. Resolves when
+   * each write has been tried. The next call retries failed writes. `orphans` maps each endpoint to the id of a copy
+   * that a dead mirror process left behind. A new copy replaces the orphan at the same endpoint.
    */
   async keep(
     wanted: ReadonlyMap<string, ServiceInput>,
@@ -97,7 +97,7 @@ export class Copier {
   async #writeOne(id: string): Promise<string | undefined> {
     const input = this.#wanted.get(id);
     try {
-      // If a deregistration has started, finish it first, even if the service is wanted again by now.
+      // Always finish a deregistration that has started. If the service is wanted again, register it afterwards.
       if (input === undefined || this.#kept.get(id)?.pending === null) await this.#deregister(id);
       if (input !== undefined) await this.#put(id, input);
       return undefined;

@@ -10,7 +10,7 @@ import { AgentOffers } from './agent-offers.ts';
 import { holdMissing } from './hold-missing.ts';
 import type { Side } from './side.ts';
 
-/** Maximum time to keep listing missing instances while a restarted agent learns the cluster's services again. */
+/** Maximum time that the old instances stay listed after the agent restarts. The agent needs time to relearn them. */
 const holdMs = 15_000;
 
 /** Opens a gossip cluster for mirroring or comparison. `connect` must return a client that reconnects automatically. */

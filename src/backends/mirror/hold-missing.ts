@@ -1,6 +1,6 @@
 /**
- * Keeps instances listed for a while after an agent restarts. Otherwise they would be missing until the new agent
- * process has learned the cluster's services.
+ * Keeps the known instances listed for a while after an agent restarts. Otherwise the instances would be missing until
+ * the new agent process has learned the cluster's services.
  */
 
 import { Observable } from 'rxjs';

@@ -11,7 +11,7 @@ export interface LastingDifference extends Difference {
 export interface Judgement {
   /** The differences that have lasted for at least `settleMs`. */
   readonly lasting: readonly LastingDifference[];
-  /** The earliest time at which another difference reaches the age `settleMs`; `undefined` if all have that age. */
+  /** The next time that a recent difference will have lasted for `settleMs`, or `undefined` if none is recent. */
   readonly nextAt: number | undefined;
 }
 
@@ -32,7 +32,7 @@ export class Ledger {
     const since = new Map<string, number>();
     const all = differences.map((difference) => {
       const key = endpointKey(difference);
-      // If the clock was set back, the age must not become negative.
+      // The clock may have been set back. Limit the start time to `now`, so that the age is never negative.
       const first = Math.min(this.#since.get(key) ?? now, now);
       since.set(key, first);
       return { ...difference, since: first };

@@ -14,8 +14,8 @@ export interface OfferedCopy {
 export interface CopyTarget extends AsyncDisposable {
   /**
    * Registers a copy of a service. The copy's id must be unique in the whole registry. `orphan` is the id of an older
-   * copy that a dead mirror process left behind. If the registry limits the number of services, the older copy is
-   * removed to make room.
+   * copy that a dead mirror process left behind. Some registries limit the number of services. In such a registry, the
+   * new copy replaces the older copy.
    */
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
 }

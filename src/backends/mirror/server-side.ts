@@ -28,7 +28,7 @@ const widest = Object.fromEntries(
 
 export type ConnectServer = (options: ServerRegistryOptions) => Promise<Registry>;
 
-/** Opens a server (such as Consul) for mirroring or comparison. Watches all services unless `services` is given. */
+/** Connects to a server, such as Consul, for mirroring or comparison. By default, watches all services. */
 export async function serverSide(
   connect: ConnectServer,
   services?: readonly string[],
@@ -45,8 +45,8 @@ export async function serverSide(
       map(read),
     ),
     offers: async (name, ttlMs) => {
-      // This registry is used only for writing, so it watches just one service. Watching all services could need one
-      // connection for each service.
+      // The new registry is used only for writing, so it watches just one service. To watch all services, it might need
+      // one connection for each service.
       const options = { name, ttlMs, limits: widest, services: [mirrorService] };
       return registryOffers(await connect(options));
     },

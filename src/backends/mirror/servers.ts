@@ -98,7 +98,7 @@ function loginOf(
 /** Maximum size of a file of CA certificates: about four times an operating system's whole CA bundle. */
 export const caFileBytesMax = 1024 * 1024;
 
-/** Reads the CA certificate from the file that the environment variable names. */
+/** Reads the CA certificate from a file. The environment variable `variable` holds the file's path. */
 function tlsOf(environment: Variables, variable: string): { readonly tls?: CheckTlsInput } {
   const path = environment[variable] ?? '';
   if (path === '') return {};

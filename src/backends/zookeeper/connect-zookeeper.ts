@@ -20,8 +20,8 @@ export interface ZooKeeperOptions extends ServerRegistryOptions {
    */
   readonly servers?: string | readonly string[];
   /**
-   * The user name for `digest` authentication. It requires `password`. Other users then get read-only access to the
-   * paths that this registry creates.
+   * The user name for `digest` authentication. Requires `password`. If you set `user`, other users get read-only access
+   * to the paths that this registry creates.
    */
   readonly user?: string;
   readonly password?: string;

@@ -19,7 +19,7 @@ export interface ZooKeeperBackendOptions extends ZooKeeperReaderOptions {
 
 /** The znodes that this registry has written, or tried to write, for one service. */
 interface Written {
-  /** The service's current path, plus its old paths after a rename. Each path is relative to the base paths. */
+  /** The service's current path, and any old paths from before a rename. Each path is a result of `pathOf`. */
   readonly paths: ReadonlySet<string>;
   readonly session: bigint;
 }
@@ -67,7 +67,7 @@ export class ZooKeeperBackend implements Backend {
     const path = pathOf(entry);
     const before = this.#written.get(id)?.paths ?? [];
     this.#hasWritten = true;
-    // Record the path first, because the server may apply the write even if its reply is lost.
+    // Record the path before the write. If the reply is lost, the server may still have applied the write.
     this.#written.set(id, { paths: new Set([...before, path]), session });
     await request('create', async () => {
       // Delete the znodes at old paths. The path changes if the id is registered again under another service name.
@@ -131,7 +131,7 @@ export class ZooKeeperBackend implements Backend {
     return this.#client.close();
   }
 
-  /** Deletes this session's znodes for deregistered services. If a znode changes during the deletion, it is kept. */
+  /** Deletes the znodes that this session still has for deregistered services. Keeps a znode that changes meanwhile. */
   async #deleteStrays(connection: ZkConnection, has: Wanted['has']): Promise<void> {
     const reply = await connection.ask('getEphemerals', (body) => body.text('/'));
     for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);
@@ -177,7 +177,8 @@ export class ZooKeeperBackend implements Backend {
         await this.#create(connection, parent, Buffer.alloc(0), container);
       } catch (error) {
         if (isError(error, errors.nodeExists)) continue;
-        // ZooKeeper checks permissions first. So it can return a permission error even if the parent already exists.
+        // ZooKeeper checks permissions before it checks whether the znode exists.
+        // So it can return a permission error even if the parent already exists.
         if (!(await isThere(connection, parent))) throw error;
       }
     }

@@ -18,8 +18,8 @@ export function isPath(path: string): boolean {
 }
 
 /**
- * The ZooKeeper path of an instance, relative to either base path. A comma separates the Folkmoot node's name from the
- * service id. That is unambiguous, because commas inside names are URL-encoded.
+ * The ZooKeeper path of an instance, without the base path (see {@link ZkPaths}). A comma separates the Folkmoot node's
+ * name from the service id. A comma inside the name or the id is URL-encoded.
  */
 export function pathOf({ node, record }: Pick<Entry, 'node' | 'record'>): string {
   return `/${encodeURIComponent(record.service)}/${idOf({ node, record })}`;
@@ -61,7 +61,7 @@ export function curatorData(entry: Entry): string | undefined {
 
 /**
  * Parses a znode in either format: Folkmoot's full record or Apache Curator's. Returns `undefined` if the data is not a
- * service. Returns `null` for a Curator znode written by Folkmoot, because it only duplicates a full record.
+ * service. Returns `null` for a Curator znode that Folkmoot wrote, because such a znode duplicates a full record.
  */
 export function readEntry(
   paths: ZkPaths,

@@ -114,8 +114,8 @@ function serveHealth(
 }
 
 /**
- * Wraps the `close` method of the outermost server, so that the service is drained first. A close hook would be too
- * late, because Fastify already answers new requests with 503 when the first hook runs.
+ * Wraps the `close` method of the outermost server, so that the service is drained before the server closes. A close
+ * hook would be too late: by the time any such hook runs, Fastify answers new requests with 503.
  */
 function drainBeforeClose(root: FastifyInstance, service: ServedService): void {
   const close = root.close.bind(root);

@@ -44,7 +44,7 @@ export function judgeOptions(server: FastifyInstance, options: FolkmootFastifyOp
       const input = serviceInput(server, options, anyAddress);
       resolveService(input, { limits, zone, nodeAddress: anyAddress.address });
     } catch (error) {
-      // A limit error is ignored here, because the real registry may have higher limits than the defaults.
+      // This validation uses the default limits. The registry may have higher limits, so ignore a limit error.
       if (!FolkmootError.is(error) || error.code !== 'ERR_SERVICE_LIMIT') throw error;
     }
   });
@@ -54,7 +54,7 @@ export function judgeOptions(server: FastifyInstance, options: FolkmootFastifyOp
   }
 }
 
-/** The service to register for a server that listens at `listening`. */
+/** Builds the service to register. `listening` is the address at which the server listens. */
 export function serviceInput(
   server: FastifyInstance,
   options: FolkmootFastifyOptions,

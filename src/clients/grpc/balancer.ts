@@ -62,7 +62,7 @@ class LossBalancerConfig implements experimental.TypedLoadBalancingConfig {
 class LossBalancer implements experimental.LoadBalancer {
   readonly #inner: experimental.ChildLoadBalancerHandler;
   #channel: ChannelInstances | undefined;
-  /** Maps each subchannel to its original instance. A call uses this map if the instance has left the registry. */
+  /** The instance for which each subchannel was created. Used when the registry no longer lists that instance. */
   readonly #firstInstances = new WeakMap<RealSubchannel, ServiceInstance>();
   readonly #watched = new WeakMap<Subchannel, Subchannel>();
   /** The current picker of the inner balancer. */

@@ -43,7 +43,7 @@ export interface ResolverOptions extends Pick<
    * `service.folkmoot`.
    */
   readonly suffix?: string;
-  /** Selects instances by their health, as the same option of `watch` does. Default `true`. */
+  /** Selects instances by their health, like the option `healthy` of `watch`. Default `true`. */
   readonly healthy?: boolean | 'passing';
   /** Uses only the instances in this zone. */
   readonly zone?: string;
@@ -135,7 +135,7 @@ class ServiceResolver implements experimental.Resolver {
   readonly #parts: ResolverParts;
   #subscription: Subscription | undefined;
   #latest: readonly ServiceInstance[] | undefined;
-  /** The sequence number of the most recently scheduled update. Older updates are not sent to the channel. */
+  /** A counter that numbers the scheduled reports to the channel. Only the report with the latest number is sent. */
   #reports = 0;
 
   constructor(parts: ResolverParts) {

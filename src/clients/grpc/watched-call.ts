@@ -28,8 +28,8 @@ const faults: ReadonlySet<status> = new Set([
 ]);
 
 /**
- * Maximum number of bytes that a gRPC call can send and still be retried on another instance. A retry needs the
- * buffered messages of the call, and grpc-js might stop buffering above this limit.
+ * Maximum size of a gRPC call's sent messages, in bytes, for a retry on another instance. grpc-js must buffer the
+ * messages to retry the call, and might stop buffering above this size.
  */
 const movedBytesMax = 65_536;
 
@@ -42,7 +42,7 @@ export class WatchedCall extends InFlight implements CallListener {
   readonly #trial: Trial | undefined;
   #operation: ObservedOperation | undefined;
   #call: Call | undefined;
-  /** The number of bytes left until the call is too large to retry. Negative if the call cannot be retried. */
+  /** How many more bytes the call can send before it is too large to retry. Negative if no retry is possible. */
   #movableBytes = -1;
 
   constructor(instance: ServiceInstance, channel: ChannelInstances, listener: CallListener) {

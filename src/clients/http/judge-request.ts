@@ -15,8 +15,8 @@ const trials = new WeakMap<Socket, Trial>();
 let isSubscribed = false;
 
 /**
- * Subscribes to all HTTP responses through a diagnostics channel, once per process. A `response` listener would have a
- * side effect: Node would stop discarding the responses that nobody reads.
+ * Subscribes to all HTTP responses, once per process. Uses a diagnostics channel instead of a `response` listener. With
+ * such a listener, Node would stop discarding the responses that nobody reads.
  */
 function followAnswers(): void {
   if (isSubscribed) return;

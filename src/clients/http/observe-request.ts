@@ -23,8 +23,8 @@ export function observeRequest(
   request.once('socket', ({ remoteAddress: address, remotePort: port }) => {
     if (address !== undefined && port !== undefined) peer = { address, port };
   });
-  // Use `errorMonitor`, which only observes errors. Node must still throw an error that the user does not handle. An
-  // `error` listener here would prevent that.
+  // Use `errorMonitor`, which only observes errors. An `error` listener would count as handling the error. Node would
+  // then not throw an error that the user has left unhandled.
   request.once(errorMonitor, (reason: Error) => {
     error = reason;
   });

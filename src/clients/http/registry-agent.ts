@@ -12,7 +12,7 @@ import type { OnSocket } from './connection-slot.ts';
 import { ServiceSockets } from './service-sockets.ts';
 import type { ServiceSocketOptions } from './service-sockets.ts';
 
-/** The defaults of Node's global agent. Node obeys a server's `Keep-Alive` header only if `timeout` is set. */
+/** The same defaults as in Node's global agent. Without `timeout`, Node would ignore a server's `Keep-Alive` header. */
 export const agentDefaults: AgentOptions = { keepAlive: true, timeout: 5_000 };
 
 export interface RegistryAgentOptions extends ServiceSocketOptions, AgentOptions {}

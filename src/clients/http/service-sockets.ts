@@ -88,8 +88,8 @@ export class ServiceSockets {
       return;
     }
     const given = options.folkmootInstance;
-    // Set the field in the caller's options and restore it below, which is cheaper than copying the options. This is
-    // safe, because Node's agent makes its own copy synchronously.
+    // Modify the caller's options temporarily, because a copy would cost more. The field is restored below. The change
+    // is safe, because Node's agent makes its own copy synchronously.
     options.folkmootInstance = given ?? this.#idleIfFull(chooser) ?? chooser.first(this.#key);
     this.#follow(request, chooser);
     observeRequest(request, chooser.target, () =>
@@ -197,8 +197,8 @@ export class ServiceSockets {
       let other: ServiceInstance | undefined;
       try {
         const connection = this.#open(chooser, tried, open);
-        // Node's agent pools this connection under the instance that was chosen first. After a failover, the connection
-        // leads to a different instance, so it must not be reused.
+        // Node's agent pools this connection under the address of `chosen`. After a failover, the connection leads to a
+        // different instance, so the agent must not reuse the connection.
         connection.isReusable = chosen !== undefined && addressOf(chosen) === addressOf(tried);
         connection.move = () => {
           other ??= chooser.instead(tried, failures, this.#key);
@@ -255,7 +255,8 @@ export class ServiceSockets {
       this.#departures.delete(connection);
     };
     socket.once('close', forget);
-    // After an upgrade (such as WebSocket), the user owns the connection and long silence is normal. Stop watching.
+    // Stop watching the socket after an upgrade, for example to WebSocket.
+    // The user owns an upgraded socket, and long silences on it are normal.
     socket.once('agentRemove', forget);
     return connection;
   }

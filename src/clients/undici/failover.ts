@@ -145,8 +145,8 @@ export class Failover implements AttemptOwner {
 
   ended(forward: () => void): void {
     this.#end();
-    // Set `#isNotified` last, because the caller's handler may throw. `#fail` passes that error back to the handler,
-    // but only if `#isNotified` is false. Undici's retry handler throws here on purpose, to restart a request.
+    // The caller's handler may throw. Undici's retry handler does so on purpose, to restart a request. `#fail` passes
+    // the error back to the handler only while `#isNotified` is false. So set `#isNotified` after the call.
     this.notify(forward);
     this.#isNotified = true;
   }
@@ -164,8 +164,8 @@ export class Failover implements AttemptOwner {
 
   /**
    * Called when the instance's node does not answer pings. Moves the request to another instance, if that is safe. A
-   * non-idempotent request is never moved after it was sent, even with `retryNonIdempotent`. The reason is that the
-   * first instance may only be paused. Both instances could then process the request.
+   * non-idempotent request is never moved after it was sent, even with `retryNonIdempotent`. The first instance might
+   * just be paused, and both instances could then process the request.
    */
   unreachable(attempt: Attempt): void {
     if (!canMove(this.body) || (attempt.isSent && !this.#isIdempotent)) return;
@@ -268,7 +268,8 @@ export class Failover implements AttemptOwner {
     this.#attempts.push(attempt);
     this.#client.router.silences.add(attempt);
     try {
-      // Send without the deadline. Otherwise a new connection would keep the deadline for its later requests.
+      // Send without the deadline. Otherwise a new connection would inherit the deadline through its async context,
+      // and would apply the deadline to later requests.
       return withoutDeadline(() =>
         runIn(this.#operation, () => this.#send(options, attempt, instance)),
       );
