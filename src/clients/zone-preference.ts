@@ -1,6 +1,6 @@
 /**
- * Keeps requests in a preferred zone while enough of the zone's instances are healthy. The fewer instances are healthy,
- * the more requests go to other zones. Envoy's overprovisioning factor works the same way.
+ * Keeps requests in a preferred zone while enough of the zone's instances are healthy. As more instances become
+ * unhealthy, more requests go to other zones. Envoy's overprovisioning factor works the same way.
  */
 
 import { refuseUnknown } from '../model/known-options.ts';
@@ -17,8 +17,8 @@ export interface ZonePreferenceOptions {
   /** The zone that is preferred. */
   readonly zone: string;
   /**
-   * The capacity of the zone's instances, as a percentage of their normal load. With the default of 140, requests begin
-   * to leave the zone when fewer than 71 per cent of its instances are healthy.
+   * The capacity of the zone's instances, as a percentage of their normal load. With the default of 140, about 71 per
+   * cent of the instances can carry the whole load. If fewer instances are healthy, some requests go to other zones.
    */
   readonly overprovisioningFactor?: number;
 }
@@ -44,7 +44,7 @@ export function resolveZonePreference(
   return { zone, overprovisioningFactor: parseInteger(name, overprovisioningFactor, { min: 100 }) };
 }
 
-/** Counts the instances of a service in a zone, healthy or not. */
+/** Counts the healthy and unhealthy instances of a service in a zone. */
 export function countInZone(
   registry: Pick<Registry, 'resolve'>,
   { service, tag }: ServiceName,

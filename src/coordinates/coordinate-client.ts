@@ -95,7 +95,7 @@ export class CoordinateClient {
     return distance(this.#coordinate, other);
   }
 
-  /** Removes the stored round-trip times to a node that is gone. */
+  /** Removes the round-trip times that are stored for `node`. Called when that node is gone. */
   forget(node: string): void {
     this.#latencies.forget(node);
   }

@@ -1,7 +1,7 @@
 /**
- * A network coordinate is a point in a space whose distances are round-trip times. The model is the same as Serf's. It
- * combines Vivaldi with heights (Dabek et al., 2004), an adjustment term (Lee et al., 2010), and a latency filter and
- * gravity (Ledlie et al., 2007).
+ * A network coordinate is a point in a space whose distances are round-trip times. Folkmoot uses Serf's model, which is
+ * based on Vivaldi with heights (Dabek et al., 2004). The model adds an adjustment term (Lee et al., 2010). It also
+ * adds a latency filter and gravity (Ledlie et al., 2007).
  */
 
 import type { Random } from '../model/random.ts';
@@ -18,7 +18,7 @@ export interface Coordinate {
   readonly height: number;
 }
 
-/** Two points count as the same point if their distance is below this value. */
+/** The distance below which two points count as the same point. */
 const zeroThreshold = 1e-6;
 const nanosecondsPerSecond = 1e9;
 /** The longest duration that Go can represent, in nanoseconds. Folkmoot clamps longer durations to this value. */

@@ -45,7 +45,7 @@ export class AddressChecks {
     const ping = pingFor(ctx, target, sequence);
     const to = { ip: target.ip, port: target.port };
     // If the target has the same name as this node, the check uses only TCP. A UDP ack could carry gossip. That gossip
-    // would make this node part of the cluster, although its name is already in use.
+    // would make this node part of the cluster, although this node's name is already in use.
     if (!ctx.isSelf(target.name)) sendParts(ctx, to, [ctx.codec.encode(ping)], false);
     const timeoutMs = ctx.options.probeTimeoutMs;
     ctx.outputs.push({

@@ -1,4 +1,4 @@
-/** Runs the commands `force-leave` and `set-tags`. Each completes when its broadcast has been sent often enough. */
+/** Runs the commands `force-leave` and `set-tags`. A command completes after the last transmission of its message. */
 
 import { capabilityKey } from '../catalogue/capability.ts';
 import type { ErrorRecord } from '../model/error.ts';
@@ -80,7 +80,7 @@ export class Announcements {
 
 /**
  * Replaces this node's tags and broadcasts them.
- * @param onFinished called just before the broadcast; returns the callback to run when the broadcast ends
+ * @param onFinished a factory for the callback that runs when the broadcast ends
  * @returns an error if the tags are too large
  */
 export function replaceTags(
@@ -99,7 +99,7 @@ export function replaceTags(
   return undefined;
 }
 
-/** Returns the user's tags, plus the tag that tells other nodes that this node has a service catalogue. */
+/** Returns the user's tags, plus the tag that announces this node's service catalogue. */
 function withCapability(ctx: Context, tags: Tags): Tags {
   if (ctx.capability === undefined) return tags;
   return new Map([...tags, [capabilityKey, ctx.capability]]);

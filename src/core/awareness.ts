@@ -1,4 +1,4 @@
-/** Lifeguard's local health score. It estimates how likely it is that missing acks are this node's own fault. */
+/** Lifeguard's local health score. A high score means that this node itself is the likely cause of missing acks. */
 
 /** The local health score, from 0 (healthy) to `max − 1`. */
 export class Awareness {

@@ -1,8 +1,8 @@
 /**
  * Stops gossiping about a join when most nodes already know about it. If many nodes join at once, the gossip about
- * their joins would fill all packets for minutes. So if the gossip queue is long, this node stops sending a join if a
- * push/pull partner already knows it. The partner is chosen at random, so most nodes probably know that join too. The
- * remaining nodes learn about the join from an extra push/pull ({@link ./final-sync.ts}).
+ * their joins would fill all packets for minutes. So a node with a long gossip queue stops sending the joins that its
+ * push/pull partner already knows. The partner is chosen at random, so most nodes probably know those joins too. The
+ * remaining nodes learn about the joins from an extra push/pull ({@link ./final-sync.ts}).
  */
 
 import { nodeStateNumbers } from '../model/member.ts';
@@ -41,17 +41,16 @@ export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, 
 }
 
 /**
- * Whether the cluster is growing because it is starting up. A cluster also grows when a partition heals, and in that
- * case the retransmissions are still needed. A partition makes nodes suspect each other. So this node assumes a
- * partition if it has ever refuted a message about itself.
+ * Whether the cluster is growing because it is starting up. A cluster also grows when a partition heals, but then the
+ * gossip about joins must not stop early. A partition makes nodes suspect each other. So this node assumes a partition
+ * if it has ever refuted a message about itself.
  */
 function isInStartingFleet(ctx: Context): boolean {
   return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);
 }
 
 function hasBacklog(ctx: Context, queue: BroadcastQueue): boolean {
-  // Without push/pulls, only gossip spreads the joins, so every retransmission is needed. The result `false` makes the
-  // callers keep all retransmissions.
+  // Without push/pulls, only gossip spreads the joins. So even a long queue must keep all its retransmissions.
   if (ctx.options.pushPullIntervalMs === 0) return false;
   return ctx.roster.size > smallClusterNodes && queue.size > smallClusterNodes;
 }

@@ -1,6 +1,7 @@
 /**
  * A queue of messages to gossip, like memberlist's transmit-limited queue. Each message is sent a limited number of
- * times. Messages with fewer transmissions go first. Ties go to the longest message that fits, and then to the newest.
+ * times. Messages with fewer transmissions go first. For equal counts, the longest message that fits goes first. For
+ * equal lengths, the newest message goes first.
  */
 
 interface Broadcast {
@@ -59,9 +60,8 @@ export class BroadcastQueue {
   }
 
   /**
-   * Queues a message. It replaces any queued message with the same `key`, because that older message is obsolete.
-   * `onFinished` is called once: when the message has been sent often enough, is replaced, or is dropped from a full
-   * queue.
+   * Queues a message. The new message replaces any queued message with the same `key`. `onFinished` is called once:
+   * after the last transmission of the message, or when the message is replaced or dropped.
    */
   add(added: Uint8Array, key?: string, onFinished?: () => void): void {
     const message = this.#wrap?.(added) ?? added;
@@ -88,8 +88,8 @@ export class BroadcastQueue {
   }
 
   /**
-   * Fills one packet: appends messages to `parts` while they fit into `bytesFree` and `partsMax`. Each message needs
-   * `overhead` extra bytes. If `transmitsMax` is `undefined`, the messages' transmission counts do not change.
+   * Fills one packet. Appends messages to `parts` within the limits of `space`. Each message needs `space.overhead`
+   * extra bytes. If `space.transmitsMax` is `undefined`, the packet does not count as a transmission.
    * @returns the bytes that are still free
    */
   take(parts: Uint8Array[], space: PacketSpace): number {
@@ -142,7 +142,7 @@ export class BroadcastQueue {
   }
 
   /**
-   * Counts a transmission for each message, and removes the messages that have been sent often enough. Runs the
+   * Counts a transmission for each message, and removes the messages that have reached `transmitsMax`. Runs the
    * `onFinished` callbacks at the end, when the queue is consistent again.
    */
   #sent(taken: readonly Broadcast[], transmitsMax: number, copies: number): void {
@@ -216,7 +216,7 @@ function oldestOf<R extends Row>(rows: readonly R[], bytesFree: number): R | und
   return oldest;
 }
 
-/** Returns the index of the group of messages with the length `bytes`, or the index at which to insert it. */
+/** Returns the index of the group for the message length `bytes`, or the index at which to insert that group. */
 function shelfIndex(tier: Tier, bytes: number): number {
   let low = 0;
   let high = tier.length;

@@ -22,7 +22,7 @@ export type DropReason =
   | 'truncated'
   /** A packet with a wrong CRC-32. */
   | 'checksum'
-  /** Data that no installed key can decrypt. It was encrypted with another key, modified or truncated. */
+  /** Data that no installed key can decrypt. The sender used another key, or the data was modified or truncated. */
   | 'undecryptable'
   /** A packet or stream that is unencrypted, although this node has an encryption key. */
   | 'not-encrypted'
@@ -45,8 +45,8 @@ export type DropReason =
   /** An alive, suspect or dead message whose name is empty or too long. Also a ping for another node. */
   | 'bad-name'
   /**
-   * A message from or about an address outside `allowedCidrs`. Also a report of a dead process, if the sender has no
-   * tether (an idle TCP connection) to this node.
+   * A message from or about an address outside `allowedCidrs`. This reason also applies if a node reports a dead
+   * process, but has no tether (an idle TCP connection) to this node.
    */
   | 'not-allowed'
   /** A response to a query that has ended. */
@@ -57,7 +57,7 @@ export type DropReason =
   | 'overload';
 
 export interface Codec {
-  /** Encodes a memberlist message as a type byte and a body. Throws only for values that the engine never sends. */
+  /** Encodes a memberlist message as a type byte and a body. Never throws for a message that the engine builds. */
   encode(message: PacketMessage): Uint8Array;
   /** Encodes a Serf message as a type byte and a body. */
   encodeSerf(message: SerfMessage): Uint8Array;
@@ -81,7 +81,7 @@ export interface Codec {
    */
   ipText(bytes: Uint8Array): string | undefined;
   ipBytes(ip: string): Uint8Array;
-  /** Joins 1 to 255 encoded messages into one compound message. Each may have at most 65,535 bytes. */
+  /** Joins 1 to 255 encoded messages into one compound message. The size limit for each part is 65,535 bytes. */
   compound(parts: readonly Uint8Array[]): Uint8Array;
   /** Encodes tags as node metadata. The first byte is the magic byte that marks the metadata as tags. */
   encodeTags(tags: Tags): Uint8Array;

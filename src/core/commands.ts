@@ -29,7 +29,7 @@ export interface CommandParts {
 
 export class Commands {
   readonly #parts: CommandParts;
-  /** Maps the id of each running `query` command to the number of its query. */
+  /** Maps the id of each running `query` command to the query number that `Queries.ask` returned. */
   readonly #queryOf = new Map<number, number>();
 
   constructor(parts: CommandParts) {

@@ -15,9 +15,9 @@ interface Found {
 }
 
 /**
- * Checks that the nodes found by a join belong to this Consul pool. Returns `undefined` if they do, and otherwise the
- * reason for the mismatch. Consul applies the same rules, but does not tell the joining node. Without this check, the
- * join would seem to succeed.
+ * Checks that the nodes found by a join belong to this Consul pool. Returns the reason for a mismatch, or `undefined`.
+ * Consul applies the same rules, but does not report its refusal to the joining node. Without this check, the join
+ * would seem to succeed.
  */
 export function foreignPool(pool: ConsulPool, found: readonly Found[]): string | undefined {
   if (found.length > 0 && found.every(isWanServer)) {
@@ -36,7 +36,7 @@ export function foreignPool(pool: ConsulPool, found: readonly Found[]): string |
   return undefined;
 }
 
-/** Whether a member is a Consul agent. Other members, such as plain Serf agents, need no datacenter tag. */
+/** Whether a member is a Consul agent. The datacenter tag is checked only for Consul agents. */
 function isConsul(tags: Tags): boolean {
   const role = tags.get('role');
   return role === 'consul' || role === 'node';

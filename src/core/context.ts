@@ -66,7 +66,7 @@ export class Context implements StepScope {
   readonly suspicions = new Suspicions();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
-  /** The alive messages that answer the outdated accusations in one incoming packet. They are sent together. */
+  /** The alive messages that correct the outdated suspect and dead messages of one packet. They are sent together. */
   readonly staleAnswers: Uint8Array[] = [];
   readonly delegateCalls = new DelegateCalls();
   readonly heldAlives = new Map<string, HeldAlive>();
@@ -91,7 +91,7 @@ export class Context implements StepScope {
   readonly addressBytes: Uint8Array;
   /** The value of the tag that announces this node's service catalogue. `set-tags` never removes that tag. */
   capability: string | undefined;
-  /** Called after each fact (a recorded change) is applied. The catalogue sets this callback when it opens. */
+  /** Called after each fact (a recorded change) is applied. Opening the catalogue sets this callback. */
   onFact: ((fact: Fact) => void) | undefined;
   /** Whether another node claimed this node's name in the current step. */
   isNameDisputed = false;
@@ -230,8 +230,8 @@ export class Context implements StepScope {
   }
 
   /**
-   * Logs a message like `note`, but at most once a minute for each combination of `text` and `about`. The log field
-   * `unsaid` counts the suppressed repeats.
+   * Like `note`, but logs each combination of `text` and `about` at most once a minute. The log field `unsaid` counts
+   * the suppressed repeats.
    */
   noteThrottled(
     level: 'info' | 'warn' | 'error',

@@ -5,8 +5,8 @@
  * carries data that shows whether it is stale when it fires.
  */
 export class DeadlineQueue<T> {
-  // The heap uses three parallel arrays, to avoid allocating an object for each entry. Thousands of timers are set when
-  // many nodes fail at once.
+  // The heap uses three parallel arrays, to avoid allocating an object for each timer. The saving matters when many
+  // nodes fail at once, because thousands of timers are then set.
   readonly #deadlines: number[] = [];
   readonly #orders: number[] = [];
   readonly #timers: T[] = [];
@@ -75,8 +75,8 @@ export class DeadlineQueue<T> {
   }
 
   /**
-   * Swaps two entries in each of the three arrays. The code is repeated on purpose. With a shared helper function, V8
-   * would allocate memory for each deadline that it moves.
+   * Swaps two entries in each of the three arrays. The code is repeated on purpose. A shared helper function would make
+   * V8 allocate memory for each swapped deadline.
    */
   #swap(a: number, b: number): void {
     const at = this.#deadlines[a] as number;

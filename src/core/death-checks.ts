@@ -1,8 +1,8 @@
 /**
  * Checks whether another node's process is dead, after the tether (an idle TCP connection) to that node has closed. The
- * evidence is a refused connection, which packet loss cannot cause. This node tries to connect twice. It asks the other
- * nodes to which it has a tether to do the same. The member is declared failed when two nodes each report two refusals.
- * SWIM keeps running and detects all other failures.
+ * evidence is a refused connection, which packet loss cannot cause. This node tries to connect twice. It also asks the
+ * nodes on its other tethers to try twice. The member is declared failed when two nodes each report two refusals. SWIM
+ * keeps running and detects all other failures.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -16,7 +16,7 @@ import { applyDead, applySuspect } from './nodes.ts';
 import { addressOf, pingFor } from './prober.ts';
 import type { Tethers } from './tethers.ts';
 
-/** Maximum number of death checks that run at the same time. Further deaths are left to SWIM to detect. */
+/** Maximum number of death checks that run at the same time. SWIM's probes detect any further deaths. */
 export const deathChecksMax = 64;
 
 /** Rate limit for the death checks that other nodes request. It protects this node from a flood of requests. */
@@ -53,8 +53,8 @@ interface Check {
   wasDropped: boolean;
   reportsSent: number;
   /**
-   * Whether this node started the check itself, usually because its tether (an idle TCP connection) closed. Only then
-   * does this node ask other nodes to check too. This keeps the check from spreading through the whole cluster.
+   * Whether this node started the check itself, usually because its tether (an idle TCP connection) closed. Only the
+   * starting node asks other nodes to check too. Otherwise the check would spread through the whole cluster.
    */
   hadTether: boolean;
 }
@@ -132,7 +132,7 @@ export class DeathChecks {
     ctx.arm(delayMs, { kind: 'death-check', name, token: check.token });
   }
 
-  /** Called by the timer. Connects again, or marks the node as suspect if `reportsMax` reports were already sent. */
+  /** Called by the timer. Makes another connection attempt. After `reportsMax` reports, suspects the node instead. */
   due(ctx: Context, name: string, token: number): void {
     const check = this.#running.get(name);
     if (check?.token !== token) return;

@@ -1,6 +1,6 @@
 /**
- * Asks the user's delegates (callbacks) whether to merge a remote state or to accept a node. The merge or the alive
- * message waits until the delegate's verdict arrives or the deadline passes.
+ * Asks the user's delegates (callbacks) whether to merge a remote state or to accept a node. The engine holds the state
+ * or the node's alive message until the delegate's verdict arrives or the deadline passes.
  */
 
 import type { DelegateRequest, Verdict } from './delegate-request.ts';

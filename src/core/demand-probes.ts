@@ -2,9 +2,9 @@
  * Probes a member on demand, without waiting for SWIM's next regular probe (docs/internals/adr/0017). A client asks for
  * such a probe when its requests to the member get no answer.
  *
- * The client is told early that the member is silent, because avoiding a healthy instance by mistake costs little. If
- * the member is still silent when the probe ends, it becomes suspect. That suspicion is _provisional_: it never times
- * out, so an on-demand probe alone cannot make a member fail.
+ * A silent member is reported to the client before the probe ends. This early report can be wrong, but avoiding a
+ * healthy instance costs little. If the member is still silent when the probe ends, the member becomes suspect. That
+ * suspicion is _provisional_: it never times out. So an on-demand probe alone never marks a member as failed.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -67,8 +67,8 @@ export class DemandProbes {
     if (probe === undefined) return;
     if (probe.isAcked) return this.#end(ctx, probe);
     if (probe.pings < pingsMax) return ping(ctx, probe);
-    // A member is reported as silent only if it is listed as alive or suspect. A member that has left ignores pings,
-    // but it may still be finishing requests.
+    // A member that has left the cluster ignores pings, but might still be finishing requests. So only an alive or
+    // suspect member is reported as silent.
     answer(ctx, probe.commands.splice(0), isLive(ctx.members.get(probe.target.name)));
     const { deadlineAt } = probe;
     if (ctx.now < deadlineAt)
@@ -94,8 +94,8 @@ export class DemandProbes {
     const probe = { ...newProbe(ctx, target), commands: [], pings: 0, isAcked: false };
     this.#byName.set(name, probe);
     this.#bySequence.set(probe.sequence, probe);
-    // Tells the member that it is suspected. A member that has recovered can then refute the suspicion, so that clients
-    // send requests to that member again.
+    // Tells the member about the suspicion. A member that has recovered can then refute the suspicion. After that,
+    // clients send requests to the member again.
     if (target.nodeState === 'suspect') accuse(ctx, target);
     ping(ctx, probe);
     return probe;
@@ -111,7 +111,7 @@ export class DemandProbes {
 /** Sends the next ping. The first ping usually gets an ack, so indirect probes start only with the second ping. */
 function ping(ctx: Context, probe: DemandProbe): void {
   const { target, sequence } = probe;
-  // No gossip is piggybacked on this ping, because the target is probably gone and the gossip would be lost.
+  // No gossip is piggybacked on this ping. The target might be gone, and the gossip would then be lost.
   sendMessages(ctx, target, [ctx.codec.encode(pingFor(ctx, target, sequence))]);
   probe.pings += 1;
   if (probe.pings === 2) probeIndirectly(ctx, probe);
@@ -121,7 +121,7 @@ function ping(ctx: Context, probe: DemandProbe): void {
 
 function suspect(ctx: Context, probe: DemandProbe): void {
   const nacks = probe.relays.filter(({ sendsNacks }) => sendsNacks);
-  // If none of the indirect probes returned a nack, this node itself is probably cut off. So it suspects nobody.
+  // If no relay node sent a nack, this node itself is probably cut off. In that case the target is not suspected.
   if (nacks.length > 0 && !nacks.some(({ nacked }) => nacked)) return;
   const { name: node, incarnation } = probe.target;
   applySuspect(

@@ -4,8 +4,8 @@
  * minute away.
  *
  * A node makes an extra push/pull when the cluster has grown by 2 % (at least two nodes) since its last push/pull. The
- * extra push/pulls continue as long as they reveal new nodes. A cluster that constantly replaces several per cent of
- * its nodes may need a threshold above 2 %.
+ * extra push/pulls continue as long as they reveal new nodes. The threshold of 2 % might be too low for a cluster that
+ * constantly replaces several per cent of its nodes.
  */
 
 import { backOffMs } from '../model/back-off.ts';
@@ -48,7 +48,7 @@ export class EarlySync {
     this.#syncs += 1;
     const pauseMs = backOffMs(this.#syncs, { firstMs: delayMsMin, maxMs: pushPullIntervalMs });
     const delayMs = Math.max(pauseMs, delayMsPerNode * ctx.roster.size);
-    // Waits a random 50 to 100 % of the delay, so that nodes that joined together do not sync at the same moment.
+    // Multiplies the delay by a random factor from 0.5 to 1. So nodes that joined together sync at different times.
     ctx.arm(delayMs * (0.5 + ctx.random() / 2), { kind: 'early-sync' });
   }
 

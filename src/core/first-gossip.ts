@@ -1,7 +1,7 @@
 /**
  * Sends new broadcasts at once instead of at the next gossip interval (docs/internals/adr/0013). The first round of
- * each broadcast is routed along the ring (the sorted list of live nodes), so it reaches every node. The remaining
- * transmissions go to random nodes at the gossip intervals, and make up for lost packets.
+ * each broadcast is routed along the ring (the sorted list of live nodes), so that this round reaches every node. The
+ * remaining transmissions compensate for lost packets. They go to random nodes at the gossip intervals.
  */
 
 import type { Member } from '../model/member.ts';
@@ -16,19 +16,19 @@ import { hasFirstRounds, hasUnsentBroadcasts, sendUnsentBroadcasts } from './gos
 const burstRoundsMax = 4;
 
 /**
- * Maximum number of gossip rounds for new broadcasts per gossip interval, in a small cluster. A short burst may exceed
- * this rate. If new broadcasts arrive faster, several broadcasts share a round.
+ * Rate limit for new broadcasts in a small cluster, in gossip rounds per gossip interval. A short burst is allowed to
+ * exceed the limit. Broadcasts that have to wait are sent together in the next round.
  */
 const roundsPerInterval = 4;
 
 /**
- * Cluster size at which the rate for new broadcasts reaches its minimum: one round per gossip interval. Up to this
- * size, the rate falls as the cluster grows, because each node has more broadcasts to forward.
+ * Cluster size at which the rate limit for new broadcasts has fallen to one round per gossip interval. A smaller
+ * cluster allows more rounds, because each node has fewer broadcasts to forward.
  */
 const largeClusterNodes = 320;
 
 export class FirstGossip {
-  /** The time from which the rate limit allows a full burst of gossip rounds again. */
+  /** The time at which the rate limit will allow a full burst of gossip rounds again. */
   #restedAt = 0;
   #isArmed = false;
   /** Sending is paused until this time. A pause begins when no queued broadcast fits into a packet. */
@@ -63,8 +63,8 @@ function roundEveryMs(ctx: Context): number {
 }
 
 /**
- * The members that get a new broadcast first. They are chosen by their position in the ring (the sorted list of live
- * nodes). If there is no ring, they are chosen at random.
+ * The receivers of the first gossip round of a new broadcast. They are chosen by their position in the ring (the sorted
+ * list of live nodes). If there is no ring, they are chosen at random.
  */
 function targets(ctx: Context): readonly Member[] {
   const { ring, options } = ctx;

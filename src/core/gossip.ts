@@ -101,7 +101,7 @@ export function sendParts(
   ctx.outputs.push({ kind: 'send', to: { ip: to.ip, port: to.port }, message, checksum });
 }
 
-/** Sends messages in their order, in as many packets as they need. */
+/** Sends messages in the given order. Uses as many packets as needed. */
 export function sendInPackets(ctx: Context, to: Address, messages: readonly Uint8Array[]): void {
   const packets: Uint8Array[][] = [];
   let free = 0;
@@ -148,7 +148,7 @@ function isTarget(ctx: Context): (name: string) => boolean {
   return (name) => {
     const member = ctx.members.get(name);
     if (member === undefined || ctx.isSelf(name)) return false;
-    // Recently failed members still get broadcasts, so that a member learns if it was wrongly declared failed.
+    // Recently failed members still get broadcasts, so that they can refute a false dead message.
     const goneForMs = ctx.now - member.nodeStateSince;
     return (
       isLive(member) ||
@@ -177,8 +177,7 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   const { counts, copies } = filling;
   const { retransmitMult } = ctx.options;
   const firstBroadcast = parts.length;
-  // If `isForSent` is true, the packet takes only broadcasts that have been sent before. New broadcasts are then sent
-  // by first-gossip.ts.
+  // If `isForSent` is true, the packet takes only retransmissions, because first-gossip.ts sends the new broadcasts.
   const isForSent = counts && hasFirstRounds(ctx);
   let { bytesFree } = filling;
   const take = (queue: BroadcastQueue, nodes: number): void => {
@@ -200,7 +199,7 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   take(ctx.queryBroadcasts, ctx.knownMembers);
   take(ctx.eventBroadcasts, ctx.knownMembers);
   for (const { length } of parts.slice(firstIntent)) {
-    // Subtracts memberlist's type byte, which Serf's metric for the message size does not count.
+    // Subtracts 1 for memberlist's type byte. Serf does not count that byte in the size of a message.
     for (let copy = 0; copy < (copies ?? 1); copy += 1) ctx.tally.messageBytesSent.add(length - 1);
   }
   if (intents > 0 && firstIntent > firstBroadcast) {

@@ -14,7 +14,7 @@ export interface Origin {
   cause?: Cause;
 }
 
-/** An alive message that awaits approval by a user's callback. A newer message about the same node replaces it. */
+/** An alive message that awaits approval by a user's callback. Only the newest message about each node is kept. */
 export interface HeldAlive {
   readonly alive: Alive;
   readonly origin: Origin;

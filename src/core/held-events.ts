@@ -33,7 +33,7 @@ export class HeldEvents {
     this.#joins += 1;
   }
 
-  /** Ends a join. If it was the last running join with `ignoreOld`, returns the delayed events, oldest first. */
+  /** Ends a join that has `ignoreOld`. When the last such join ends, returns the delayed events, oldest first. */
   joinEnded(): readonly HeldEvent[] {
     this.#joins -= 1;
     if (this.#joins > 0) return [];

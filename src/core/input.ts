@@ -8,7 +8,7 @@ import type { QueryFilter } from '../model/serf-message.ts';
 import type { Verdict } from './delegate-request.ts';
 import type { KeyOperation } from './keyring.ts';
 
-/** An address to join, and the node name expected there if the caller gave one. */
+/** An address to join. `name` is the name of the node that the caller expects at this address. */
 export interface JoinTarget extends Address {
   readonly name?: string;
 }
@@ -54,8 +54,8 @@ export type Command =
   /** Respond to a query received in a `query` output. */
   | { readonly kind: 'respond'; readonly query: number; readonly payload: Uint8Array }
   /**
-   * Ping one member over UDP or TCP. `bytes` is the size of the whole UDP packet, or of the TCP message. It defaults to
-   * the size of a full gossip packet.
+   * Ping one member over UDP or TCP. `bytes` is the size of the whole UDP packet, or of the TCP message. The default
+   * for `bytes` is the size of a full gossip packet.
    */
   | {
       readonly kind: 'ping';
@@ -78,15 +78,16 @@ export type Command =
   /** Open the service catalogue, and announce it in this node's tags. This command is allowed only once. */
   | { readonly kind: 'open-catalogue'; readonly start: CatalogueStart }
   /**
-   * Set or delete services of this node. `body` is the encoded record, or `null` to delete the service. With
-   * `awaitSpread`, the command completes after the change's last planned transmission, or after `broadcastTimeoutMs`.
+   * Set or delete services of this node. `body` is the encoded record, or `null` to delete the service. If
+   * `awaitSpread` is true, the command waits until gossip has finished sending the change. `broadcastTimeoutMs` limits
+   * that wait.
    */
   | {
       readonly kind: 'put-services';
       readonly services: readonly { readonly id: string; readonly body: Uint8Array | null }[];
       readonly awaitSpread: boolean;
     }
-  /** Wait until this node has fetched the services of each live member, or has given up on that member. */
+  /** Wait until the fetch of each live member's services has succeeded, failed or timed out. */
   | { readonly kind: 'sync-catalogue' }
   /** Fetch the latest health check outputs of a service instance from the member that offers it. */
   | { readonly kind: 'fetch-outputs'; readonly owner: string; readonly id: string }
@@ -120,7 +121,7 @@ export interface ExchangeFailure {
 }
 
 export type Input =
-  /** The sockets are open. The engine announces this node and arms its timers. Must come first, and only once. */
+  /** The first input. It comes once, when the sockets are open. The engine announces this node and arms its timers. */
   | { readonly kind: 'start' }
   /** Run the timers that are due. The driver must first pass in all data that it has received so far. */
   | { readonly kind: 'timer' }
@@ -137,13 +138,13 @@ export type Input =
       readonly from: Address;
       readonly message: StreamMessage;
     }
-  /** The reply to the TCP request that an `exchange` output asked for. */
+  /** The reply to a TCP request. The field `exchange` has the id from the output that started the request. */
   | {
       readonly kind: 'exchange-replied';
       readonly exchange: number;
       readonly message: StreamMessage;
     }
-  /** The TCP request that an `exchange` output asked for has failed. */
+  /** A TCP request has failed. The field `exchange` has the id from the output that started the request. */
   | {
       readonly kind: 'exchange-failed';
       readonly exchange: number;

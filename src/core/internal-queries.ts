@@ -90,7 +90,7 @@ function changeKeys(ctx: Context, query: Query, change: KeyChange): string | und
 /** Minimum size of one key in a `list-keys` response. It is used to estimate how many keys can fit. */
 const listedKeyBytesMin = 25;
 
-/** Responds with the list of keys. If the list is too long, truncates it and notes that in the response's `message`. */
+/** Responds with the list of keys. A list that is too long is truncated, and the response's `message` says so. */
 function answerListKeys(ctx: Context, query: Query): void {
   const { keyring } = ctx;
   if (keyring === undefined) {

@@ -31,7 +31,7 @@ const batchJoinsMax = 128;
 /** Maximum size of the Serf state in a join request that is batched. A larger request is answered at once. */
 const stateBytesMax = 4_096;
 
-/** How long a new node delays its join intent after it has joined in a burst of joins. */
+/** How long a new node delays its join intent if the node was part of a burst of joins. */
 export const burstMs = 1_000;
 
 interface JoinRequest {
@@ -42,7 +42,7 @@ interface JoinRequest {
 
 export class JoinBatch {
   readonly #waiting: JoinRequest[] = [];
-  /** The nodes in this burst whose joins were answered at once. They are announced together with the next batch. */
+  /** The new nodes that got an immediate reply in this burst. The next batch announces them to the cluster. */
   #prompt: string[] = [];
   #joinsInBurst = 0;
   #lastJoinAt = -Infinity;
@@ -89,8 +89,8 @@ export class JoinBatch {
     for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
     const batch = requests.flatMap((request) => namesIn(request.message));
     const prompt = this.#prompt.splice(0);
-    // In a large cluster, direct announcements would take too many packets. There, the members learn of the new nodes
-    // through extra push/pulls.
+    // A large cluster gets no direct announcements, because they would take too many packets. Its members learn of the
+    // new nodes through extra push/pulls.
     if (ctx.roster.size - batch.length > smallClusterNodes) return;
     introduce(ctx, [...prompt, ...batch], new Set(batch));
   }

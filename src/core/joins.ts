@@ -108,8 +108,8 @@ export class Joins {
   }
 
   /**
-   * Broadcasts the join intent. During a burst of joins the intent is delayed, because it would take packet space from
-   * the more urgent alive messages.
+   * Broadcasts the join intent. The broadcast is delayed during a burst of joins. The delay leaves more room in the
+   * packets for alive messages, which are more urgent.
    */
   announce(ctx: Context): void {
     if (ctx.localState !== 'alive') return;
@@ -213,8 +213,8 @@ export function unexpectedReply(message: StreamMessage): ExchangeFailure {
 }
 
 /**
- * Returns the address of another live member with this node's name, if the remote state lists one. Such a state must
- * not be merged: the name conflict would spread, and a vote could not resolve it in a two-node cluster.
+ * Returns the address of another live member that uses this node's name in the remote state. A state with such a member
+ * must not be merged. The name conflict would spread, and a vote could not resolve it in a two-node cluster.
  */
 function nameHolder(ctx: Context, remote: PushPull): Address | undefined {
   const entry = remote.nodes.find(({ name }) => ctx.isSelf(name));

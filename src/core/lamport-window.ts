@@ -27,13 +27,13 @@ const slotBytesMax = 1024 * 1024;
 
 /**
  * Maximum total size of the stored items. The limit keeps push/pulls small, because a push/pull carries all stored
- * events. The limit still allows one event of Serf's maximum size for each Lamport time.
+ * events. Each Lamport time in the window still has room for one event of Serf's maximum size.
  */
 export const windowBytesMax = 8 * 1024 * 1024;
 
 /**
- * Remembers recent items. The window covers the last `size` Lamport times, and is shorter if the items are large. An
- * item that is older than the window cannot be checked, so it is treated as a duplicate.
+ * Remembers the items of the last `size` Lamport times. If the items exceed `windowBytesMax`, the oldest items are
+ * dropped early. An item that is too old to be checked is treated as a duplicate.
  */
 export class LamportWindow<T> {
   readonly #slots: (Slot<T> | null)[];

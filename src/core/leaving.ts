@@ -1,6 +1,6 @@
 /**
- * Leaves the cluster gracefully. The node broadcasts Serf's leave intent, then SWIM's dead message, and waits for both
- * to spread. The order matters: a node that gets the dead message first shows the member as failed instead of left.
+ * Leaves the cluster gracefully. This node broadcasts Serf's leave intent, then SWIM's dead message, and waits for both
+ * to spread. In the opposite order, the messages would make receivers list this node as failed instead of left.
  */
 
 import type { Cause } from '../model/fact.ts';
@@ -55,8 +55,8 @@ export class Leaving {
     if (!ctx.hasPeers) return this.#broadcastDead(ctx);
     const encoded = ctx.codec.encodeSerf(intent);
     this.#intent = encoded;
-    // A Go agent that has fallen behind handles its newest messages first, so the dead message could overtake the
-    // intent. Each member therefore gets a ping with the intent, and the dead message waits for the acks.
+    // A busy Go agent handles its newest messages first, so the dead message could overtake the intent. This node
+    // therefore sends a ping together with the intent, and waits for the acks before it sends the dead message.
     const intentAndPing = (member: Member): readonly Uint8Array[] => {
       const sequence = ctx.nextSequence();
       this.#pings.add(sequence);
@@ -68,7 +68,7 @@ export class Leaving {
     ctx.intentBroadcasts.add(encoded, undefined, () => this.#proceed(ctx, 'intent', true));
   }
 
-  /** Handles an ack. When every member has answered the ping that came with the leave intent, the leave goes on. */
+  /** Handles an ack. The leave enters its next stage when all pings in `#pings` have been answered. */
   acknowledged(ctx: Context, sequence: number): void {
     if (this.#pings.delete(sequence) && this.#pings.size === 0)
       this.#proceed(ctx, 'intent-acks', true);
@@ -79,7 +79,7 @@ export class Leaving {
     this.#proceed(ctx, stage, stage !== 'intent' && stage !== 'dead');
   }
 
-  /** Called after each engine step. Stops waiting for the leave broadcasts if there are no peers left. */
+  /** Called after each engine step. Stops waiting for the leave broadcasts if all other nodes are gone. */
   consider(ctx: Context): void {
     if (this.#stage === 'propagate' || this.#stage === undefined || ctx.hasPeers) return;
     this.#proceed(ctx, this.#stage, true);

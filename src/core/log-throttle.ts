@@ -20,7 +20,8 @@ export class LogThrottle {
 
   /**
    * Decides whether to log a message with this key.
-   * @returns `undefined` to suppress the message, or else the number of repeats suppressed since it was last logged
+   * @returns `undefined` if the message must be suppressed. Otherwise, the number of messages that were suppressed
+   * since this key was last logged.
    */
   suppressed(key: string, now: number): number | undefined {
     const before = this.#logged.get(key);

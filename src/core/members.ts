@@ -59,8 +59,8 @@ export function handleJoinIntent(
   if (member === undefined) return buffer(ctx, node, 'join', time);
   if (!isNewerIntent(time, member)) return false;
   if (ctx.isSelf(node) && ctx.localState === 'alive' && origin.kind === 'push-pull') {
-    // In a push/pull, some nodes report a leave intent as a join intent. So the sender may wrongly believe that this
-    // node is leaving. This node corrects the sender by broadcasting a newer join intent.
+    // In a push/pull, some nodes report a leave intent as a join intent. So this intent might really mean that the
+    // sender lists this node as leaving. A newer join intent corrects the sender.
     broadcastJoinIntent(ctx);
     return false;
   }
@@ -85,8 +85,8 @@ export function handleLeaveIntent(
   const member = knownMember(ctx, node);
   if (member === undefined) return buffer(ctx, node, 'leave', time);
   if (ctx.isSelf(node) && ctx.localState === 'alive') {
-    // The test `>=` includes a leave intent with the same Lamport time as this node's last join intent. Nodes that
-    // received the leave intent first have ignored that join intent. Those nodes need a newer join intent.
+    // Refutes the leave intent even if it has the same Lamport time as this node's last join intent. With equal times,
+    // other nodes keep the intent that they received first. Only a newer join intent corrects those nodes.
     if (time >= member.statusTime) broadcastJoinIntent(ctx);
     return false;
   }

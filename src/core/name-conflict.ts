@@ -1,6 +1,6 @@
 /**
- * Resolves a name conflict by Serf's majority vote. Each member reports which of the two nodes it knows under that
- * name. A node that gets no majority shuts down.
+ * Resolves a name conflict by Serf's majority vote. Each member votes for the address that it has stored for the name.
+ * A node that gets no majority shuts down.
  */
 
 import { ipFromBytes } from '../model/address.ts';
@@ -51,7 +51,7 @@ function isForThisNode(ctx: Context, payload: Uint8Array): boolean {
 }
 
 function judge(ctx: Context, matching: number, responses: number): void {
-  // If nobody voted, this node keeps running. Serf shuts down in that case, so a two-node cluster loses both nodes.
+  // If nobody voted, this node keeps running. Serf would shut down, and a two-node cluster would lose both nodes.
   const isMajority = responses === 0 || matching >= Math.floor(responses / 2) + 1;
   ctx.note(isMajority ? 'info' : 'error', 'name conflict settled', {
     member: ctx.options.name,

@@ -1,7 +1,7 @@
 /**
  * Handles a _contest_: an alive message that claims a known node name for a different address. Usually the node has
  * restarted on another machine. The new address is accepted once the old process is dead. An old process that still
- * answers keeps the name. When many members move at once, failed members get their new address without a check.
+ * answers keeps the name. When many members move at once, the old address of a failed member is not checked.
  */
 
 import { sameAddress } from '../model/address.ts';
@@ -26,7 +26,7 @@ export const contestsMax = 64;
  */
 const deadMessageDelayMs = 100;
 
-/** How long an address check stays valid after the member has answered. The check is not repeated in this time. */
+/** How long this node waits before it repeats an address check that the member has answered. */
 const answeredMs = 5_000;
 
 /** How long this node waits for a member's old process to be declared dead, before it discards the new address. */
@@ -44,7 +44,7 @@ const massMoveNames = 16;
 interface Contest {
   latest: ContestedAlive;
   readonly since: number;
-  /** The incarnation that the existing member had when another address first claimed its name. */
+  /** The incarnation of the existing member at the start of this name conflict. */
   readonly incarnation: number;
   readonly token: number;
   /** Whether the process at the old address is dead, according to an address check or to a recent dead message. */

@@ -41,7 +41,7 @@ const versionBytes = 6;
 export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   const isOwn = ctx.isSelf(alive.node);
   if (isOwn && ctx.localState !== 'alive') return;
-  // Most alive messages are duplicates, so they are dropped before the costlier checks below.
+  // Most alive messages are duplicates. Dropping the duplicates here avoids the costlier checks below.
   if (!isOwn && isStaleAlive(ctx, alive.node, alive)) return;
   if (!hasSaneVersions(alive.versions)) return ctx.drop('bad-versions');
   const ip = ctx.codec.ipText(alive.address);
@@ -65,7 +65,7 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   vetAlive(ctx, { alive, origin }, { member, address }, (held) => takeAlive(ctx, held, address));
 }
 
-/** Whether an alive message is outdated or a duplicate: it has the known address, and an equal or lower incarnation. */
+/** Whether an alive message says nothing new: the address is unchanged, and the incarnation has not increased. */
 export function isStaleAlive(
   ctx: Context,
   name: string,
@@ -86,7 +86,7 @@ function portOf(ctx: Context, { port }: Pick<Alive, 'port'>): number {
   return port === 0 ? ctx.options.advertise.port : port;
 }
 
-/** Applies an accepted alive message. Reads the member again, because a user's callback may have delayed this call. */
+/** Applies an accepted alive message. The member is read again, because it can change while a user's callback runs. */
 function takeAlive(ctx: Context, { alive, origin }: HeldAlive, address: Address): void {
   const member = ctx.members.get(alive.node);
   const isKnown = member !== undefined && member.nodeState !== 'unknown';
@@ -103,7 +103,7 @@ export function disputeName(ctx: Context, contested: ContestedAlive): void {
   stepAlive(ctx, contested, { addressChanged: true, mayMove: false });
 }
 
-/** Accepts a node at its new address, after its earlier process has died. */
+/** Accepts the new address of a node whose earlier process has died. */
 export function moveNode(ctx: Context, contested: ContestedAlive): void {
   const { name, incarnation, nodeStateSince } = ctx.members.get(contested.alive.node) as Member;
   const from = ctx.options.name;
@@ -151,7 +151,7 @@ export function applySuspect(ctx: Context, suspect: Suspect, cause: Cause): void
   broadcastMessage(ctx, suspect);
 }
 
-/** Handles a dead message. It means that a node was declared failed, or that the node is leaving. */
+/** Handles a dead message. Such a message says that a node was declared failed, or that the node is leaving. */
 export function applyDead(ctx: Context, dead: Dead, cause: Cause): void {
   const { node, incarnation, from } = dead;
   if (from.length > nodeNameLengthMax) return ctx.drop('bad-name');
@@ -180,7 +180,7 @@ export function expireSuspicion(ctx: Context, suspicion: Suspicion): void {
   broadcastMessage(ctx, { kind: 'dead', incarnation, node: name, from });
 }
 
-/** Removes a node from SWIM's list after it has been gone for a long time. Serf may still list the member. */
+/** Removes a node from SWIM's list when the node has been gone for a long time. Serf might still list the member. */
 export function forgetNode(ctx: Context, name: string): void {
   const cause: Cause = { kind: 'expiry', afterMs: ctx.options.gossipToTheDeadMs };
   stepNode(ctx, name, { type: 'forget' }, { cause });
@@ -234,7 +234,7 @@ export function aliveOf(ctx: Context, member: Member): Alive {
   };
 }
 
-/** Queues a message for gossip. It replaces any queued message about the same node. */
+/** Queues a message for gossip. The new message replaces any queued message about the same node. */
 export function broadcastMessage(
   ctx: Context,
   message: Alive | Suspect | Dead,
@@ -423,7 +423,7 @@ function changesState(kinds: readonly NodeFactKind[]): boolean {
   return kinds.length > 0 && !kinds.includes('name-conflicted');
 }
 
-/** Adds this node to its own member list and announces it. */
+/** Adds this node to its own member list, and announces this node to the cluster. */
 export function enrolSelf(ctx: Context): void {
   const cause: Cause = { kind: 'command', command: 'create' };
   const name = ctx.options.name;

@@ -25,11 +25,11 @@ export interface ProtocolTiming {
   readonly retransmitMult: number;
   /** A suspicion lasts at least `suspicionMult × max(1, log10 n) × probeIntervalMs`. */
   readonly suspicionMult: number;
-  /** A suspicion that no other member confirms lasts this many times its minimum duration. */
+  /** The duration of a suspicion that no other member confirms, as a multiple of the minimum duration. */
   readonly suspicionMaxTimeoutMult: number;
   /**
-   * The time between two exchanges of the full state with a random member (0 turns them off). The interval grows in
-   * clusters of more than 32 members.
+   * The time between two exchanges of the full state with a random member; 0 turns these exchanges off. The interval
+   * grows in clusters of more than 32 members.
    */
   readonly pushPullIntervalMs: number;
   /** The timeout for opening a TCP connection, and for each exchange on it. */
@@ -65,7 +65,7 @@ export interface ProtocolLimits {
   readonly reconnectIntervalMs: number;
   /** How long a failed member stays in the member list. */
   readonly reconnectTimeoutMs: number;
-  /** How long a member that has left stays in the member list. */
+  /** How long the member list keeps a member that has left. */
   readonly tombstoneTimeoutMs: number;
   /** How long the node keeps a join or leave intent for a member that it does not know yet. */
   readonly recentIntentTimeoutMs: number;
@@ -121,7 +121,7 @@ export interface EngineOptions extends ProtocolTiming, ProtocolLimits {
   readonly consulPool?: ConsulPool;
   /** The last known state of an engine that has crashed. The new engine then starts with a higher incarnation. */
   readonly resume?: Checkpoint;
-  /** If set, the service catalogue opens at startup. `tags` must already contain the tag that announces it. */
+  /** If set, the service catalogue opens at startup. `tags` must then already contain the catalogue's tag. */
   readonly catalogue?: CatalogueStart;
   /** The Lamport clocks of an earlier process of this node. The new clocks start at these values or higher. */
   readonly startClocks?: Clocks;

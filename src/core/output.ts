@@ -23,7 +23,7 @@ export type CommandValue =
       readonly joined: readonly JoinTarget[];
       readonly failures: readonly JoinFailure[];
     }
-  /** The result of `leave`. `complete` is false if the broadcast timed out before it was sent often enough. */
+  /** The result of `leave`. `complete` is false if a broadcast timed out before its last transmission. */
   | { readonly kind: 'leave'; readonly complete: boolean }
   /** The result of `force-leave`. `known` says whether a member with that name existed. */
   | { readonly kind: 'force-leave'; readonly known: boolean }
@@ -99,9 +99,9 @@ export type Output =
       readonly checksum: boolean;
     }
   /**
-   * Open a TCP connection and write `request`. With `expectsReply`, read one message and report it as
-   * `exchange-replied`. Report any failure as `exchange-failed`. Both reports must carry the id `exchange`. If `tether`
-   * is set and the reply satisfies `holdsTether`, keep the connection open under the id `tether`.
+   * Open a TCP connection and write `request`. If `expectsReply` is true, read one message and report it as
+   * `exchange-replied`. Report any failure as `exchange-failed`. Both reports must include the value of `exchange`. If
+   * `tether` is set and the reply satisfies `holdsTether`, keep the connection open. `tether` is the connection's id.
    */
   | {
       readonly kind: 'exchange';
@@ -119,7 +119,7 @@ export type Output =
       readonly message: StreamMessage | null;
       readonly tether?: number;
     }
-  /** Close a tether (an idle TCP connection) and notify the other node. Does nothing if it is already closed. */
+  /** Close a tether (an idle TCP connection) and notify the other node. Do nothing if the tether is already closed. */
   | { readonly kind: 'release-tether'; readonly tether: number }
   | { readonly kind: 'fact'; readonly fact: Fact }
   | { readonly kind: 'user-event'; readonly event: ReceivedEvent }

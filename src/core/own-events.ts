@@ -11,7 +11,7 @@ import type { UserEventRequest } from './user-events.ts';
 
 /**
  * Maximum number of unsent user events in the gossip queue, including events of other nodes. At this limit, new events
- * of this node wait. The limit is low enough that members do not reject a queued event as too old.
+ * of this node wait. In a much longer queue, events could become so old that members would reject them.
  */
 const eventsUnsentMax = 128;
 

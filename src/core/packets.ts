@@ -57,7 +57,7 @@ export function receivePacket(
   from: Address,
 ): void {
   const origin: Origin = { kind: 'gossip', from };
-  // Handles dead messages last, after any leave intent. A leaving node is then marked as left and not as failed.
+  // Handles dead messages last, so that leave intents come first. A leaving node is then marked as left, not failed.
   for (const message of messages) {
     if (message.kind !== 'dead') receive(ctx, receivers, message, origin);
   }

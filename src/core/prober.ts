@@ -44,7 +44,7 @@ export interface Probe {
 /** The state of the failure detector. At most one probe runs at a time. */
 export class Prober {
   #probe: Probe | undefined;
-  /** Whether the next probe became due during the running probe. If so, it starts when the running probe ends. */
+  /** Whether the next probe became due during the running probe. An overdue probe starts after the running probe. */
   #isOverdue = false;
 
   /** Starts the next probe, or postpones it until the running one has ended. */
@@ -83,7 +83,7 @@ export class Prober {
     return true;
   }
 
-  /** Handles a nack: another node reports that it pinged the target for this node, and got no ack either. */
+  /** Handles a nack. A nack means that another node pinged the target on behalf of this node, and got no ack. */
   nacked(sequence: number, from: Address): void {
     if (this.#probe?.sequence === sequence) takeNack(this.#probe, from);
   }
@@ -95,8 +95,8 @@ export class Prober {
     const expected = probe.relays.filter(({ sendsNacks }) => sendsNacks).length;
     const received = probe.relays.filter(({ nacked }) => nacked).length;
     const report = reportOf(ctx, probe);
-    // Each missing nack worsens this node's health score. A missing nack means that a relay node did not answer either.
-    // So the fault is probably at this node and not at the target.
+    // Each missing nack worsens this node's health score. If the relay nodes are silent too, the fault is probably at
+    // this node and not at the target.
     ctx.awareness.apply(expected > 0 ? Math.max(0, expected - received) : 1);
     ctx.probesFailed += 1;
     ctx.tally.probed(ctx.now - probe.startedAt);
@@ -173,7 +173,7 @@ export function probeIndirectly(ctx: Context, probe: Probe): void {
   });
 }
 
-/** Records a nack: the node at `from` reports that it pinged the target for this node, and got no ack either. */
+/** Records a nack from the relay node at `from`. The nack means that the relay node got no ack from the target. */
 export function takeNack(probe: Probe, from: Address): void {
   const relay = probe.relays.find(
     ({ address, nacked }) =>
@@ -231,7 +231,7 @@ function startRound(ctx: Context): void {
 function sendPing(ctx: Context, target: Member, sequence: number): void {
   const ping = ctx.codec.encode(pingFor(ctx, target, sequence));
   if (target.nodeState !== 'suspect') return sendWithBroadcasts(ctx, target, ping);
-  // A suspected node gets the suspect message with the ping, so it can refute at once (Lifeguard's buddy system).
+  // Sends the suspect message along with the ping, so that the target can refute at once (Lifeguard's buddy system).
   sendMessages(ctx, target, [ping, accusationOf(ctx, target)]);
 }
 

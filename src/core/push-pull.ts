@@ -90,8 +90,8 @@ export function localState(ctx: Context, join: boolean): PushPull {
   const nodes: NodeEntry[] = [];
   for (const member of ctx.members.values()) {
     const { name, nodeState } = member;
-    // Sends a provisional suspect (see demand-probes.ts) as `alive`. Otherwise the receiver would start a suspicion
-    // timeout, which a provisional suspicion must not have.
+    // Sends a member as `alive` if the suspicion is only provisional (see demand-probes.ts). A provisional suspicion
+    // must not time out, but the receiver of a `suspect` entry would start a timeout.
     const isProvisional = nodeState === 'suspect' && ctx.suspicions.get(name)?.isProvisional;
     const state = isProvisional === true ? 'alive' : nodeState;
     if (state !== 'unknown') nodes.push(entryOf(ctx, member, state));
@@ -145,8 +145,8 @@ export function mergeState(
  * - The node merges its first remote state. The cluster already knows the nodes in that state.
  * - The cluster is growing fast. Extra push/pulls then spread the news.
  *
- * In a small cluster, new Go agents rely on the gossip. There, the node skips the gossip only in a burst of joins,
- * because the seed node then informs the other members directly ({@link ./join-batch.ts}).
+ * In a small cluster, new Go agents rely on the gossip. So a node in a small cluster skips the gossip only in a burst
+ * of joins. The seed node then informs the other members directly ({@link ./join-batch.ts}).
  */
 function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
   if (nodes.length <= smallClusterNodes) return !ctx.hasMerged && ctx.now < ctx.burstEndsAt;
@@ -155,8 +155,8 @@ function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
 
 /** Merges a remote state. If the state is refused, the refusal is logged and not reported to the caller. */
 export function mergeQuietly(ctx: Context, remote: PushPull, from: Address): void {
-  // A restarted seed node sends no join request, because the other nodes contact the seed. So the first push/pull that
-  // the seed receives counts as its entry into the cluster.
+  // A restarted seed node sends no join request. It waits for other nodes to contact it. So the seed enters the cluster
+  // with the first push/pull that it receives.
   const isEntering =
     !ctx.hasMerged && (remote.join || remote.nodes.some(({ name }) => ctx.isSelf(name)));
   mergeState(ctx, remote, from, { ignoreOldEvents: false, isEntering }, (refusal) => {

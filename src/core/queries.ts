@@ -1,6 +1,6 @@
 /**
- * Sends and receives queries. A received query is processed once and rebroadcast. This node answers only the queries
- * whose filters select it.
+ * Sends and receives queries. A received query is processed once and rebroadcast. This node answers a query only if
+ * this node matches the query's filters.
  */
 
 import type { ErrorRecord } from '../model/error.ts';
@@ -30,7 +30,7 @@ export class Queries {
   readonly #seen: LamportWindow<number>;
   readonly #own = new OwnQueries();
   readonly #received = new ReceivedQueries();
-  /** The CPU budget for query filters. All queries in a packet share the budget. It resets when `ctx.now` changes. */
+  /** The CPU budget for the filters of all queries in one packet. The budget resets when `ctx.now` changes. */
   #filterBudget = { at: Number.NaN, steps: 0, results: new Map<string, boolean>() };
 
   constructor(slots: number) {
@@ -42,8 +42,8 @@ export class Queries {
   }
 
   /**
-   * Sends a query to the cluster, and to this node itself if the filters select it.
-   * @returns a query number to pass to {@link end}, or why the query was not sent
+   * Sends a query to the cluster. If this node matches the filters, it receives the query too.
+   * @returns a query number to pass to {@link end}, or an error if the query was not sent
    */
   ask(ctx: Context, request: QueryRequest, handlers: QueryHandlers): number | ErrorRecord {
     if (this.#own.size >= runningQueriesMax) return tooMany();
@@ -98,7 +98,7 @@ export class Queries {
       if (isInternalQuery(query.name)) answerInternal(ctx, query);
       else this.#received.emit(ctx, query);
     } else if (this.#filterBudget.steps <= 0) ctx.drop('too-large');
-    // The query is rebroadcast even if its filters exclude this node, because they may match other nodes.
+    // The query is rebroadcast even if its filters exclude this node. The filters might match other nodes.
     return (query.flags & queryFlags.noBroadcast) === 0;
   }
 

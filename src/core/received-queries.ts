@@ -45,7 +45,7 @@ export class ReceivedQueries {
 
   /**
    * Sends the user's answer.
-   * @returns why it could not be sent, or `undefined`
+   * @returns an error if the answer could not be sent
    */
   respond(ctx: Context, id: number, payload: Uint8Array): ErrorRecord | undefined {
     const open = this.#open.get(id);
@@ -86,8 +86,8 @@ export function acknowledge(ctx: Context, query: Query): void {
 }
 
 /**
- * Sends a response directly to the asking node, and through relays if the query wants that.
- * @returns why it could not be sent, or `undefined`
+ * Sends a response directly to the asking node. Also sends copies through relays if the query has a `relayFactor`.
+ * @returns an error if the response could not be sent
  */
 export function sendResponse(
   ctx: Context,

@@ -19,7 +19,7 @@ export class RecentIntents {
     return this.#byName.get(name);
   }
 
-  /** Stores a member's join or leave intent if it is newer than the stored one. Returns whether it was stored. */
+  /** Stores a member's join or leave intent if it is newer than the stored intent. Returns true in that case. */
   upsert(name: string, intent: RecentIntent): boolean {
     const kept = this.#byName.get(name);
     if (!isLatestIntent(intent, kept)) return false;

@@ -7,7 +7,7 @@ import type { Context } from './context.ts';
 import { sendWithBroadcasts } from './gossip.ts';
 import { pingFor } from './prober.ts';
 
-/** Maximum number of concurrent probes for other nodes. Further requests are dropped and counted. */
+/** Maximum number of concurrent probes on behalf of other nodes. Further requests are dropped and counted. */
 export const relaysMax = 1024;
 
 /**

@@ -17,7 +17,7 @@ export function resume(ctx: Context): boolean {
   for (const member of members) {
     if (!ctx.isSelf(member.name)) restore(ctx, member);
   }
-  // Uses the saved tags, because they may have changed since the node first started.
+  // Uses the tags from the checkpoint. The tags in the options are outdated if `set-tags` has run.
   ctx.tags = self.tags;
   ctx.meta = self.meta;
   restore(ctx, { ...self, nodeState: 'alive', memberState: 'alive', status: 'alive' });

@@ -10,7 +10,7 @@
  */
 export const rebuiltAtOnceMax = 64;
 
-/** A large cluster rebuilds its sorted node list when more than this fraction of the nodes has joined or gone. */
+/** Fraction of changed nodes (joined or gone) above which the sorted node list of a large cluster is rebuilt. */
 const changedShareMax = 0.05;
 
 /** How long the membership of a large cluster must be stable before its sorted node list is rebuilt. */
@@ -46,7 +46,7 @@ export class Ring {
   }
 }
 
-/** Returns the index of `name` in a sorted list of names, or −1 if it is missing. */
+/** Returns the index of `name` in a sorted list of names, or −1 if the list does not contain `name`. */
 export function indexOnRing(ring: readonly string[], name: string): number {
   const index = indexAfter(ring, name) - 1;
   return ring[index] === name ? index : -1;
@@ -80,9 +80,9 @@ export function relayIndexes(index: number, size: number, degree: number): numbe
 }
 
 /**
- * Returns the ring index of the node to which the node at `index` sends a broadcast. `step` numbers the sender's
- * transmissions of that broadcast. `step` starts at 1 and may exceed `degree`, the fan-out. The formula spreads the
- * transmissions evenly over all nodes.
+ * Returns the ring index of the receiver of a broadcast. `index` is the sender's ring index. `step` is 1 for the
+ * sender's first transmission, 2 for the second, and so on. `step` can exceed `degree`, the fan-out. The formula
+ * spreads the transmissions evenly over all nodes.
  */
 export function relayIndex(
   index: number,

@@ -20,9 +20,8 @@ export function startTimes({ resume, startClocks = noPast }: Past): Clocks {
 }
 
 /**
- * Returns the Lamport times below which events and queries are ignored. After a crash, these times are based on the
- * events and queries that the user has received. So the new engine still accepts events and queries that the crashed
- * engine did not deliver.
+ * Returns the Lamport times below which events and queries are ignored. After a crash, these times show what the user
+ * has already received. So the new engine still accepts the events and queries that the user has not received.
  */
 export function ignoredBefore({ resume, startClocks }: Past): Clocks {
   return resume ?? startClocks ?? noPast;

@@ -10,11 +10,11 @@ type Accusation = Omit<Suspect, 'kind'>;
 export interface Suspicion {
   readonly name: string;
   readonly incarnation: number;
-  /** Whether the only evidence is a failed on-demand probe from a client. A provisional suspicion has no timeout. */
+  /** Whether the suspicion is provisional: it comes only from a failed on-demand probe, and it has no timeout. */
   readonly isProvisional: boolean;
   /** The number of confirmations from other nodes that shortens the timeout to its minimum. */
   readonly wanted: number;
-  /** `minMs` is the timeout with all `wanted` confirmations. `maxMs` is the timeout without any confirmation. */
+  /** `minMs` is the timeout after `wanted` confirmations. `maxMs` is the timeout without any confirmation. */
   readonly minMs: number;
   maxMs: number;
   /** The nodes that suspect the member. The first entry started the suspicion; the others have confirmed it. */
@@ -35,7 +35,7 @@ export class Suspicions {
   start(ctx: StepScope, accusation: Accusation): void {
     const { suspicionMult, suspicionMaxTimeoutMult, probeIntervalMs } = ctx.options;
     const nodes = ctx.roster.size;
-    // In a very small cluster, too few nodes could confirm the suspicion, so no confirmations are expected.
+    // A very small cluster does not have enough nodes to confirm the suspicion. So no confirmations are expected.
     const wanted = nodes - 2 < suspicionMult - 2 ? 0 : suspicionMult - 2;
     const minMs = suspicionTimeoutMs(suspicionMult, nodes, probeIntervalMs);
     const { node: name, incarnation, from, isProvisional = false } = accusation;
@@ -55,9 +55,9 @@ export class Suspicions {
   }
 
   /**
-   * Returns the suspicion if it is time to tell the suspected member directly, and otherwise `undefined`. The member is
-   * told when the minimum timeout has passed with too few confirmations. A partition may have kept the gossip from
-   * reaching the member. Without the direct message, the member would then never refute the suspicion.
+   * Returns the suspicion if the member should get the suspect message directly, and otherwise `undefined`. The direct
+   * message is due when the minimum timeout has passed with too few confirmations. The member might have missed the
+   * gossip because of a partition. Without the direct message, such a member would never refute the suspicion.
    */
   dueToAccuse(
     ctx: StepScope,
@@ -112,7 +112,7 @@ export class Suspicions {
     return suspicion?.token === token ? suspicion : undefined;
   }
 
-  /** Extends each suspicion by `byMs`, the length of a pause of this process. A paused process hears no refutations. */
+  /** Extends each suspicion after this process was paused for `byMs`. A paused process cannot receive refutations. */
   postpone(ctx: StepScope, byMs: number): void {
     for (const suspicion of this.#running.values()) {
       suspicion.startedAt += byMs;

@@ -60,7 +60,7 @@ export class Tally {
   readonly messageBytesSent = new Sampler();
   readonly coordinateMovedMs = new Sampler();
 
-  /** Counts the alive, suspect or dead message that caused a membership change. Ignores changes with other causes. */
+  /** Counts a membership change if an alive, suspect or dead message caused it. Each message type has a counter. */
   fact({ kind }: Fact): void {
     const type = messageTypeOf.get(kind);
     if (type !== undefined) this.#messages[type] += 1;

@@ -1,4 +1,4 @@
-/** The public exports of `folkmoot/undici`, which calls services by name with undici and `fetch`. */
+/** The public exports of `folkmoot/undici`. They let undici and `fetch` reach a service by its name. */
 
 export { timeLeftMs, withDeadline, withDeadlineOf, withoutDeadline } from '../deadline.ts';
 export { registryDispatcher } from './registry-dispatcher.ts';

@@ -89,7 +89,7 @@ export class RegistryDispatcher extends Dispatcher {
     return super.compose([...interceptors.flat(), acceptLegacyHandlers]);
   }
 
-  /** Accepts no more requests, and resolves when the running ones are done. */
+  /** Stops accepting requests. Resolves when all running requests have finished. */
   override close(listener: () => void): void;
   override close(): Promise<void>;
   override close(listener?: () => void): Promise<void> | void {

@@ -90,7 +90,7 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
 
 /**
  * Prepares a request body so that retries can resend it. A body that can be read only once is wrapped in
- * `ReplayableBody`, unless it is a Node.js stream.
+ * `ReplayableBody`. Node.js streams are the exception: they are never wrapped.
  */
 export function replayable(body: unknown, keptBytesMax: number): unknown {
   if (isOnceOnly(body) && !isStream(body)) return new ReplayableBody(body, keptBytesMax);
@@ -112,7 +112,7 @@ export function canMove(body: unknown): boolean {
   return body instanceof ReplayableBody ? body.canReplay && body.isAtRest : !isStream(body);
 }
 
-/** Releases a body that will not be read any more. Streams are closed by undici itself. */
+/** Releases a `ReplayableBody` that is no longer needed. Does nothing for a stream, because undici closes streams. */
 export function discard(body: unknown): void {
   // Ignore errors from the body's source, because the request is over.
   if (body instanceof ReplayableBody) body.discard().catch(() => undefined);

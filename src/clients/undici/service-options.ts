@@ -14,15 +14,15 @@ import type { ServiceInstance } from '../../registry/api.ts';
 
 export interface RegistryInterceptorOptions extends ClientOptions {
   /**
-   * The header or function that supplies a request's key for rendezvous hashing. If a request has no key, its instance
-   * is chosen according to the other options.
+   * The header or function that supplies a request's key for rendezvous hashing. For a request without a key, the other
+   * options decide which instance is chosen.
    */
   readonly rendezvousKey?:
     | { readonly header: string }
     | ((request: Dispatcher.DispatchOptions, service: string) => string | undefined);
   /**
-   * Whether to resend a non-idempotent request (POST, PATCH) if its connection breaks. The first instance may already
-   * have received the request, so it could be processed twice. Default false.
+   * Whether to resend a non-idempotent request (POST, PATCH) if its connection breaks. The first instance might have
+   * received the request already, so the request could be processed twice. Default false.
    */
   readonly retryNonIdempotent?: boolean;
   /**

@@ -22,8 +22,8 @@ export function carriedLimits(limits: CatalogueLimits): CatalogueLimits {
 }
 
 /**
- * Returns the epoch (run number) of a member's catalogue. Returns `undefined` if the member has no catalogue, or if its
- * name is too long for catalogue messages.
+ * Returns the epoch (run number) of a member's catalogue. Returns `undefined` if the member has no catalogue, or if the
+ * member's name is too long for catalogue messages.
  */
 export function epochOfMember(ctx: Context, member: Member): number | undefined {
   const epoch = capableEpoch(member.tags);

@@ -1,7 +1,7 @@
 /**
  * Tracks the peers whose services have not arrived yet, and completes the commands that wait for those services. This
- * node first requests the whole catalogue from one peer. The answer lists the members for which that peer may have no
- * data yet. This node then asks those members directly.
+ * node first requests the whole catalogue from one peer. The peer also names the members whose services might be
+ * missing from its answer. This node then asks those members directly.
  */
 
 import type { OwnerHead } from '../../model/catalogue-message.ts';
@@ -31,9 +31,9 @@ interface Unknown {
   olderAnswers: number;
 }
 
-/** Describes which members a peer's answer covers. Applies only if this node requested the whole catalogue. */
+/** Says which members are included in a peer's answer. Used only if this node requested the whole catalogue. */
 export interface Coverage {
-  /** The members named in the request, each with the version of its services that this node had at the time. */
+  /** The members named in the request. Each entry has the catalogue version that this node sent for that member. */
   readonly asked: readonly OwnerHead[];
   /** The members whose services may be missing from the answer. Releases before 0.3.0 do not send this list. */
   readonly unsure: readonly string[] | undefined;
@@ -72,7 +72,7 @@ export class CatalogueCatchUp {
     );
   }
 
-  /** Completes the command once this node has fetched the services of each current peer, or has given up. */
+  /** Completes the command when the fetch of each current peer's services has succeeded, failed or timed out. */
   wait(command: number): void {
     this.#waiting.set(command, [...this.#unknown.keys()]);
     this.proceed();
@@ -102,7 +102,7 @@ export class CatalogueCatchUp {
     this.proceed();
   }
 
-  /** Completes each command that has no more services to wait for. Requests the services that are still missing. */
+  /** Completes each command whose wait is over. Requests the services that are still missing. */
   proceed(): void {
     if (this.#waiting.size === 0) return;
     const { ctx, catalogue } = this.#state;

@@ -69,8 +69,8 @@ export class CatalogueDigests {
     const back = [...this.#returned].filter((name) => peers.has(name));
     this.#returned.clear();
     const peer = back[randomInteger(ctx.random, Math.max(1, back.length))];
-    // Every node runs this code, so each node decides at random whether to compare. In total, about `comparersWanted`
-    // nodes contact each rejoined member.
+    // Every node runs this code, but only about `comparersWanted` nodes should contact each rejoined member. So this
+    // node skips the catalogue comparison at random.
     if (peer === undefined || ctx.random() * peers.size > comparersWanted * back.length) return;
     this.#compareWith(peer);
   }
@@ -92,7 +92,7 @@ export class CatalogueDigests {
     return this.#send(from, [packets[randomInteger(ctx.random, packets.length)] as Uint8Array]);
   }
 
-  /** Compares another node's catalogue versions with this node's. Each node then gets the changes that it lacks. */
+  /** Compares the catalogue versions in a notice with the local versions. Each node then gets the changes it lacks. */
   noticed({ heads, isReply }: CatalogueNotice, from: Address): void {
     const { catalogue, peers } = this.#state;
     const peer = peers.at(from);

@@ -167,7 +167,7 @@ export class OpenCatalogue implements CatalogueView {
     const state = this.#state;
     if (task === 'catch-up') return this.catchUp.due();
     if (task === 'put-deadline') return put === undefined ? undefined : this.owner.deadline(put);
-    // A node that has left starts no traffic, but still answers requests.
+    // After this node has left the cluster, it starts no traffic. It still answers requests.
     if (state.ctx.localState === 'left') return undefined;
     switch (task) {
       case 'push':

@@ -13,7 +13,7 @@ const requestsMax = 256;
 
 export class CatalogueOutputs {
   readonly #ctx: Context;
-  /** The ids of the pending requests. A remote request uses its stream id; a local one uses its command id, negated. */
+  /** The ids of the pending requests: the stream id of a remote request, or the negated id of a local command. */
   readonly #requests = new Set<number>();
 
   constructor(ctx: Context) {
@@ -53,7 +53,7 @@ export class CatalogueOutputs {
     this.#ctx.outputs.push({ kind: 'stream-reply', stream, message: null });
   }
 
-  /** Answers a pending request with the health check outputs of a local service. */
+  /** Answers a pending request. `body` contains the health check outputs of a local service. */
   answered(stream: number, body: Uint8Array | null): void {
     if (!this.#requests.delete(stream)) return;
     if (stream < 0) return this.#finish(-stream, body);

@@ -1,7 +1,7 @@
 /**
- * Manages this node's own services. Changes apply locally at once. They are then published, in batches if they come too
- * fast. This module also completes the commands that wait for a change to spread. If the cluster remembers a higher
- * epoch (run number) for this node, this module raises the epoch.
+ * Manages this node's own services. A change takes effect locally at once, and is then published. Changes that come too
+ * fast are published in batches. This module also completes the commands that wait for a change to spread. If the
+ * cluster remembers a higher epoch (run number) for this node, this module raises the epoch.
  */
 
 import { capabilityKey, capabilityOf } from '../../catalogue/capability.ts';
@@ -20,7 +20,7 @@ import type { CatalogueState } from './state.ts';
 import type { Command } from '../input.ts';
 import type { CommandResult } from '../output.ts';
 
-/** Maximum number of commands that can wait until their service change has been sent to the cluster. */
+/** Maximum number of commands that wait for their service change to spread. */
 const putsWaitingMax = 1024;
 
 /** Minimum interval between increases of this node's epoch (run number). Each increase causes a broadcast. */
@@ -38,7 +38,7 @@ export class CatalogueOwner {
   readonly #changeSets: TokenBucket;
   /** Maps each waiting command's id to a catalogue version. The command completes when that version has been sent. */
   readonly #puts = new Map<number, number>();
-  /** The version of this node's services before the unpublished changes. `undefined` if all changes are published. */
+  /** The last published version of this node's services. Set only while newer changes wait to be published. */
   #unpublishedSince: number | undefined;
   #isPublishArmed = false;
   #raisedAt = -Infinity;
@@ -70,7 +70,7 @@ export class CatalogueOwner {
     this.#publishOrWait();
   }
 
-  /** Completes the commands whose changes have been sent often enough. Without any peers, completes all commands. */
+  /** Completes each command whose change needs no more transmissions. Completes all commands if there are no peers. */
   consider(): void {
     if (this.#puts.size === 0) return;
     const { peers } = this.#state;
@@ -86,8 +86,8 @@ export class CatalogueOwner {
   }
 
   /**
-   * Called when another node reports which version of this node's services it has. A version that is too high comes
-   * from an earlier process of this node. This node overrides such a version by raising its epoch (run number).
+   * Called when another node reports its stored version of this node's services. A version that is too high comes from
+   * an earlier process of this node. This node overrides such a version by raising its epoch (run number).
    */
   seen(known: CatalogueVersion): void {
     const state = this.#state;
@@ -177,7 +177,7 @@ export class CatalogueOwner {
   }
 }
 
-/** Writes the catalogue's epoch (run number) into this node's tags, if it is not there yet. */
+/** Writes the catalogue's epoch (run number) into this node's tags, unless the tags already have this epoch. */
 export function announceEpoch(state: CatalogueState): ErrorRecord | undefined {
   const { ctx, catalogue } = state;
   const capability = capabilityOf(catalogue.own.head.epoch);

@@ -20,7 +20,7 @@ export class CataloguePeers {
   readonly #names: string[] = [];
   /** The peers, keyed by name. The map has at most one entry per member. */
   readonly #peers = new Map<string, Peer>();
-  /** The peers' names by port and then by IP address. Two levels avoid building an address string for each lookup. */
+  /** The peers' names, keyed by port and then by IP address. With nested maps, a lookup needs no address string. */
   readonly #byAddress = new Map<number, Map<string, string>>();
 
   constructor(self: string) {
@@ -69,9 +69,9 @@ export class CataloguePeers {
   }
 
   /**
-   * Returns the receiver for transmission number `step` of a change, counting from 1. The receivers are chosen so that
-   * the change reaches every node. Returns `undefined` if the membership is unstable or the receiver is gone; the
-   * caller may then choose any peer.
+   * Chooses the receiver of a change, so that the change reaches every node. `step` is 1 for the first transmission, 2
+   * for the second, and so on. Returns `undefined` if the membership is unstable or the receiver is gone. The caller
+   * can then choose any peer.
    */
   next({
     step,

@@ -12,14 +12,14 @@ import { randomInteger } from '../../model/random.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * Maximum size of the answer to a request for catalogue data. If a member's services do not all fit, the answer omits
- * that member. The next catalogue comparison finds the missing services.
+ * Maximum size of the answer to a request for catalogue data. The answer includes a member only if all of that member's
+ * services fit. The next catalogue comparison finds the missing services.
  */
 const answerBytesMax = 16 * 1024 * 1024;
 
 /**
- * Builds the answer to a request for catalogue data. `isKnown` returns false for a member whose services this node is
- * still waiting for.
+ * Builds the answer to a request for catalogue data. `isKnown(owner)` is false while this node is still waiting for the
+ * services of `owner`.
  */
 export function answerToPull(
   state: CatalogueState,

@@ -17,9 +17,9 @@ const pullDelayMsMin = 10;
 const pullDelayMsMax = 50;
 
 /**
- * Length of the pause between two requests for the same member's services. The pause applies only if the first answer
- * was larger than a packet, and it grows with the size of that answer. Without the pause, all nodes would keep fetching
- * from a member whose services keep changing.
+ * Length of the pause before this node requests the same member's services again. The pause applies only after an
+ * answer that was larger than a packet. A larger answer causes a longer pause. Without the pause, all nodes would keep
+ * fetching from a member whose services keep changing.
  */
 const rest = { minMs: 300, maxMs: 1_000, bytesPerMs: 32 };
 
@@ -36,7 +36,7 @@ interface Wanted {
   readonly peer: string | undefined;
 }
 
-/** What to request: the whole catalogue, all data that differs from the peer's, or specific newer versions. */
+/** What to request: the whole catalogue, the differences between the two catalogues, or specific newer versions. */
 type Purpose = 'all' | 'difference' | 'wanted';
 
 interface Running {
@@ -103,7 +103,7 @@ export class CataloguePulls {
     this.#arm();
   }
 
-  /** Schedules a request for the whole catalogue, if this node still needs it and has a peer to ask. */
+  /** Schedules a request for the whole catalogue, if such a request is still needed and a peer is available. */
   consider(): void {
     if (this.#completeLeft > 0 && this.#running.size === 0 && this.#state.peers.size > 0) {
       this.#arm();

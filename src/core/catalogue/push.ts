@@ -12,12 +12,12 @@ import { Ticker } from '../ticker.ts';
 import { partBytes } from './state.ts';
 import type { CatalogueState } from './state.ts';
 
-/** Maximum random delay before a change is first sent. The delay lets changes made together share a packet. */
+/** Maximum random delay before the first transmission of a change. The delay lets several changes share a packet. */
 const firstPushMsMax = 15;
 
 /**
- * Maximum number of other members' full service lists in the send queue. Beyond this, the lists that were sent most
- * often are dropped, oldest first.
+ * Maximum number of other members' full service lists in the send queue. Above this limit, the lists with the most
+ * transmissions are dropped. For equal counts, the oldest list is dropped first.
  */
 const bulkMax = 64;
 
@@ -26,8 +26,8 @@ export class CataloguePush {
   readonly #rounds = new Ticker({ kind: 'catalogue', task: 'push' });
   #isFirstPushArmed = false;
   /**
-   * Whether the next packet starts with other members' changes instead of this node's. The flag alternates while this
-   * node's changes need more than half a packet, so that neither kind is starved.
+   * Whether the next packet starts with the changes of other members. The flag alternates while this node's own changes
+   * need more than half a packet. So this node and the other members share the packets fairly.
    */
   #areOthersFirst = false;
 

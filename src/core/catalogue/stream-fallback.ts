@@ -8,8 +8,9 @@ import type { CataloguePulls } from './pulls.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * Maximum number of digest intervals in a row without a UDP packet. After that, UDP counts as blocked. Normally about
- * one digest (a peer's catalogue hashes) arrives per interval, so the chance of a false alarm is 1 in 22,000.
+ * Maximum number of digest intervals in a row without a UDP packet. After that, UDP counts as blocked. On average, one
+ * digest (a peer's catalogue hashes) arrives per interval. If UDP works, the chance of ten empty intervals in a row is
+ * 1 in 22,000.
  */
 const silentTicksMax = 10;
 

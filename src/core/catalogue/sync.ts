@@ -83,7 +83,7 @@ export class CatalogueSync {
     else this.#outputs.asked(stream, message.id);
   }
 
-  /** Answers a pending request with the health check outputs of a local service. */
+  /** Answers a pending request. `body` contains the health check outputs of a local service. */
   checkOutputs(stream: number, body: Uint8Array | null): void {
     this.#outputs.answered(stream, body);
   }
