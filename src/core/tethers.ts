@@ -29,18 +29,18 @@ export const tethersDialled = 2;
 export const tethersAcceptedMax = 16;
 
 /**
- * Delay before a new node opens its first tethers (idle TCP connections), if it has joined in a burst of joins. The
- * delay keeps these connections from slowing the other joins. A node that joins alone connects at once, because
- * processes often die during startup.
+ * Delay before a new node opens its first tethers (idle TCP connections), if many nodes are joining at the same time.
+ * Without the delay, the tethers would slow down the other joins. A node that joins alone has no delay: processes often
+ * die during startup, and a tether reveals such a death at once.
  */
 const burstDelayMs = 25;
 
-/** Delay from a membership change until a node with too few tethers (idle TCP connections) opens new tethers. */
+/** Delay before a node opens missing tethers (idle TCP connections). The delay starts at a membership change. */
 const firstDelayMs = 200;
 
 /**
- * Delay from a membership change until a node with enough tethers (idle TCP connections) replaces any of them. The
- * delay is long, so that nodes in a growing cluster do not reconnect all the time.
+ * Delay before a node replaces tethers (idle TCP connections), if it already has enough. The delay starts at a
+ * membership change. It is long, so that nodes in a growing cluster do not reconnect all the time.
  */
 const reviewDelayMs = 1_000;
 
@@ -111,7 +111,8 @@ export class Tethers {
     }
     const { ring } = ctx;
     const hasSettled = ring !== undefined && ctx.now - this.#changedAt >= settledMs;
-    // Prefers the nodes that follow this node in name order (`ring`). Uses any nodes while `ring` is unavailable.
+    // `ring` holds the names in sorted order. It is `undefined` while a large cluster changes quickly. In that case,
+    // choose the peers from the unsorted names.
     const wanted = this.#next(ctx, ring ?? ctx.roster.names);
     const missing = wanted.filter(({ name }) => !this.#holds(name));
     const dialled = hasSettled ? missing : missing.slice(0, this.#lacking);
@@ -149,8 +150,8 @@ export class Tethers {
   }
 
   /**
-   * Answers a TCP ping. The ping may ask to keep the connection open as a tether. If this node agrees, the result
-   * includes the id of the new tether.
+   * Answers a TCP ping. Some pings ask this node to keep the connection open as a tether. If this node agrees, the
+   * result includes the id of the new tether.
    */
   answer(ctx: Context, ping: Ping): { readonly ack: Ack; readonly tether: number | undefined } {
     const ack: Ack = { kind: 'ack', sequence: ping.sequence, payload: null };
@@ -161,7 +162,7 @@ export class Tethers {
     if (!hasRoom || ctx.localState !== 'alive' || !isLive(ctx.members.get(name))) {
       return { ack: { ...ack, tethers: 0 }, tether: undefined };
     }
-    // Closes any older tether from the same node. The node has dialled again, so the older tether must be broken.
+    // Close any older tether from the same node. The node has dialled again, so it has lost the older tether.
     for (const [tether, other] of accepted) if (other.name === name) this.#release(ctx, tether);
     this.#last += 1;
     this.#held.set(this.#last, { name, isDialled: false });
@@ -185,7 +186,7 @@ export class Tethers {
     return new Set(Array.from(this.#held.values(), ({ name }) => name));
   }
 
-  /** How many more tethers (idle TCP connections) this node needs, after counting all open and pending tethers. */
+  /** How many more tethers (idle TCP connections) this node needs. Pending tethers are treated as open. */
   get #lacking(): number {
     return Math.max(0, tethersDialled - this.#held.size - this.#dialling.size);
   }
@@ -195,7 +196,7 @@ export class Tethers {
     return false;
   }
 
-  /** Returns the nodes to connect to: the next nodes after this node in `ring`, except those in a back-off period. */
+  /** Returns the nodes to dial. These nodes follow this node in `ring`. Nodes in a back-off period are skipped. */
   #next(ctx: Context, ring: readonly string[]): readonly Member[] {
     const next: Member[] = [];
     const first = indexAfter(ring, ctx.options.name);
@@ -221,7 +222,7 @@ export class Tethers {
     const { name } = member;
     if (this.#dialling.has(name)) return;
     this.#dialling.add(name);
-    // Sends this node's alive message before dialling. The peer refuses unknown nodes, and may not know this node yet.
+    // The peer refuses unknown nodes, and might not know this node yet. So send this node's alive message first.
     if (this.#isNewcomer) sendMessages(ctx, member, [ctx.codec.encode(aliveOf(ctx, ctx.self))]);
     this.#last += 1;
     const tether = this.#last;

@@ -1,4 +1,4 @@
-/** A periodic timer that is armed only while there is work. This cuts an idle process's CPU time by more than half. */
+/** A periodic timer that is armed only while there is work. An idle process thus saves over half its CPU time. */
 
 import type { Context } from './context.ts';
 import type { Timer } from './timer.ts';
@@ -6,7 +6,7 @@ import type { Timer } from './timer.ts';
 /** A timer that fires once per gossip interval. */
 export class Ticker {
   readonly #timer: Timer;
-  /** The time of the next tick. It has a random offset, so that nodes that started together do not send together. */
+  /** The time of the next tick. A random offset prevents nodes with the same start time from sending together. */
   #nextAt = 0;
   #isArmed = false;
 

@@ -6,8 +6,8 @@
 import type { JoinTarget } from './input.ts';
 
 /**
- * The timed tasks of the service catalogue. The task `put-deadline` completes a `put-services` command whose change has
- * not spread in time. The task `collect` removes old records of deleted services.
+ * The timed tasks of the service catalogue. `put-deadline` is the timeout of a `put-services` command, which waits for
+ * gossip to spread its change. `collect` removes old records of deleted services.
  */
 export type CatalogueTask =
   | 'push'
@@ -33,7 +33,7 @@ export type Timer =
   | { readonly kind: 'relay-timeout'; readonly sequence: number }
   /** A ping that the user requested was not answered. */
   | { readonly kind: 'ping-timeout'; readonly sequence: number }
-  /** A suspicion has timed out. The timer is stale if the suspicion's `token` has changed. */
+  /** A suspicion has timed out. The timer is stale if `token` does not match the current suspicion. */
   | { readonly kind: 'suspicion'; readonly name: string; readonly token: number }
   /** Time to tell a member directly that it is suspected. Ignored if that suspicion has ended. */
   | { readonly kind: 'accusation'; readonly name: string; readonly incarnation: number }
@@ -55,19 +55,19 @@ export type Timer =
   /** Time to open missing tethers (idle TCP connections) and close surplus ones. */
   | { readonly kind: 'tethers' }
   /**
-   * Time for the next step in checking a process that seems dead. The check either connects again, or stops waiting for
-   * another node to confirm the death. The timer is stale if the check's `token` has changed.
+   * Time for the next step of a death check, which tests whether a process has died. The check connects again, or stops
+   * waiting for a confirmation from another node. The timer is stale if `token` does not match the current check.
    */
   | { readonly kind: 'death-check'; readonly name: string; readonly token: number }
   /** An address check has timed out. The timer is stale if the check has already ended. */
   | { readonly kind: 'address-check'; readonly sequence: number }
   /** Time to check the old address of a member that has a new address. The timer is stale if `token` has changed. */
   | { readonly kind: 'name-contest'; readonly name: string; readonly token: number }
-  /** Time to retry a join. The previous attempt found this node's name in use by a member that does not answer. */
+  /** Time to retry a join. In the last attempt, another member had this node's name, but did not answer pings. */
   | { readonly kind: 'join-again'; readonly command: number; readonly target: JoinTarget }
   /** No join target has answered for a while, so more targets are dialled concurrently. */
   | { readonly kind: 'join-more'; readonly command: number }
-  /** Time to decide whether to answer the join requests that wait in a batch. */
+  /** Some join requests are waiting in a batch. Time to answer them, or to wait longer for more requests. */
   | { readonly kind: 'join-batch' }
   /** Time to send the delayed join intent, because the burst of joins is probably over. */
   | { readonly kind: 'join-intent' }

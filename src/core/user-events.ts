@@ -28,7 +28,7 @@ export function handleUserEvent(ctx: Context, event: UserEventMessage): boolean 
   return true;
 }
 
-/** Handles a user event from another node. During a join that has the option `ignoreOld`, queues the event instead. */
+/** Handles a user event from another node. If a join with `ignoreOld` is running, queues the event for later. */
 export function receiveUserEvent(
   ctx: Context,
   event: UserEventMessage,

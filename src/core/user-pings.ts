@@ -14,7 +14,7 @@ import { addressOf, pingFor } from './prober.ts';
 /** Maximum number of user pings that may be in progress at the same time. Further pings are refused. */
 export const userPingsMax = 256;
 
-/** Overhead of the padding field of a ping, in bytes: the field name and a length prefix (for up to 64 KiB). */
+/** Size in bytes of a ping's padding field without its content. Valid for up to 64 KiB of padding. */
 const paddingHeadBytes = 7;
 
 type Request = Extract<Command, { kind: 'ping' }>;
@@ -30,7 +30,7 @@ export class UserPings {
   /** The running pings, by sequence number. */
   readonly #open = new Map<number, Open>();
 
-  /** Starts a ping to a member. When the ping ends, `command` gets the result. Returns an error if no ping was sent. */
+  /** Starts a ping to a member. `command` is the id of the waiting command. Returns an error if no ping was sent. */
   start(ctx: Context, command: number, request: Request): ErrorRecord | undefined {
     const { name, over, bytes, timeoutMs } = request;
     const member = ctx.members.get(name);

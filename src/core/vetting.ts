@@ -43,8 +43,8 @@ export function vetAlive(
 }
 
 /**
- * Checks that the member list received during a join belongs to this node's Consul gossip pool. Returns the reason for
- * a mismatch, or `undefined` if the list is acceptable. Without the option `consul`, every list is acceptable.
+ * During a join, checks that the remote member list belongs to this node's Consul gossip pool. Returns the reason for a
+ * mismatch, or `undefined` if the list is acceptable. Without the option `consul`, every list is acceptable.
  */
 export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | undefined {
   const { consulPool } = ctx.options;
@@ -55,7 +55,7 @@ export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | und
   return foreignPool(consulPool, found);
 }
 
-/** Estimated bytes per entry of a remote member list, including tags. The list is held until the delegate answers. */
+/** Estimated size in bytes of one member, including tags. Used to limit the memory of pending delegate calls. */
 const nodeBytes = 1024;
 
 /**

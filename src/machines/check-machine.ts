@@ -42,26 +42,26 @@ export interface CheckMachineInput {
    */
   readonly fallToWarning?: number | undefined;
   /**
-   * Maximum number of quick retries of a new check, {@link checkRetryMs} apart. The quick retries stop as soon as the
-   * check's status is `passing` or `warning`. Default 0.
+   * Maximum number of quick retries of a new check, at intervals of {@link checkRetryMs}. The quick retries stop as
+   * soon as the check's status is `passing` or `warning`. Default 0.
    */
   readonly startRuns?: number | undefined;
   /** The status before the first result. The first result sets the status directly: `rise` and `fall` do not apply. */
   readonly initialStatus: CheckStatus;
-  /** Time in `critical` after which the machine ends in the state `expired`. `undefined` means no limit. */
+  /** How long the check can stay `critical` before the machine ends in `expired`. `undefined` means no limit. */
   readonly deregisterCriticalAfterMs: number | undefined;
   /**
    * Maximum time between two `report` events of a TTL check. After this time, a critical result is recorded.
    * `undefined` for a check that runs by itself.
    */
   readonly ttlMs: number | undefined;
-  /** The remaining TTL at the start, which is how long to wait for the first report. Default `ttlMs`. */
+  /** How long to wait for the first report: the part of the TTL that remains at the start. Default `ttlMs`. */
   readonly ttlLeftMs?: number | undefined;
   /** Maximum timer delay that the clock of the XState actor system supports. Default {@link checkDelayMsMax}. */
   readonly delayMsMax?: number | undefined;
   /**
-   * The last status of an earlier check that this machine continues. If this status is set, `rise` and `fall` apply
-   * even to the first result.
+   * Set this field to resume an earlier check. The value is that check's last status. `rise` and `fall` then apply even
+   * to the first result.
    */
   readonly resumed: CheckStatus | undefined;
   /** The seed of the jitter; the same seed gives the same intervals. */
@@ -70,7 +70,7 @@ export interface CheckMachineInput {
   readonly subject?: unknown;
 }
 
-/** The input of the actors `turn` (waits until the check may run) and `run` (runs the check). */
+/** The input of the actors `turn` and `run`. `turn` waits for permission to start. `run` performs the check. */
 export interface CheckRunInput {
   readonly subject: unknown;
 }

@@ -6,10 +6,10 @@
 import { and, not, or } from 'xstate';
 import type { AnyStateMachine, ContextFrom, EventFrom, StateMachine, StateValueFrom } from 'xstate';
 
-/** A transition in the lookup table. Each is created once and reused, so `step` allocates no memory. */
+/** A transition in the lookup table. The table reuses these objects, so its method `step` allocates no memory. */
 export interface Step<S extends string, F extends string> {
   readonly target: S;
-  /** The names of the transition's actions, in order. Each name is the kind of a fact (recorded change) to emit. */
+  /** The names of the transition's actions, in order. Each name is also the `kind` of a `Fact` to emit. */
   readonly facts: readonly F[];
   /** Whether the transition changes the context, that is, whether its actions include `remember`. */
   readonly remembers: boolean;
@@ -57,10 +57,10 @@ export type TableOf<M extends AnyStateMachine> = StepTable<
 >;
 
 /**
- * Compiles a machine. The table calls the machine's own guards, so that the rules exist only once. These features are
- * supported:
+ * Compiles a machine into a lookup table. The table calls the machine's own guards, so the rules are not duplicated.
+ * These features are supported:
  * - flat states
- * - a list of transitions for each event, of which the first with a true guard is taken
+ * - a list of transitions for each event; the table takes the first transition whose guard is true
  * - guards by name, also inside `and`, `or` and `not`
  * - actions by name, which become facts
  * - one `assign` named `remember`

@@ -40,7 +40,7 @@ const types = {} as {
   emitted: FollowedMemberEmitted;
 };
 
-/** The default entry action of each state. It does nothing. Users call `provide` to set their own actions. */
+/** The default entry action for all states. This action does nothing. Users can replace it with `provide`. */
 const entered = (): void => {};
 
 const configured = setup({

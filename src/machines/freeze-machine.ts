@@ -50,8 +50,8 @@ export interface FreezeContext extends FreezeOptions {
 /** The events of `freezeMachine`. All times are in milliseconds, and must come from the same clock. */
 export type FreezeEvent =
   /**
-   * A member has failed. `failed` counts the failures within `freezeWindowMs`, plus the suspected members, which will
-   * probably fail next. `members` is the size of the cluster at the start of that time window.
+   * A member has failed. `failed` is the number of failures within `freezeWindowMs`, plus the number of suspected
+   * members. Those members will probably fail next. `members` is the cluster size at the start of that time window.
    */
   | {
       readonly type: 'failed';
@@ -68,7 +68,7 @@ export type FreezeEvent =
   | { readonly type: 'suspected'; readonly at: number }
   /** This process was paused for so long that its member list may be wrong. */
   | { readonly type: 'paused'; readonly at: number }
-  /** Tells the machine the current time. The machine has no timer, so send this event at the time {@link thawsAt}. */
+  /** Tells the machine the current time. The machine has no timer. {@link thawsAt} says when to send this event. */
   | { readonly type: 'time-passed'; readonly at: number };
 
 /** Minimum number of failures that count as a mass failure, even in the smallest cluster. */
@@ -82,9 +82,9 @@ const types = {} as {
 };
 
 /**
- * The machine that decides whether the registry is frozen (keeps the services of failed members). It goes from `steady`
- * to `frozen` when too many members fail at once, or when this process was paused. It goes back to `steady` in any of
- * these cases:
+ * Decides whether the registry is frozen. A frozen registry keeps the services of failed members. The machine goes from
+ * `steady` to `frozen` when too many members fail at once, or when this process was paused. It goes back to `steady` in
+ * any of these cases:
  * - There was no failure or suspicion for `freezeWindowMs`.
  * - Enough members have returned after a mass failure.
  * - `freezeMsMax` has passed.

@@ -16,7 +16,7 @@ import { memberTable } from './tables.ts';
 // This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: LifecycleContext; events: LifecycleEvent };
 
-/** The default entry action of each state. It does nothing. Users call `provide` to set their own actions. */
+/** The default entry action for all states. This action does nothing. Users can replace it with `provide`. */
 const entered = (): void => {};
 
 const effects = {

@@ -11,7 +11,7 @@ import { memberTable, nodeTable } from './tables.ts';
 
 /** The data that `lifecycleMachine` stores about a member. */
 export interface LifecycleContext {
-  /** The member's SWIM state. The machine's state can differ: a `leaving` member may be `suspect` in SWIM. */
+  /** The member's SWIM state. For example, it can be `suspect` while the machine's own state is `leaving`. */
   readonly node: NodeState;
   /** Incarnation of the last accepted message. 0 if there was none, or if SWIM has forgotten the node. */
   readonly incarnation: number;

@@ -3,8 +3,8 @@
 import { assign, setup } from 'xstate';
 
 /**
- * The lifecycle state of the local node. In `restarting`, the worker thread has died and is being replaced; other nodes
- * may not notice this. `shutdown` is the final state, with or without a graceful leave.
+ * The lifecycle state of the local node. In `restarting`, the worker thread has died and is being replaced. Other nodes
+ * might not notice the restart. `shutdown` is the final state, with or without a graceful leave.
  */
 export type LocalNodeState = 'starting' | 'alive' | 'leaving' | 'left' | 'restarting' | 'shutdown';
 

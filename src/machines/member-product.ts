@@ -48,8 +48,10 @@ export function statusOf(pair: MemberPair): MemberStatus | undefined {
 
 /**
  * Translates a change in `nodeMachine` (SWIM) into an event type for `memberMachine` (Serf). Returns `undefined` if
- * Serf needs no event. The caller has two more tasks. If a join or leave intent is stored for the node, the caller must
- * add that intent to the event `node-joined`. When the node's tags change, the caller must send `node-updated`.
+ * Serf needs no event.
+ *
+ * The caller must add the node's stored join or leave intent, if any, to the event `node-joined`. The caller must also
+ * send `node-updated` when the node's tags change.
  */
 export function heardBySerf(fact: NodeFactKind): MemberMachineEvent['type'] | undefined {
   switch (fact) {

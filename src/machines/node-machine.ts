@@ -13,8 +13,8 @@ export interface NodeMachineContext {
 export type NodeMachineEvent =
   /**
    * An alive message. `addressChanged` means that the message's address differs from the known address. `mayMove` means
-   * that the node may change its address. That is allowed in three cases: the node has left, it failed long ago, or it
-   * has failed and does not answer at its old address.
+   * that the node is allowed to change its address. `mayMove` is true in three cases: the node has left; the node
+   * failed long ago; or the node has failed and does not answer at its old address.
    */
   | {
       readonly type: 'alive';
@@ -22,9 +22,9 @@ export type NodeMachineEvent =
       readonly addressChanged: boolean;
       readonly mayMove: boolean;
     }
-  /** A suspect message. `isNewAccuser` means that its sender has not been counted for this suspicion yet. */
+  /** A suspect message. `isNewAccuser` means that the sender has not yet raised or confirmed this suspicion. */
   | { readonly type: 'suspect'; readonly incarnation: number; readonly isNewAccuser: boolean }
-  /** A dead message. `isOwn` means that the node sent it about itself, to announce that it is leaving. */
+  /** A dead message. `isOwn` means that the node itself sent the message, to announce its own leave. */
   | { readonly type: 'dead'; readonly incarnation: number; readonly isOwn: boolean }
   /** The suspicion timed out: the node did not refute it. `incarnation` is the suspected incarnation. */
   | { readonly type: 'suspicion-expired'; readonly incarnation: number }
@@ -34,7 +34,7 @@ export type NodeMachineEvent =
 // This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: NodeMachineContext; events: NodeMachineEvent };
 
-/** An empty action. The action's name says what has changed. To run code instead, use XState's `machine.provide`. */
+/** An empty action. The action's name says what has changed. Use XState's `provide` to set your own action. */
 const emitted = (): void => {};
 
 const facts = {
@@ -110,7 +110,7 @@ export const nodeMachine = setup({
           { guard: 'isConflict', actions: 'name-conflicted' },
           { guard: 'isNewer', target: 'alive', actions: ['node-refuted', 'remember'] },
         ],
-        // As in memberlist, a further suspect message only confirms the suspicion, even if its incarnation is higher.
+        // A further suspect message confirms the suspicion. As in memberlist, the stored incarnation does not change.
         suspect: { guard: and(['isCurrent', 'isNewAccuser']), actions: 'suspicion-confirmed' },
         dead: [
           {

@@ -20,8 +20,8 @@ export function isNewerIntent(
 }
 
 /**
- * Whether a join or leave intent should replace `kept`. An intent can arrive before its node is a member. Such an
- * intent is stored, and `kept` is the stored intent.
+ * Whether a new join or leave intent should replace the stored intent `kept`. An intent is stored if it arrives before
+ * its node becomes a member.
  */
 export function isLatestIntent(
   intent: { readonly time: LamportTime },

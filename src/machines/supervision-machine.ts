@@ -7,7 +7,7 @@ export type SupervisionState = 'starting' | 'running' | 'backing-off' | 'given-u
 
 /** The options of the supervisor. */
 export interface SupervisionOptions {
-  /** Maximum number of restarts within any `windowMs`. If more restarts are needed, the supervisor gives up. */
+  /** Maximum number of restarts in any period of `windowMs`. Beyond this limit, the supervisor gives up. */
   readonly restartsMax: number;
   readonly windowMs: number;
   /** Delay before the first restart. The delay doubles with each further crash within `windowMs`. */
@@ -19,7 +19,7 @@ export interface SupervisionOptions {
 export interface SupervisionContext extends SupervisionOptions {
   /** Total number of restarts so far. */
   readonly restarts: number;
-  /** The times of the crashes within `windowMs`, oldest first. Has at most `restartsMax + 1` entries. */
+  /** The crash times in the latest period of `windowMs`, oldest first. Has at most `restartsMax + 1` entries. */
   readonly lostAt: readonly number[];
   /** Delay to wait in the state `backing-off`. */
   readonly backoffMs: number;
@@ -46,8 +46,8 @@ const types = {} as {
 
 /**
  * Decides when to restart the worker thread. The machine normally goes from `starting` to `running`. After a crash, it
- * goes to `backing-off`, and then to `starting` again. If the very first start fails, the machine gives up, because the
- * user must see the error, such as a port in use.
+ * goes to `backing-off`, and then to `starting` again. If the very first start fails, the machine does not retry. The
+ * user must see that error, for example that the port is in use.
  *
  * The machine has no timer. In `backing-off`, the caller must wait `context.backoffMs`, and then send
  * `backoff-elapsed`.

@@ -32,9 +32,8 @@ export const catalogueBounds = {
 
 /**
  * The version threshold for "wide" entries. A wide entry is a service record that is too large for releases before
- * 0.3.0. When a node publishes its first wide entry, the node's version jumps above this threshold. Old releases drop
- * wide entries when they forward changes. So if a version is above the threshold, the receiver checks for missing
- * entries.
+ * 0.3.0. Those releases drop wide entries when they forward changes. When a node publishes its first wide entry, the
+ * node's version jumps above this threshold. The high version warns receivers that wide entries might be missing.
  */
 export const wideVersion = 2 ** 40;
 
@@ -73,7 +72,7 @@ export interface OwnerDelta {
   readonly to: number;
   /** The changed entries in order of version, at most one per id. If `from` is 0, there are no deletions. */
   readonly entries: readonly CatalogueEntry[];
-  /** Whether large entries may be missing. A release before 0.3.0 drops them when it forwards a delta. */
+  /** Whether large entries might be missing, because a release before 0.3.0 has forwarded this delta. */
   readonly isNarrowed?: boolean;
 }
 
@@ -99,9 +98,9 @@ export interface CatalogueDigest {
 }
 
 /**
- * A message that lists one version for each node: the latest version of that node's services that the sender knows. If
- * the receiver has an older version, the receiver requests the changes with a `CataloguePull`. If the receiver has a
- * newer version, the receiver sends the changes back, unless `isReply` is set.
+ * A message that lists the version of each node's services, as far as the sender knows. If the receiver has an older
+ * version, the receiver requests the changes with a `CataloguePull`. If the receiver has a newer version, the receiver
+ * sends the changes back, unless `isReply` is set.
  */
 export interface CatalogueNotice {
   readonly kind: 'catalogue-notice';

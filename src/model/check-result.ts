@@ -7,9 +7,9 @@ export type CheckResult =
   /** `true` or no return value means passing. `false` means critical. */
   | boolean
   | void
-  /** A status, or a synonym such as `ok` or `down`. Any other string means critical, and describes the problem. */
+  /** A status, or a synonym such as `ok` or `down`. Any other string is an error message and means critical. */
   | CheckStatus
-  // This type allows any string. Unlike plain `string`, it lets editors suggest the statuses above.
+  // This type allows any string. With plain `string`, editors would not suggest the statuses above.
   | (string & {})
   | { readonly status: CheckStatus | (string & {}) | boolean; readonly output?: string };
 
@@ -73,7 +73,7 @@ export function withoutCredentials(text: string): string {
   return text.replaceAll(/:\/\/[^\s/"'<>]*@/g, '://');
 }
 
-/** Describes an error in one line. It includes the causes, because a message such as `fetch failed` says little. */
+/** Describes an error and its causes in one line. A message such as `fetch failed` is useless without its cause. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return shown(error);
   if (error instanceof AggregateError && error.message === '') {

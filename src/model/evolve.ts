@@ -71,8 +71,8 @@ function draftOf(member: Member): Draft {
 }
 
 /**
- * Whether a fact (a recorded change) alters the member's record. The record has no field for confirmations or for name
- * conflicts. The fact `member-updated` reports new tags, but the previous fact has already stored those tags.
+ * Whether a fact (a recorded change) alters the member's record. Confirmations and name conflicts are not stored in the
+ * record. `member-updated` only reports the new tags: an earlier fact has already stored them.
  */
 function changesRecord({ kind }: Fact): boolean {
   return kind !== 'suspicion-confirmed' && kind !== 'name-conflicted' && kind !== 'member-updated';
@@ -108,8 +108,8 @@ function change(member: Draft, fact: Fact): void {
     case 'member-time-advanced':
       return enterMemberState(member, member.memberState, fact.statusTime);
     case 'member-left':
-      // `goneSince` is the start of the timeout for removing the member. If `forced` is set, the member has failed
-      // earlier. The timeout is then already running, and must not restart.
+      // The timeout for removing the member starts at `goneSince`. If `forced` is set, the member failed before it
+      // left. The failure has already started the timeout, so keep `goneSince`.
       if (!fact.forced) member.goneSince = fact.at;
       return enterMemberState(member, 'left', fact.statusTime);
     case 'member-failed':

@@ -76,7 +76,7 @@ type CauseKind =
   | { readonly kind: 'intent'; readonly time: LamportTime; readonly via: string }
   /** This node refuted a false message about itself. */
   | { readonly kind: 'refutation'; readonly accuser: string; readonly claim: NodeState }
-  /** The record of a member was removed `afterMs` after the member had failed or left. */
+  /** The member had failed or left. Its record was removed after a delay of `afterMs`. */
   | { readonly kind: 'expiry'; readonly afterMs: number }
   /** The main thread missed this change, and inferred it later by comparing two member lists. */
   | { readonly kind: 'checkpoint' }
@@ -118,7 +118,7 @@ export interface NodeRefuted extends FactAbout, NodeDescription {
   readonly kind: 'node-refuted';
 }
 
-/** SWIM: the node is newly suspected of failure, by the member named in `from`. */
+/** SWIM: a new suspicion has begun. The member named in `from` suspects that the node has failed. */
 export interface NodeSuspected extends FactAbout {
   readonly kind: 'node-suspected';
   readonly incarnation: number;
@@ -157,7 +157,7 @@ export interface NameConflicted extends FactAbout {
   readonly other: Address;
 }
 
-/** Serf: the member has joined. `memberState` is `leaving` if its leave message arrived before its join. */
+/** Serf: the member has joined. `memberState` is `leaving` if a leave message had arrived before the join. */
 export interface MemberJoined extends FactAbout {
   readonly kind: 'member-joined';
   readonly memberState: 'alive' | 'leaving';
@@ -182,7 +182,7 @@ export interface MemberStayed extends FactAbout {
   readonly statusTime: LamportTime;
 }
 
-/** Serf: a join or leave message changed only `statusTime`, the Lamport time that later messages must exceed. */
+/** Serf: a join or leave message increased `statusTime`, the member's Lamport time. The state is unchanged. */
 export interface MemberTimeAdvanced extends FactAbout {
   readonly kind: 'member-time-advanced';
   readonly statusTime: LamportTime;

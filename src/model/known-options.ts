@@ -16,7 +16,7 @@ export function refuseUnknown(group: string, input: object, known: readonly stri
   }
 }
 
-/** Returns the fields of an object option. Throws `ERR_OPTION` if it is not an object, or has an unknown field. */
+/** Returns the fields of an object option. Throws `ERR_OPTION` for a non-object, and for an unknown field. */
 export function fieldsOf<Name extends string>(
   option: string,
   input: unknown,
@@ -30,8 +30,8 @@ export function fieldsOf<Name extends string>(
 }
 
 /**
- * Throws `ERR_OPTION` if an option name looks like a typo of a known name. Other unknown names are allowed. Use this
- * where a strict check is impossible: for options of another library, and for compatibility with release 0.1.0.
+ * Throws `ERR_OPTION` if an option name looks like a typo of a known name. Other unknown names are allowed. Call this
+ * function if the options belong to another library, or if a strict check would break code written for release 0.1.0.
  */
 export function refuseMistyped(input: object, known: readonly string[], group = ''): void {
   if (typeof input !== 'object') return;

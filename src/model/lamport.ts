@@ -3,19 +3,19 @@
 declare const lamportTime: unique symbol;
 
 /**
- * A logical time: a non-negative safe integer. Serf's times have 64 bits and can exceed that range, so check received
- * times with {@link LamportClock.accepts}.
+ * A Lamport time, as a non-negative safe integer. Serf sends 64-bit times, which can be too large for this type. Check
+ * each received time with {@link LamportClock.accepts}.
  */
 export type LamportTime = number & { readonly [lamportTime]?: never };
 
 /**
  * Maximum amount by which a received Lamport time may exceed this node's clock. Without this limit, one malicious
- * packet with a time near 2^63 would break every clock permanently. The limit does not apply during a join, because the
- * clocks of an old cluster may really be that far ahead of a new node.
+ * packet with a time near 2^63 would break every clock permanently. The limit does not apply during a join. A new node
+ * starts with a low clock, so a long-running cluster can be ahead of that node by more than this limit.
  */
 export const lamportJumpMax = 2 ** 32;
 
-/** Highest Lamport time that is accepted. It leaves room for the clock to advance within the safe integers. */
+/** Highest Lamport time that is accepted. The clock can advance past this limit and still be a safe integer. */
 export const lastLamportTime = Number.MAX_SAFE_INTEGER - lamportJumpMax;
 
 /** A Lamport clock. It never moves backwards, and starts at 0, as in Serf. */

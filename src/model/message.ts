@@ -24,8 +24,8 @@ export interface Ping extends ReplyTo {
   /** Extra bytes that fill the packet to a given size. Both Folkmoot and Serf ignore these bytes. */
   readonly padding?: Bytes;
   /**
-   * Asks the receiver to keep this TCP connection open, so that each node notices when the other crashes. Folkmoot
-   * calls such a connection a "tether". The value is the version of this feature. Serf ignores the field.
+   * Asks the receiver to keep this TCP connection open. If one node crashes, the connection closes and the other node
+   * notices. Such a connection is a "tether". The value is the version of this feature. Serf ignores the field.
    */
   readonly tethers?: number;
 }
@@ -124,7 +124,7 @@ export interface StreamError {
   readonly text: string;
 }
 
-/** The messages in UDP packets, after decryption and decompression, and after compound messages are split. */
+/** The messages in UDP packets. They are already decrypted, decompressed and taken out of compound messages. */
 export type PacketMessage = Ping | IndirectPing | Ack | Nack | Suspect | Alive | Dead | UserMessage;
 
 /** The messages on TCP streams. */

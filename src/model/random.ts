@@ -20,8 +20,8 @@ export function shuffle<T>(items: T[], random: Random): T[] {
 }
 
 /**
- * Chooses `count` distinct random items that pass `accept`, each with the same probability. The result is shorter than
- * `count` only if too few items pass. (memberlist's kRandomNodes may give up earlier.)
+ * Chooses `count` distinct random items that pass `accept`, each with the same probability. Unlike memberlist's
+ * kRandomNodes, this function always returns `count` items if enough items pass.
  *
  * For speed, the function first tries a few random positions, and scans the whole array only if it needs more items.
  */
@@ -47,7 +47,7 @@ export function sample<T>(
   return chosen.concat(shuffle(rest, random).slice(0, count - chosen.length));
 }
 
-/** A generator with a seed (mulberry32): the same seed gives the same numbers on every machine. */
+/** Returns a seeded random generator. The algorithm is mulberry32. A seed gives the same numbers everywhere. */
 export function seededRandom(seed: number): Random {
   let state = seed >>> 0;
   return () => {

@@ -1,4 +1,4 @@
-/** The message that tells other nodes that a process seems to be dead. Serf agents never receive this message. */
+/** The message by which a node reports a process that seems dead. Serf agents never receive this message. */
 
 /**
  * Reports that `node` refuses TCP connections. Each receiver of the report then tries to connect to `node`. If `node`
@@ -9,6 +9,6 @@ export interface RefusalReport {
   /** The reporting node. */
   readonly from: string;
   readonly node: string;
-  /** The number of consecutive refused connections. Two or more count as evidence that the process has died. */
+  /** The number of consecutive refused connections. Two refusals are enough evidence that the process has died. */
   readonly refusals: number;
 }

@@ -11,7 +11,7 @@ export interface JoinIntent {
   readonly node: string;
 }
 
-/** Announces that `node` is leaving, or was forced to leave. With `prune`, receivers also remove its record. */
+/** Announces that `node` is leaving, or was forced to leave. With `prune`, receivers remove the node's record. */
 export interface LeaveIntent {
   readonly kind: 'leave-intent';
   readonly time: Uint64;

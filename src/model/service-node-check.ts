@@ -1,15 +1,15 @@
 /**
- * Encodes the field `nodeHealth` as an extra pseudo-check of each service. The field holds the status of the node's own
- * health checks. Releases before 0.3.0 do not know the field, but they read the pseudo-check as a normal health check.
- * So those releases also avoid the services of a critical node.
+ * Encodes and decodes the field `nodeHealth`, which holds the status of the node's own health checks. Releases before
+ * 0.3.0 do not know this field. The field is therefore encoded as an extra health check of each service. Old releases
+ * read the extra check like any other check, so they too avoid the services of a critical node.
  */
 
 import type { CheckSummary, ServiceRecord } from './service.ts';
 
-/** The `name` and the `kind` of the pseudo-check that transports the field `nodeHealth`. */
+/** The `name` and the `kind` of the extra health check that encodes the field `nodeHealth`. */
 const nodeCheck = 'node';
 
-/** Returns the health checks to encode for a service. If `nodeHealth` is set, the result includes the pseudo-check. */
+/** Returns the health checks to encode for a service. If `nodeHealth` is set, adds an extra check for that field. */
 export function writtenChecks({
   checks,
   nodeHealth,
@@ -21,12 +21,12 @@ export function writtenChecks({
   return [...checks, { name, status: nodeHealth, kind: nodeCheck }];
 }
 
-/** Whether a decoded health check is the pseudo-check that carries the field `nodeHealth`. */
+/** Whether a decoded health check is the extra check that encodes the field `nodeHealth`. */
 export function isOfNode({ kind }: Pick<CheckSummary, 'kind'>): boolean {
   return kind === nodeCheck;
 }
 
-/** Converts the pseudo-check of a decoded service record back into the field `nodeHealth`. */
+/** Sets `nodeHealth` in a decoded record, and removes the extra health check that encoded this field. */
 export function withNodeHealth(read: ServiceRecord): ServiceRecord {
   const ofNode = read.checks.find(isOfNode);
   if (ofNode === undefined || ofNode.status === 'passing') return read;

@@ -59,7 +59,7 @@ export function troubleOf(instance: Summarised): string {
   return nodeStatus === 'alive' ? '' : `node ${nodeStatus}`;
 }
 
-/** Lists the first few problems as `name: problem`, followed by the number of further problems. */
+/** Lists the first few problems as `name: problem`. If there are more problems, appends a text such as `3 more`. */
 export function troublesText<T extends Summarised>(
   instances: readonly T[],
   nameOf: (instance: T) => string,

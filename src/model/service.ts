@@ -3,7 +3,7 @@
 /** The status of a health check, as in Consul. The values are in order from best to worst. */
 export type CheckStatus = 'passing' | 'warning' | 'critical';
 
-/** The description and status of a health check, as all nodes see them. For its output, call `registry.outputs`. */
+/** The description and status of a health check, as all nodes see them. `registry.outputs` returns the output. */
 export interface CheckSummary {
   /** The name of the check, unique within its service instance. */
   readonly name: string;
@@ -19,8 +19,8 @@ export interface CheckSummary {
 }
 
 /**
- * Whether a service instance is meant to get requests. By default, `resolve` skips instances that are `draining` or in
- * `maintenance`, even if their health checks pass.
+ * The mode of a service instance. Only a `serving` instance is meant to get requests. By default, `resolve` skips
+ * instances that are `draining` or in `maintenance`, even if their health checks pass.
  */
 export type ServiceMode = 'serving' | 'draining' | 'maintenance';
 
@@ -72,8 +72,8 @@ export interface ServiceRecord {
 export const reservedIdPrefix = '_folkmoot-';
 
 /**
- * The service name and the id of the "node record". A node publishes this pseudo-service to announce its own health
- * checks and maintenance state. The record is never resolved or listed as a service.
+ * The service name and the id of the "node record". This record announces a node's own health checks and maintenance
+ * state. The node publishes the record like a service, but the record is never resolved or listed as a service.
  */
 export const nodeRecordService = '';
 export const nodeRecordId = `${reservedIdPrefix}node`;

@@ -17,7 +17,7 @@ export interface StatusChange {
   readonly cause: Cause;
 }
 
-/** Returns the member's status, or `none` if there is no record or Serf does not list the member. */
+/** Returns the member's status. Returns `none` if the member is unknown, or is not in Serf's member list. */
 export function lifecycleStateOf(member: Member | undefined): LifecycleState {
   return member === undefined || member.memberState === 'none' ? 'none' : member.status;
 }

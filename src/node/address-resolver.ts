@@ -20,7 +20,7 @@ export interface ResolvedTarget {
 export interface UnresolvedAddress {
   readonly address: string;
   readonly text: string;
-  /** Set if the DNS look-up itself failed. The host name may still exist. */
+  /** Set if the DNS look-up itself failed, so it is unknown whether the host name exists. */
   readonly isInDoubt?: true;
 }
 
@@ -179,8 +179,8 @@ export function isJoinable(text: string): boolean {
 }
 
 /**
- * Removes invalid addresses, as Serf's agent does, so that one bad entry does not prevent a join. If no address is
- * valid, the list is returned unchanged, so that `join` reports the error.
+ * Removes invalid addresses, as Serf's agent does. One bad entry then does not prevent a join. If all addresses are
+ * invalid, returns the list unchanged, so that `join` reports the error.
  */
 export function joinable(texts: readonly string[]): readonly string[] {
   // Do not parse an oversized array, because that would block the process. `join` refuses the array anyway.

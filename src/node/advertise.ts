@@ -35,8 +35,8 @@ const unroutedRanges: ReadonlySet<string> = new Set([
 
 /**
  * Chooses the address to advertise when the node listens on a wildcard address and `advertise` is not set. Like
- * memberlist, it picks a private IP address of this machine. It never picks a public address, because that could expose
- * an unencrypted cluster to the internet.
+ * memberlist, the function picks a private IP address of this machine. It never picks a public address, because a
+ * public address could expose an unencrypted cluster to the internet.
  *
  * @throws FolkmootError `ERR_OPTION` if no interface has a private address.
  */

@@ -106,9 +106,8 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   /** The member record of this node. */
   readonly local: Member;
   /**
-   * Emits Serf's member events: `member-join`, `member-leave`, `member-failed`, `member-update` and `member-reap`. It
-   * does not replay past events. If you read `members` and subscribe in the same tick, you miss no change. Completes at
-   * shutdown.
+   * Emits Serf's member events: `member-join`, `member-leave`, `member-failed`, `member-update` and `member-reap`. Past
+   * events are not replayed. To see every change, read `members` and subscribe in the same tick. Completes at shutdown.
    */
   readonly member$: Observable<MemberEvent>;
   /**
@@ -152,26 +151,28 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    * resolves, with an empty `joined`: this node may be the first member. If a registry is open, the call also waits
    * until the cluster's services have arrived.
    *
-   * @throws FolkmootError `ERR_JOIN` if no node answered and the list does not contain this node; `details.failures`
-   * has a {@link FailedAddress} for each address. `ERR_OPTION` if an address is invalid; then no address is tried.
+   * @throws FolkmootError `ERR_JOIN` if no node answered and the list does not contain this node. The error's
+   * `details.failures` has a {@link FailedAddress} for each address.
+   * `ERR_OPTION` if an address is invalid. In that case, the node tries none of the addresses.
    */
   join(addresses: readonly string[], options?: JoinOptions): Promise<JoinResult>;
   /**
-   * Calls `follower` once for each other member, including members that join later. `follower` gets an abort signal,
-   * which fires when that member fails or leaves, or when this node leaves. `follower` is called again if the member's
-   * address changes. If `follower` throws, it is retried with back-off.
+   * Calls `follower` once for every member except this node, including members that join later. `follower` gets an
+   * abort signal. The signal fires when that member fails or leaves, or when this node leaves. `follower` is called
+   * again if the member's address changes. If `follower` throws, it is retried with back-off.
    */
   follow(follower: Follower<Member>, options?: FollowOptions): Following<Member>;
   /**
    * Leaves the cluster gracefully by broadcasting a leave message. The node keeps running until `shutdown` is called.
-   * Resolves when the message has been broadcast, at the latest after `2 × broadcastTimeoutMs + leavePropagateDelayMs`.
+   * Resolves when the message has been broadcast. The wait is at most `2 × broadcastTimeoutMs + leavePropagateDelayMs`.
    * Further calls wait for the same leave.
    */
   leave(options?: WaitOptions): Promise<LeaveResult>;
   /**
-   * Stops gracefully: drains and closes the servers of `registry.serve`, leaves the cluster, and shuts down. If `stop`
-   * can notify every member directly, it does not wait for gossip, and is therefore faster than `leave()`. If a step
+   * Stops gracefully: drains and closes the servers of `registry.serve`, leaves the cluster, and shuts down. If a step
    * fails or takes too long, `stop` logs the problem and continues. Further calls wait for the same stop.
+   *
+   * `stop` is faster than `leave()` if it can notify every member directly. In that case, it does not wait for gossip.
    */
   stop(options?: StopOptions): Promise<void>;
   /** Stops at once, without leaving the cluster. Other members report the node as failed. A second call is safe. */
@@ -187,8 +188,8 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    * Replaces all tags of this node, and resolves when the update has been broadcast. The registry's tag `rg` and the
    * tags from the option `consul` cannot be changed or removed.
    *
-   * @throws FolkmootError `ERR_TAGS_SIZE` if the encoded tags are larger than 512 bytes. The node then keeps its old
-   * tags. `ERR_TIMEOUT` if the update was not sent within `broadcastTimeoutMs`. The node then keeps the new tags.
+   * @throws FolkmootError `ERR_TAGS_SIZE` if the encoded tags are larger than 512 bytes. The old tags stay in effect.
+   * `ERR_TIMEOUT` if the update was not sent within `broadcastTimeoutMs`. The new tags take effect despite the timeout.
    */
   setTags(tags: TagsInput, options?: WaitOptions): Promise<void>;
   /** Returns statistics about the protocol, the sockets, the seeds and the input that was dropped. */

@@ -1,4 +1,4 @@
-/** A bounded queue between a producer and a consumer that iterates asynchronously. */
+/** A bounded queue. A producer pushes items, and a consumer reads them with `for await`. */
 
 import { Deferred } from '../model/deferred.ts';
 

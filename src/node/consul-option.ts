@@ -56,7 +56,7 @@ const fixedTags = {
 
 const tagNames: ReadonlySet<string> = new Set([...Object.keys(fixedTags), 'dc', 'segment', 'id']);
 
-/** Consul converts the names of datacenters to lower case, so this function does too. */
+/** Validates the name of a datacenter. Returns the name in lower case, because Consul uses lower case too. */
 function parseDatacenter(input: unknown): string {
   const datacenter = typeof input === 'string' ? input.toLowerCase() : '';
   if (/^[a-z0-9_-]+$/.test(datacenter)) return datacenter;
@@ -86,7 +86,7 @@ function nodeIdOf(datacenter: string, nodeName: string): string {
 /**
  * Adds Consul's tags to the user's tags.
  *
- * @throws FolkmootError `ERR_OPTION` if a user's tag has the name of a Consul tag, but a different value.
+ * @throws FolkmootError `ERR_OPTION` if the user sets one of Consul's tags to a different value.
  */
 export function withConsulTags(own: Tags, consul: ConsulMembership | undefined): Tags {
   if (consul === undefined) return own;

@@ -40,7 +40,8 @@ export function advertiseFinding(
   if (self === undefined) return { check, verdict: 'ok', text: `${whose}, and leads here` };
   const able = visitors(tests);
   if (able.some(({ report }) => report.udp > 0)) {
-    // Not a fault: many routers do not let a machine reach its own external address (no hairpin NAT).
+    // Other members reach this node, so the address works. The ping from this node to itself failed, but that is normal
+    // if the router has no hairpin NAT.
     const text = `${whose}; this node does not reach itself there, but members do`;
     return { check, verdict: 'ok', text };
   }

@@ -11,7 +11,7 @@ export const visitsMax = 4;
 export const conflictsMax = 64;
 /** Size of the largest gossip packet that memberlist sends, including all overhead. */
 export const fullBytes = 1_400;
-/** Size of a test message over TCP. It is large enough to need many packets, as a push/pull does. */
+/** Size of a test message over TCP. Like a real push/pull, the message needs many packets. */
 export const streamBytes = 20_000;
 /** Maximum time to wait for a TCP connection, or for an answer on that connection. */
 export const dialMsMax = 3_000;

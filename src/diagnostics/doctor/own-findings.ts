@@ -10,11 +10,11 @@ export interface Numbers {
   readonly after: NodeStats;
 }
 
-/** Shortest process pause that causes a warning. A pause this long can make a LAN probe of this node time out. */
+/** Shortest process pause that causes a warning. After such a pause, this node can be too late to ack a LAN probe. */
 const pauseMsBad = 500;
 /**
- * Lowest Lifeguard health score with the verdict `fail`. Scores go from 0 (best) to 8 (worst). A node with this score
- * probes much more slowly.
+ * Lowest Lifeguard health score that gets the verdict `fail`. The scale is 0 (best) to 8 (worst). At this score, a node
+ * sends its probes at much longer intervals.
  */
 const healthScoreBad = 4;
 
@@ -39,7 +39,7 @@ export function hasStrangers({ wireDrops: drops }: NodeStats): boolean {
   return Object.keys(wireDrops).some((kind) => (drops[kind as keyof typeof wireDrops] ?? 0) > 0);
 }
 
-/** Reports whether other nodes send packets with a wrong encryption key or label to this node. */
+/** Reports whether this node receives packets that have a wrong encryption key or label. */
 export function wireFindings({ before, after }: Numbers): readonly Finding[] {
   const kinds = Object.keys(wireDrops) as (keyof typeof wireDrops)[]; // `Object.keys` returns `string[]`.
   const findings = kinds.flatMap((kind): Finding[] => {
@@ -57,7 +57,7 @@ export function wireFindings({ before, after }: Numbers): readonly Finding[] {
   return [{ check: 'keys', verdict: 'ok', text }];
 }
 
-/** Checks that the UDP receive buffer has at least `wanted` bytes. A size of 0 means unknown, and counts as `ok`. */
+/** Checks that the UDP receive buffer has at least `wanted` bytes. If the size is unknown (0), the check passes. */
 export function bufferFinding({ receiveBufferBytes }: NodeStats, wanted: number): Finding {
   const check = 'receive-buffer';
   const size = `${receiveBufferBytes} bytes`;

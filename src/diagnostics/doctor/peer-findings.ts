@@ -39,7 +39,7 @@ function tcpOut(tests: readonly PeerTest[]): Finding {
   return { check: 'tcp-out', verdict: 'fail', text, remedy };
 }
 
-/** Returns the tests in which the other member also tested its connection to this node. */
+/** Returns the tests in which the other member also tested the opposite direction, towards this node. */
 export function visitors(tests: readonly PeerTest[]) {
   return tests.flatMap(({ name, out, report }) =>
     report === undefined || report.busy ? [] : [{ name, out, report }],
@@ -113,7 +113,7 @@ function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check, verdict: 'fail', text, remedy: openUdp }];
 }
 
-/** Describes the packet size. The text is built on demand, because `toLocaleString` would slow the import by 20 ms. */
+/** Describes the packet size. This is a function, because `toLocaleString` would add 20 ms to the module's import. */
 function sizeText(): string {
   return `, with packets of ${fullBytes.toLocaleString('en')} bytes`;
 }
@@ -149,7 +149,7 @@ function silent(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check: 'udp', verdict: 'fail', text, remedy }];
 }
 
-/** Lists the members that could not test the connection back to this node. This is not a failure. */
+/** Lists the members that could not test their connection to this node. The finding has the verdict `ok`. */
 function unable(tests: readonly PeerTest[]): readonly Finding[] {
   const heard = tests.filter(({ out, report }) => out.udp > 0 && !isAble(report));
   if (heard.length === 0) return [];

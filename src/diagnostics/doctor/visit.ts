@@ -72,7 +72,7 @@ async function isEchoed(node: VisitingNode, name: string): Promise<boolean> {
   return responses.length > 0;
 }
 
-/** Parses a member's report. Returns `undefined` for an invalid report, which another program may have sent. */
+/** Parses a member's report. Returns `undefined` for an invalid report, such as an answer from another program. */
 export function readReport(answer: Uint8Array): VisitReport | undefined {
   let value: unknown;
   try {

@@ -36,9 +36,8 @@ export class AddressBook {
   }
 
   /**
-   * Returns the name of the node at an `ip:port`. TCP connections come from random source ports, so the lookup can
-   * fail. The method then looks up the IP address alone, and returns a name only if exactly one node has that IP
-   * address.
+   * Returns the name of the node at an `ip:port`. A TCP connection has a random source port, so its address matches no
+   * node. In that case, the method ignores the port, and returns a name only if exactly one node has the IP address.
    */
   nameAt(address: string): string | undefined {
     const known = this.#names.get(address);

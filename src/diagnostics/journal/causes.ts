@@ -96,8 +96,8 @@ export class Causes {
 }
 
 /**
- * Whether a member was removed on request (pruned). The cause `checkpoint` means that the removal was inferred by
- * comparing two member lists. `reason` is then only a guess, so the function returns `false`.
+ * Whether a member was removed on request (pruned). Returns `false` if the cause is `checkpoint`. Such a removal was
+ * inferred by comparing two member lists, so its `reason` is only a guess.
  */
 function isPrune(fact: Extract<Fact, { kind: 'member-reaped' }>, { kind }: Cause): boolean {
   return fact.reason === 'prune' && kind !== 'checkpoint';

@@ -1,6 +1,6 @@
 /**
- * Reconstructs membership changes that the main thread has missed. It compares the known members with a checkpoint (the
- * engine's full member list), and turns the differences into ordinary facts (change records).
+ * Reconstructs membership changes that the main thread has missed. A checkpoint is the engine's full member list. This
+ * module compares the known members with a checkpoint, and records the differences as ordinary `Fact`s.
  */
 
 import { evolve } from '../../model/evolve.ts';
@@ -102,11 +102,12 @@ function hasMemberJoined(before: Member | undefined, now: Member): boolean {
   if (!isListed(now)) return false;
   if (before === undefined || !isListed(before)) return true;
   if (!isGone(before)) return false;
-  // Compare `goneSince`, not the states. A forced leave changes the state from `failed` to `left` without a rejoin.
+  // A change from `failed` to `left` does not prove a rejoin, because a forced leave causes the same change. A forced
+  // leave keeps `goneSince`, so compare that field.
   return !isGone(now) || before.goneSince !== now.goneSince;
 }
 
-/** Whether the node came up, for the first time or again. */
+/** Whether the node joined or rejoined in SWIM between the records `before` and `now`. */
 function hasNodeJoined(before: Member | undefined, now: Member): boolean {
   if (before === undefined) return true;
   if (isUp(before.nodeState)) {
@@ -134,8 +135,8 @@ function addDescription(facts: NodeFacts, now: Member, at: number): void {
     facts.add({ kind: 'node-refuted', at: now.nodeStateSince, ...descriptionOf(now) });
     return;
   }
-  // If the node's state has changed to suspect, failed or left, `addNodeState` adds a fact with the new incarnation. In
-  // that case, `node-refreshed` keeps the old incarnation.
+  // If the node has become suspect, failed or left, `addNodeState` will record the new incarnation later. The fact
+  // `node-refreshed` must not record that change too, so it gets the old incarnation.
   const isNext = before.nodeState !== now.nodeState && now.nodeState !== 'alive';
   const described = isNext ? { ...now, incarnation: before.incarnation } : now;
   if (!sameDescription(before, described)) {
@@ -162,7 +163,7 @@ function addNodeState(facts: NodeFacts, now: Member): void {
   }
 }
 
-/** Adds `node-left` or `node-failed` for a node that was up in the old record, but is unknown in the new one. */
+/** Adds `node-left` or `node-failed` if the node's SWIM state went from `alive` or `suspect` to `unknown`. */
 function addDeparture(facts: NodeFacts, now: Member): void {
   if (!isUp(facts.nodeState)) return;
   const at = now.goneSince ?? now.nodeStateSince;

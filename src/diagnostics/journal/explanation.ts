@@ -9,7 +9,7 @@ import type { KnownStatus, NarratedFact } from './narrator.ts';
 /** Maximum number of steps in an explanation. A longer explanation keeps its first step and its newest steps. */
 export const stepsMax = 64;
 
-/** Maximum number of name conflicts in an explanation, and also the maximum number of refutations by the local node. */
+/** Maximum number of name conflicts in an explanation. The same limit applies to the local node's refutations. */
 export const asidesMax = 3;
 
 /** One step in the explanation of a member's status. */
@@ -104,7 +104,7 @@ class Story {
     this.refutedBefore = 0;
   }
 
-  /** When a new suspicion or leave begins, removes the steps of the earlier suspicion or leave. */
+  /** If `fact` begins a new suspicion, removes the steps of the old suspicion. Does the same for a new leave. */
   #forgetWhatIsSettled(fact: Fact): void {
     if (fact.kind === 'node-suspected') {
       this.refutedBefore += this.#drop(suspicionKinds).filter(isRefutation).length;
@@ -123,7 +123,7 @@ class Story {
     if (this.#steps.length > stepsMax) this.#steps.splice(1, 1);
   }
 
-  /** Removes the steps that begin with a change of one of these kinds. Returns all changes of those steps. */
+  /** Removes each step whose first change has one of the given `kinds`. Returns all changes of the removed steps. */
   #drop(kinds: ReadonlySet<Fact['kind']>): readonly Fact[] {
     const isOne = ({ entries }: NarratedFact): boolean => {
       const kind = entries[0]?.fact.kind;

@@ -18,11 +18,11 @@ export interface JournalEntry {
 }
 
 export interface JournalOptions {
-  /** Maximum number of entries to keep, at least 1. When an old entry is dropped, its change is applied to `base`. */
+  /** Maximum number of entries to keep, at least 1. A full journal drops its oldest entry. */
   readonly journalEntriesMax?: number;
 }
 
-/** Keeps the latest membership changes. Before the journal drops a change, it applies the change to `base`. */
+/** Keeps the latest membership changes. Older changes are applied to the member list `base`, and then dropped. */
 export class Journal {
   readonly #entriesMax: number;
   /** A ring buffer. Once it is full, the oldest entry is at `#oldest`. */
@@ -92,15 +92,15 @@ export class Journal {
     return this.entries.filter((entry) => entry.fact.name === name);
   }
 
-  /** Returns a new map of the members as they were right after entry `index`. Default: the latest entry. */
+  /** Returns a new map of the members as they were right after entry `index`. `index` defaults to `lastIndex`. */
   replay(index = this.#lastIndex): Members {
     const wanted = this.entries.filter((entry) => entry.index <= index);
     return replay(wanted, this.#base.values());
   }
 
   /**
-   * Returns a new map of the members as they were at `time` (Unix ms). `time` must not be before
-   * {@link Journal.baseAt}. A change is included if it happened by `time`, even if it was recorded later.
+   * Returns a new map of the members as they were at `time` (Unix ms). The map includes every change that happened at
+   * or before `time`, even if the change was recorded later. `time` must not be before {@link Journal.baseAt}.
    */
   at(time: number): Members {
     const wanted = this.entries.filter(({ fact }) => fact.at <= time);

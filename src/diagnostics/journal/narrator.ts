@@ -1,4 +1,4 @@
-/** Describes the changes of one node in English. Each "step" of the text covers a change and its consequences. */
+/** Describes the history of one node in English, as a series of steps. A step is a change and its consequences. */
 
 import { evolve } from '../../model/evolve.ts';
 import type { Members } from '../../model/evolve.ts';
@@ -9,7 +9,7 @@ import type { JournalEntry } from './journal.ts';
 import { consequenceText, sentenceOf } from './sentences.ts';
 import type { Setting } from './sentences.ts';
 
-/** A member's status, or else `reaped` (the member has been removed) or `unknown` (nothing is known about it). */
+/** A member's status, with two extra values. `reaped`: the member was removed. `unknown`: there is no data. */
 export type KnownStatus = MemberStatus | 'reaped' | 'unknown';
 
 /** One step of a member's history: a change and its consequences, with an English text that describes them. */
@@ -31,7 +31,7 @@ export class Narrator {
   readonly #observer: string;
   readonly #book: AddressBook;
   readonly #members: Members = new Map();
-  /** The latest step of the description. Changes that result from this step are appended to it. */
+  /** The latest step of the node's history. A step consists of one change and its consequences. */
   #open: NarratedFact | undefined;
   #suspectedAt: number | undefined;
   #confirmations = 0;

@@ -27,9 +27,9 @@ export async function metricsText(node: FolkmootNode, accept?: string): Promise<
 }
 
 /**
- * Adds the metrics of a node to a `prom-client` registry, which then reads them at each scrape.
+ * Adds the metrics of a node to a `prom-client` registry. The registry reads the metrics at each scrape.
  *
- * @throws FolkmootError `ERR_OPTION` if an argument is not a node or not a registry.
+ * @throws FolkmootError `ERR_OPTION` if `node` is not a node, or if `register` is not a registry.
  */
 export function registerMetrics(node: FolkmootNode, register: PromRegistry): void {
   if (typeof register?.registerMetric !== 'function') {

@@ -3,7 +3,7 @@
 import type { HistogramCounts } from '../../model/histogram.ts';
 
 export interface MetricDescription {
-  /** The metric's name. By Prometheus's conventions, it uses a base unit, and a counter's name ends in `_total`. */
+  /** The metric's name. As usual in Prometheus, units are base units, and a counter's name ends in `_total`. */
   readonly name: string;
   readonly type: 'counter' | 'gauge' | 'histogram';
   /** The help text: one sentence, without a full stop. */

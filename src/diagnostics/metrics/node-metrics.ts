@@ -45,7 +45,7 @@ export class NodeMetrics {
       name: this.#node.name,
       members: this.#node.members.values(),
       stats: this.#stats,
-      services: servicesOf(openRegistry as Registry | undefined), // If set, it is always a `Registry`.
+      services: servicesOf(openRegistry as Registry | undefined), // `openRegistry` holds no other type.
       requests,
       lag: this.#lag.read(),
     };

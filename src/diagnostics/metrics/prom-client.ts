@@ -26,8 +26,8 @@ class Collector {
   readonly #source: NodeMetrics;
 
   constructor({ name, help, type, isOfProcess }: Metric, source: NodeMetrics, isShared: boolean) {
-    // Uses `max` for a value that is the same in all processes, because a sum would count that value several times.
-    // Gauges about the cluster are the same in all processes. Counters are the same if the processes share one node.
+    // Some values are the same in all processes: gauges about the cluster, and the counters of a shared node. Use `max`
+    // for these values, because `sum` would count them once per process.
     this.aggregator = isOfProcess !== true && (type === 'gauge' || isShared) ? 'max' : 'sum';
     this.name = name;
     this.help = help;

@@ -10,7 +10,7 @@ import type { MetricDescription, Sample } from './metric.ts';
 import type { Reading, Services } from './reading.ts';
 
 export interface Metric extends MetricDescription {
-  /** Set if each process measures its own value for this metric, even when several processes share one node. */
+  /** `true` if each process has its own value for this metric, even when several processes share one node. */
   readonly isOfProcess?: true;
   /** Returns the metric's current values, or `[]` if there is no data (for example, if no registry is open). */
   readonly read: (reading: Reading) => readonly Sample[];
@@ -296,7 +296,7 @@ function instancesByStatus({ instances }: Services): readonly Sample[] {
   });
 }
 
-/** The status label of an instance. A draining instance, or one in maintenance, always gets the label `maintenance`. */
+/** The status label of an instance. The modes `draining` and `maintenance` both give the label `maintenance`. */
 function statusOf({
   mode,
   nodeStatus,

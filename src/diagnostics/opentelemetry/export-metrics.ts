@@ -68,7 +68,7 @@ function instrumentsOf(metric: MetricDescription, meter: Meter): readonly Instru
   return [{ metric: name, instrument, valueOf: sumOf }];
 }
 
-/** Turns `folkmoot_received_bytes_total` into `folkmoot.received`. A Prometheus exporter adds the suffixes again. */
+/** Turns `folkmoot_received_bytes_total` into `folkmoot.received`. A Prometheus exporter restores the suffixes. */
 function baseName(name: string): string {
   return name
     .replace(/_total$/, '')

@@ -16,8 +16,8 @@ const kinds: Readonly<Record<OperationInfo['kind'], SpanKind>> = {
 };
 
 /**
- * Creates spans until you call the returned function. Each join, event, sent query and answered query gets a span. So
- * does each request through `folkmoot/undici`, `folkmoot/http` or `folkmoot/grpc`.
+ * Creates spans until you call the returned function. Each join, event, sent query and answered query gets a span. Each
+ * request through `folkmoot/undici`, `folkmoot/http` or `folkmoot/grpc` also gets a span.
  *
  * @param tracer Default: a tracer from the global provider.
  */

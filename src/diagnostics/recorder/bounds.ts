@@ -2,7 +2,7 @@
 
 /** Limits on the engine inputs that a flight recorder keeps. Beyond either limit, the oldest inputs are dropped. */
 export interface RecorderBounds {
-  /** Maximum number of inputs to keep. An idle node has about 10 per second, whatever the size of the cluster. */
+  /** Maximum number of inputs to keep. An idle node gets about 10 inputs per second, in a cluster of any size. */
   readonly inputsMax: number;
   /**
    * Maximum total size of the encoded inputs. An input takes 60 to 150 bytes on average. A push/pull is larger, because

@@ -6,9 +6,9 @@ const offsetBasis = 0x811c9dc5;
 const prime = 0x01000193;
 
 /**
- * Returns a 32-bit FNV-1a hash of plain data. A value must keep its hash when it is written to a recording and read
- * back. So `undefined` properties are skipped, all types of byte arrays are treated alike, and known encryption keys
- * are replaced by their dummy values.
+ * Returns a 32-bit FNV-1a hash of plain data. A value must have the same hash before and after it is recorded. The
+ * function therefore skips `undefined` properties, and treats all types of byte arrays alike. It also replaces known
+ * encryption keys with their dummy values.
  */
 export function digestOf(value: unknown, guard: KeyGuard): number {
   const digest = new Digest(guard);

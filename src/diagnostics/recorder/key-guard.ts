@@ -36,7 +36,7 @@ export class KeyGuard {
     this.#codec = codec;
   }
 
-  /** Adds an encryption key to the keys that are hidden in recordings, both as raw bytes and as base64 text. */
+  /** Remembers an encryption key, so that recordings hide it. Both its raw bytes and its base64 text are hidden. */
   learn(key: Uint8Array): void {
     if (key.length < keyBytesMin) return;
     const substitute = this.#substitute(key);
@@ -45,7 +45,7 @@ export class KeyGuard {
     this.#remember(Buffer.from(text), Buffer.from(substitute.toString('base64')));
   }
 
-  /** Returns a copy of `bytes` with known encryption keys replaced, or `bytes` itself if it contains no such key. */
+  /** Returns a copy of `bytes` in which known encryption keys are hidden. If no key is found, returns `bytes`. */
   bytes<T extends Uint8Array>(bytes: T): T | Buffer {
     let copy: Buffer | undefined;
     for (const { bytes: secret, substitute } of this.#secrets.values()) {
@@ -67,8 +67,8 @@ export class KeyGuard {
   }
 
   /**
-   * Finds the encryption keys in an engine input and remembers them, so that {@link KeyGuard.bytes} can replace them
-   * later. Returns the input to record. An undecodable payload that might contain keys is overwritten with zeros.
+   * Remembers the encryption keys in an engine input, so that {@link KeyGuard.bytes} can replace them later. Returns
+   * the input to record. If a payload might contain keys but cannot be decoded, the result has zeros in its place.
    */
   inspect(input: Input): Input {
     switch (input.kind) {
@@ -130,7 +130,7 @@ export class KeyGuard {
   #learnText(text: string): void {
     const key = Buffer.from(text, 'base64');
     if (key.toString('base64') === text) return this.learn(key);
-    // `learn` hides only the canonical base64 form of a key. This text has another form, so hide the text itself.
+    // `text` is not canonical base64, and `learn` would hide only the canonical form. So hide `text` as it is.
     const bytes = Buffer.from(text);
     if (bytes.length >= keyBytesMin) this.#remember(bytes, this.#substitute(bytes));
   }
@@ -167,7 +167,10 @@ function mayCarryKeys(payload: Uint8Array): boolean {
   return carriers.has(payload[0]);
 }
 
-/** Returns a copy of `bytes` in which `part` is overwritten by `other` (same length; zeros by default). */
+/**
+ * Returns a copy of `bytes` in which `other` replaces `part`. The two arguments must have the same length. By default,
+ * `other` consists of zeros.
+ */
 function replaced(
   bytes: Uint8Array,
   part: Uint8Array,

@@ -23,7 +23,7 @@ import { Tape } from './tape.ts';
 
 /** A recorded step that changed the members. */
 interface Change {
-  /** The number of the step, counted from 1 since the engine was created. */
+  /** The number of the step. The engine's first step has the number 1. */
   readonly number: number;
   readonly facts: readonly Fact[];
   /** All members after the step. Set only for a start from saved state, because such a start has no `facts`. */
@@ -47,7 +47,7 @@ export interface RecorderOptions {
   readonly now: number;
 }
 
-/** Maximum number of obsolete items in `#changes`. They are removed together, because a removal copies the array. */
+/** Number of obsolete items that are removed from `#changes` in one batch. Each removal copies the whole array. */
 const movedUpAfter = 1_024;
 
 export class Recorder {
@@ -107,8 +107,8 @@ export class Recorder {
     const start = { options, seed, at: now, hasKeyring: dependencies.keyring !== undefined };
     const { length, pieces } = this.#tape;
     const parts = { start, dropped: this.#dropped, base: [...this.#base.values()], steps: length };
-    // `record` can hide only the encryption keys that the guard already knows. So an early step may contain a key that
-    // the guard learned later. To hide those keys too, the guard scans the whole recording again.
+    // `record` hid only the encryption keys that the guard knew at that time. The guard might have learned more keys
+    // since then, so it scans the whole recording again.
     return new Uint8Array(this.#guard.bytes(this.#encoder.recording(parts, pieces)));
   }
 

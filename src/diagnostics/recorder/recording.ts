@@ -10,7 +10,7 @@ import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 import { lengthBytes, Tape } from './tape.ts';
 
-/** The version of the format. Increase it if older recordings could be misread. */
+/** The version of the format. Increase the version if a change would make Folkmoot misread older recordings. */
 export const recordingVersion = 1;
 
 /** The parameters with which the engine was created. */
@@ -49,7 +49,7 @@ export interface Recording {
   readonly steps: readonly RecordedStep[];
 }
 
-/** The header of an encoded recording. `steps` is the number of steps. `structures` is msgpackr's key table. */
+/** The header of an encoded recording. `steps` is a count. `structures` holds the field names for msgpackr. */
 interface Header extends Omit<Recording, 'steps'> {
   readonly steps: number;
   readonly structures: readonly (readonly string[])[];
@@ -67,7 +67,7 @@ export class StepEncoder {
   readonly #structures: string[][] = [];
   readonly #packr = new Packr({ ...packing, structures: this.#structures });
 
-  /** Encodes a step. The result is a view into a much larger buffer, so copy the bytes at once. */
+  /** Encodes a step. Copy the result if you keep it: the result is a view that keeps a much larger buffer alive. */
   encode(step: RecordedStep): Uint8Array {
     return this.#packr.pack(step);
   }

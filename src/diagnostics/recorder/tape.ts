@@ -27,7 +27,7 @@ export class Tape {
     return this.#bytes;
   }
 
-  /** The buffers with all byte strings and their length prefixes. The memory is reused, so copy what you keep. */
+  /** The buffers with all byte strings and their length prefixes. The buffers are views, not copies. */
   get pieces(): readonly Uint8Array[] {
     return this.#blocks.map(({ bytes, begin, end }) => bytes.subarray(begin, end));
   }
