@@ -72,7 +72,7 @@ export function coordinatesOf({
     async nearest(names, nearestOptions = {}) {
       checkLeniently('nearest', nearestOptions, ['from'], options.logger);
       const { from = self } = nearestOptions;
-      // A string is iterable too, and would be read as one name per character.
+      // Refuse a string. A string is iterable, so each of its characters would be read as a name.
       if (typeof names === 'string') throw optionError('names', names, 'Give a list of names.');
       const wanted = names === undefined ? aliveExcept(from) : [...names];
       const view = await read([from, ...wanted]);

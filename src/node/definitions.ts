@@ -5,13 +5,13 @@ import { jsonCodec, resolveCodec } from './payload-codec.ts';
 import type { Payloads, ResolvedCodec } from './payload-codec.ts';
 import { optionError } from './option-values.ts';
 
-/** The result of `defineEvent`: the name and payload type of a user event. It is not tied to one node. */
+/** The result of `defineEvent`: the name and payload type of a user event. You can use a definition with any node. */
 export interface EventDefinition<In, Out = In> extends ResolvedCodec<In, Out> {
   readonly kind: 'event';
   readonly name: string;
 }
 
-/** The result of `defineQuery`: the name and payload types of a query. It is not tied to one node. */
+/** The result of `defineQuery`: the name and payload types of a query. You can use a definition with any node. */
 export interface QueryDefinition<
   RequestIn,
   RequestOut = RequestIn,
@@ -31,7 +31,7 @@ export interface QueryPayloads<RequestIn, RequestOut, ResponseIn, ResponseOut> {
 }
 
 /**
- * Defines a user event. `payloads` is a Standard Schema or a codec. Without it, the payload is any JSON value.
+ * Defines a user event. `payloads` is a Standard Schema or a codec. By default, the payload is any JSON value.
  *
  * ```ts
  * const deploy = defineEvent('deploy', z.object({ version: z.string() }));
@@ -89,7 +89,7 @@ export function nameOf(kind: 'event' | 'query', target: unknown): string {
   throw optionError(kind, target, `Give a name, or the result of ${define}.`);
 }
 
-/** Returns the codec for `payloads`. The default is JSON, and `In` and `Out` are `unknown` in that case. */
+/** Returns the codec for `payloads`. Without `payloads`, the codec is JSON, and the types are `unknown`. */
 function codecOf<In, Out>(payloads: Payloads<In, Out> | undefined): ResolvedCodec<In, Out> {
   if (payloads !== undefined) return resolveCodec(payloads);
   return jsonCodec as ResolvedCodec<In, Out>;

@@ -21,7 +21,7 @@ import { defaultLimits } from './profiles.ts';
  */
 export type DelegateVerdict = boolean | Verdict;
 
-/** Tells the delegates `merge` and `alive` where the information about the candidate members came from. */
+/** The source of the candidates that are passed to the delegate `merge` or `alive`. */
 export interface CandidateOrigin {
   /** The `ip:port` of the sender: the node that told this node about the candidate members. */
   readonly via: string;
@@ -35,14 +35,14 @@ export interface CandidateOrigin {
  */
 export interface Delegates {
   /**
-   * Decides whether this node may merge another node's member list with its own. It is called when this node joins
-   * another node, and when another node joins this one. It is not called for the periodic push/pull syncs.
+   * Decides whether this node may merge another node's member list with its own list. The delegate is called for both
+   * outgoing and incoming joins. It is not called for the periodic push/pull syncs.
    *
-   * `candidates` are the alive nodes in the other node's list, which may include this node. If the delegate refuses,
+   * `candidates` are the alive nodes in the other node's list. This node may be among them. If the delegate refuses,
    * this node's `join` rejects with the reason. As in Serf, the other node is not told of the refusal.
    *
-   * If you do not set the delegate `alive`, `merge` is also called for each node that gossip announces. This stops a
-   * refused node from getting in through gossip.
+   * If you do not set the delegate `alive`, `merge` is also called for each node that gossip announces. A refused node
+   * therefore cannot enter the cluster through gossip.
    */
   readonly merge?:
     | ((
@@ -78,7 +78,7 @@ export interface Delegates {
    * and still acknowledges a query.
    */
   readonly validateMessage?: ((message: MessageToValidate) => boolean) | undefined;
-  /** Notifies you when two nodes use the same name. It gets the same reports as `conflict$`, and returns nothing. */
+  /** Called when two nodes use the same name. The argument is the report that `conflict$` also emits. */
   readonly nameConflict?: ((conflict: NameConflict) => void) | undefined;
 }
 

@@ -34,10 +34,11 @@ export interface EmitResult {
 export interface EventApi {
   /**
    * Sends a user event to all members, including this node. Resolves when the event has been delivered locally and
-   * queued for gossip. In a busy cluster, it waits until the queue has room.
+   * queued for gossip. If the gossip queue is full, the call waits until the queue has room.
    *
-   * @throws FolkmootError `ERR_EVENT_SIZE` if the encoded event is larger than `limits.userEventBytesMax` or a packet.
-   * `ERR_OPTION` if the payload does not match the definition. `ERR_OVERLOAD` if 512 calls are already waiting.
+   * @throws FolkmootError `ERR_EVENT_SIZE` if the encoded event exceeds `limits.userEventBytesMax`, or does not fit in
+   * a packet. `ERR_OPTION` if the payload does not match the definition. `ERR_OVERLOAD` if 512 calls are already
+   * waiting.
    */
   emit<In>(
     event: EventDefinition<In, unknown>,
@@ -56,8 +57,8 @@ export interface EventApi {
   on<Out>(event: EventDefinition<never, Out>): Observable<UserEvent<Out>>;
   on(event: string): Observable<UserEvent>;
   /**
-   * Emits the messages that were not delivered, because a definition could not decode them or the delegate
-   * `validateMessage` refused them. `stats()` counts them too. Completes at shutdown.
+   * Emits each message that was not delivered. Either a definition could not decode the message, or the delegate
+   * `validateMessage` refused it. `stats()` counts these messages. Completes at shutdown.
    */
   readonly invalid$: Observable<InvalidMessage>;
 }

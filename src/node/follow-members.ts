@@ -57,8 +57,8 @@ function feed(followers: Followers<Member>, node: FollowedNode): Subscription {
       complete: stop,
     }),
   );
-  // Also watch the events of `member$`. The other stream, `members$`, emits one list per batch of changes. If a
-  // member fails and returns within one batch, that list does not show the failure.
+  // `members$` is not enough, because it emits only one list per batch of changes. If a member fails and recovers
+  // within one batch, that list does not show the failure. `member$` does report the failure.
   subscription.add(
     node.member$.subscribe(({ kind, members }) => {
       if (kind === 'member-join' || kind === 'member-update') return;

@@ -17,8 +17,8 @@ export interface PeerHandler<Peer> {
   /** Called for each peer. See {@link Follower} for when `signal` is aborted, and when the call is retried. */
   join(peer: Peer, signal: AbortSignal): unknown;
   /**
-   * Called when a peer goes away, unless `join` threw. If the peer comes back, `join` is called again only after
-   * `leave` has finished.
+   * Called when a peer goes away. It is not called if `join` threw for that peer. If the peer comes back, the next call
+   * of `join` waits until `leave` has finished.
    */
   leave(peer: Peer): unknown;
 }
@@ -39,12 +39,12 @@ export interface Following<Peer> extends AsyncDisposable {
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** How long the user's function must run to count as working. A failure after that time resets the back-off. */
+/** The duration of a long call of the user's function. When a long call fails, the back-off is reset. */
 const workedAfterMs = 10_000;
 
 /**
- * The number of consecutive failures at which the first warning is logged. A few failures are normal: a peer that shuts
- * down closes its connections before the cluster learns that the peer has left.
+ * The number of consecutive failures that triggers the first warning. A few failures are normal. When a peer shuts
+ * down, its connections close before the cluster learns that the peer has left.
  */
 const firstWarnedFailure = 3;
 const warnEveryFailures = 60;
@@ -78,7 +78,7 @@ export class Followers<Peer> implements Following<Peer> {
     return Array.from(this.#runs.values(), ({ peer }) => peer);
   }
 
-  /** Calls `cleanUp` when `stop` is called, or at once if `stop` was called before. */
+  /** Registers `cleanUp` to run on `stop`. If `stop` has already been called, `cleanUp` runs at once. */
   onStop(cleanUp: () => void): void {
     const { signal } = this.#stopped;
     if (signal.aborted) cleanUp();

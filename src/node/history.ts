@@ -62,7 +62,7 @@ function parseTime(option: string, time: unknown): number {
   throw optionError(option, time, 'Give a Date, or milliseconds since the Unix epoch.');
 }
 
-// All kinds of recorded changes. They are written as object keys, so that the compiler reports a missing kind.
+// All kinds of recorded changes. An object is used instead of an array, so that the compiler detects a missing kind.
 const factKinds: ReadonlySet<string> = new Set(
   Object.keys({
     'node-joined': 0,

@@ -29,10 +29,10 @@ export interface InvalidMessage {
 /** The argument of the delegate `validateMessage`. */
 export type MessageToValidate = Pick<InvalidMessage, 'kind' | 'name' | 'payload' | 'from'>;
 
-/** A report that two nodes use the same name. This node keeps the `existing` address, and ignores the `other`. */
+/** A report that two nodes use the same name. This node keeps the address `existing`, and ignores `other`. */
 export interface NameConflict {
   readonly name: string;
-  /** Whether the conflict is about this node's name. If so, the members vote, and the losing node shuts down. */
+  /** Whether this node is one of the two nodes. If so, the members vote on who keeps the name. The loser shuts down. */
   readonly isLocal: boolean;
   /** The address that this node has stored for the name. */
   readonly existing: Address;

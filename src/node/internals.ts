@@ -24,7 +24,7 @@ import type { Runtime } from '../workers/runtime.ts';
  * shutdown.
  */
 export interface RegistryFeed {
-  /** Emits the name of each member that changed. It emits before the node's public `member$` and `suspicion$`. */
+  /** Emits the name of each changed member. The node's public `member$` and `suspicion$` report the change later. */
   readonly members$: Observable<string>;
   /** Returns the cause of the member change that `members$` is currently emitting. */
   cause?(this: void): Cause;
@@ -33,7 +33,7 @@ export interface RegistryFeed {
   readonly paused$: Observable<{ readonly forMs: number; readonly at: number }>;
   /** Emits when the worker thread has restarted. The new thread has no registered services. */
   readonly restored$: Observable<void>;
-  /** Runs a health check that the user wrote as a function. If `runCheck` is unset, such a check is critical. */
+  /** Runs a health check that the user wrote as a function. Without `runCheck`, the check's status is `critical`. */
   runCheck: ((run: CheckRun) => Promise<CheckRunResult>) | undefined;
 }
 
@@ -76,7 +76,7 @@ export interface NodeInternals {
   afterJoin?: ((signal: AbortSignal | undefined) => Promise<void>) | undefined;
   /** The time at which the node was created, as returned by `processNow`. */
   readonly startedAt: number;
-  /** The suffix that this process adds to its service ids. Set only if several processes share the node. */
+  /** The suffix that this process adds to its service ids. It exists only if several processes share the node. */
   readonly idSuffix?: string;
   /** The service registry's state for this node. It is stored here to avoid a module-level variable. */
   registry?: unknown;
@@ -94,9 +94,9 @@ export interface NodeInternals {
 const here = import.meta.url as string | undefined;
 
 /**
- * The folder in which this package is installed. If a program has two copies of the package, the folder identifies each
- * copy. A module-level variable cannot identify a copy. Each entry point of the package has its own modules, so one
- * copy would have several such variables.
+ * The folder in which this package is installed. The folder distinguishes two copies of the package in one program. A
+ * module-level variable cannot do that job. Each entry point has its own instance of this module, so the variable would
+ * differ even within one copy.
  */
 const home = here?.replace(/\/(?:dist|src)\/.*$/, '') ?? '';
 

@@ -17,8 +17,8 @@ export function unknownAddress({ address, text }: UnresolvedAddress): FailedAddr
 }
 
 /**
- * The default port for addresses to join: normally this node's own port. In a Consul cluster, the default is always
- * Consul's port 8301. This node's own port may differ from 8301, to avoid a clash with a local Consul agent.
+ * The default port for addresses to join. Normally it is this node's own port. In a Consul cluster it is always 8301,
+ * because this node might listen on another port to avoid a clash with a local Consul agent.
  */
 export function portToJoin({ consul }: Pick<ResolvedOptions, 'consul'>, bound: Address): number {
   return consul === undefined ? bound.port : consulGossipPort;

@@ -18,16 +18,16 @@ export const keyOperationsMax = 64;
 export interface KeyOptions extends WaitOptions {
   /** How many other members relay a copy of each answer, from 0 to 255. Default 0. */
   readonly relayFactor?: number | undefined;
-  /** If `true`, the call returns its report even if some members failed, and throws no `ERR_KEYS`. Default `false`. */
+  /** If `true`, the call returns its report instead of throwing `ERR_KEYS` when some members fail. Default `false`. */
   readonly allowPartial?: boolean | undefined;
 }
 
 /**
- * Key operations, as in `serf keys`. Each operation goes to every member, and resolves when all have completed it.
- * Operations run one after the other. Pass keys as bytes or base64. Reports contain the keys in base64.
+ * Key operations, as in `serf keys`. Each operation goes to every member, and resolves when all members have completed
+ * it. Operations run one after the other. Pass keys as bytes or base64. Reports contain the keys in base64.
  *
- * To rotate a key, install the new key, use it, and remove the old key. Start each step only after the previous step
- * has succeeded.
+ * To rotate a key, call `install` and then `use` with the new key. Then call `remove` with the old key. Start each step
+ * only after the previous step has succeeded.
  *
  * @throws FolkmootError `ERR_KEYS` if a member failed, did not answer or truncated its list of keys. The other members
  * keep the change, and `details` is the {@link KeyReport}. `ERR_OPTION` for an invalid key.

@@ -1,6 +1,6 @@
 /**
- * Checks options leniently, so that the node's methods work as event handlers. For example,
- * `process.on('SIGTERM', node.leave.bind(node))` passes the string 'SIGTERM' as the options.
+ * Checks options leniently, because a node's method may be used as an event handler. The method then receives arguments
+ * that are not options. For example, `process.on('SIGTERM', node.leave.bind(node))` passes the string 'SIGTERM'.
  */
 
 import { refuseMistyped } from '../model/known-options.ts';

@@ -8,12 +8,12 @@ import type Pino from 'pino';
 import type { Note } from '../core/output.ts';
 import { optionError } from '../model/option-error.ts';
 
-/** The methods of a pino logger that a node uses. Any object with `debug`, `info`, `warn` and `error` works. */
+/** A logger for a node, such as a pino logger. It needs only the methods `debug`, `info`, `warn` and `error`. */
 export type NodeLogger = {
   readonly [level in Note['level']]: (fields: object, text: string) => void;
 };
 
-/** Maximum number of log bytes that are buffered while writes to standard error fail. */
+/** Maximum number of log bytes to buffer while standard error is not writable. */
 const logHeldBytesMax = 64 * 1024;
 
 /**

@@ -7,8 +7,8 @@ import { startNode } from './running-node.ts';
 import { runtimeStarter } from './start-runtime.ts';
 
 /**
- * Starts a node. When the promise resolves, the node is listening and is in its own member list. It then looks for its
- * cluster at the `seeds` in the background; `node.ready()` waits for the result.
+ * Starts a node. When the promise resolves, the node is listening and is in its own member list. The node then contacts
+ * the `seeds` in the background to find its cluster. `node.ready()` waits for that search.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid option. `ERR_TAGS_SIZE` if the tags are too large. `ERR_BIND` if
  * the node cannot listen on its address. `ERR_WORKER` if its worker thread does not start.

@@ -44,8 +44,8 @@ export interface ObservingApi {
    */
   why(name: string): Explanation;
   /**
-   * Returns a recording of the protocol's latest inputs (option `recorder`). `replay` from `folkmoot/testing` can run
-   * it. The recording contains unencrypted names, addresses, tags and payloads, but no encryption keys.
+   * Returns a recording of the protocol's latest inputs (option `recorder`). To replay the inputs, use `replay` from
+   * `folkmoot/testing`. The recording contains unencrypted names, addresses, tags and payloads, but no encryption keys.
    *
    * @throws FolkmootError `ERR_OPTION` if the recorder is off. `ERR_STATE` after shutdown, or if you pass `of: 'lost'`
    * and no engine has crashed. `ERR_WORKER` while the engine is restarting.

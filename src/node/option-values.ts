@@ -25,7 +25,7 @@ const { labelBytesMax } = limits;
 /** Maximum length of a node name. Serf has the same limit if its name validation is on. */
 const nameBytesMax = 128;
 
-/** Maximum number of encryption keys. It limits CPU use, because a node may have to try every key on a packet. */
+/** Maximum number of encryption keys. The limit saves CPU time, because a node might try every key on a packet. */
 const keysMax = 64;
 
 const keySizes: readonly number[] = [16, 24, 32];
@@ -46,7 +46,7 @@ export function parseSocketAddress(
 
 /**
  * Validates the name of this node. Serf accepts any name by default, but Folkmoot has two rules. The name must not be
- * empty, because no node could address it. It must fit in 128 bytes, to save room in packets.
+ * empty, because other nodes need a name to address this node. It must fit in 128 bytes, to save room in packets.
  */
 export function parseName(name: unknown): string {
   if (typeof name !== 'string' || name === '') {
@@ -66,7 +66,7 @@ export function parseLabel(label: unknown): string {
 /**
  * Validates tags, and copies them into a new `Map`.
  *
- * @throws FolkmootError `ERR_OPTION` if a value is not a string. `ERR_TAGS_SIZE` above 512 encoded bytes.
+ * @throws FolkmootError `ERR_OPTION` if a value is not a string. `ERR_TAGS_SIZE` if the encoded tags exceed 512 bytes.
  */
 export function parseTags(input: unknown): Tags {
   const tags = parseTagTexts(input);

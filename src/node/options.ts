@@ -89,7 +89,7 @@ export interface NodeOptions {
    * all members. Default `'lan'`. More: docs/LIMITS.md#timing.
    */
   readonly profile?: ProfileName | Partial<ProtocolTiming> | undefined;
-  /** String keys and values that all members see for this node, at most 512 bytes when encoded. Default: none. */
+  /** The node's tags: key-value strings that all members can see, at most 512 bytes when encoded. Default: none. */
   readonly tags?: TagsInput | undefined;
   /**
    * The key that encrypts all traffic: 16, 24 or 32 bytes, or their base64 string. `folkmoot keygen` prints a new key.
@@ -103,8 +103,8 @@ export interface NodeOptions {
   readonly keys?: readonly KeyInput[] | undefined;
   /**
    * The path of a keyring file in Serf's format, to use instead of `encryptKey` and `keys`. The file must exist, and
-   * contain a JSON array of base64 keys with the primary key first. The node writes key changes to this file, so they
-   * survive a restart. Default: none. More: docs/MESSAGING.md#keys.
+   * contain a JSON array of base64 keys with the primary key first. The node updates this file when the keys change, so
+   * the keys survive a restart. Default: none. More: docs/MESSAGING.md#keys.
    */
   readonly keyringFile?: string | undefined;
   /**
@@ -116,8 +116,8 @@ export interface NodeOptions {
   readonly snapshot?: string | SnapshotInput | undefined;
   /**
    * Makes this node a client agent in a Consul cluster, for example `{ datacenter: 'dc1' }`. The node takes part in
-   * Consul's gossip, and appears in its catalog. Set `encryptKey` to Consul's `encrypt`. The default port of `bind` and
-   * `join` becomes 8301. Default: none. More: docs/BACKENDS.md#a-member-of-consuls-pool.
+   * Consul's gossip, and appears in Consul's catalog. Set `encryptKey` to the value of Consul's setting `encrypt`. The
+   * default port of `bind` and `join` becomes 8301. Default: none. More: docs/BACKENDS.md#a-member-of-consuls-pool.
    */
   readonly consul?: ConsulMemberInput | undefined;
   /**
@@ -143,7 +143,7 @@ export interface NodeOptions {
   readonly labelVerify?: VerifyInput | undefined;
   /**
    * `true` compresses every message if that makes it smaller, as Serf does. `false` compresses nothing. The node always
-   * accepts compressed messages. Default: only TCP messages of 64 KiB to 2 MiB. More:
+   * accepts compressed messages. Default: only TCP messages of 64 KiB to 2 MiB are compressed. More:
    * docs/internals/adr/0014-packets-are-not-compressed.md.
    */
   readonly compression?: boolean | undefined;
@@ -204,7 +204,7 @@ export interface ResolvedOptions {
   /** The settings for being a member of a Consul cluster. `undefined` without the option `consul`. */
   readonly consul: ConsulMembership | undefined;
   readonly seeding: SeedPlan;
-  /** The main thread's access to DNS and the network interfaces. The simulator replaces it. */
+  /** The functions that query DNS and list the network interfaces on the main thread. The simulator replaces them. */
   readonly host: { readonly openResolver: OpenResolver; readonly interfaces: () => Interfaces };
 }
 
@@ -289,7 +289,7 @@ function compressedBytesMinOf(compression: boolean | undefined): number {
   return parseBoolean('compression', compression) ? 0 : Infinity;
 }
 
-// The names of all options. They are written as object keys, so that the compiler reports a missing name.
+// The names of all options. An object is used instead of an array, so that `satisfies` can detect a missing name.
 const optionNames = Object.keys({
   name: 0,
   bind: 0,

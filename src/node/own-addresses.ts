@@ -1,4 +1,4 @@
-/** Recognises this node's own addresses, so that a join skips them. It is thus safe to list a node as its own seed. */
+/** Recognises this node's own addresses. A join skips these addresses, so a node may appear in its own `seeds`. */
 
 import { networkInterfaces } from 'node:os';
 
@@ -37,8 +37,8 @@ export function ipsOf(interfaces: () => Interfaces): ReadonlySet<string> {
     const all = Object.values(interfaces()).flatMap((list) => list ?? []);
     return new Set(all.map(({ address }) => parseIp(address) ?? ''));
   } catch {
-    // Listing the interfaces fails if the process has no free file descriptors. An empty set is safe, because the
-    // engine still notices when the node dials itself.
+    // Listing the interfaces fails if the process has no free file descriptors. With an empty set, the node might dial
+    // its own address. That is harmless, because the engine detects such a dial.
     return new Set();
   }
 }

@@ -45,7 +45,7 @@ export interface ResolvedCodec<In, Out = In> {
 
 const toUtf8 = new TextEncoder();
 
-/** The payload type for events and queries without a definition: bytes, a UTF-8 string, or `undefined` (empty). */
+/** A raw payload, for use without `defineEvent` or `defineQuery`: bytes, a UTF-8 string, or `undefined` (empty). */
 export type PayloadInput = Uint8Array | string | undefined;
 
 /** Converts a {@link PayloadInput} to bytes. Throws `ERR_OPTION` for any other value. */
@@ -114,7 +114,7 @@ export function checkedBySchema<Out>(schema: StandardSchema<unknown, Out>, value
 }
 
 function checked<Out>(result: SchemaResult<Out> | Promise<SchemaResult<Out>>): Out {
-  // Detect any kind of promise by its `then`. Without this test, a promise would count as a valid result.
+  // Treat any object with a `then` property as a promise. Without this test, a promise would count as a valid result.
   if ('then' in result) {
     result.then(undefined, () => undefined); // Prevents an unhandled rejection.
     throw new TypeError('the schema returned a promise, but payloads need a synchronous schema');

@@ -1,4 +1,4 @@
-/** Pings a single member by UDP or TCP, with a message of a chosen size, to find network problems. */
+/** Implements `node.ping`, which helps to find network problems. The user chooses UDP or TCP, and the ping's size. */
 
 import type { ExchangeFailure } from '../core/input.ts';
 import { abortable } from './abort.ts';
@@ -13,15 +13,15 @@ export interface PingOptions extends WaitOptions {
   /** The transport: `'udp'` (default), as used by gossip, or `'tcp'`, as used by push/pull syncs. */
   readonly over?: 'udp' | 'tcp' | undefined;
   /**
-   * The size of the ping in bytes, from 1 to 65,000. The node pads a smaller ping to this size, and does not truncate a
-   * larger ping. A UDP ping is limited to `limits.packetBytesMax`. Default: `limits.packetBytesMax` (1,400).
+   * The size of the ping in bytes, from 1 to 65,000. The node adds padding to reach this size, but never truncates the
+   * ping. A UDP ping is limited to `limits.packetBytesMax`. Default: `limits.packetBytesMax` (1,400).
    */
   readonly bytes?: number | undefined;
   /** How long to wait for the ack, in milliseconds. Default 2,000. */
   readonly timeoutMs?: number | undefined;
 }
 
-/** Why a ping got no ack: `reason` is `'timeout'`, or says how the TCP connection failed. */
+/** Why a ping got no ack. `reason` is either `'timeout'` or the kind of TCP failure. */
 export type PingFault = Pick<ExchangeFailure, 'reason' | 'text'>;
 
 /** The result of `node.ping`. */
@@ -35,8 +35,8 @@ export interface PingResult {
 /** The API of `node.ping`. */
 export interface PingApi {
   /**
-   * Pings one member, which may be a Serf agent. Only the ping is padded; the ack is always small. The result never
-   * changes the member's status.
+   * Pings one member, which may be a Serf agent. The option `bytes` sets the size of the ping, but the ack is always
+   * small. The result never changes the member's status.
    *
    * @throws FolkmootError `ERR_OPTION` for an unknown member or an invalid option. `ERR_OVERLOAD` if 256 pings are
    * already running.

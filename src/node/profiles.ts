@@ -45,7 +45,7 @@ const local: ProtocolTiming = {
 
 /**
  * The timing profiles of memberlist. `lan` is the default, for machines in one network. `wan` is for latencies of
- * hundreds of milliseconds, and `local` for processes on one machine. Use the same profile on all members, because a
+ * hundreds of milliseconds. `local` is for processes on one machine. Use the same profile on all members, because a
  * node with shorter timeouts would suspect the others.
  */
 export const profiles: Readonly<Record<ProfileName, ProtocolTiming>> = Object.freeze({
@@ -85,5 +85,5 @@ export const defaultLimits: Omit<ProtocolLimits, 'packetOverheadBytes'> = Object
   consults: Object.freeze({ merge: false, alive: false, timeoutMs: 5_000, acceptOnTimeout: false }),
 });
 
-/** Default size of the UDP receive buffer. It holds the 2,000 full packets that may arrive during a 2.5 s pause. */
+/** Default size of the UDP receive buffer: room for 2,000 full packets. That many may arrive in a 2.5 s pause. */
 export const receiveBufferBytesDefault = 4 * 1024 * 1024;

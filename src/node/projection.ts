@@ -28,7 +28,10 @@ export interface ProjectionOptions {
   readonly log: NodeLogger;
   readonly inbox: Inbox;
   readonly delegates: Delegates;
-  /** Whether several processes share the node. If so, an engine restart is normal, and is not logged as a warning. */
+  /**
+   * Whether several processes share the node. If so, the engine restarts whenever another process takes over. Such a
+   * restart is normal, so the node logs no warning.
+   */
   readonly isShared: boolean;
 }
 
@@ -57,7 +60,7 @@ export class Projection implements RuntimeListener {
     this.feed = { ...this.#reports, members$, cause, runCheck: undefined };
   }
 
-  /** This node's own member record, kept even after the node is removed. `undefined` until `arrival` resolves. */
+  /** This node's member record, even if the member list has dropped it. `undefined` until `arrival` resolves. */
   get local(): Member | undefined {
     return this.view.members.get(this.#options.name) ?? this.#local;
   }

@@ -18,8 +18,8 @@ export interface QueryOptions extends WaitOptions {
   /** The names of the members that should answer. The array must not be empty. Default: all members. */
   readonly nodes?: readonly string[] | undefined;
   /**
-   * Selects members by their tags. Each value is a regular expression in RE2 syntax, which may match any part of the
-   * tag's value. A missing tag counts as an empty string. Default: all members.
+   * Selects members by their tags. Give a regular expression in RE2 syntax for each tag name. The expression may match
+   * any part of the tag's value. A missing tag counts as an empty string. Default: all members.
    */
   readonly tags?: TagsInput | undefined;
   /** Whether members send an ack as soon as they receive the query. Default `false`. */

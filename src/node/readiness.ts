@@ -9,7 +9,7 @@ export class Readiness {
     return this.#holds.value === 0;
   }
 
-  /** Keeps the node from being ready until the returned function is called. That function is idempotent. */
+  /** Delays readiness until the caller calls the returned function. That function is idempotent. */
   hold(): () => void {
     let isHeld = true;
     this.#holds.next(this.#holds.value + 1);

@@ -154,7 +154,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
 
   get local(): Member {
     const { local } = this.#projection;
-    if (local === undefined) throw new Error('a node without itself'); // `startNode` waits for `local`.
+    if (local === undefined) throw new Error('a node without itself'); // Cannot happen after `startNode`.
     return local;
   }
 

@@ -1,11 +1,11 @@
-/** A query that this node has sent: an iterable of its answers, and their summary. */
+/** A query that this node has sent. It provides the answers as an async iterable, and a summary at the end. */
 
 import type { QueryOutcome } from '../core/query-summary.ts';
 import { Deferred } from '../model/deferred.ts';
 import { shownRecord } from '../streams/json.ts';
 import { BoundedQueue } from './bounded-queue.ts';
 
-/** Maximum number of unread answers per query. Unread acks have the same limit. The excess is dropped. */
+/** Maximum number of unread answers per query. Further answers are dropped. The same limit applies to unread acks. */
 export const answersWaitingMax = 16_384;
 
 /** One member's answer. */
@@ -28,7 +28,7 @@ export interface QuerySummary extends QueryOutcome {
 
 /**
  * A running query, as `node.query` returns it. The query runs even if you do not read its answers. If the query fails,
- * the iterator, `asked` and `summary` all reject. Ignoring them causes no unhandled rejection.
+ * the iterator, `asked` and `summary` all reject. These rejections never cause an `unhandledRejection` event.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid option or payload. `ERR_QUERY_SIZE` if the query is too large.
  * `ERR_OVERLOAD` if too many queries are running. `ERR_STATE` if the node has left or shut down.
@@ -43,7 +43,7 @@ export interface RunningQuery<T = Uint8Array> extends AsyncIterable<QueryAnswer<
   readonly asked: Promise<void>;
   /** Resolves when the query has ended: all selected members have answered, the timeout has passed, or you ended it. */
   readonly summary: Promise<QuerySummary>;
-  /** Ends the query: no more answers are accepted. Leaving the loop over the answers does the same. */
+  /** Ends the query, so that it accepts no more answers. A `break` in the `for await` loop also ends the query. */
   end(): void;
 }
 
@@ -94,8 +94,8 @@ export class AskedQuery<T> implements RunningQuery<T> {
   /** Stores the id that the engine has given to this query. */
   numbered(id: number): void {
     this.#id = id;
-    // If the query has already ended, tell the engine to end it too. The runtime sends the query to the engine only
-    // after this method returns. The microtask ensures that `endQuery` is sent after the query.
+    // If the query has already ended, the engine must end it too. But the engine does not have the query yet: the
+    // runtime sends it after this method returns. So delay `endQuery` with a microtask.
     if (this.#hasEnded) queueMicrotask(() => this.#options.endQuery(id));
   }
 

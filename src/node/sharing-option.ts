@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import type { RuntimeOptions } from '../workers/runtime.ts';
 import { optionError } from './option-values.ts';
 
-/** Maximum length of a socket path on macOS (Linux allows 107 bytes). A longer path would be silently truncated. */
+/** Maximum length of a socket path. macOS silently truncates a longer path. Linux would allow 107 bytes. */
 export const socketPathBytesMax = 103;
 
 interface SharingInput {

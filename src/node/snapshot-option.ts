@@ -1,4 +1,4 @@
-/** The option `snapshot`: the file from which a restarted node rejoins its cluster. */
+/** Parses the option `snapshot`. The snapshot file lets a restarted node rejoin its cluster. */
 
 import { resolve } from 'node:path';
 
@@ -17,8 +17,8 @@ export interface SnapshotInput {
    */
   readonly rejoinAfterLeave?: boolean | undefined;
   /**
-   * Maximum delay until a change is written, in milliseconds, from 10 ms to one hour. After a `kill -9`, only the
-   * changes that were not written yet are lost. Default 500, as in Serf.
+   * Maximum delay before the node writes a change to the file, in milliseconds, from 10 ms to one hour. A `kill -9`
+   * loses only the changes that are still unwritten. Default 500, as in Serf.
    */
   readonly flushIntervalMs?: number | undefined;
 }

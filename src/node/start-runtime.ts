@@ -23,9 +23,9 @@ export function runtimeStarter(
       };
     case 'inline':
       return async (options, listener) => {
-        // Import lazily, because the main thread does not need the engine's code if the engine runs in a worker.
+        // Import lazily, because only the `inline` runtime needs the engine's code on the main thread.
         const { startInline } = await import('../workers/inline-host.ts');
-        // Call `threadCode` only for its side effect. In a single-file bundle, it makes the RE2 library available.
+        // In a single-file bundle, `threadCode` has a side effect: it makes the RE2 library available.
         await threadCode();
         return startInline(options, listener, transport === undefined ? {} : { transport });
       };

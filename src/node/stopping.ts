@@ -6,10 +6,10 @@ import { timerMsMax } from '../model/timer.ts';
 import { abortable } from './abort.ts';
 import type { NodeLogger } from './logger.ts';
 
-/** Work that must finish before the node leaves. The signal `deadline` is aborted when the time is up. */
+/** A task to run before the node leaves the cluster. The signal `deadline` is aborted when the task must stop. */
 export type BeforeLeave = (deadline: AbortSignal) => Promise<void>;
 
-/** The default `timeoutMs` of `stop`. It is below the 30 s after which Kubernetes kills a terminating pod. */
+/** The default `timeoutMs` of `stop`. It is below 30 s, because Kubernetes kills a terminating pod after 30 s. */
 export const stopTimeoutMsDefault = 25_000;
 
 /** Maximum time that `stop` reserves for leaving the cluster, in case the `beforeLeave` tasks are slow. */
@@ -50,7 +50,7 @@ export async function windDown(steps: StopSteps, timeoutMs: number): Promise<voi
   const stopping = Array.from(steps.beforeLeave, (step) =>
     attempt(() => step(work.signal), 'a service did not stop cleanly', grace.signal),
   );
-  // Skip the `await` if there are no tasks, so that the node's state is `leaving` as soon as `stop` returns.
+  // Without tasks, skip the `await`. The node then enters the state `leaving` synchronously, before `stop` returns.
   if (stopping.length > 0) await Promise.all(stopping);
   await attempt(steps.leave, 'shutting down without having left', all.signal);
   for (const timer of timers) clearTimeout(timer);

@@ -28,7 +28,7 @@ export class Explanation implements Reasons {
     this.journalSince = reasons.journalSince;
   }
 
-  /** Formats the reasons in English, one step per line. Each line shows the step's age at `now` (Unix ms). */
+  /** Formats the reasons in English, one step per line. Ages are calculated from `now`, in Unix milliseconds. */
   explain(now: number = processNow()): string {
     return explanationText(this, now);
   }

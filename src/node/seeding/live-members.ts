@@ -1,4 +1,4 @@
-/** Tracks the addresses of the live members. Reports when many members fail, which triggers an early seed look-up. */
+/** Tracks the addresses of the live members. Also detects mass failures, which trigger an early seed look-up. */
 
 import type { Observable, Subscription } from 'rxjs';
 
@@ -7,7 +7,7 @@ import type { Member } from '../../model/member.ts';
 import type { StatusChange } from '../../model/status-change.ts';
 import { isLive } from '../../model/status-change.ts';
 
-/** The fraction of failed members at which the node suspects a partition. The node then looks up the seeds sooner. */
+/** The fraction of members that must fail before the node suspects a partition and looks up the seeds early. */
 const lostShare = 0.25;
 
 export interface MemberSource {
@@ -33,7 +33,7 @@ export class LiveMembers {
       this.#addresses = undefined;
       if (isLive(from) === isLive(to)) return;
       this.#count += isLive(to) ? 1 : -1;
-      // Each join subtracts one from the count of failures. Otherwise the failures during a rolling deployment would
+      // When a member joins, decrease `#failed` by 1. Otherwise the failures during a rolling deployment would
       // accumulate, and would look like a network partition.
       if (to === 'failed') this.#failed += 1;
       else if (isLive(to)) this.#failed = Math.max(0, this.#failed - 1);

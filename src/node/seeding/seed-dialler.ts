@@ -7,7 +7,7 @@ import { joinConcurrencyMax } from '../../core/join-pace.ts';
 import { formatAddress } from '../../model/address.ts';
 import type { ResolvedTarget } from '../address-resolver.ts';
 
-/** The result of dialling a seed: `joined` if a member answered. After `failed`, the next dial starts at once. */
+/** The result of dialling a seed: `joined` if a member answered, and `failed` otherwise. */
 export type DialOutcome = 'joined' | 'failed';
 
 export interface Candidate extends ResolvedTarget {
@@ -29,8 +29,8 @@ export interface DiallerSetting {
 const firstWave = 2;
 
 /**
- * The factor by which each wave (batch) of dials is larger than the previous wave. With a large factor, a few waves
- * reach all seeds. So the dialler can wait longer after each wave, and the total time still stays short.
+ * The growth factor of the waves (batches) of dials. With a large factor, only a few waves are needed to dial all
+ * seeds. The total time therefore stays short, even if the dialler waits for a long time after each wave.
  */
 const growth = 4;
 

@@ -14,7 +14,7 @@ export interface SeedFinder {
   readonly name: string;
   /** Whether a join must first verify that the member at the address has the expected name. */
   readonly isByName: boolean;
-  /** Looks up the seed addresses once. Yields them as they become known, in the order in which to dial them. */
+  /** Looks up the seed addresses once, and yields them in batches. The caller should dial them in this order. */
   find(signal: AbortSignal): AsyncIterable<Resolution> | Iterable<Resolution>;
   close(): void;
 }

@@ -29,7 +29,7 @@ export interface SeedPlan {
   readonly minMembers: number;
   /** Whether the node skips the user events that were sent before it joined its cluster. */
   readonly ignoreOld: boolean;
-  /** If `true`, the search for seeds waits for a call of `NodeSeeder.start`. The agent always defers the search. */
+  /** If `true`, the search for seeds begins only when `NodeSeeder.start` is called. The agent always uses `true`. */
   readonly isDeferred: boolean;
 }
 
@@ -56,7 +56,7 @@ export function parseSeeds(options: SeedOptions): SeedPlan {
 
 /**
  * Converts the option `seeds` to sources of addresses. All plain IP addresses form one source. Every other entry is a
- * source of its own, so that a slow entry delays no others.
+ * separate source, so that a slow entry does not delay the other entries.
  */
 function sourcesOf(seeds: readonly unknown[]): readonly SeedSource[] {
   const addresses: string[] = [];
@@ -100,7 +100,7 @@ function withUniqueNames(sources: readonly SeedSource[]): readonly SeedSource[] 
 }
 
 function noSeed(seed: unknown): Error {
-  // Hide the values in the error, because a mistyped provider string may contain a secret.
+  // Omit everything after the first `=` from the error message, because a provider string may contain a secret.
   const shown = typeof seed === 'string' && seed.includes('=') ? `${seed.split('=')[0]}=…` : seed;
   const remedy =
     "Give 'host', 'host:port', '[v6]:port', an SRV name, 'provider=…', 'exec=…' or a function.";

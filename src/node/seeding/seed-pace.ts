@@ -30,7 +30,7 @@ export function nextLookUpMs({ lookUps, members, intervalMs }: Situation, random
   }
   if (intervalMs === 0) return Infinity;
   const firstMs = Math.max(clusterFirstMsMin, clusterFirstMsPerMember * members);
-  // Once the back-off reaches `intervalMs`, the jitter is only positive. The delay is then at least `intervalMs`.
+  // When the back-off has reached `intervalMs`, wait `intervalMs` plus a random jitter of up to 25 %.
   if (firstMs * 2 ** (lookUps - 1) >= intervalMs) return intervalMs * (1 + random() / 4);
   return backOffMs(lookUps, { firstMs, maxMs: intervalMs }, random);
 }
@@ -43,15 +43,15 @@ export function waveMsOf(probeTimeoutMs: number, startMs: number): number {
   return Math.min(Math.max(probeTimeoutMs / 2, startMs), 4 * probeTimeoutMs);
 }
 
-/** Roughly how many members of a cluster retry a seed address that has failed before. */
+/** The approximate number of members that retry a failed seed address. */
 const retriersPerCluster = 8;
 
-/** Decides at random whether this node retries failed seeds in this look-up. Only a few members should retry. */
+/** Decides at random whether this node dials the seeds that failed earlier. Only a few members should dial them. */
 export function mayRetry(members: number, random: Random): boolean {
   return members <= retriersPerCluster || random() < retriersPerCluster / members;
 }
 
-/** Maximum number of seeds that a node in a cluster dials per look-up. Each dial sends the whole member list. */
+/** Maximum number of seeds to dial per look-up while the node has peers. Each dial sends the whole member list. */
 export const dialsPerLookUpMax = 32;
 
 /**

@@ -6,12 +6,12 @@ import type { FailedAddress, SeedStats } from '../api.ts';
 import { describeFailure, unknownAddress } from '../join.ts';
 import type { NodeLogger } from '../logger.ts';
 
-/** Maximum number of addresses that `stats()` and the log show per seed source. Failures have the same limit. */
+/** Maximum number of addresses, and also of failures, that `stats()` and the log show per seed source. */
 export const seedsShownMax = 16;
 
 type Reason = FailedAddress['reason'];
 
-/** The join failures in which a cluster refused this node. They prove that a cluster already exists. */
+/** The failure reasons which mean that a cluster refused this node. A refusal proves that the cluster exists. */
 const refusals: ReadonlySet<Reason> = new Set([
   'name-taken',
   'undecryptable',
@@ -22,7 +22,8 @@ const refusals: ReadonlySet<Reason> = new Set([
 ]);
 
 /**
- * The join failures that do not show whether a cluster exists. For example, the address may be a proxy with no backend.
+ * The inconclusive join failures. After such a failure, a cluster may or may not exist. For example, the address might
+ * belong to a proxy that has no backend.
  */
 const doubts: ReadonlySet<Reason> = new Set(['closed', 'unreadable', 'overload']);
 
@@ -60,7 +61,7 @@ export class SeedRecord {
     return this.#reasons.some((reason) => refusals.has(reason));
   }
 
-  /** `true` if a look-up or a dial failed without a clear answer. The node then cannot tell if a cluster exists. */
+  /** Whether a look-up or a dial had an inconclusive failure. If so, a cluster may or may not exist. */
   get isInDoubt(): boolean {
     return this.#isAnswerInDoubt || this.#reasons.some((reason) => doubts.has(reason));
   }
@@ -101,7 +102,7 @@ export class SeedRecord {
     this.#counts.joinFailures += 1;
     this.#failures.set(address, failure);
     if (!isNew) return;
-    // Warn only if a cluster refused this node. Unreachable seeds are normal while servers come and go.
+    // Log a warning only if a cluster refused this node. Unreachable seeds are normal while servers start and stop.
     const level = refusals.has(failure.reason) ? 'warn' : 'info';
     const fields = { source: this.#source, failure: describeFailure(failure) };
     this.#log[level](fields, 'a seed could not be joined');
@@ -114,7 +115,7 @@ export class SeedRecord {
     }
   }
 
-  /** Logs the result of a look-up, unless it is the same as last time. */
+  /** Logs the result of a look-up, but only if the result has changed. */
   #logAnswer(): void {
     const { source, error, addressCount } = this.stats;
     const addresses = [...this.#found].sort().slice(0, seedsShownMax);

@@ -28,7 +28,7 @@ export interface SearchSetting {
     target: JoinTarget,
     isByName: boolean,
   ) => Promise<Extract<CommandValue, { kind: 'join' }>>;
-  /** Whether to skip the look-up, because the node is shared and another process looks up the seeds. */
+  /** Whether to skip the look-up, because another process runs the protocol for this node and looks up the seeds. */
   readonly isLeftToOthers: () => boolean;
   /** Called after a successful join at the address `target`. `source` is the seed source that gave the address. */
   readonly joined: (source: string, target: JoinTarget) => void;

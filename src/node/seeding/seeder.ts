@@ -34,7 +34,7 @@ export class Seeder implements NodeSeeder {
   /** The function that marks the node as ready. The field becomes `undefined` once the function has been called. */
   #release: (() => void) | undefined;
   #startedAt = 0;
-  /** When the search last made progress: the node dialled a new seed, or completed its first successful join. */
+  /** The time of the last progress. Progress is a dial to a new seed, or the first successful join. */
   #progressedAt = 0;
   #hasJoined = false;
   #timer: NodeJS.Timeout | undefined;
@@ -155,8 +155,8 @@ export class Seeder implements NodeSeeder {
 
   /**
    * Updates the stage of the search, and decides whether the node is ready. The node becomes ready after it has joined
-   * a cluster. If no seed answers, the node becomes ready as the first member of a new cluster. The node always waits
-   * until the cluster has at least `minMembers` live members.
+   * a cluster. If no seed answers, the node becomes ready as the first member of a new cluster. In both cases, the
+   * cluster must also have at least `minMembers` live members.
    */
   #consider(): void {
     if (this.#setting === undefined || this.#isClosed) return;

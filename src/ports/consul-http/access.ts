@@ -40,7 +40,7 @@ export function resolveAccess(options: AccessOptions): Access {
   return { readToken, writeToken, hosts: hosts.map((host) => host.toLowerCase()), scriptChecks };
 }
 
-/** Whether anyone on another machine could register services and make members leave. */
+/** Whether other machines would have write access without a token, for example to register services. */
 export function isOpenToOthers(listen: Address, { writeToken }: Access): boolean {
   return writeToken === '' && !isLoopback(listen.ip);
 }
@@ -61,8 +61,8 @@ export function refusalOf(request: Asking, access: Access): Refusal | undefined 
   const { readToken, writeToken } = access;
   const given = tokenOf(request);
   // Check the host name to prevent DNS rebinding. In that attack, a web page points its host name at this machine, and
-  // sends requests from a visitor's browser. The page does not know a token. So a request with a valid token is not
-  // such an attack, and may use any host name.
+  // sends requests from a visitor's browser. An attacker's page has no valid token. So a request with a valid token
+  // may use any host name.
   const { host = '' } = headers;
   if (!isKnownHost(host, access) && !isAmong(given, [readToken, writeToken])) {
     const text = `The host name ${hostOf(host)} is not among those that may be used here without a token (http_hosts)`;
@@ -91,7 +91,7 @@ function hostOf(header: string): string {
   return (parseHostPort(header)?.host ?? header).toLowerCase();
 }
 
-/** The first non-empty token, in Consul's order of precedence; empty if there is none. */
+/** Returns the request's token, or `''`. If the request has several tokens, Consul's order of precedence applies. */
 function tokenOf({ headers, url = '' }: Asking): string {
   const query = url.includes('token=') ? url.slice(url.indexOf('?') + 1) : undefined;
   const inQuery = query === undefined ? null : new URLSearchParams(query).get('token');

@@ -43,7 +43,7 @@ async function register({ body }: ApiRequest, cluster: ConsulCluster): Promise<v
   await said(() => registry.own.putCheck(serviceId, check));
 }
 
-/** Removes a check, if it exists. Consul shows maintenance mode as a check, so removing that check ends the mode. */
+/** Removes a check, if it exists. As in Consul, removing a maintenance check turns maintenance mode off. */
 async function deregister(_: ApiRequest, { registry }: ConsulCluster, id: string): Promise<void> {
   const [, serviceId] = /^_service_maintenance:(.+)$/s.exec(id) ?? [];
   await said(async () => {
@@ -83,7 +83,7 @@ async function report(
     throw new ConsulError(500, `CheckID ${JSON.stringify(id)} does not have associated TTL`);
   }
   await said(() => registration.report(name, status, output));
-  // Wake the blocking queries if the check's output has changed. Outputs are not gossiped, so a new output causes no
-  // catalogue change that would wake the queries.
+  // Wake the blocking queries if the check's output has changed. Nothing else would wake them, because outputs are not
+  // part of the gossiped catalogue.
   if (outputOf() !== before) cluster.ownChanged(registration, keysOfHealth);
 }

@@ -45,7 +45,7 @@ export const agentHealthRoutes: Routes<AgentRoute> = {
   },
 };
 
-/** Maps Consul's service statuses to HTTP status codes, from the best status to the worst. */
+/** Maps Consul's service statuses to HTTP status codes. The entries are ordered from best to worst. */
 const codes = { passing: 200, warning: 429, critical: 503, maintenance: 503 } as const;
 
 type Health = keyof typeof codes;

@@ -95,7 +95,7 @@ async function register({ body, query }: ApiRequest, cluster: ConsulCluster): Pr
   });
 }
 
-/** Turns a service's maintenance mode on or off. As in Consul, turning it on twice keeps the first reason. */
+/** Turns a service's maintenance mode on or off. As in Consul, `?reason=` is ignored if the mode is already on. */
 async function maintain(
   { query }: ApiRequest,
   { registry }: ConsulCluster,

@@ -31,8 +31,8 @@ export function fieldName(key: string): string {
 }
 
 /**
- * Returns the fields of an object, and refuses fields that are not in `known`. Empty fields are ignored, even unknown
- * ones. Many client libraries send every field that their Consul version has, and leave the unused fields empty.
+ * Returns the fields of an object, and refuses fields that are not in `known`. An empty field is always ignored, even
+ * if it is unknown. Many client libraries send all fields of their Consul version, including the empty fields.
  */
 export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   if (!isObject(value)) {
@@ -51,13 +51,13 @@ export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   return fields;
 }
 
-/** The fields that are maps with user-defined keys. Such a map is kept even if all its values are empty. */
+/** The fields whose value is a map with user-defined keys. Such a field is kept even if the map's values are empty. */
 const keepsItsKeys: ReadonlySet<string> = new Set(['meta', 'taggedaddresses']);
 
 /** Maximum nesting depth of Consul's service and check definitions. */
 const nestingMax = 8;
 
-/** Whether a value is empty (a Go zero value), or an object with only empty fields. Looks `depth` levels deep. */
+/** Whether a value is a Go zero value. For an object, the function checks all fields, down to `depth` levels. */
 function isZero(value: unknown, depth: number): boolean {
   if (depth === 0) return false;
   if (Array.isArray(value)) return value.length === 0;

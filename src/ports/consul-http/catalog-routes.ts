@@ -23,10 +23,10 @@ export const catalogRoutes: Routes<ReadRoute> = {
     };
   },
   'catalog/services': (_, query, cluster) => ({
-    // With `?node-meta`, wake on every change, because the response then depends on where each service runs.
+    // With `?node-meta`, the response depends on where each service runs. So any change must wake a blocking query.
     key: query.has('node-meta') ? 'all' : 'services',
     read: () => {
-      // List the service `consul`, because some clients expect it. In Consul, that service lists the Consul servers.
+      // Add a service named `consul`, because some clients expect it. In Consul, its instances are the servers.
       const hasServers = cluster.members.some(({ tags }) => hasMeta(tags, query));
       const tagsByName = new Map<string, Set<string>>(hasServers ? [['consul', new Set()]] : []);
       for (const { service, tags } of cluster.allInstances().filter(isIn(cluster, query))) {
@@ -83,7 +83,7 @@ function servicesOf(query: URLSearchParams, cluster: ConsulCluster) {
   };
 }
 
-/** Returns a predicate: whether an instance has the requested tags, and its node has the requested metadata. */
+/** Returns a predicate for instances. It tests the instance's tags and the node's metadata against the query. */
 export function isIn(cluster: ConsulCluster, query: URLSearchParams) {
   const tags = [...new Set(query.getAll('tag').map(nameKey))];
   const isAnyNode = !query.has('node-meta');

@@ -1,4 +1,4 @@
-/** Converts health checks from Consul's format to the registry's, with Consul's defaults. */
+/** Converts health checks from Consul's format to the registry's format. Omitted fields get Consul's defaults. */
 
 import { checkTimeMsMax } from '../../checks/check-spec.ts';
 import type { CheckStatus } from '../../model/service.ts';
@@ -75,12 +75,12 @@ const consulMsMin = { interval: 1_000, deregisterAfter: 60_000 };
 
 const consulTimeoutMs = { script: 30_000, others: 10_000 };
 
-/** The default request headers of Consul's HTTP checks. Some servers use them to omit health checks from logs. */
+/** The default request headers of Consul's HTTP checks. Some servers do not log requests with these headers. */
 const consulHeaders = { 'User-Agent': 'Consul Health Check', Accept: 'text/plain, text/*, */*' };
 
 /**
- * Converts a check definition from Consul's format to the registry's. The definition comes from `agent/check/register`
- * or a configuration file. The returned `serviceId` is `''` for a node-level check.
+ * Converts a check definition from Consul's format to the registry's format. The definition comes from
+ * `agent/check/register` or a configuration file. The returned `serviceId` is `''` for a node-level check.
  *
  * @throws ConsulError 400. If Consul has a message for the same mistake, the error uses that message.
  */
@@ -200,8 +200,8 @@ function thresholdsOf(fields: Fields): Pick<CheckOptions, 'rise' | 'fall' | 'fal
 }
 
 /**
- * Reads what a health check does to test the service, such as an HTTP request. Returns `undefined` if no test is given.
- * If several tests are given, picks the test that Consul would pick.
+ * Reads the probe of a health check, such as an HTTP request. Returns `undefined` if the definition has no probe. If
+ * the definition has several probes, this function picks the same probe as Consul.
  */
 function probeOf(fields: Fields): CheckInput | undefined {
   const servername = textAt(fields, 'TLSServerName');

@@ -11,7 +11,8 @@ export type HealthCheck = ReturnType<typeof checkShape>;
 /**
  * The checks of a node: `serfHealth`, which shows whether the node is alive, plus {@link nodeRecordChecks}.
  *
- * @param isKept Whether the registry still lists the services of a failed member. If so, `serfHealth` is `passing`.
+ * @param isKept Whether the member has failed, but the registry still lists its services. If so, `serfHealth` stays
+ * `passing`, so that clients keep using these services.
  */
 export function nodeChecks(
   member: Member,
@@ -86,8 +87,8 @@ function titleOf(check: string, { id, service }: ServiceInstance): string {
 }
 
 /**
- * Why an instance is out of service. Returns `undefined` if the instance is in service. Also returns `undefined` if the
- * only cause is that the whole node is in maintenance mode.
+ * Why an instance is out of service. Returns `undefined` if the instance is in service. Maintenance of the whole node
+ * does not count as a reason here.
  */
 function maintenanceReason(instance: ServiceInstance, context: ShapeContext): string | undefined {
   const { mode, node, maintenanceReason: reason } = instance;

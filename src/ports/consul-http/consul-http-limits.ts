@@ -24,7 +24,7 @@ export const consulHttpLimits = {
   filterLengthMax: 4_096,
   /**
    * Maximum work for the regular expressions of one request, counted in steps. A step takes about 50 ns (at most 1 µs).
-   * Compiling counts too. One match costs (size of the compiled expression) × (length of the string) steps.
+   * Compilation also costs steps. One match costs (size of the compiled expression) × (length of the string) steps.
    */
   filterStepsMax: 2_000_000,
   /** Maximum number of bytes that are buffered for a slow client of a streamed response, such as the log. */

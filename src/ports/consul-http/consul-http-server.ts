@@ -35,7 +35,7 @@ export class ConsulHttpServer implements AsyncDisposable {
   readonly #closed: () => void;
   readonly #connectionsMax: number;
   readonly #tls: ServerTls | undefined;
-  /** The connections that exceed the connection limit. Their first request gets a 429 response. */
+  /** The connections that exceed the connection limit. The first request on such a connection gets a 429 response. */
   readonly #surplus = new WeakSet<Socket>();
   #connections = 0;
   #address: Address;
@@ -58,8 +58,8 @@ export class ConsulHttpServer implements AsyncDisposable {
       headersTimeout: headerMsMax,
       requestTimeout: requestMsMax,
       handshakeTimeout: headerMsMax,
-      // How often Node.js checks `headersTimeout` and `requestTimeout`. The check stays fast even with many blocking
-      // queries, because Node.js skips requests that were fully received.
+      // How often Node.js checks `headersTimeout` and `requestTimeout`. Node.js checks only the requests that are still
+      // being received, so blocking queries do not slow down this check.
       connectionsCheckingInterval: 1_000,
     };
     this.#server =

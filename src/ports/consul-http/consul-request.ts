@@ -2,7 +2,7 @@
 
 import { parseGoDuration } from '../../model/go-duration.ts';
 
-/** An error response. Its message is the same as Consul's, because some clients parse it. */
+/** An error response. The message matches Consul's message, because some clients parse error messages. */
 export class ConsulError extends Error {
   readonly status: number;
 
@@ -41,8 +41,8 @@ export function waitOf(query: URLSearchParams): Wait | undefined {
 }
 
 /**
- * The timeout of a blocking query, from `?wait=`. As in Consul, 0 selects the default timeout. A real timeout of 0
- * would make clients poll in a tight loop.
+ * The timeout of a blocking query, from `?wait=`. As in Consul, 0 selects the default timeout. If 0 meant "do not
+ * wait", clients would poll in a tight loop.
  *
  * @throws ConsulError 400
  */

@@ -35,7 +35,7 @@ export const agentCoordinateRoutes: Routes<AgentRoute> = {
   },
 };
 
-/** Returns a member's coordinate. The result is an array, because in Consul each network segment has a coordinate. */
+/** Returns a member's coordinate as an array. Consul uses an array, with one coordinate per network segment. */
 function placesOf(view: CoordinateView, name: string): readonly object[] {
   const coordinate = view.get(name);
   return coordinate === undefined

@@ -15,7 +15,7 @@ const closing = Buffer.from(']');
 const textsPerStep = 50;
 
 interface EntryText {
-  /** A comma followed by the instance's JSON, so that a list can be built by concatenation. */
+  /** The instance's JSON with a leading comma. The comma lets the server build a list by concatenation. */
   readonly bytes: Buffer;
   readonly isPassing: boolean;
   // The instance is immutable, but its JSON also contains node data and check outputs. `basis` tracks the node data,
@@ -51,8 +51,8 @@ export class EntryTexts {
   }
 
   /**
-   * Returns the JSON of all instances, from the cache where possible. Pauses now and then to let the event loop run.
-   * The instances may change during a pause, so after any pause the list is read once more at the end.
+   * Returns the JSON of all instances, from the cache where possible. Pauses regularly to let the event loop run. The
+   * instances may change during a pause. So if the method has paused, it reads all instances again without pausing.
    */
   *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];

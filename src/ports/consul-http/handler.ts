@@ -181,7 +181,7 @@ async function readWhenNew(
       'X-Consul-Knownleader': 'true',
       'X-Consul-Lastcontact': '0',
       'X-Consul-Effective-Consistency': consistency,
-      // Answer `?cached` with a cache hit of age 0, because every response comes from this node's current state.
+      // If the request has `?cached`, report a cache hit. The age is 0, because the data is always current.
       ...(query.has('cached') && { 'X-Cache': 'HIT', Age: '0' }),
     });
   });

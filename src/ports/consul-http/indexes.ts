@@ -1,9 +1,9 @@
 /**
- * The indexes of Consul's blocking queries. A case-insensitive key, such as `health/web`, names the data of a response.
- * Each change raises the key's index. A client sends the last index that it saw, and waits for a higher one.
+ * The indexes of Consul's blocking queries. The data of each response has a case-insensitive key, such as `health/web`.
+ * Each change raises the key's index. A client sends the last index that it saw, and waits for a higher index.
  *
- * An index combines the time of the change with a hash of this agent's name. Because of the time, indexes keep growing
- * across restarts. Because of the hash, this agent can recognise an index that another agent has issued.
+ * An index combines the time of the change with a hash of this agent's name. The time makes indexes keep growing across
+ * restarts. The hash lets this agent recognise an index that another agent has issued.
  */
 
 import { createHash } from 'node:crypto';
@@ -11,7 +11,7 @@ import { createHash } from 'node:crypto';
 import { nameKey } from '../../model/service.ts';
 import type { Wait } from './consul-request.ts';
 
-/** The number of possible hashes of an agent's name. It is small, because an index must stay below 2^53. */
+/** The number of distinct hashes of agent names. An index includes such a hash, and must stay below 2^53. */
 const agentsMax = 1_024;
 
 /** The epoch of the timestamp in each index: the start of 2020. */

@@ -73,7 +73,7 @@ export class OpenResponses {
     this.#held.delete(key);
   }
 
-  /** Forwards the socket's `close` event to its queued responses. Node.js notifies only the active response. */
+  /** Forwards the socket's `close` event to the queued responses, because Node.js does not notify them. */
   #follow(socket: Socket): Set<ServerResponse> {
     const responses = new Set<ServerResponse>();
     this.#pipelined.set(socket, responses);

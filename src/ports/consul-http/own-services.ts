@@ -1,6 +1,6 @@
 /**
- * Caches the outputs of this node's checks. The main thread receives only the gossiped state automatically, and that
- * state has no outputs. So the main thread has to fetch the outputs from the engine's thread.
+ * Caches the outputs of this node's checks. The engine pushes the gossiped state to the main thread, but that state
+ * contains no outputs. So the main thread has to fetch the outputs from the engine's thread.
  */
 
 import type { CheckOutput } from '../../model/service.ts';
@@ -23,8 +23,8 @@ interface Reported {
 const outputsAgeMsMax = 1_000;
 
 /**
- * Maximum number of unchanged services whose check outputs are fetched per refresh. The remaining services wait for a
- * later refresh. Without this limit, fetching could delay gossip, which runs on the same thread.
+ * Maximum number of services in one periodic refresh. Services that have changed do not count towards the limit.
+ * Without the limit, fetching the check outputs could delay gossip, which runs on the same thread.
  */
 const outputsTurnMax = 64;
 
@@ -56,7 +56,7 @@ export class OwnServices {
     return reported?.outputs.find(({ name }) => name === check);
   }
 
-  /** Marks the local services that need a refresh. `services` lists the changes on all nodes, not just this node. */
+  /** Marks the changed local services for a refresh. Ignores the changes of services on other nodes. */
   changed(services: ServiceChanges): void {
     for (const changes of services.values()) {
       for (const { before, now } of changes) {
@@ -125,8 +125,8 @@ export class OwnServices {
   }
 
   /**
-   * Returns the ids of the services to refresh. The result always includes the changed services. Once a second, it also
-   * includes the services with the oldest outputs.
+   * Returns the ids of the services to refresh. The result always includes the changed services. In a periodic refresh
+   * (at most once per second), the result also includes the services with the oldest outputs.
    */
   #toAsk(): readonly string[] {
     const { own } = this.#registry;

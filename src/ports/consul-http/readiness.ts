@@ -1,4 +1,4 @@
-/** Delays requests until the node knows its cluster. Without the delay, a response could wrongly be an empty list. */
+/** Delays requests until the node knows its cluster. Before that time, the node's lists could be incomplete. */
 
 import type { IncomingMessage } from 'node:http';
 

@@ -16,7 +16,7 @@ interface Basis {
   /** The blocking-query key of the response's data, such as `health/web`. */
   readonly key: string;
   readonly index: number;
-  /** The revision of local data that is not gossiped, such as check outputs. */
+  /** A counter for the local changes that gossip does not carry, such as new check outputs. */
   readonly revision: number;
 }
 
@@ -37,7 +37,7 @@ interface Asked {
 const answersMax = 256;
 const bytesMax = 32 * 1024 * 1024;
 
-/** Matches the keys of cacheable responses. For these keys, the blocking-query index rises with every data change. */
+/** Matches the keys of cacheable responses. The index of such a key increases whenever its data changes. */
 const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
 export class ReadyAnswers {
@@ -58,7 +58,7 @@ export class ReadyAnswers {
     this.#own = own;
   }
 
-  /** Answers a request from the cache and returns the body. Returns `undefined` if the cache has no fresh response. */
+  /** Sends a cached response, and returns its body. Returns `undefined` if the cache has no fresh response. */
   serve(request: IncomingMessage, response: ServerResponse): ReadyBody | undefined {
     const kept = request.method === 'GET' ? this.#byUrl.get(request.url ?? '') : undefined;
     if (kept === undefined || !this.#own.isCurrent() || !this.#isTrue(kept)) return undefined;
@@ -66,14 +66,14 @@ export class ReadyAnswers {
     return kept.body;
   }
 
-  /** Returns the response to a request. Calls `make` only if the response is neither cached nor being built. */
+  /** Returns the response to a request. Reuses a cached or pending response if possible, and otherwise calls `make`. */
   async get(asked: Asked, make: (index: number) => Promise<Answer>): Promise<Answer> {
     const { url, key } = asked;
     const known = [this.#byUrl.get(url), this.#making.get(url)].find(
       (one) => one !== undefined && this.#isTrue(one),
     );
     if (known !== undefined) return known.answer;
-    // Read the index and revision before building. If the data changes meanwhile, the response then counts as stale.
+    // Read the index and revision first. If the data changes while `make` runs, the response will count as stale.
     const basis = { key, index: this.#indexes.of(key), revision: this.#revision };
     const making = { ...basis, answer: this.#inTurn(() => make(basis.index)) };
     this.#making.set(url, making);

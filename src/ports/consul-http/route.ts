@@ -6,7 +6,7 @@ import type { ApiRequest } from './consul-request.ts';
 /** An endpoint that describes or controls the agent itself. It responds at once, without a blocking query. */
 export interface AgentRoute {
   readonly method: 'GET' | 'PUT';
-  /** Whether the request must wait until the node knows its cluster. Without the wait, the response would be wrong. */
+  /** Whether the request must wait until the node knows its cluster. Before that time, the response could be wrong. */
   readonly needsCluster?: boolean;
   /**
    * Handles a request. `rest` is the URL path after the route's prefix. The result is sent as JSON, unless it is an
@@ -23,7 +23,7 @@ export interface Readable {
   /** The name of the data in the response, such as `nodes`. A blocking query wakes when this data changes. */
   readonly key: string;
   /**
-   * Returns this endpoint's own blocking-query index, which replaces the index of `key`. A request waits only if its
+   * Returns a blocking-query index to use instead of the index of `key`. A request waits for a change only if its
    * `?index=` equals the returned value.
    */
   readonly index?: () => string;

@@ -21,7 +21,7 @@ let compressions = 0;
 /** Minimum size of a body that is worth compressing. */
 const gzipBytesMin = 200;
 
-/** Sends a response. A cache can pass `headers`, a stored result of {@link headersOf}, to save work. */
+/** Sends a response. To save work, the caller may pass a cached result of {@link headersOf} as `headers`. */
 export function send(
   answer: Answer,
   request: IncomingMessage,

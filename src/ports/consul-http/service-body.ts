@@ -1,4 +1,4 @@
-/** Converts the definition of a service from Consul's format to the registry's, with Consul's defaults. */
+/** Converts a service from Consul's format to the registry's format. Omitted fields get Consul's defaults. */
 
 import type { TaggedAddress } from '../../model/service.ts';
 import type { ServiceInput } from '../../registry/api.ts';

@@ -11,9 +11,9 @@ import type { OwnServices } from './own-services.ts';
 
 export interface ShapeContext {
   readonly datacenter: string;
-  /** Looks up the member that offers an instance; `undefined` if that member is gone. */
+  /** Looks up a member by name. Returns `undefined` if the member is no longer in the member list. */
   readonly member: (name: string) => Member | undefined;
-  /** Returns a node's own checks and maintenance mode as a pseudo-instance, or `undefined` if there are none. */
+  /** Returns the record that holds a node's own checks and maintenance mode. `undefined` if the node has no record. */
   readonly nodeRecord: (name: string) => ServiceInstance | undefined;
   /**
    * Whether a failed member's services are still listed. The registry keeps these services in two cases: the member is
@@ -94,7 +94,7 @@ export function metaOf(tags: Tags): Readonly<Record<string, string>> {
   return { 'consul-network-segment': '', ...ownTags(tags) };
 }
 
-/** The tags of a member, except for the service registry's internal tag, which changes with each restart. */
+/** The tags of a member, without the service registry's internal tag. That tag changes with each restart. */
 function ownTags(tags: Tags): Readonly<Record<string, string>> {
   return Object.fromEntries([...tags].filter(([key]) => key !== registryTag));
 }
@@ -186,7 +186,7 @@ export function catalogServiceShape(instance: ServiceInstance, context: ShapeCon
   };
 }
 
-/** An instance in the format of `health/service` and `catalog/node`, where empty metadata is `null`. */
+/** An instance in the format of `health/service` and `catalog/node`. This format shows empty metadata as `null`. */
 export function nodeServiceShape(instance: ServiceInstance, context: ShapeContext) {
   const { Meta, Port, Weights, EnableTagOverride, Address, TaggedAddresses, ...names } =
     agentServiceShape(instance);

@@ -54,8 +54,8 @@ export const uiRoutes: Routes<ReadRoute> = {
 };
 
 /**
- * Returns a route that always answers with an empty list. Such routes serve the features that Folkmoot lacks. Consul's
- * web UI needs these lists before it can show a service or a node.
+ * Returns a route that always answers with an empty list. Consul's web UI requests data about features that Folkmoot
+ * lacks. The UI needs an answer to these requests before it can show a service or a node.
  */
 function none(): ReturnType<ReadRoute> {
   return { key: 'none', read: () => [] };

@@ -24,7 +24,7 @@ export const readyMsMax = 900;
 /** Maximum number of queries that wait for the node to become ready. Further queries get SERVFAIL at once. */
 export const unreadyQueriesMax = 1_024;
 
-/** Maximum size of a query. A name has at most 255 bytes; the rest is room for EDNS options, such as padding. */
+/** Maximum size of a query. A name needs at most 255 bytes. The limit leaves room for EDNS options such as padding. */
 export const queryBytesMax = 4_096;
 
 /** Maximum number of questions and records in a query. Resolvers send one question and one EDNS record. */

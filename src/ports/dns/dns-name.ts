@@ -16,7 +16,7 @@ export type Target =
        * such a name, `_udp` can mean either the tag `udp` or the protocol UDP.
        */
       readonly isTagOptional?: boolean;
-      /** The zone (location) that the DNS name selects. The datacenter's name selects all zones. */
+      /** The label that selects a zone (location). If the label is the datacenter's name, it selects all zones. */
       readonly where: string | undefined;
     }
   /** A member. Its name may contain dots. */
@@ -44,7 +44,7 @@ export function targetOf(name: string): Target {
   if (name === 'ns') return { kind: 'server' };
   const labels = name.split('.');
   const last = labels.length - 1;
-  // Find the label `service`, `node` or `addr`. It comes last, unless a zone or the datacenter follows it.
+  // Find the label `service`, `node` or `addr`. It is last in `web.service`, and second to last in `web.service.dc1`.
   const places = [
     { at: last, where: undefined },
     { at: last - 1, where: labels[last] },
@@ -106,7 +106,7 @@ export function reversedIp(name: string): string | undefined {
   return ipFromBytes(Buffer.from(ipv6.replaceAll('.', '').split('').toReversed().join(''), 'hex'));
 }
 
-/** Whether a string is a valid DNS name without any escaping. */
+/** Whether a string is a valid DNS name in which no character needs escaping. */
 export function isDnsName(name: string): boolean {
   return name.length <= nameLengthMax && /^[\w-]{1,63}(?:\.[\w-]{1,63})*$/.test(name);
 }

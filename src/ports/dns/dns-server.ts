@@ -20,7 +20,7 @@ const plainUdpBytes = 512;
 const tcpBytes = 65_535;
 /** Maximum number of attempts to bind port 0. An attempt fails if the port chosen for UDP is already in use for TCP. */
 const portTriesMax = 16;
-/** How long the pipelined queries of one connection may run before other clients get a turn. */
+/** How long the server may work on the pipelined queries of one connection before it serves other clients. */
 const sliceMs = 5;
 
 /** Statistics of a DNS server. Counters never decrease. */
@@ -144,7 +144,7 @@ export class DnsServer implements AsyncDisposable {
       return;
     }
     this.#connections.add(socket);
-    // Only a complete query restarts this timer. Sending a byte now and then does not keep the connection open.
+    // Only a complete query restarts this timer. A client cannot keep the connection open by sending single bytes.
     const idle = setTimeout(() => socket.destroy(), this.#limits.idleMs);
     socket.once('close', () => {
       clearTimeout(idle);

@@ -1,4 +1,4 @@
-/** An index of the members that the DNS server answers for, by lower-case name. */
+/** An index of the members that have DNS records. The key is the member's name in lower case. */
 
 import type { Member } from '../../model/member.ts';
 

@@ -73,12 +73,12 @@ export interface DnsQuery {
   readonly question: DnsQuestion | undefined;
   /** The question's bytes as received. The response copies them, because some resolvers check the letter case. */
   readonly questionBytes: Uint8Array;
-  /** The client's EDNS record, which says how large a UDP response it accepts. */
+  /** The query's EDNS record. It gives the maximum size of a UDP response that the client accepts. */
   readonly edns:
     | {
         readonly version: number;
         readonly udpBytesMax: number;
-        /** The DO flag: whether the client accepts DNSSEC records. This server only copies it to the response. */
+        /** The DO flag: whether the client accepts DNSSEC records. This server has no DNSSEC, but echoes the flag. */
         readonly isDnssecOk: boolean;
       }
     | undefined;

@@ -1,4 +1,4 @@
-/** Opens a DNS server that answers for a node's members, and for its services if the node has a registry. */
+/** Opens a DNS server for the members of a cluster. If the node has a registry, the server also resolves services. */
 
 import type { Address } from '../../model/address.ts';
 import type { FolkmootNode } from '../../node/api.ts';

@@ -41,7 +41,7 @@ export function readQuery(bytes: Uint8Array): DnsQuery | undefined {
 
 /**
  * The offset at which the question's name ends. Returns `undefined` if the labels in `bytes` do not match `name`. This
- * happens if a label contains a dot: the single label `web\.service` must not be answered as `web.service`.
+ * happens if a label contains a dot. For example, `web\.service` is one label, but `web.service` has two labels.
  */
 function endOfName(name: string, bytes: Uint8Array): number | undefined {
   let at = dnsHeaderBytes;

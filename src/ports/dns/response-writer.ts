@@ -50,7 +50,7 @@ export class ResponseWriter {
     return filled;
   }
 
-  /** Notes that the response contains `name` at the offset `at`, so that later names can point to it. */
+  /** Stores the offset `at` of `name` in the response. Later names can use a compression pointer to that offset. */
   point(name: string, at: number): void {
     this.#names.set(name, at);
   }
@@ -120,7 +120,7 @@ export class ResponseWriter {
       case 'SRV':
         return (
           this.#numbers(2, [record.priority, record.weight, record.port]) &&
-          // Do not compress the target name of an SRV record, because RFC 2782 forbids it.
+          // RFC 2782 forbids compression of the target name in an SRV record.
           this.#name(record.target, false)
         );
       case 'TXT':

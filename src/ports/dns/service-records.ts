@@ -68,7 +68,7 @@ export function srvRecords(instances: readonly ServiceInstance[], setting: Recor
   return { records: [...ranks.keys()], ranks, additionals: [...additionals.values()] };
 }
 
-/** The SRV weight of an instance. It is at least 1, unless the status is `warning` and `warningWeight` is 0. */
+/** The SRV weight of an instance. It is 0 only if the status is `warning` and `warningWeight` is 0. */
 function srvWeight(instance: ServiceInstance, scale: number): number {
   if (instance.status === 'warning' && instance.warningWeight === 0) return 0;
   return Math.min(weightMax, Math.max(1, Math.round(weightOf(instance) * scale)));
@@ -82,8 +82,8 @@ function ipsOf(instance: ServiceInstance, setting: RecordSetting): readonly stri
 }
 
 /**
- * Returns the instance's tagged addresses `lan_ipv4` and `lan_ipv6`. As in Consul, they override its main address. An
- * SRV record uses the last address in the result, so `lan_ipv6` wins if the instance has both.
+ * Returns the instance's tagged addresses `lan_ipv4` and `lan_ipv6`. As in Consul, these addresses override the main
+ * address. An SRV record uses the last address in the result, so `lan_ipv6` wins if the instance has both.
  */
 function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[] {
   return ['lan_ipv4', 'lan_ipv6'].flatMap((tag) => {

@@ -106,13 +106,13 @@ export class Zone {
     };
     if (target.kind !== 'service' || ranks === undefined) return answer;
     const made = { ...answer, ready: new ReadyAnswer(answer, (record) => ranks.get(record) ?? 0) };
-    // Do not cache an answer that includes addresses which were looked up under another name. The cache would not
-    // notice a change of those addresses.
+    // Do not cache the answer if the addresses of its SRV targets needed separate look-ups. The cache would not notice
+    // a change of those addresses.
     if (ofTargets === undefined) this.#keep(`${type} ${name}`, target.service, made, source);
     return made;
   }
 
-  /** Appends the records that a CNAME points to, if this server has them. Stub resolvers do not follow CNAMEs. */
+  /** Appends the records that a CNAME points to, if this server has them. Stub resolvers would not look them up. */
   #followed(records: readonly DnsRecord[], type: number, source: ZoneSource): readonly DnsRecord[] {
     if (!followedTypes.has(type)) return records;
     const chain = [...records];
@@ -278,7 +278,7 @@ export class Zone {
     return this.#isHere(where) || zone.toLowerCase() === where;
   }
 
-  /** The longest configured domain that the name ends in. Several may match, because domains can be nested. */
+  /** The longest configured domain that is a suffix of `name`. Domains can be nested, so several might match. */
   #domainOf(name: string): string | undefined {
     const around = this.#options.domains.filter((one) => name === one || name.endsWith(`.${one}`));
     return around.toSorted((a, b) => b.length - a.length)[0];
@@ -307,7 +307,7 @@ function isAny(source: ZoneSource, test: (instance: ServiceInstance) => boolean)
   return [...source.services()].some((name) => source.listed(name).some(test));
 }
 
-/** The answer to a reverse look-up: the name of the member with this IP, or else the names of services at this IP. */
+/** Finds the names for a reverse look-up of `ip`. A member's name takes precedence over the names of services. */
 function ownersOf(ip: string, domain: string, source: ZoneSource): readonly string[] {
   const { members, services, listed } = source;
   const ofMember = members

@@ -81,7 +81,7 @@ export function observedRegistry(
   });
 }
 
-/** Always throws. Untyped code reaches this function if it calls a registry method that an observer lacks. */
+/** A stub for the registry methods that an observer lacks. Only code without type checks can reach this stub. */
 function refuse(): never {
   const message =
     "An observer's registry only finds services. For all else, create a node and its registry.";

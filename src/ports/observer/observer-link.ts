@@ -1,4 +1,4 @@
-/** The RPC connection of an observer. It polls one member for changes, and fails over to the next member. */
+/** The RPC connection of an observer. The observer polls one member, and switches to another after a failure. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { BehaviorSubject } from 'rxjs';
@@ -17,7 +17,7 @@ import type { ExtensionName } from '../rpc/server/extensions.ts';
 import { processNow } from '../../system/process-now.ts';
 import type { ResolvedObserverOptions } from './observer-options.ts';
 
-/** Maximum time that a new observer waits for a starting member to become ready. */
+/** Maximum time that a new observer waits for a member that is not ready yet. */
 const openMsMax = 60_000;
 
 export class ObserverLink {
@@ -36,8 +36,8 @@ export class ObserverLink {
   }
 
   /**
-   * Resolves when the first full state has arrived. Rejects if no address answers, or if no member becomes ready within
-   * {@link openMsMax}.
+   * Resolves when the first full state has arrived. Rejects if the request fails at every address, or if no member
+   * becomes ready within {@link openMsMax}.
    */
   async open(): Promise<void> {
     const { length } = this.#options.ports;
@@ -47,8 +47,8 @@ export class ObserverLink {
         await this.#poll();
       } catch (error) {
         await this.#turnToNext();
-        // Retry at once. This loop cannot spin, because a member that is still starting holds the request for a while
-        // before it answers "not ready".
+        // Retry without a delay. This is not a busy loop: a member that is still starting waits for a while before it
+        // answers "not ready".
         failures = isNotReady(error) ? 0 : failures + 1;
         const isOver = failures === 0 ? processNow() >= deadline : failures === length;
         if (isOver) throw explained(error);

@@ -53,8 +53,8 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   });
   await link.open();
   const { members, members$, member$, status$, suspicion$, changed$ } = view;
-  // Create the service view only after the first response. That response lists all past failures at once. If the view
-  // saw them arrive together, it would assume a mass failure and keep the services of the failed members.
+  // Create the service view only after the first response, which lists all past failures at once. The view would
+  // mistake that list for a mass failure, and would keep the services of the failed members.
   const services = new ServiceView({
     ...resolved.registry,
     self: '',
@@ -94,8 +94,8 @@ function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): rea
 }
 
 /**
- * Whether the service list received for a member is older than the stored list. This can happen after the observer has
- * switched to an RPC server that lags behind.
+ * Whether the observer has received an older list of a member's services than it has already stored. This can happen
+ * after the observer has switched to an RPC server that lags behind.
  */
 function isBehind({ owner, epoch, to }: OwnerDelta, store: CatalogueStore): boolean {
   const part = store.part(owner);

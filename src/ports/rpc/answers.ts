@@ -1,4 +1,4 @@
-/** Converts the results of commands between Folkmoot's field names and Serf's, for both the server and the client. */
+/** Converts command results to and from Serf's field names. Both the RPC server and the RPC client use this file. */
 
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { KeyOperationResponse, ResponseOf } from './protocol.ts';

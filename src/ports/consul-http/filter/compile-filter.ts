@@ -140,7 +140,7 @@ function leafTest(type: FieldType, match: Match, steps: Steps): Test {
     : test;
 }
 
-/** Returns the predicate for the positive form of a comparison. For example, `Not Equal` is tested as `Equal`. */
+/** Returns the predicate for a comparison, but ignores any `Not` in the operator. The caller applies the negation. */
 function positiveTest({ kind }: FieldType, match: Match, steps: Steps): Test {
   const { operator, value: wanted } = match;
   if (operator === 'Is Empty' || operator === 'Is Not Empty') {

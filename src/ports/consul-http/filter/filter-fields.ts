@@ -1,6 +1,6 @@
 /** The names and types of the fields that a filter expression can select in a response. */
 
-/** The type of a field, which decides the operators that can be used with it. */
+/** The type of a field. The type determines which operators a filter may apply to the field. */
 export type FieldType =
   | { readonly kind: 'text' | 'integer' | 'boolean' | 'texts' }
   /** A map with arbitrary keys. All its values have the type `value`. */

@@ -49,7 +49,7 @@ export function parseFilter(text: string): Expression {
 class Parser {
   readonly #text: string;
   #at = 0;
-  /** The syntax error at the furthest position so far. That error usually explains best why parsing failed. */
+  /** The syntax error with the highest offset in the text. That error is usually the real cause of the failure. */
   #fault = { at: -1, reason: 'no match found, expected: a selector or a value' };
 
   constructor(text: string) {
@@ -104,7 +104,7 @@ class Parser {
     if (this.#take(/not\s+/y) !== undefined) {
       const operand = this.#not(depth + 1);
       if (operand !== undefined) return { kind: 'not', operand };
-      // Backtrack, because `not` may also be a plain value, as in `not in Tags`.
+      // Backtrack, because this `not` might be a value instead of an operator. An example is the filter `not in Tags`.
       this.#at = before;
     }
     return this.#grouped(depth) ?? this.#match();

@@ -12,10 +12,10 @@ export interface FollowOptions<T> {
   /** Creates the RPC request that starts the stream. */
   call(this: void): Call<unknown>;
   readonly shape: ValueShape<T>;
-  /** Called once, after the agent has first accepted the stream and before any record is delivered. */
+  /** Called when the agent accepts the stream, before the first record. Not called again when the stream restarts. */
   readonly agreed?: (() => void) | undefined;
   record(this: void, value: T): void;
-  /** Called when the stream has failed and will not be restarted. */
+  /** Called when the stream has failed permanently. No restart follows. */
   ended(this: void, error: unknown): void;
   /** Called when the client is closed. */
   closed(this: void): void;

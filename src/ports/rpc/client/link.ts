@@ -7,7 +7,7 @@ import type { ResolvedRpcOptions } from './rpc-options.ts';
 export class Link {
   readonly #options: ResolvedRpcOptions;
   readonly #closing = new AbortController();
-  /** One callback per open stream. All are called when the client is closed. */
+  /** One callback per open stream. Closing the client calls every callback. */
   readonly #followers = new Set<() => void>();
   #connection: Promise<RpcConnection> | undefined;
 
@@ -29,8 +29,8 @@ export class Link {
   }
 
   /**
-   * Resolves to the current connection, and opens it on first use. A lost connection is replaced only if the option
-   * `reconnect` is set.
+   * Resolves to the current connection. The first call opens the connection. A lost connection is replaced only if the
+   * option `reconnect` is set.
    */
   async connected(signal?: AbortSignal): Promise<RpcConnection> {
     const { signal: closing } = this.#closing;
