@@ -37,8 +37,8 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   /** The IP address or host name to connect to. It is never empty. */
   readonly address: string;
   /**
-   * The `address` that was passed to `register`. If none was passed, this field is absent and the node's address is
-   * used. On Consul, etcd and ZooKeeper, the field is always present.
+   * The `address` that was passed to `register`. If no address was passed, `givenAddress` is absent, and the instance
+   * uses the node's address. On Consul, etcd and ZooKeeper, `givenAddress` is always present.
    */
   readonly givenAddress?: string;
   /** Additional addresses by name. */
@@ -61,13 +61,13 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   readonly epoch: number;
   /** The sequence number of the instance's last change. The numbering begins again with each new `epoch`. */
   readonly version: number;
-  /** The Lamport time of the instance's last change, for display only. It comes from the node's user event clock. */
+  /** The Lamport time of the instance's last change, from the node's clock for user events. For display only. */
   readonly time: number;
 }
 
 /** The options of `resolve` and `pick`: which instances to return, and in which order. */
 export interface ResolveOptions {
-  /** Only instances that have this tag. With an array, they must have all the tags. Letter case is ignored. */
+  /** Only instances with this tag, or with every tag in this array. Letter case is ignored. */
   readonly tag?: string | readonly string[];
   /** Only instances in this zone. */
   readonly zone?: string;
@@ -92,9 +92,9 @@ export interface ResolveOptions {
   /** The key for the strategy `rendezvous`. The same key gives the same instance on every node. */
   readonly key?: string;
   /**
-   * The minimum number of instances to return. If fewer are healthy, critical instances are added first, then instances
-   * on failed members. Instances that are draining or in maintenance are never added. Default: the minimum from the
-   * service definition or from the registry's options, otherwise 0.
+   * The minimum number of instances to return. If too few instances are healthy, the registry adds critical instances.
+   * If that is not enough, it adds instances on failed members. It never adds instances that are draining or in
+   * maintenance. Default: the minimum from the service definition or from the registry's options, otherwise 0.
    */
   readonly minHealthy?: number;
 }
@@ -153,7 +153,7 @@ export type Freeze =
       /**
        * Why the registry is frozen. `mass-failure`: too many members failed at once. `paused`: this process was
        * suspended, so its view may be outdated. `disconnected`: Consul, etcd or ZooKeeper cannot be reached, so the
-       * registry keeps the last known instances as stale.
+       * registry keeps the last known instances and marks them as stale.
        */
       readonly reason: 'mass-failure' | 'paused' | 'disconnected';
       /** The reason as human-readable text. */
@@ -179,8 +179,8 @@ export interface Registration extends AsyncDisposable {
   /** The instance as all nodes see it; `undefined` once the service is deregistered. */
   readonly instance: ServiceInstance | undefined;
   /**
-   * Changes the given fields, and keeps all others. Unchanged checks keep running. `mode: 'serving'` ends both a drain
-   * and the maintenance of this service.
+   * Changes the given fields, and keeps all others. Unchanged checks keep running. If the service is draining or in
+   * maintenance, `mode: 'serving'` ends that state.
    *
    * @throws FolkmootError the errors of `register`. `ERR_STATE` if the service is deregistered.
    */
@@ -223,7 +223,7 @@ export interface Served extends AsyncDisposable {
 
 /** The options of `registry.follow`. */
 export interface FollowServiceOptions extends FollowOptions, Pick<ResolveOptions, 'tag' | 'zone'> {
-  /** Selects instances by state, as in `resolve`. Default `false`, which includes critical and draining instances. */
+  /** Selects instances by state, as in `resolve`. Default `false`: even critical and draining instances match. */
   readonly healthy?: boolean | 'passing';
 }
 
@@ -251,7 +251,7 @@ export interface Reachability {
    * profile `lan`). Resolves to `false` as soon as an ack arrives. The result is also `false` if the member cannot be
    * probed, for example after it has left or failed. Never rejects. Concurrent calls share their pings.
    *
-   * `true` does not prove that the member is dead, because its process may only be paused.
+   * `true` does not prove that the member is dead, because its process might just be paused.
    */
   isSilent(this: void, node: string): Promise<boolean>;
 }
@@ -290,10 +290,10 @@ export interface Registry extends AsyncDisposable {
     options: DefinedServiceOptions<MetaIn>,
   ): Promise<Registration>;
   /**
-   * Registers a server from `node:http`, `https`, `http2` or `net` as soon as the server listens, and adds health
-   * checks. If the server is already listening, the call resolves after the registration. Otherwise the call resolves
-   * at once. When you call `server.close()`, or stop the registry or its node, the service is drained before the server
-   * closes.
+   * Registers a server as a service with health checks, as soon as the server listens. The server can come from
+   * `node:http`, `https`, `http2` or `net`. If the server is already listening, the call resolves after the
+   * registration. Otherwise the call resolves at once. When you call `server.close()`, or stop the registry or its
+   * node, the service is drained before the server closes.
    *
    * @throws FolkmootError the errors of `register`.
    */

@@ -41,7 +41,7 @@ export class CatalogueReadiness {
     await abortable(this.#first, signal);
   }
 
-  /** Waits until this node has the services of all current members. Skips members whose services it cannot get. */
+  /** Waits until this node has the services of all current members. Does not wait for services that are unavailable. */
   async catchUp(signal?: AbortSignal): Promise<void> {
     const { node, catalogue, internals } = this.#options;
     let heads = await abortable(this.#headsOfEngine(), signal);
@@ -93,8 +93,8 @@ export class CatalogueReadiness {
   }
 
   /**
-   * Returns a member's epoch, a number that rises at each restart. Returns `undefined` if the member is this node, has
-   * failed or left, or has no registry.
+   * Returns a member's epoch, a number that rises at each restart. Returns `undefined` for this node, for members that
+   * have failed or left, and for members without a registry.
    */
   #epochOf(name: string): number | undefined {
     const { node } = this.#options;

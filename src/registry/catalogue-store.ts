@@ -11,7 +11,7 @@ export interface KnownService {
   readonly record: ServiceRecord;
 }
 
-/** All services of one member, at `version`. `epoch` identifies the member's process, and rises at each restart. */
+/** All services of one member. `epoch` rises when the member restarts. `version` rises when a service changes. */
 export interface OwnerPart {
   readonly epoch: number;
   readonly version: number;
@@ -36,7 +36,7 @@ export class CatalogueStore {
   readonly #parts = new Map<string, MutablePart>();
   #recordsUnreadable = 0;
 
-  /** `onUnreadable` is called when a member's count of undecodable service records rises from 0. */
+  /** `onUnreadable` is called when a member has a record that cannot be decoded, and had no such record before. */
   constructor(decode: DecodeRecord, onUnreadable?: (owner: string, id: string) => void) {
     this.#onUnreadable = onUnreadable;
     this.#decode = decode;

@@ -55,7 +55,7 @@ export function followAliases(
 
 /**
  * Returns the worst status among the checks of the target and of the target's node, as Consul does.
- * The alias check can be one of those checks. It is passed as `itself`, so that its own status can be ignored.
+ * Those checks can include the alias check (the parameter `itself`). The alias check's own status is ignored.
  */
 function aliasOutcome(
   alias: Alias,

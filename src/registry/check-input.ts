@@ -6,12 +6,12 @@ import type { CheckStatus } from '../model/service.ts';
 
 /** The options that all kinds of checks share. Their defaults are in `checkDefaults`. */
 export interface CheckOptions {
-  /** A name that is unique within the service. Default: the kind of check, such as `http` (`http-2` for the second). */
+  /** A name that is unique within the service. Default: the kind of check, numbered if repeated (`http`, `http-2`). */
   readonly name?: string;
   /**
-   * An id that is unique on the node, like Consul's `CheckID`. Default: the `name` that you set, if that id is free.
-   * If you set no name, or if that id is taken, the default is `service:SERVICE_ID`.
-   * If the service has several checks, that form becomes `service:SERVICE_ID:CHECK_NAME`.
+   * An id that is unique on the node, like Consul's `CheckID`. Default: the check's `name`, if you set a name and no
+   * other check uses that name as its id. Otherwise the default is `service:SERVICE_ID` for a service with one check,
+   * and `service:SERVICE_ID:CHECK_NAME` for a service with several checks.
    */
   readonly id?: string;
   /** A human-readable name of the check. It is visible on all nodes. */
@@ -32,7 +32,7 @@ export interface CheckOptions {
   readonly fall?: number;
   /** How many bad results in a row turn a passing check into `warning`. Must not exceed `fall`. Default: never. */
   readonly fallToWarning?: number;
-  /** The status until the first result arrives. The first result ignores `rise` and `fall`. Default `critical`. */
+  /** The status until the first result arrives. `rise` and `fall` do not apply to that result. Default `critical`. */
   readonly initialStatus?: CheckStatus;
   /**
    * Deregisters the service when the check has been critical for this long. A critical `initialStatus` does not start
@@ -67,7 +67,7 @@ export type CheckInput = CheckOptions &
         readonly statuses?: readonly number[];
         /** A regular expression in RE2 syntax that must match some part of the body. */
         readonly match?: string;
-        /** Use HTTP/2 without TLS. With TLS, the version is negotiated. Default false. */
+        /** Whether to use HTTP/2 if there is no TLS. With TLS, the HTTP version is negotiated. Default false. */
         readonly http2?: boolean;
         /** Follow up to 10 redirects. Default false: a redirect is treated like any other status code. */
         readonly redirects?: boolean;

@@ -117,8 +117,8 @@ function timingOf(option: string, given: CheckInput): CheckTiming {
 }
 
 /**
- * The timing of a TTL or alias check. These checks only receive reports, so `intervalMs` holds the TTL.
- * An alias check has no TTL, and gets the maximum value.
+ * The timing of a TTL or alias check. These checks only receive reports, so they need no interval. The field
+ * `intervalMs` holds the TTL instead. An alias check has no TTL, so its `intervalMs` is `checkTimeMsMax`.
  */
 function reportTiming(option: string, given: CheckInput, probe: CheckProbe): CheckTiming {
   const ttlMs = probe.kind === 'ttl' ? probe.ttlMs : checkTimeMsMax;

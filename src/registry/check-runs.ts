@@ -1,16 +1,16 @@
-/** Runs check functions on the main thread when the registrar (the scheduler of checks) requests it. */
+/** Runs check functions on the main thread. The registrar (the scheduler of checks) requests each run. */
 
 import type { CheckRun, CheckRunResult } from '../checks/registrar-protocol.ts';
 import { judgeCall } from '../model/check-result.ts';
 import type { CheckJudgement } from '../model/check-result.ts';
 import type { CheckFunction } from './check-options.ts';
 
-/** Maximum number of characters that are kept from a check function's output. No check can store a longer output. */
+/** Maximum number of characters that are kept from a check function's output. A stored output is never longer. */
 export const functionOutputLengthMax = 4_096;
 
 export class CheckRuns {
   readonly #find: (id: string, check: string) => CheckFunction | undefined;
-  /** The running check functions, by service id and check name. Two checks can run the same function at once. */
+  /** The function that each check is running at the moment, keyed by service id and check name. */
   readonly #running = new Map<string, CheckFunction>();
 
   constructor(find: (id: string, check: string) => CheckFunction | undefined) {

@@ -25,7 +25,7 @@ export interface Difference {
   readonly fields: Readonly<Record<string, FieldDifference>>;
 }
 
-/** The metadata key that `folkmoot mirror` adds to each instance it copies. Its value is the source node's name. */
+/** The metadata key that marks an instance as a copy made by `folkmoot mirror`. The value is the source node's name. */
 export const mirrorMark = 'mirrored-from';
 
 /** The name of the service that each `folkmoot mirror` registers, so that mirrors can find each other. */
@@ -113,7 +113,7 @@ const statusRank = { passing: 0, warning: 1, critical: 2 } as const;
 
 /**
  * Whether to keep `a` rather than `b`. Both instances have the same endpoint.
- * If their ranks are equal, the node name and the id decide.
+ * The lower `rank` wins. If the ranks are equal, the lower node name and id win.
  */
 function isPreferred(a: ServiceInstance, b: ServiceInstance): boolean {
   const rank = (one: ServiceInstance): readonly number[] => [

@@ -53,7 +53,7 @@ type MetaIn<Schema> =
         : ServiceMeta
     : never;
 
-/** The schema's input type with every value as a string, because metadata is always sent as strings. */
+/** The schema's input type, with each value type changed to a string type. Metadata is always sent as strings. */
 type TextsOf<In> = {
   readonly [Key in keyof In]: Extract<In[Key], string> extends infer Text extends string
     ? [Text] extends [never]

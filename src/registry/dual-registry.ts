@@ -46,7 +46,7 @@ export interface Disagreement {
   readonly service: string;
   /** The method that was called, such as `resolve` or `register`. */
   readonly call: string;
-  /** How the two results differ. In each field, `from` is the value in `read`, and `to` is the value in `shadow`. */
+  /** How the results differ. The registry `read` gave the `from` values, and `shadow` gave the `to` values. */
   readonly differences: readonly Difference[];
   /** The error from the shadow registry, or `undefined` if the call succeeded there. */
   readonly error: unknown;
@@ -54,8 +54,8 @@ export interface Disagreement {
 
 export interface DualRegistry extends Registry {
   /**
-   * Emits each disagreement between the two registries. Results are compared only while there is a subscriber. Short
-   * disagreements are normal, because a change reaches the registries at different times.
+   * Emits each disagreement between the two registries. Results are compared only while there is a subscriber. It is
+   * normal that the registries disagree for a short time, because a change reaches them at different times.
    */
   readonly disagreement$: Observable<Disagreement>;
 }

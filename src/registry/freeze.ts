@@ -23,7 +23,7 @@ export interface FreezeGuardOptions extends FreezeOptions {
   readonly clock: Clock;
   /** The number of members that are suspected now. */
   suspects(this: void): number;
-  /** Called when a freeze times out. `names` are the failed members whose services were kept until now. */
+  /** Called when a freeze times out. `names` lists the failed members whose services the freeze was keeping. */
   thawed(names: readonly string[]): void;
 }
 
@@ -110,7 +110,7 @@ export class FreezeGuard {
     return [name, ...released];
   }
 
-  /** Records that a suspicion ended without a failure, usually because the member refuted it. */
+  /** Records that a member is no longer suspected and has not failed. Usually the member has refuted the suspicion. */
   memberRefuted(): readonly string[] {
     return this.isFrozen ? this.#fewerFailed() : [];
   }

@@ -12,13 +12,13 @@ export class InstanceList {
   readonly #tagged = new Map<string, number>();
   #tags: readonly string[] | undefined;
 
-  /** The instances, ordered by node and id. The same array is returned until a change, and is never modified. */
+  /** The instances, ordered by node and id. A returned array is never modified: a change creates a new array. */
   get instances(): readonly ServiceInstance[] {
     this.#isShared = true;
     return this.#instances;
   }
 
-  /** The name of the service. If the instances spell the name in different letter case, the first instance decides. */
+  /** The name of the service, spelled as in the first instance. Other instances might differ in letter case. */
   get name(): string {
     return this.#instances[0]?.service ?? '';
   }
@@ -77,7 +77,7 @@ export class InstanceList {
 
 export type InstanceKey = Pick<ServiceInstance, 'node' | 'id'>;
 
-/** Orders instances by node and id. It ignores the locale, so every machine gets the same order. */
+/** Orders instances by node and id. The comparison ignores the locale, so every machine gets the same order. */
 export function byNodeAndId(a: InstanceKey, b: InstanceKey): number {
   if (a.node !== b.node) return a.node < b.node ? -1 : 1;
   if (a.id === b.id) return 0;

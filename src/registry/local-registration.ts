@@ -83,7 +83,7 @@ export interface CheckChanges {
   readonly added?: readonly string[];
 }
 
-/** The initial state of a new registration. It comes from a replaced registration, or from before a restart. */
+/** The state that a new registration inherits, either from the registration it replaces or from an earlier process. */
 export interface Earlier extends CheckChanges {
   readonly state?: Omit<SavedService, 'input'> | undefined;
 }
@@ -100,7 +100,7 @@ export class LocalRegistration implements Registration {
   readonly #setting: RegistrationSetting;
   #input: ServiceInput;
   #resolved: ResolvedService;
-  /** The new options during an update. The registrar may call the new check functions before the update finishes. */
+  /** The options that an update is applying. The registrar might call a new check function before the update ends. */
   #next: ResolvedService | undefined;
   #mode: OwnMode;
   readonly #reports = new CheckReports();
@@ -248,7 +248,8 @@ export class LocalRegistration implements Registration {
     const { graceMs = drainGraceMsDefault, signal } = options;
     parseInteger('graceMs', graceMs, { min: 0, max: timerMsMax });
     admitSignal(signal);
-    // Wrap the broadcast's promise in an object. Otherwise the queue would await it, which would block later calls.
+    // `#sendMode(true)` resolves only after the new mode has been broadcast. Return that promise inside an object.
+    // Otherwise `#inOrder` would await the promise, and later calls would have to wait for the broadcast.
     const begun = this.#inOrder(async () => {
       this.#demandLive('drain');
       this.#mode = { ...this.#mode, isDraining: true };
@@ -300,7 +301,7 @@ export class LocalRegistration implements Registration {
     return this.deregister();
   }
 
-  /** Deregisters the service, but does not save that change. With `awaitSpread`, also waits for the broadcast. */
+  /** Deregisters the service without updating the saved state. With `awaitSpread`, also waits for the broadcast. */
   async remove(awaitSpread: boolean): Promise<void> {
     this.#deregistration ??= this.#remove(awaitSpread).catch((error: unknown) => {
       this.#deregistration = undefined;

@@ -21,7 +21,7 @@ export class NodeCatalogue {
   readonly #internals: NodeInternals;
   #opening: { readonly limits: CatalogueLimits; readonly done: Promise<void> } | undefined;
   #isTaken = false;
-  /** Disconnects the most recent registry from this catalogue. `take` calls it when the next registry opens. */
+  /** Disconnects the most recent registry from this catalogue. Called by `take` when the next registry opens. */
   #release: () => void = () => undefined;
 
   /** Subscribes to the engine's service changes immediately, so that `store` is updated even without a registry. */

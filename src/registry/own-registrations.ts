@@ -39,7 +39,7 @@ export class OwnRegistrations {
     followAliases(registrations.aliased, registrations.aliased$, {
       self: tools.node,
       isAlive: (node) => {
-        // On Consul, etcd and ZooKeeper there is no member list. There, a node counts as alive if it has services.
+        // Consul, etcd and ZooKeeper provide no member list. On these backends, a node with services counts as alive.
         if (host?.node === undefined) return index.offeredBy(node).length > 0;
         const { status = 'left' } = host.node.members.get(node) ?? {};
         return status !== 'left' && status !== 'failed';
@@ -50,7 +50,7 @@ export class OwnRegistrations {
     });
   }
 
-  /** Sets a listener for changes of {@link saved}. Each method that changes the state waits for this listener. */
+  /** Sets a listener for changes of {@link saved}. Each method that changes the state awaits the listener's promise. */
   set onChange(listener: ChangeListener | undefined) {
     this.#parts.registrations.onChange = listener;
   }
@@ -70,7 +70,7 @@ export class OwnRegistrations {
     return this.#parts.registrations.all;
   }
 
-  /** Finds a registration by its id. This includes the registration for the node's own checks and maintenance. */
+  /** Finds a registration by its id. Also finds the registration for the node's own checks and maintenance. */
   get(id: string): LocalRegistration | undefined {
     return this.#parts.registrations.get(id);
   }
@@ -95,7 +95,7 @@ export class OwnRegistrations {
     return registrations.register(input, resolveNodeRecord, { state: rest });
   }
 
-  /** Finds a check by its id, or else by its name if the name is unique. Releases before 0.3.0 used names as ids. */
+  /** Finds a check by its id. Also accepts a unique check name, because releases before 0.3.0 use names as ids. */
   check(id: string): OwnCheck | undefined {
     const byId = this.#checkById(id);
     if (byId !== undefined) return byId;
@@ -172,7 +172,7 @@ export class OwnRegistrations {
     if (found !== undefined) await this.#remove(found);
   }
 
-  /** Like `registry.maintenance`, but other nodes see the maintenance even if this node has no services. */
+  /** Turns the node's maintenance on or off. Other nodes see the maintenance even if this node has no services. */
   async maintenance(isOn: boolean, reason: string): Promise<void> {
     const { registrations, resolveNodeRecord } = this.#parts;
     await this.#order.run('', async () => {
@@ -190,7 +190,7 @@ export class OwnRegistrations {
     return registration && spec && { registration, name: spec.name };
   }
 
-  /** Prepares to move `checks` to `target`: removes them from other services, and returns their initial states. */
+  /** Removes `checks` from other services, so that they can move to `target`. Returns the checks' initial states. */
   async #takeOver(
     checks: readonly NamedCheck[],
     target: LocalRegistration | undefined,

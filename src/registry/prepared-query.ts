@@ -38,7 +38,7 @@ export class PreparedQuery {
     return this.#target.read().length > 0;
   }
 
-  /** The instances that `resolve` may return, before the strategy orders them. Cached until the service changes. */
+  /** The candidates for `resolve`, before the strategy orders them. The array is cached until the service changes. */
   get instances(): readonly ServiceInstance[] {
     this.#refresh();
     return this.#instances;

@@ -15,7 +15,7 @@ import type { CheckInput } from './check-input.ts';
 import { isText, parseTexts } from './service-values.ts';
 import { parseTls } from './tls-input.ts';
 
-/** The address and port of the service, for checks that do not specify their own. */
+/** The address and port of the service. A check uses them if it specifies no other target. */
 export interface OwnAddress {
   readonly address: string;
   readonly port: number;
@@ -23,7 +23,7 @@ export interface OwnAddress {
 
 type Row<K extends CheckKind> = (typeof checkKinds)[K];
 
-/** The options of a check of the kind `K`: only those that `checkKinds` lists for that kind. */
+/** The options of a check of the kind `K`. `checkKinds` lists the options of each kind. */
 type Input<K extends CheckKind> = {
   readonly [Option in Row<K>['key'] | Row<K>['options'][number]]: ValueOf<
     Extract<CheckInput, Record<Row<K>['key'], unknown>>,
@@ -33,7 +33,7 @@ type Input<K extends CheckKind> = {
 type ValueOf<T, Key> = Key extends keyof T ? T[Key] : never;
 type Probe<K extends CheckKind> = Extract<CheckProbe, { kind: K }>;
 
-/** Maximum length of two arrays in the options of a check: `script` (the command and its arguments) and `statuses`. */
+/** Maximum number of items in a check's option `script` (the command and its arguments) or `statuses`. */
 export const checkItemsMax = 256;
 
 const parsers: {

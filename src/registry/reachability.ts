@@ -3,7 +3,7 @@
 import type { NodeInternals } from '../node/internals.ts';
 import type { Reachability } from './api.ts';
 
-/** The fraction of the probe timeout that a client waits for a response before the client calls `isSilent`. */
+/** How long a client waits for a response before calling `isSilent`, as a fraction of the probe timeout. */
 const quietShare = 0.3;
 
 export function reachabilityOf({ commands, timing }: NodeInternals): Reachability {

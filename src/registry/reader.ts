@@ -13,7 +13,7 @@ import type { Selection } from './selection.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 import { watch } from './watch.ts';
 
-/** The service that a look-up asks for. If the caller passed a service definition, metadata is parsed with it. */
+/** The service that a look-up asks for. If the caller passed a service definition, its schema parses the metadata. */
 export interface ReadTarget<Meta> {
   readonly service: string;
   /** The default `minHealthy`. It comes from the service definition, or else from the registry's options. */

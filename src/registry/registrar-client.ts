@@ -1,4 +1,4 @@
-/** Sends requests to the registrar, which runs health checks in the engine's thread. Retries if that thread dies. */
+/** Sends requests to the registrar (the scheduler of checks). Retries a request if the engine's thread dies. */
 
 import type { RegistrarRequest } from '../checks/registrar-protocol.ts';
 import { errorCode } from '../model/error-message.ts';
@@ -24,7 +24,8 @@ export type AskRegistrar = (
  * Creates the function that sends requests to the registrar. Retrying is safe, because requests are idempotent. Each
  * attempt builds the request again by calling `request`, so a retry sends the current state.
  *
- * @throws FolkmootError the error of the registrar; `ERR_STATE` if the node is not up; `ERR_WORKER`.
+ * @throws FolkmootError the error of the registrar. `ERR_STATE` if the node is not running. `ERR_WORKER` if the
+ * engine's thread dies in every attempt.
  */
 export function registrarClient({
   commands,

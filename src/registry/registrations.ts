@@ -1,4 +1,4 @@
-/** Manages this node's services, and their shared state: node-wide maintenance and the event-loop heartbeat. */
+/** Manages this node's services. They share the node's maintenance state and the event-loop heartbeat. */
 
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -39,7 +39,7 @@ export type ChangeListener = (isRenewal: boolean) => Promise<void>;
 export class Registrations {
   readonly #options: RegistrationsOptions;
   readonly #byId = new Map<string, LocalRegistration>();
-  /** The record with the node's own checks and maintenance state, if there is one. */
+  /** The registration for the node's own checks and maintenance state, if there is one. */
   #node: LocalRegistration | undefined;
   readonly #checkIds = new CheckIds();
   readonly #aliased = new Set<LocalRegistration>();
@@ -47,7 +47,7 @@ export class Registrations {
   readonly #expired = new Subject<Expired>();
   /** The heartbeat of the main thread. It exists only while at least one event-loop check is registered. */
   #beat: MainBeat | undefined;
-  /** The last heartbeat that was sent to the registrar (the scheduler of checks). Reset when the registrar restarts. */
+  /** The `#beat` that the registrar (the scheduler of checks) knows. `undefined` after the registrar restarts. */
   #beatKnown: MainBeat | undefined;
   #maintenanceReason: string | undefined;
   #isClosed = false;
@@ -80,7 +80,7 @@ export class Registrations {
     return this.#maintenanceReason;
   }
 
-  /** Finds a registration by its id. This includes the registration for the node's own checks and maintenance. */
+  /** Finds a registration by its id. Also finds the registration for the node's own checks and maintenance. */
   get(id: string): LocalRegistration | undefined {
     return id === this.#node?.id ? this.#node : this.#byId.get(id);
   }
@@ -91,7 +91,7 @@ export class Registrations {
     return id === undefined ? undefined : this.get(id);
   }
 
-  /** Registers a service. The callback `resolve` runs now and at each update, and must throw for invalid input. */
+  /** Registers a service. `resolve` validates this input and each later update, and must throw for invalid input. */
   async register(
     input: ServiceInput,
     resolve: (input: ServiceInput) => ResolvedService,

@@ -13,7 +13,7 @@ import { nameKey } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
 import { instancesMax, parseServiceName, parseText, zoneBytesMax } from './service-values.ts';
 
-/** The limits of the catalogue (all members' services), and the limits within one service. */
+/** The limits of a registry. Some apply to the catalogue (all members' services), and some to a single service. */
 export interface RegistryLimits extends CatalogueLimits {
   /** The maximum size of a service id. */
   readonly serviceIdBytesMax: number;
@@ -154,9 +154,9 @@ function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
 }
 
 /**
- * Returns the limits to assume for old nodes, which run a release before 0.3.0.
- * If this node uses the default for a limit, assume that old nodes use their own default.
- * If this node has a custom limit, assume the same value, because old releases require equal limits on all nodes.
+ * Returns the limits that old nodes probably use. An old node runs a release before 0.3.0.
+ * If a limit has its default value on this node, the result is the default of the old releases.
+ * If a limit has a custom value, the result is that value, because old releases require equal limits on all nodes.
  */
 function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
   const of = (name: keyof NarrowLimits): number =>

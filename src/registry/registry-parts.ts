@@ -64,7 +64,7 @@ export interface RegistryParts extends ServiceParser {
   readonly readiness?: Pick<Registry, 'isReady' | 'ready'>;
   /** Tests whether a member still answers. Absent if the registry does not run on gossip. */
   readonly reachability?: Registry['reachability'];
-  /** What `serve`, `follow` and `stop` need. `node` is absent if the registry uses a backend such as Consul. */
+  /** The log and the node, for `serve`, `follow` and `stop`. A registry on a backend such as Consul has no node. */
   readonly host?: Pick<LifetimeParts, 'log'> & { readonly node?: FolkmootNode };
   readonly typed: TypedInstances;
   readonly tools: ResolveTools;

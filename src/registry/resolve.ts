@@ -15,7 +15,7 @@ import type { RoundRobin } from './round-robin.ts';
 
 /** The inputs of `resolve` that are the same for every call. */
 export interface ResolveTools {
-  /** This node's name and zone. */
+  /** The name of this node. `zone` is the zone of this node. */
   readonly node: string;
   readonly zone: string;
   readonly random: Random;

@@ -1,6 +1,7 @@
 /**
- * Keeps a service visible for `restartGraceMs` while its node restarts. This grace period starts when the node's old
- * process is proven dead, or when its new process appears. The period ends early if the service is registered again.
+ * Keeps a service visible for `restartGraceMs` while its node restarts. This grace period starts when the node's
+ * process is known to be dead, or when a new process replaces it. The period ends early if the node registers the
+ * service again.
  */
 
 import type { Member } from '../model/member.ts';

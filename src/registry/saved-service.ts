@@ -5,7 +5,7 @@ import type { CheckStatus } from '../model/service.ts';
 import type { ServiceInput } from './api.ts';
 
 export interface SavedService {
-  /** The options of the service. If this entry holds the node's own checks, only `checks` is used. */
+  /** The options of the service. The node's own checks are also saved as a service, which uses only `checks`. */
   readonly input: ServiceInput & { readonly id: string };
   /** The names of the checks that the agent's clients added. Checks from the agent's configuration are not listed. */
   readonly added: readonly string[];
@@ -46,8 +46,8 @@ export function startsOf(
 }
 
 /**
- * Merges two lists of initial check states. If a check is in both lists, the entry in `starts` has priority.
- * The TTL of such a check begins again.
+ * Merges two lists of initial check states. If a check is in both lists, the entry in `starts` has priority, and the
+ * check's TTL restarts.
  */
 export function overridden(
   resumed: readonly CheckStart[],

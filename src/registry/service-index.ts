@@ -154,8 +154,8 @@ export class ServiceIndex {
 }
 
 /**
- * Copies an instance with new `InstanceState` fields. This is faster than rebuilding the instance from its record,
- * which matters when a mass failure changes thousands of instances at once.
+ * Copies an instance, and applies `state` to the copy. Copying is faster than rebuilding the instance from its
+ * record. The speed matters, because a mass failure changes thousands of instances at once.
  */
 function inState(listed: Listed, state: InstanceState): Listed {
   if (isAsBefore(listed, state)) return listed;

@@ -82,7 +82,7 @@ export interface ResolvedService extends ResolvedChecks {
   readonly record: Omit<ServiceRecord, 'checks'>;
 }
 
-/** What is needed to validate a service: the registry's limits, and the defaults of the service's options. */
+/** The settings for validating a service: the registry's limits, and the defaults of the service's options. */
 export interface ServiceSetting {
   /** A suffix for each service id. It keeps the ids unique if several processes share the node. */
   readonly idSuffix?: string;

@@ -1,4 +1,4 @@
-/** Validates services before they are registered. With a service definition, it also validates the metadata. */
+/** Validates a service before it is registered. If the service has a definition, also validates the metadata. */
 
 import { errorMessage } from '../model/error-message.ts';
 import { optionError } from '../node/option-values.ts';
@@ -19,7 +19,7 @@ export function serviceParser(setting: ServiceSetting): ServiceParser {
   };
 }
 
-/** Throws if the metadata does not match the service definition, because clients would then skip the instance. */
+/** Throws if the metadata does not match the service definition. Clients would skip an instance with such metadata. */
 function demandMeta(
   definition: ServiceDefinition<ServiceMeta, unknown>,
   { meta = {} }: ServiceInput,

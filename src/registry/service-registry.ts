@@ -110,8 +110,8 @@ export class ServiceRegistry implements Registry {
   }
 
   /**
-   * All tags of a service's instances, or `undefined` if it has no instances. Returns the same array until the set of
-   * tags changes.
+   * All tags of a service's instances, or `undefined` if the service has no instances. Returns the same array until the
+   * set of tags changes.
    */
   tagsOf(service: string): readonly string[] | undefined {
     return this.#parts.view.index.summaryOf(service)?.tags;
@@ -122,10 +122,10 @@ export class ServiceRegistry implements Registry {
     return this.#parts.view.index.offeredBy(node);
   }
 
-  /** Returns the pseudo-instance that holds a node's own checks and maintenance state, if the node has one. */
+  /** Returns a node's own checks and maintenance state, in the form of an instance. `undefined` if there are none. */
   nodeRecord(node: string): ServiceInstance | undefined {
     const records = this.listed(nodeRecordService);
-    // Search by node name only, because the record's id is not predictable.
+    // Search by node name only, because the id of the node's record can vary.
     // The id gets a suffix if several processes share the node.
     const found = records[positionOf({ node, id: '' }, records)];
     return found?.node === node ? found : undefined;
@@ -192,7 +192,7 @@ export class ServiceRegistry implements Registry {
   }
 
   /**
-   * Validates a service like `register`, without registering it.
+   * Validates a service in the same way as `register`, but does not register the service.
    *
    * @throws FolkmootError if the service is invalid.
    */
@@ -263,7 +263,8 @@ export class ServiceRegistry implements Registry {
         changed$: this.#reader
           .watch(target, selection, 0)
           .pipe(filter(({ instances }) => instances.length >= min)),
-        // Count only the matching instances. The result of `resolve` may also contain unhealthy ones (`minHealthy`).
+        // Count only the matching instances.
+        // The result of `resolve` can be longer, because `minHealthy` adds unhealthy instances.
         attempt: () =>
           selected(target.read(), selection).length >= min
             ? this.#reader.resolve(target, options)

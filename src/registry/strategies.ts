@@ -18,7 +18,7 @@ export interface OrderContext {
   readonly key: string;
   /** The preferred zone for the strategy `zone-first`. */
   readonly zone: string;
-  /** The member to measure round-trip times from. `undefined` if `zone-first` is used without the option `near`. */
+  /** The member from which round-trip times are measured. `undefined` if the order does not depend on these times. */
   readonly near: string | undefined;
   readonly coordinates: CoordinateView;
 }
@@ -80,7 +80,7 @@ function drawnByWeight<T extends ServiceInstance<unknown>>(
   let drawn = random() * sum;
   return (
     instances.find((instance) => (drawn -= weightOf(instance)) < 0) ??
-    // Rounding errors may keep `drawn` from going below 0. In that case, use the last instance with a positive weight.
+    // Rounding errors can leave `drawn` at 0 or above. In that case, use the last instance with a positive weight.
     instances.findLast((instance) => weightOf(instance) > 0)
   );
 }
@@ -109,8 +109,8 @@ function rotated<T>(instances: readonly T[], roundRobinCount: number): readonly 
 }
 
 /**
- * A weighted shuffle: the chance of an instance to come next is proportional to its weight. Each instance gets a
- * random, exponentially distributed time, and the list is sorted by that time (Efraimidis and Spirakis 2006).
+ * Shuffles by weight. An instance's probability of coming next is proportional to its weight. The function draws a sort
+ * key (`time`) for each instance from an exponential distribution (Efraimidis and Spirakis 2006).
  */
 function byWeight<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
@@ -119,8 +119,8 @@ function byWeight<T extends ServiceInstance<unknown>>(
   // `1 - random()` is never 0, so its logarithm is always finite.
   const timeOf = (weight: number): number =>
     weight > 0 ? -Math.log(1 - random()) / weight : Infinity;
-  // The shuffle puts instances with equal times in random order.
-  // This matters for instances of weight 0, which all have the time `Infinity`.
+  // Shuffle before sorting, so that instances with the same sort key end up in random order.
+  // This matters for instances of weight 0, which all have the sort key `Infinity`.
   return atRandom(instances, random)
     .map((instance) => ({ instance, time: timeOf(weightOf(instance)) }))
     .sort((a, b) => (a.time === b.time ? 0 : a.time - b.time))

@@ -16,7 +16,7 @@ export class ServiceSummaries {
   /** Emits the current summaries on subscription, and again whenever a summary changes. */
   readonly services$: Observable<Summaries>;
 
-  /** Create this object before other code subscribes to `changed$`. That code then sees an updated `services`. */
+  /** Call this constructor before subscribing to `changed$`. Otherwise a subscriber reads outdated `services`. */
   constructor(index: ServiceIndex, changed$: Observable<ServiceChanges>) {
     this.#index = index;
     this.#update(index.services);

@@ -32,7 +32,7 @@ export function parseTls(option: string, input: unknown): CheckTls {
   };
 }
 
-/** Parses the client certificate and its private key. Either both or neither must be given. */
+/** Parses the client certificate and its private key. Throws if only one of the two is given. */
 function parseOwn(option: string, certInput: unknown, keyInput: unknown): Own | undefined {
   const cert = certInput === undefined ? undefined : parseCertificates(`${option}.cert`, certInput);
   const key = keyInput === undefined ? undefined : pemOf(`${option}.key`, keyInput, 'PRIVATE KEY');

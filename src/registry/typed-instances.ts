@@ -9,7 +9,7 @@ type AnyDefinition = ServiceDefinition<never, unknown>;
 interface Typed {
   /** The parsed form of each instance. It is `undefined` if the metadata does not match the definition. */
   readonly instances: WeakMap<ServiceInstance, ServiceInstance<unknown> | undefined>;
-  /** The argument (`of`) and the result (`read`) of the last call to `read()`. */
+  /** The last call of the method `read`. The field `of` holds its input, and the field `read` holds its result. */
   latest?: {
     readonly of: readonly ServiceInstance[];
     readonly read: readonly ServiceInstance<unknown>[];
@@ -30,7 +30,7 @@ export class TypedInstances {
     return this.#refused;
   }
 
-  /** Returns the instances whose metadata matches the definition, with that metadata parsed. Caches the result. */
+  /** Parses the metadata of the instances, and omits instances that do not match the definition. Caches the result. */
   read<Meta>(
     definition: ServiceDefinition<never, Meta>,
     instances: readonly ServiceInstance[],

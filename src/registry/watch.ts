@@ -56,8 +56,8 @@ export function watch<Meta>(source: WatchSource<Meta>): Observable<ChangeSet<Met
       }),
     );
     emit({ added: present, removed: [], changed: [], previous: [] });
-    // Subscribe to completion only after the first `emit`. If the registry has stopped, `changed$` completes
-    // immediately, but the subscriber must still get the instances once.
+    // Handle the completion of `changed$` only after the first `emit`. If the registry has stopped, `changed$`
+    // completes immediately, but the subscriber must still get the instances once.
     subscriber.add(
       changed$.subscribe({
         complete: () => {

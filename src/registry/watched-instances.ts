@@ -1,4 +1,4 @@
-/** Tracks the service instances that one `watch` has emitted. An update rereads only those that may have changed. */
+/** Tracks the instances that one `watch` has emitted. Rereads an instance only if it may have changed. */
 
 import type { ChangeSet, ServiceInstance } from './api.ts';
 import { byNodeAndId, positionOf } from './instance-list.ts';

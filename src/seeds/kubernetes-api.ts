@@ -58,7 +58,7 @@ export async function* listPods(
   // Read the token again for every look-up, because the kubelet rotates it.
   const access = accessOf(environment);
   const namespace = query.namespace ?? accountFile(environment, 'namespace');
-  // Loaded on demand, so that programs outside Kubernetes do not pay for loading TLS.
+  // Import `node:https` on demand, so that programs outside Kubernetes do not spend time loading TLS.
   const https = await import('node:https');
   // Use a private HTTPS agent. It reuses one connection for all pages, and never sends the token via a global proxy.
   const agent = new https.Agent({ ca: access.ca, keepAlive: true });

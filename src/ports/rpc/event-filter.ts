@@ -1,4 +1,4 @@
-/** Filters for events in Serf's format: `member-join`, `user:deploy`, `query`, `*` … */
+/** Event filters in Serf's format, such as `member-join`, `user:deploy`, `query` or `*`. */
 
 const memberKinds = [
   'member-join',

@@ -23,7 +23,7 @@ export const rpcLimits = {
   streamsPerConnectionMax: 128,
   /** Maximum number of bytes buffered for one client that does not read. Beyond this, records are dropped. */
   unsentBytesMax: 1024 * 1024,
-  /** Maximum size of a state snapshot that is sent without a rate limit. A service's instance list is one example. */
+  /** Maximum size of a state snapshot, such as a service's instance list, that is sent without a rate limit. */
   promptStateBytesMax: 32 * 1024,
   /**
    * Maximum rate for sending state snapshots larger than `promptStateBytesMax`. A snapshot can list all instances of a
@@ -38,8 +38,8 @@ export const rpcLimits = {
   /** Maximum number of incoming queries that one client has not yet answered. A further query evicts the oldest. */
   pendingQueriesMax: 1024,
   /**
-   * Delay between a query's last answer and its `done` record. When Serf's Go client reads `done`, it drops the answers
-   * that its caller has not received yet. The delay gives the Go client time to deliver those answers.
+   * Delay between a query's last answer and its `done` record. When Serf's Go client reads `done`, it drops all answers
+   * that it has not yet passed to the application. The delay gives the Go client time to pass those answers on.
    */
   queryQuietMs: 1_000,
   /** How long a registry command waits for the node to become ready. After that, the command is refused. */
@@ -48,7 +48,7 @@ export const rpcLimits = {
   handshakeTimeoutMs: 10_000,
   /** Maximum number of wrong auth keys per connection. At this limit, the server closes the connection. */
   wrongKeysMax: 5,
-  /** Time limit for a client to read from a full output buffer. After this time, the server disconnects the client. */
+  /** Maximum time that the server waits for a full output buffer to drain. The server then disconnects the client. */
   writeTimeoutMs: 30_000,
   /** Time limit for clients to read the remaining output when the server or the connection closes. */
   closeGraceMs: 1_000,

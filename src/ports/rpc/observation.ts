@@ -1,4 +1,4 @@
-/** The request and response of `folkmoot-observe`. For compatibility, fields may be added, but never changed. */
+/** The request and response of `folkmoot-observe`. To stay compatible, only add fields. Never change a field. */
 
 import { Packr } from 'msgpackr/pack';
 
@@ -6,7 +6,7 @@ import type { OwnerDelta } from '../../model/catalogue-message.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 
-/** Maximum time that a long poll waits for changes. The server then responds anyway, to show that it is alive. */
+/** Maximum time that a long poll waits for changes. The server then responds anyway, as a heartbeat. */
 export const observeWaitMs = 5_000;
 
 /**

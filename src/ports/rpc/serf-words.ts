@@ -3,7 +3,7 @@
 import { FolkmootError } from '../../model/error.ts';
 import { base64Fault } from './base64-fault.ts';
 
-/** Runs `action`. If it throws a `FolkmootError`, prefixes the message with the Serf text that `words` returns. */
+/** Runs `action`. If `action` throws a `FolkmootError`, adds Serf's wording (from `words`) before the message. */
 export async function inSerfsWords<T>(
   action: () => Promise<T>,
   words: (refusal: FolkmootError) => string | undefined,

@@ -34,8 +34,8 @@ const countRule = { min: 1, max: Number.MAX_SAFE_INTEGER };
 
 /**
  * @throws FolkmootError `ERR_OPTION` for an invalid or misspelt option. If `authKey` is missing, the function also
- * refuses unknown options that look like a secret, such as `token`. The user probably meant `authKey`, and the port
- * would otherwise stay unprotected.
+ * refuses unknown options that look like a secret, such as `token`. The user probably meant `authKey`. Ignoring such an
+ * option would leave the port unprotected.
  */
 export function resolveServeOptions(
   options: ServeRpcOptions,

@@ -61,7 +61,7 @@ export class ValueReader {
     this.#start = 0;
     this.#end = size;
     // The scanner's position is invalid in the new buffer, so the current value must be scanned again.
-    // Even a large value needs only a few scans, because each new buffer has twice the required size.
+    // Each new buffer has twice the required size. So even a large value needs only a few new buffers and scans.
     this.#scanner = undefined;
   }
 }

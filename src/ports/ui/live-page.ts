@@ -1,4 +1,4 @@
-/** The stream of updates to one open web page. The buffer for a slow client has a size limit. */
+/** The stream of updates to one open web page. Buffers only a limited amount of data if the client is slow. */
 
 import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';

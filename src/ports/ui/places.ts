@@ -1,4 +1,4 @@
-/** Caches the network coordinates of all nodes. Open pages share the cache, which saves requests to the engine. */
+/** Caches the network coordinates of all nodes. All web pages share the cache, so the engine gets fewer requests. */
 
 import { internalsOf } from '../../node/internals.ts';
 import type { ShownPlace } from './protocol.ts';

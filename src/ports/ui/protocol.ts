@@ -17,7 +17,7 @@ export interface ShownNode {
 }
 
 export interface ShownInstance {
-  /** The service name. Empty for the pseudo-instance that holds a node's own checks and maintenance state. */
+  /** The service name. Empty if this entry describes the node itself: its own checks and its maintenance state. */
   readonly service: string;
   readonly id: string;
   readonly node: string;
@@ -44,7 +44,7 @@ export type InstanceKey = readonly [service: string, node: string, id: string];
 
 /** One entry of the history: a sentence about what happened to a node. */
 export interface ShownStep {
-  /** The position of this entry in the history, which also serves as its id. */
+  /** The position of this entry in the history. The position is also the entry's id. */
   readonly index: number;
   readonly at: number;
   readonly name: string;

@@ -4,8 +4,8 @@ export const uiLimits = {
   /** Maximum number of browser tabs that can show the web page at one time. */
   pagesMax: 200,
   /**
-   * Maximum number of bytes of updates that are buffered for a slow browser. Beyond this, updates are skipped. The
-   * browser then gets the full state when it reads again.
+   * Maximum number of bytes of updates that are buffered for a slow browser. Further updates are skipped. When the
+   * browser reads again, it gets the full state.
    */
   unreadBytesMax: 262_144,
 } as const;

@@ -83,7 +83,7 @@ export class RpcClient implements AsyncDisposable {
     this.#link = new Link(options);
   }
 
-  /** Connects if there is no connection. If the option `reconnect` is set, each request does this automatically. */
+  /** Connects if there is no connection. With the option `reconnect`, each request connects automatically. */
   async connect(signal?: AbortSignal): Promise<void> {
     admitSignal(signal);
     await this.#link.connected(signal ?? undefined);
@@ -106,7 +106,7 @@ export class RpcClient implements AsyncDisposable {
     return parseJson(Json);
   }
 
-  /** Subscribes to a Folkmoot-only stream. The command is sent once per subscription, and after each reconnection. */
+  /** Subscribes to a Folkmoot-only stream. Each subscription sends the command, and resends it after a reconnection. */
   follow(command: ExtensionName, body: unknown): Observable<unknown> {
     return this.#following((subscriber) => ({
       call: () => ({ ...extensionCall(command, body), response: extensionBody }),

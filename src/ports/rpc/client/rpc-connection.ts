@@ -221,8 +221,8 @@ export class RpcConnection {
     const seq = Number(Seq);
     const waiting = this.#waiting.get(seq);
     if (waiting !== undefined) return this.#takeResponse(seq, waiting, error);
-    // No request is waiting for this header. If the header has no error, a stream record follows.
-    // Read the record even if its stream has stopped.
+    // This header answers no pending request. If `error` is empty, the header belongs to a stream record.
+    // Read that record even if its stream has stopped.
     if (error === '') this.#expect((value) => this.#takeRecord(seq, value));
     return undefined;
   }
@@ -266,7 +266,8 @@ export class RpcConnection {
   }
 
   #end(error: FolkmootError): void {
-    // Notify only the streams that the agent has accepted. The loop below rejects the streams that are still opening.
+    // Call `lost` only for streams that the agent has accepted. The other streams still have a request in `#waiting`,
+    // and the loop below rejects that request.
     const begun = [...this.#running].filter(([seq]) => !this.#waiting.has(seq));
     this.#running.clear();
     for (const { timer, reject } of this.#waiting.values()) {

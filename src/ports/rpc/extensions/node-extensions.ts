@@ -32,7 +32,8 @@ export function nodeExtensions(context: ExtensionContext): RpcExtensions {
   const internals = internalsOf(node);
   // Look up the registry at each call, because a program may open or close its registry at any time.
   const registry = () => internals.openRegistry as ServiceRegistry | undefined; // Set by `createRegistry`.
-  // All RPC ports of a node share one doctor command. Otherwise the node would answer each test query once per port.
+  // All RPC ports of a node share one `folkmoot-doctor` command, because the command also answers the connection tests
+  // of other members. With one command per port, the node would answer each test several times.
   internals.doctor ??= doctorCommand(node, registry, context.isAgent);
   return new Map<ExtensionName, RpcExtension>([
     ...registryCommands(registry, withoutRegistry, context.register),

@@ -33,7 +33,7 @@ export interface InstancesAnswer {
   readonly instances: readonly ServiceInstance[];
   /** Why the instances may be outdated, for example a mass failure. It is `''` if the registry is not frozen. */
   readonly outdated: string;
-  /** When the agent started, in milliseconds since the Unix epoch. A new agent may not know all instances yet. */
+  /** The agent's start time, in Unix milliseconds. Soon after its start, an agent might not know all instances. */
   readonly startedAt: number;
 }
 
@@ -48,7 +48,7 @@ export interface RegisteredAnswer {
 
 /**
  * The kinds of checks that an RPC client may register. Script checks are excluded, because every local user can reach
- * the RPC port. A script check would let any of them run commands with the agent's permissions.
+ * the RPC port. With a script check, any local user could run commands with the agent's permissions.
  */
 const allowedKeys: readonly string[] = Object.values(checkKinds)
   .filter(({ source }) => source === 'network' || source === 'report')
@@ -108,7 +108,7 @@ function listInstances(registry: ServiceRegistry, { services }: BodyFields): Ins
   const keys = new Set(names.map((name) => nameKey(String(name))));
   const listed = [...keys].flatMap((key) => registry.listed(key));
   return {
-    // Copy `nodeHealth` into `checks`, because `folkmoot mirror` before 0.3.0 reads only `checks`.
+    // Copy `nodeHealth` into `checks`. In releases before 0.3.0, `folkmoot mirror` reads only `checks`.
     instances: listed.map((one) => (one.nodeHealth ? { ...one, checks: writtenChecks(one) } : one)),
     outdated: freeze.isFrozen ? freeze.text : '',
     startedAt: Math.round(performance.timeOrigin),
@@ -116,7 +116,7 @@ function listInstances(registry: ServiceRegistry, { services }: BodyFields): Ins
 }
 
 /**
- * Emits a rising number at the start and after each batch of service changes.
+ * Emits 0, 1, 2 and so on: one number at the start, and one number after each batch of service changes.
  * Each number tells the client to fetch the instances again.
  */
 function changes(registry: ServiceRegistry): Observable<number> {

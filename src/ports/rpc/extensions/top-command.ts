@@ -59,7 +59,7 @@ interface TopServices {
 const shownMax = 100;
 /** How long to collect changes before the next summary is sent. */
 const gatherMs = 200;
-/** Maximum time between two summaries. Regular summaries show the user of `folkmoot top` that the agent is alive. */
+/** Maximum time between two summaries. Regular summaries let `folkmoot top` show that the agent is alive. */
 const beatMs = 1_000;
 
 export function topCommand(

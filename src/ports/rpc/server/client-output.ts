@@ -1,11 +1,11 @@
-/** Batches everything that is written to a client in one tick into a single system call. */
+/** Collects a client's output during one tick, and then sends the output with a single system call. */
 
 import type { Socket } from 'node:net';
 
 /** The kind of output: responses or stream records. Some clients fail if one socket write contains both kinds. */
 export type OutputKind = 'answers' | 'records';
 
-/** Maximum average chunk size for joining chunks into one buffer. Above this average, each chunk is written alone. */
+/** Maximum average size of chunks that are joined into one buffer. If the average is higher, nothing is joined. */
 const joinedPartBytesMax = 1024;
 
 export class ClientOutput {
@@ -49,8 +49,8 @@ export class ClientOutput {
     this.#parts = [];
     this.#partBytes = 0;
     if (parts.length === 0 || socket.destroyed) return;
-    // All connections share the original chunks, but joining makes a copy. A copy that waits in the socket's queue
-    // would take extra memory for each connection. So join the chunks only if the queue is empty.
+    // Join the chunks into one buffer only if the socket's queue is empty. All connections share the chunks, but the
+    // joined buffer is a copy. In a queue, that copy would take extra memory for each connection.
     if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
       socket.write(Buffer.concat(parts, bytes), this.#onSent);
       return;

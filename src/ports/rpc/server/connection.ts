@@ -22,7 +22,7 @@ export interface ConnectionOptions extends Omit<
   readonly held: HeldBytes;
   /** Called when the server drops a stream record because the client is not reading. */
   dropped(): void;
-  /** Called when the server disconnects the client: for invalid or oversized data, a timeout, or too much memory. */
+  /** Called when the server disconnects the client because of invalid or oversized data, a timeout or memory use. */
   refused(reason: string): void;
 }
 

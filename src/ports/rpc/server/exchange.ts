@@ -18,6 +18,6 @@ export interface Exchange<Body = unknown> {
   readonly cache: MembersCache;
   readonly statsCache: StatsCache;
   readonly streams: ClientStreams;
-  /** Sends the response. An empty `error` means success. `body` may already be encoded. */
+  /** Sends the response. An empty `error` means success. `body` is either a value or its encoded bytes. */
   answer(this: void, error: string, body?: Body | Uint8Array): AfterRequest;
 }

@@ -14,8 +14,8 @@ export type RpcExtension =
   | {
       follow(body: unknown): Observable<unknown>;
       /**
-       * Whether each value is a complete state that replaces the previous value. If so, a slow client may skip values,
-       * but always gets the latest value. Default `false`: a slow client may lose any value, even the latest.
+       * Whether each value is a complete state that replaces the previous value. If so, a slow client might miss
+       * values, but always gets the latest value. Default `false`: a slow client might miss any value, even the latest.
        */
       readonly isState?: boolean;
     };

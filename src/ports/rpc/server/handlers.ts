@@ -105,7 +105,7 @@ export const handlers: Handlers = {
       answer$.subscribe({
         next: ({ kind: Type, from: From, payload: Payload }) =>
           running.send({ Type, From, Payload }),
-        // An error means that the query was aborted or that the node has ended. Send the `done` record then too.
+        // An error means that the query was aborted or that the node has ended. The client still gets `done`.
         error: running.end,
         complete: running.end,
       });

@@ -1,6 +1,6 @@
 /** Tracks the total buffer memory of a server's connections. Closes connections if the total exceeds the limit. */
 
-/** An object that holds buffer memory, such as a connection. Closing the object releases that memory. */
+/** An object, such as a connection, that holds buffer memory. Closing the object releases that memory. */
 export interface Holder {
   /** The number of bytes in this object's buffers. */
   readonly heldBytes: number;
@@ -22,7 +22,10 @@ export class HeldBytes {
     return this.#bytes;
   }
 
-  /** Adds `bytes` (may be negative) to the total. While the total exceeds the limit, closes the largest holder. */
+  /**
+   * Adds `bytes` to the total. `bytes` can be negative.
+   * If the total exceeds the limit, closes the holder with the most bytes, and repeats until the total fits.
+   */
   add(bytes: number): void {
     this.#bytes += bytes;
     if (bytes < 0) return;

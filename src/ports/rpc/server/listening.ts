@@ -14,8 +14,8 @@ export function listenOn(server: Server, { ip, port }: Address): Promise<void> {
 }
 
 /**
- * Throws if an RPC server cannot listen at `address`. An agent calls this before it joins the cluster, so that other
- * members do not see it join and then fail at once.
+ * Throws if an RPC server cannot listen at `address`. An agent calls this function before joining the cluster. Without
+ * this test, the agent could join and then fail immediately, and all members would see that failure.
  *
  * @throws FolkmootError `ERR_BIND`
  */

@@ -34,7 +34,7 @@ export function memberFilter({
   }
 }
 
-/** Whether compiling these regular expressions together would block the process for too long. */
+/** Whether a filter has too many tags, or regular expressions whose compilation would block the process too long. */
 export function isFilterTooLarge(
   tags: ReadonlyMap<string, string> | null,
   ...others: readonly string[]

@@ -47,13 +47,13 @@ export interface RpcServerStats {
   /** Number of connections closed right after `accept`, because of `connectionsMax` or too few file descriptors. */
   readonly overflowed: number;
   /**
-   * Number of clients that the server disconnected. The causes are invalid data, slow authentication, slow reading, and
-   * having the largest buffers when `heldBytesMax` was reached.
+   * Number of clients that the server disconnected. Such a client sent invalid data, authenticated too slowly, read too
+   * slowly, or had the largest buffers when the server reached `heldBytesMax`.
    */
   readonly refused: number;
   /** Number of wrong auth keys received. */
   readonly wrongKeys: number;
-  /** Number of commands that were unknown, or that came before the handshake or authentication. */
+  /** Number of commands that were refused: unknown commands, and commands sent before handshake or authentication. */
   readonly commandsRefused: number;
   /** Number of stream records that were dropped because a client was too slow. */
   readonly recordsDropped: number;
@@ -107,7 +107,7 @@ export class RpcServer implements AsyncDisposable {
     this.#address = options.listen;
     this.#held = new HeldBytes(options.heldBytesMax ?? rpcLimits.heldBytesMax, this.#connections);
     const socketOptions = {
-      // A client may end its side of the connection and still expect responses.
+      // A client that has ended its side of the connection might still expect responses.
       allowHalfOpen: true,
       noDelay: true,
       keepAlive: true,

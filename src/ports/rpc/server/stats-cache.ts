@@ -39,7 +39,7 @@ export class StatsCache {
     return this.#kept.body;
   }
 
-  /** Clears the cache. Every Serf command except `stats` calls this, so that `stats` shows the command's effect. */
+  /** Clears the cache, so that `stats` shows a command's effect. Called for every Serf command except `stats`. */
   clear(): void {
     this.#kept = undefined;
   }

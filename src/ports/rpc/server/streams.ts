@@ -117,7 +117,7 @@ export class ClientStreams {
     );
   }
 
-  /** Ends the stream or log monitor that request number `seq` started. Does nothing if there is none. */
+  /** Ends the stream or log monitor whose request had the sequence number `seq`. Does nothing if there is none. */
   stop(seq: Uint64): void {
     const key = keyOf(seq);
     this.#streams.get(key)?.unsubscribe();
