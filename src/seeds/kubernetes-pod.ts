@@ -33,7 +33,7 @@ export interface AddressChoice {
 /** The pod annotation that go-discover uses for the gossip port. Its value is a port number or a port name. */
 const portAnnotation = 'consul.hashicorp.com/auto-join-port';
 
-/** Returns `ip` or `ip:port`, or `undefined` for a pod that cannot be joined. */
+/** Returns the pod's address as `ip` or `ip:port`. Returns `undefined` if the pod cannot be joined. */
 export function seedOf(pod: Pod, choice: AddressChoice): string | undefined {
   const ip = parseIp((choice.isHostNetwork ? pod.status?.hostIP : pod.status?.podIP) ?? '');
   if (ip === undefined || !mayGossip(pod)) return undefined;

@@ -51,7 +51,7 @@ export const openResolver: OpenResolver = (signal) => {
   let hosts: Promise<string> | undefined;
   let conf: Promise<string> | undefined;
 
-  /** Tries the name in each search domain. Returns `[]` if no domain has the name. Throws for other errors. */
+  /** Tries the name in each search domain. Returns `[]` if the name does not exist. Throws if the look-up fails. */
   const search = async <T>(
     name: string,
     query: (resolver: Resolver, fullName: string) => Promise<readonly T[]>,

@@ -42,7 +42,7 @@ export function providerSource(text: string): SeedSource {
 
 function execSource(command: string): Omit<SeedSource, 'isDynamic'> {
   if (command === '') throw seedError('The seed exec= needs a command that prints addresses.');
-  // Name the source after the program only, because arguments and environment variables may be secrets.
+  // Put only the program in the source's name, because arguments and environment variables might contain secrets.
   const program = /^[\w./-]+(?=\s|$)/.exec(command)?.[0] ?? '…';
   return {
     name: `exec=${program}`,

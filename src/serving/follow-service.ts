@@ -1,4 +1,4 @@
-/** `registry.follow`: calls a function for each instance of a service that another process offers. */
+/** `registry.follow`: calls a function for each instance of a service, except the instances of this process. */
 
 import type { Observable } from 'rxjs';
 
@@ -16,7 +16,7 @@ import type { Lifetime } from './lifetime.ts';
 export interface FollowedService<Meta> {
   readonly lifetime: Lifetime;
   watch(options: WatchOptions): Observable<ChangeSet<Meta>>;
-  /** Whether this process offers the instance. Returns `false` for an instance of another process on this node. */
+  /** Whether this process offers the instance. Another process does not count, even if it shares this node. */
   isOwn(instance: ServiceInstance<Meta>): boolean;
 }
 
@@ -50,8 +50,8 @@ export function followService<Meta>(
 }
 
 /**
- * Whether the instance's member has failed. A stale instance does not count as failed. The registry lists stale
- * instances on purpose, for example while it is frozen after a mass failure.
+ * Whether the instance's member has failed. Returns `false` for a stale instance, because the registry lists such an
+ * instance on purpose. For example, the registry can keep listing instances after a mass failure.
  */
 function hasFailed({ nodeStatus, isStale }: ServiceInstance<unknown>): boolean {
   return nodeStatus === 'failed' && !isStale;

@@ -63,8 +63,8 @@ export class GracefulClose {
   }
 
   /**
-   * Calls the server's original `close`, but prevents it from closing idle connections. A connection may look idle
-   * while a request is already on its way, and that request would be lost.
+   * Calls the server's original `close`, but keeps idle connections open. A connection might look idle while a request
+   * is already on its way. Closing that connection would lose the request.
    */
   #stopAccepting(onClosed: () => void): void {
     const server: Server & { closeIdleConnections?: () => void } = this.#server;

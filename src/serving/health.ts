@@ -28,8 +28,8 @@ export interface HealthAnswer {
 }
 
 /**
- * Returns 503 if the server is unhealthy, draining or in maintenance, and 200 otherwise. The built-in check is an
- * exception: its answer depends only on the server's health, and is 429 for a warning. Never rejects.
+ * Returns 503 if the server is unhealthy, draining or in maintenance, and 200 otherwise. Never rejects.
+ * If the request comes from the built-in health check, only the server's health matters, and a warning gives 429.
  */
 export async function healthAnswer(question: HealthQuestion): Promise<HealthAnswer> {
   const { health, mode, isOwnCheck } = question;

@@ -33,13 +33,13 @@ export interface LifetimeParts {
 /** The key under which a registry stores its `Lifetime` objects: one for each backend that it uses. */
 export const lifetimes: unique symbol = Symbol.for('folkmoot.lifetimes');
 
-/** Returns a registry's `Lifetime` objects. Returns an empty array for any other value, such as a mock registry. */
+/** Returns a registry's `Lifetime` objects. Only a real registry has them: for a mock, the array is empty. */
 export function lifetimesOf(registry: unknown): readonly Lifetime[] {
   const isOurs = typeof registry === 'object' && registry !== null && lifetimes in registry;
   return isOurs ? (registry[lifetimes] as readonly Lifetime[]) : [];
 }
 
-/** Returns a registry's `Lifetime`. If there are two backends, picks the backend that the registry reads from. */
+/** Returns a registry's `Lifetime`. With two backends, returns the `Lifetime` of the backend used for reading. */
 export function lifetimeOf(registry: unknown): Lifetime {
   const [lifetime] = lifetimesOf(registry);
   if (lifetime !== undefined) return lifetime;
@@ -68,7 +68,7 @@ export class Lifetime {
     return this.#isStopping || this.#isClosed || (state !== 'alive' && state !== 'restarting');
   }
 
-  /** `ready` if all servers are ready. Otherwise, the status of the first server that is not ready. */
+  /** The combined status of the servers. The status is `ready` only if all servers are ready and no stop has begun. */
   get status(): ServingStatus {
     if (this.isOver) return 'stopping';
     return [...this.#servers].find(({ status }) => status !== 'ready')?.status ?? 'ready';

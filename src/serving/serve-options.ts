@@ -23,8 +23,8 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
   /** The options of the built-in check of the event loop, or `false` to turn it off. */
   readonly eventLoopCheck?: CheckOptions | false;
   /**
-   * How long the server keeps accepting requests after announcing that it is draining, in milliseconds. By default, it
-   * waits until no request has arrived for 250 ms, but for at most 1,000 ms.
+   * How long the server keeps accepting requests after announcing that it is draining, in milliseconds. By default,
+   * this period ends after 250 ms without a request, or after 1,000 ms in total.
    */
   readonly drainGraceMs?: number;
   /**

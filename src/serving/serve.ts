@@ -91,7 +91,7 @@ async function ownCheckOf(server: Server, options: ServeOptions): Promise<OwnChe
   const protocol = protocolOf(server);
   const isTls = server instanceof TlsServer;
   const wantsCertificate = isTls && 'requestCert' in server && server.requestCert === true;
-  // Workers of `node:cluster` share their ports, so an HTTP health check could reach the wrong worker.
+  // Avoid the HTTP check in a `node:cluster` worker. Workers share ports, so another worker could get the request.
   const { isWorker } = (await import('node:cluster')).default;
   if (path === false || protocol === 'other' || wantsCertificate || isWorker) {
     return { run: () => health?.() };

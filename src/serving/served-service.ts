@@ -1,4 +1,4 @@
-/** The lifecycle of a server's service: register once the server listens, and later drain, close and deregister. */
+/** Manages the lifecycle of a server's service, from its registration to the shutdown of the server. */
 
 import { Deferred } from '../model/deferred.ts';
 import { errorCode } from '../model/error-message.ts';

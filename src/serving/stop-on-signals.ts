@@ -29,8 +29,8 @@ export interface StopOnSignalsOptions extends StopOptions {
 const unfinished = Symbol.for('folkmoot.stopOnSignals');
 
 /**
- * Calls `target.stop()` at the first SIGTERM or SIGINT, and then exits the process. A second signal exits at once.
- * Returns a function that removes the signal handlers.
+ * Calls `target.stop()` at the first SIGTERM or SIGINT, and then exits the process. At a second signal, the process
+ * exits at once. Returns a function that removes the signal handlers.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid target or option.
  */
@@ -59,8 +59,8 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
     if (exit && calls.size === 0) process.exit();
   };
   const forget = processSignals().listen((signal) => {
-    // On a second signal, exit with the code that a shell would report for that signal. Raising the signal again would
-    // not end a process that runs as PID 1.
+    // On a second signal, exit with the code that a shell would report for that signal. The usual way is to raise the
+    // signal again, but that does not end a process that runs as PID 1.
     if (isStopping) process.exit(128 + constants.signals[signal]);
     isStopping = true;
     void stop(); // Never rejects.

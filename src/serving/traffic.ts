@@ -72,7 +72,7 @@ export class Traffic {
     return this.#sockets.size === 0;
   }
 
-  /** Called when a service starts to drain. Once all services are draining, turns off HTTP keep-alive. */
+  /** Called when a service starts to drain. Turns off HTTP keep-alive if all services are draining. */
   draining(): void {
     if (![...this.services].every(({ isDraining }) => isDraining)) return;
     this.#drainAt ??= performance.now();
@@ -81,7 +81,7 @@ export class Traffic {
     }
   }
 
-  /** Waits until no request has arrived for `quietMs`. Gives up after `maxMs`, or when `deadline` is aborted. */
+  /** Waits for a period of `quietMs` without requests. Stops waiting after `maxMs`, or when `deadline` is aborted. */
   async quiet(maxMs: number, deadline: AbortSignal): Promise<void> {
     const endsAt = performance.now() + maxMs;
     await until(() => isLongAgo(this.#requestAt) || performance.now() >= endsAt, deadline);

@@ -11,7 +11,7 @@ export interface DiskFile {
   append(bytes: Uint8Array): Promise<void>;
   /** Truncates the file to its first `bytes` bytes. */
   truncate(bytes: number): Promise<void>;
-  /** Resolves when everything is on the disk and survives a power failure. */
+  /** Resolves when all data is on the disk. The data then survives a power failure. */
   sync(): Promise<void>;
   identity(): Promise<FileIdentity>;
   close(): Promise<void>;

@@ -71,7 +71,7 @@ export class LogFile {
     }
   }
 
-  /** Tells this object how the file ends: with a complete or an incomplete line. Call it after reading the file. */
+  /** Records whether the file's last line is complete. Call this method after reading the file. */
   found(end: FileEnd): void {
     this.#bytes = end.wholeBytes;
     this.#isTorn = end.tornBytes > 0;
@@ -116,7 +116,7 @@ export class LogFile {
     await quietly(this.#disk.syncFolderOf(this.#path));
   }
 
-  /** Renames the file at `path` to this file's path, and closes the replaced file. */
+  /** Replaces this file with the file at `path`, by a rename. Closes the old file. */
   async #renameOver(path: string): Promise<void> {
     try {
       await this.#disk.rename(path, this.#path);

@@ -28,8 +28,8 @@ export const compactBytesMinDefault = 128 * 1024;
 const bytesPerNode = 128;
 
 /**
- * The delay before a retry after a disk error, as in Serf. The same value is the interval between checks that the file
- * still exists.
+ * The delay before a retry after a disk error, as in Serf. At the same interval, Folkmoot checks whether the file still
+ * exists.
  */
 export const recoveryIntervalMs = 30_000;
 
@@ -90,7 +90,7 @@ function isForeign(replay: SnapshotReplay): boolean {
   return replay.isForeign || wholeBytes + tornBytes > snapshotBytesMax;
 }
 
-/** An open snapshot file. Call {@link expire} after each step of the engine, and no later than {@link deadline}. */
+/** An open snapshot file. Call {@link expire} after each engine step, and also when {@link deadline} is reached. */
 export class SnapshotFile {
   /** The state of the file when it was opened. */
   readonly state: SnapshotState;
@@ -165,7 +165,7 @@ export class SnapshotFile {
     this.#writer.resume(members);
   }
 
-  /** Records that this node is leaving. The line is written at once, and synced before {@link close} resolves. */
+  /** Writes a `leave` line at once. The line is synced to disk before {@link close} resolves. */
   leave(): void {
     this.#writer.leave();
     this.#wantsSync = true;
@@ -218,7 +218,7 @@ export class SnapshotFile {
     return now >= this.#checkAt ? () => this.#check() : undefined;
   }
 
-  /** Runs `first`, and then further file operations one after another, until no operation is due. */
+  /** Runs `first`. Then runs further file operations one at a time, for as long as an operation is due. */
   async #run(first: () => Promise<unknown>): Promise<void> {
     for (let due: typeof first | undefined = first; due !== undefined;) {
       await due();
@@ -346,7 +346,7 @@ export class SnapshotFile {
   }
 }
 
-/** How many bytes to read before giving up on a file that is clearly not a snapshot. */
+/** The number of bytes after which reading stops if the file is clearly not a snapshot. */
 const sniffedBytes = 1024 * 1024;
 
 /** Reads the file. If a read error occurs, the part that was already read is still used, as in Serf. */

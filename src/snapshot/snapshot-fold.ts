@@ -5,7 +5,7 @@ import { portMax } from '../model/default-ports.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import type { SnapshotRecord } from './snapshot-line.ts';
 
-/** The latest Lamport times that this node has seen, or 0 if none. Serf's clocks equal these times plus 1. */
+/** The latest Lamport times that this node has seen, initially 0. Serf's clocks are 1 higher than these times. */
 export interface SnapshotClocks {
   readonly memberTime: LamportTime;
   readonly eventTime: LamportTime;
@@ -89,7 +89,7 @@ export class SnapshotFold implements SnapshotClocks {
     }
   }
 
-  /** Whether `record` is safe to apply if a crash may have cut its line. Used when the last line has no line break. */
+  /** Whether `record` is safe to apply even though a crash might have truncated its line. */
   isSafeIfCut(record: SnapshotRecord): boolean {
     switch (record.kind) {
       case 'alive':

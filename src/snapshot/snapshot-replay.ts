@@ -105,7 +105,7 @@ export class SnapshotReplay {
     else this.#skip();
   }
 
-  /** Finishes the replay. If the last line has no line break, that line is used only if `isSafeIfCut` accepts it. */
+  /** Finishes the replay. A last line without a line break might be truncated, so that line gets an extra check. */
   end(): void {
     if (this.#rest.length === 0) return;
     const parsed = this.#parse(this.#options.text.decode(this.#rest));
@@ -141,9 +141,9 @@ export class SnapshotReplay {
   }
 
   /**
-   * Parses a line, and tolerates whitespace that text editors add, such as CR LF. A line is normally parsed untrimmed,
-   * because a member name may end with a space. An invalid line is trimmed and parsed again. If trimming its end makes
-   * the line valid, an editor has changed the file, and all later lines are trimmed too.
+   * Parses a line, and tolerates whitespace that text editors add, such as CR LF. A valid line is normally not trimmed,
+   * because a member name can end with a space. An invalid line is trimmed and parsed again. If trailing whitespace
+   * made the line invalid, an editor has changed the file. All later lines are then trimmed too.
    */
   #parse(line: string): ParsedLine {
     const exact = parseLine(line);
@@ -169,7 +169,7 @@ export class SnapshotReplay {
 /** Maximum number of invalid lines per valid line. A file that exceeds this ratio is not treated as a snapshot. */
 const faultsPerRecordMax = 100;
 
-/** Maximum size of a file that has no valid line but may be a damaged snapshot. A larger file is refused. */
+/** Maximum size of a damaged snapshot that has no valid line. A larger file is not treated as a snapshot. */
 const tornFileBytesMax = 1024 * 1024;
 
 const headBytes = 256;

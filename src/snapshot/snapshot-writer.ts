@@ -31,14 +31,14 @@ export interface Compaction {
 }
 
 export class SnapshotWriter {
-  /** The state of the file once all pending lines are written. */
+  /** The state that the file will have after all pending lines are written. */
   readonly #file: SnapshotFold;
   readonly #options: FoldOptions;
   /** The address of each known node. Needed because a `member-joined` change does not include the address. */
   readonly #addresses = new Map<string, Address>();
   #pending = '';
   #isIncomplete = false;
-  /** The last recorded Lamport times. When this node leaves, the times in `#file` are reset, but these are kept. */
+  /** The last recorded Lamport times. A graceful leave resets the times in `#file`, but does not reset this field. */
   #seen: SnapshotClocks;
   #hasLeft = false;
   #refused = 0;
@@ -92,7 +92,8 @@ export class SnapshotWriter {
         this.#failed(fact.name);
         return;
       case 'member-reaped':
-        // Record the removal, unlike Serf. Otherwise a member removed while `leaving` would stay in the file for ever.
+        // Unlike Serf, Folkmoot records that a member was reaped. Without this record, a member that is reaped in the
+        // state `leaving` would stay in the file for ever.
         if (this.#file.nodes.has(fact.name) || this.#file.failed.has(fact.name)) {
           this.#record({ kind: 'not-alive', name: fact.name });
         }
@@ -122,7 +123,7 @@ export class SnapshotWriter {
     };
   }
 
-  /** Records the changes that the file missed while the engine was restarting. */
+  /** Records each difference between `members` and the file. Called after an engine restart. */
   resume(members: Iterable<Member>): void {
     for (const { name, memberState, ip, port } of members) {
       this.#addresses.set(name, { ip, port });
@@ -158,7 +159,7 @@ export class SnapshotWriter {
     this.#append(later);
   }
 
-  /** Starts a compaction. The new file holds the current state in the fewest lines. It includes pending changes. */
+  /** Starts a compaction. The new file holds the current state, including pending changes, in the fewest lines. */
   compact(): Compaction {
     const covered = this.take();
     const wasIncomplete = this.#isIncomplete;

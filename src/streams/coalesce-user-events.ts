@@ -1,4 +1,4 @@
-/** Coalesces user events as Serf does: for each event name, only the newest events are kept. */
+/** Coalesces user events as Serf does. For each event name, keeps only the events with the highest Lamport time. */
 
 import type { LamportTime } from '../model/lamport.ts';
 

@@ -22,7 +22,7 @@ export interface CoalesceOptions {
 export interface Coalescer<T> {
   /** The number of buffered events. */
   readonly size: number;
-  /** Returns `true` if it buffered the event, or `false` if the caller must emit the event immediately. */
+  /** Tries to buffer the event. If the result is `false`, the caller must emit the event immediately. */
   hold(event: T): boolean;
   /** Returns the combined events, and empties the buffer. */
   flush(): readonly T[];
@@ -36,8 +36,8 @@ export const heldEventsMax = 4_096;
  * emits one event per kind, and each event lists all affected members. `at` and `cause` come from the latest of the
  * combined events. For an update, `previous` has the tags from before the burst.
  *
- * The operator never reports the same kind of event twice in a row for a member, except for `member-update`. The
- * operator reports each update only once, whereas Serf repeats the update in later bursts.
+ * The operator skips a member's event if the last emitted event for that member had the same kind. This rule does not
+ * apply to `member-update`. The operator reports each update only once, whereas Serf repeats it in later bursts.
  */
 export function coalesceMembers(
   options: CoalesceOptions = {},

@@ -11,7 +11,7 @@ interface EventAbout {
   readonly cause: Cause;
 }
 
-/** A member has joined, or has returned after it failed or left. Its status may already be `leaving`. */
+/** A member has joined, or has returned after it failed or left. The member's status might already be `leaving`. */
 export interface MemberJoinEvent extends EventAbout {
   readonly kind: 'member-join';
 }

@@ -65,17 +65,17 @@ export class MemberView {
    */
   readonly member$: Observable<MemberEvent> = this.#member.asObservable();
 
-  /** Emits when a member is suspected, and when the member refutes the suspicion. Delivery works as for `member$`. */
+  /** Emits when a member is suspected, and when it refutes the suspicion. The delivery rules of `member$` apply. */
   readonly suspicion$: Observable<SuspicionEvent> = this.#suspicion.asObservable();
 
-  /** Emits every change of a member's status, right before `member$` emits. Delivery works as for `member$`. */
+  /** Emits every change of a member's status, right before `member$` emits. The delivery rules of `member$` apply. */
   readonly status$: Observable<StatusChange> = this.#status.asObservable();
 
   /**
    * Emits a frozen array of the members on subscription, and after each batch of changes.
    *
-   * Batching avoids thousands of copies when thousands of members fail. The value is an array, which is far faster to
-   * copy than a map. The array is built only when someone reads it.
+   * Each emission copies the member list. Without batches, thousands of failures would cause thousands of copies. The
+   * list is an array, which is far faster to copy than a map. The array is built only when someone reads it.
    */
   readonly members$: StateObservable<readonly Member[]> = stateObservable(
     () => (this.#snapshot ??= Object.freeze(Array.from(this.#listed.values()))),

@@ -1,4 +1,4 @@
-/** Defines user events as subscribers receive them: with a raw payload, or decoded by the event's codec or schema. */
+/** Defines the user events that subscribers receive. The payload is raw, or decoded by the event's codec or schema. */
 
 import type { LamportTime } from '../model/lamport.ts';
 

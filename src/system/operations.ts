@@ -66,7 +66,7 @@ export function beginOperation(info: () => OperationInfo): ObservedOperation | u
   return operation;
 }
 
-/** Runs a part of an operation in the async contexts of its tracers. Without tracers, it simply calls `part`. */
+/** Runs `part` in the async contexts of the operation's tracers. Without tracers, calls `part` directly. */
 export function runIn<T>(operation: ObservedOperation | undefined, part: () => T): T {
   return operation === undefined ? part() : operation.run(part);
 }

@@ -24,7 +24,7 @@ export function killGroup(child: ChildProcess, signal: NodeJS.Signals): void {
 
 /** Kills a process tree on Windows. Windows has no signals, so the processes end immediately. */
 function killTree(child: ChildProcess): void {
-  // Do nothing if the child has exited, because another process may have its process id by now.
+  // Do nothing if the child has exited. The system might have given the child's process id to another process.
   if (child.exitCode !== null || child.signalCode !== null) return;
   const args = ['/pid', String(child.pid), '/t', '/f'];
   const taskkill = spawn('taskkill', args, { stdio: 'ignore', windowsHide: true });

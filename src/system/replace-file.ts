@@ -51,7 +51,7 @@ function writeWhole(path: string, content: string): void {
   }
 }
 
-/** Copies the owner and permissions. Only root may change the owner, so an error in that step is ignored. */
+/** Copies the permissions, and tries to copy the owner. Only root is allowed to change the owner. */
 function inherit(path: string, { mode, uid, gid }: Stats): void {
   quietly(() => chownSync(path, uid, gid));
   chmodSync(path, mode & 0o777);

@@ -9,8 +9,8 @@ export interface Signals {
 }
 
 /**
- * The period after a signal in which the same signal is ignored. Under npm, one Ctrl-C arrives twice: the terminal
- * sends the signal, and npm also forwards it.
+ * How long a repeat of the same signal is ignored. Under npm, one Ctrl-C arrives twice: the terminal sends the signal,
+ * and npm also forwards it.
  */
 const echoMs = 400;
 

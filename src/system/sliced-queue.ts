@@ -1,9 +1,9 @@
 /** Runs jobs in order on the main thread. Long jobs are split into slices, so that the event loop stays responsive. */
 
-/** A job for the queue, written as a generator. The job may be paused at each `yield`. */
+/** A job for the queue, written as a generator. The queue can pause the job at each `yield`. */
 export type SlicedJob = Generator<void, void, void>;
 
-/** Maximum time that jobs may run in one event loop tick. It is measured from the first `yield` in that tick. */
+/** Maximum time that jobs may run in one event loop tick. The time starts at the first `yield` in that tick. */
 const sliceMs = 5;
 
 export class SlicedQueue {
@@ -35,7 +35,7 @@ export class SlicedQueue {
     }
   }
 
-  /** Starts a time slice if none is active, and schedules the next slice. Returns the time when the slice ends. */
+  /** Returns the end time of the current slice. If no slice is active, starts a slice and schedules the next run. */
   #beginSlice(): number {
     if (this.#sliceEndsAt !== undefined) return this.#sliceEndsAt;
     setImmediate(() => {

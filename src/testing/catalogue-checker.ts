@@ -21,12 +21,12 @@ import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 /** Maximum number of members in a small catalogue. A small catalogue is fully checked after every engine step. */
 const ownersSwept = 16;
 /**
- * Number of engine steps between two checks of a whole catalogue, if it has more than `ownersSwept` members. In
- * between, only the members whose services have changed are checked.
+ * Number of engine steps between two full checks of a catalogue that has more than `ownersSwept` members. In between,
+ * only the members whose services have changed are checked.
  */
 const stepsPerSweep = 64;
 
-/** The tag that marks a member with a registry. Its value ends with `:<epoch>`. The epoch is a run id in base 36. */
+/** The tag that shows that a member has a registry. The value ends with `:` and the epoch (run id) in base 36. */
 const capabilityTag = 'rg';
 
 /** Changes to a node's own services. Each entry adds or replaces a service, or deletes it if `body` is `null`. */

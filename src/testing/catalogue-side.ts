@@ -179,7 +179,7 @@ export class CatalogueSide {
     this.#unreadMarks.clear();
   }
 
-  /** Copies the changes of one member's services from the engine to the main thread. Fails if a version is skipped. */
+  /** Applies the engine's changes for one member to the main thread's copy. Fails the test if a version is skipped. */
   #take(catalogue: CatalogueView, owner: string): void {
     const before = this.#known.get(owner);
     const delta = catalogue.since(owner, before?.head);

@@ -23,12 +23,12 @@ export class CommandTable {
   readonly #open = new Map<number, OpenCommand>();
   #last = 0;
 
-  /** After this call, all generated ids are greater than `first`. Callers can then choose lower ids themselves. */
+  /** Reserves the ids up to `first` for callers. After this call, all generated ids are greater than `first`. */
   keepBelow(first: number): void {
     this.#last = Math.max(this.#last, first);
   }
 
-  /** Registers a command, with a new id unless `id` is given. `done` is called when the command is answered. */
+  /** Registers a command. `id` defaults to a new id. `done` is called when the command is answered. */
   add(command: Command, done: (() => void) | undefined, id = ++this.#last): PendingCommand {
     const pending: OpenCommand = { id, command, result: undefined, done };
     this.#open.set(id, pending);

@@ -73,7 +73,7 @@ export function faults(
     .filter((fault) => fault !== undefined);
 }
 
-/** Generates a cluster together with its faults. Pass the result to `startCluster`, and then to `cluster.play`. */
+/** Generates a schedule: a cluster and its faults. Pass the schedule to both `startCluster` and `cluster.play`. */
 export function schedules(constraints: ScheduleConstraints = {}): Arbitrary<Schedule> {
   const { faultsMax = 8, waitSecondsMax = 60, runningMin = 1 } = constraints;
   const happening = fc.tuple(wishes(constraints), fc.nat(waitSecondsMax));

@@ -22,7 +22,7 @@ export class KernelBuffer<Node> {
   // The results of finished TCP requests. The engine limits how many there can be.
   #outcomes: EndedExchange[] = [];
   #timeouts: number[] = [];
-  // The idle connections to peers (tethers) that have closed. The engine limits how many there can be.
+  // The tethers (idle connections to peers) that have closed. The engine limits the number of tethers.
   #tetherEnds: TetherEnd[] = [];
 
   constructor(receiveBufferBytes: number) {

@@ -54,6 +54,6 @@ export interface NodeView {
   onOutput(listener: UserOutputListener): () => void;
   /** @deprecated The earlier name of {@link NodeView.onOutput}. */
   onTold(listener: UserOutputListener): () => void;
-  /** Sets the function that supplies the health check results of this node's services. By default there are none. */
+  /** Sets the function that supplies the health check results of this node's services. Default: no function. */
   answerOutputs(listener: OutputsListener | undefined): void;
 }

@@ -29,7 +29,7 @@ export interface SimulatedStream<Node = unknown> {
   readonly from: Address;
   readonly request: Uint8Array;
   readonly expectsReply: boolean;
-  /** The connecting node's id for a requested tether (an idle TCP connection). `undefined` for a normal stream. */
+  /** The id of the tether (an idle TCP connection) that `dialler` requests. `undefined` for a normal stream. */
   readonly tether: number | undefined;
 }
 

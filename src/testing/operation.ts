@@ -27,7 +27,7 @@ export type Expectation =
     }
   /** Every live node with a registry knows exactly the services that the others offer. */
   | { readonly kind: 'catalogues' }
-  /** The nodes know exactly these services (`ids`) of the member `owner`, and no others. */
+  /** `ids` is the complete list of services that each node knows for the member `owner`. */
   | {
       readonly kind: 'services';
       readonly owner: string;

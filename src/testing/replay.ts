@@ -42,17 +42,17 @@ export interface ReplayResult {
   /**
    * How the result was produced.
    * - `engine`: a new engine processed all inputs.
-   * - `facts`: the membership changes were copied from the recording. Folkmoot copies them if the recording lacks
-   *   its start, or if the new engine behaves differently from the recorded engine.
+   * - `facts`: the membership changes were copied from the recording. Folkmoot copies them if the first inputs are
+   *   missing from the recording, or if the new engine behaves differently from the recorded engine.
    */
   readonly by: 'engine' | 'facts';
   /** All facts (recorded changes), in order. */
   readonly facts: readonly Fact[];
-  /** All nodes known at the end of the replay, by name. Includes nodes that are not members. */
+  /** All nodes known at the end of the replay, by name. Includes nodes that only the SWIM layer knows. */
   readonly members: ReadonlyMap<string, Member>;
   /** The number of inputs in the recording. */
   readonly inputs: number;
-  /** The position of the first input whose effects differ from the recording, counted from 1. */
+  /** The position of the first input whose effects differ from the recording. Positions start at 1. */
   readonly mismatchAt: number | undefined;
   /** What differed from the recording at the input `mismatchAt`. */
   readonly mismatch: 'facts' | 'outputs' | 'error' | undefined;

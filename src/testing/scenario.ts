@@ -17,7 +17,7 @@ export interface ScenarioReport {
   readonly time: number;
   /** The number of packets, streams and timers handled. */
   readonly steps: number;
-  /** How long each `expect` operation waited for its condition, in virtual ms. The order is that of the scenario. */
+  /** How long each `expect` operation waited for its condition, in virtual ms. Entries follow the scenario's order. */
   readonly waitsMs: readonly number[];
   readonly simulation: Simulation;
 }

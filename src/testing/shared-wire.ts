@@ -18,7 +18,7 @@ import type { OpenedPacket } from '../wire/packet.ts';
 /** Maximum number of cached messages. When the cache is full, it is cleared. */
 export const sharedMessagesMax = 262_144;
 
-/** The size of a dummy buffer. A compound message is not encoded: the codec returns a slice of this buffer instead. */
+/** The size of the dummy buffer. The codec returns a slice of this buffer in place of an encoded compound message. */
 const blankBytes = 65_536;
 
 const checksumBytes = 5;
@@ -28,7 +28,7 @@ export function plainPacketBytes(message: Uint8Array, checksum: boolean): number
   return message.length + (checksum ? checksumBytes : 0);
 }
 
-/** A compound message has a type byte and a count byte, and then a two-byte length for each part. */
+/** The header size of a compound message: a type byte and a count byte. A two-byte length for each part follows. */
 const compoundHeaderBytes = 2;
 const compoundLengthBytes = 2;
 

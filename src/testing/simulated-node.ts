@@ -36,7 +36,7 @@ import type { SimulatedEngine, World } from './world.ts';
 
 type TetherClosed = Extract<Input, { kind: 'tether-closed' }>;
 
-/** Maximum number of times that a node's timer may fire at one virtual time. Exceeding it counts as a livelock. */
+/** Maximum number of times that a node's timer may fire at one virtual time. A higher count indicates a livelock. */
 const stepsAtOneInstantMax = 1_000;
 /** The first id for commands from the simulator. Lower ids are reserved for commands from the simulated process. */
 const ownCommandsFrom = 2 ** 40;

@@ -37,7 +37,7 @@ export interface SimulationOptions {
   readonly checks?: CheckMode;
   /**
    * Whether every packet is really encoded and decoded. If false, messages are passed directly where possible, which is
-   * faster and gives the same result. Default: true with `checks: 'all'` or `createEngine`, otherwise false.
+   * faster and gives the same result. Default: true if `checks` is `all` or `createEngine` is set, otherwise false.
    */
   readonly bytes?: boolean;
   /** How much of the trace is kept. Default `hash`, which keeps the hash and only the last lines. */

@@ -7,8 +7,9 @@
  * Each node has its own random generators, seeded from the simulation's seed and the node's id. So a small change to a
  * scenario leaves most of the run unchanged. This makes it possible to reduce a failing scenario to a minimal one.
  *
- * The simulator uses no worker threads, because the order of events would depend on the host. It models pauses, so it
- * needs no model of CPU time. It does not mock Node.js APIs, because mocks give no control over the order of events.
+ * The simulator uses no worker threads, because the order of events would depend on the host. It does not mock Node.js
+ * APIs, because mocks give no control over the order of events. It does not model CPU time: to simulate a busy process,
+ * a test pauses the node.
  *
  * With 1,000 nodes, the engines and the codec take 60 to 70% of the time, and the simulator takes under 7%. Each node
  * stores all other members. For clusters of 10,000 nodes, `evolve` may need a more compact way to store them.
@@ -244,7 +245,7 @@ export class Simulation {
     );
   }
 
-  /** Sends any engine command to the node `id`. The result has a command id, which later commands can refer to. */
+  /** Sends a raw engine command to the node `id`. The result has a command id, which later commands can refer to. */
   command(id: string, command: Command): PendingCommand {
     return this.#running(id).command(command);
   }

@@ -3,9 +3,9 @@
 export interface MdnsLimits {
   /** How long a search waits for answers. Answers that arrive later are used by the next search. */
   readonly mdnsWaitMs: number;
-  /** Maximum number of mDNS instances, and maximum number of hosts, per search. The rest wait for a later search. */
+  /** Maximum number of mDNS instances, and maximum number of hosts, per search. A search ignores further names. */
   readonly mdnsNamesMax: number;
-  /** Maximum number of mDNS answers that this node sends per second. Further questions are ignored. */
+  /** Maximum number of mDNS answers that this node sends per second. Questions beyond this rate get no answer. */
   readonly mdnsAnswersMax: number;
 }
 

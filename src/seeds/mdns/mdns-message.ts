@@ -92,7 +92,7 @@ function instanceRecords(service: MdnsService): readonly Answer[] {
   ];
 }
 
-/** Builds this node's mDNS instance name. As in Serf, dots split the node name into labels. Long labels are cut. */
+/** Builds this node's mDNS instance name. As in Serf, each dot starts a new label. Long labels are truncated. */
 function instanceName({ cluster, nodeName }: MdnsService): string {
   const labels = nodeName.split('.').filter((label) => label !== '');
   return [...labels.map(cutLabel), serviceName(cluster)].join('.');

@@ -7,7 +7,7 @@ import { decodeDns } from '../../system/decode-dns.ts';
 /** Maximum size of an mDNS message, according to RFC 6762. */
 export const mdnsMessageBytesMax = 9_000;
 
-/** Maximum number of questions and records in a message. Folkmoot's own responses have four records. */
+/** Maximum total number of questions and records in a message. Folkmoot's own responses have four records. */
 export const mdnsRecordsMax = 512;
 
 /** Decodes an mDNS message. Returns `undefined` if the message is malformed or too large. */

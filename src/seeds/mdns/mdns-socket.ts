@@ -27,7 +27,7 @@ export class MdnsSocket {
   readonly #options: MdnsSocketOptions;
   /** Receives the messages that are sent to the multicast group on the mDNS port. */
   readonly #listener: Socket;
-  /** Sends questions from its own port, and receives the replies. Serf's agents reply to the sender's port. */
+  /** Sends questions from a separate port. Also receives replies, because Serf's agents reply to the sender's port. */
   readonly #asker: Socket;
 
   constructor(options: MdnsSocketOptions) {

@@ -2,7 +2,7 @@
 
 import type { Fault, FaultState } from './fault.ts';
 
-/** The kinds of faults: a network partition, packet loss and delay, a crash, and a paused process. */
+/** The kinds of faults. `cut` is a network partition. `disturb` is packet loss and delay. */
 export type FaultKind = 'cut' | 'disturb' | 'crash' | 'pause';
 
 /**
@@ -142,7 +142,7 @@ const bits = 30;
 
 /**
  * Splits the servers into two groups by the bit mask `who`, and returns the smaller group. If that group is empty,
- * returns the first server instead.
+ * returns a group that contains only the first server.
  */
 function side(nodes: readonly string[], who: number): readonly string[] {
   const isChosen = (_: string, index: number): boolean => ((who >> (index % bits)) & 1) === 1;

@@ -5,7 +5,7 @@ import { optionError } from '../../node/option-values.ts';
 /** Maximum number of servers. Without this limit, a mistyped number could use up all memory. */
 const serversMax = 1_000;
 
-/** Returns the given names, or generates `n1`, `n2`, … for a number. Throws `ERR_OPTION` for invalid input. */
+/** Returns the given names, or `n1`, `n2`, … if `nodes` is a number. Throws `ERR_OPTION` for invalid input. */
 export function namesOf(nodes: number | readonly string[]): readonly string[] {
   const count = typeof nodes === 'number' ? nodes : nodes.length;
   if (Number.isInteger(count) && count > 0 && count <= serversMax) {

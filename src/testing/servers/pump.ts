@@ -13,7 +13,7 @@ interface Waiter {
 
 export class Pump {
   readonly #cluster: Cluster;
-  /** A check that runs after a server's code has run. If the check throws, all pending waits reject with its error. */
+  /** Called whenever a server has executed some code. An error from this function rejects all pending waits. */
   readonly #check: () => void;
   readonly #waiters = new Set<Waiter>();
   #hasRun = false;
@@ -33,7 +33,7 @@ export class Pump {
     void microtasksDone().then(releaseGlobals); // Never rejects.
   }
 
-  /** Resolves at the virtual time `end`, or earlier if `isDone` returns `true` after a server's code has run. */
+  /** Resolves at the virtual time `end`. Resolves earlier if `isDone` returns `true`. */
   wait(end: number, isDone: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#waiters.add({ end, isDone, resolve, reject });

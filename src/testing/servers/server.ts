@@ -19,7 +19,7 @@ const joinAgainMs = 5_000;
 
 /** Start-up information for a server. The server's code gets it as the second argument, after the node. */
 export interface ServerStart {
-  /** The names of the other servers, which `node.join` accepts as addresses. */
+  /** The names of the other servers. `node.join` accepts these names as addresses. */
   readonly others: readonly string[];
   /** The number of times that this server was started before. */
   readonly restarts: number;
@@ -41,8 +41,8 @@ export interface ServerParts<App> {
   readonly world: Pick<ProcessWorld, 'lookUp' | 'running'>;
   readonly others: () => readonly string[];
   /**
-   * A function that picks another server to join. `tried` is the number of earlier attempts. Without this function,
-   * this server does not join the cluster automatically.
+   * Returns the name of a seed, which is another server to join. `tried` is the number of earlier attempts. If `seed`
+   * is `undefined`, this server does not join the cluster automatically.
    */
   readonly seed: ((tried: number) => string | undefined) | undefined;
   readonly crashed: (error: unknown) => void;

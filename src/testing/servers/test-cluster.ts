@@ -33,7 +33,7 @@ export interface TestClusterOptions {
   readonly nodes: number | readonly string[];
   /** Determines all randomness: the same seed and code give the same run. Default 1. */
   readonly seed?: number;
-  /** Options for `createNode`, or a function that returns them for a server's name. Default: none. */
+  /** Options for `createNode`, or a function that takes a server's name and returns the options. Default: none. */
   readonly node?: ServerNodeOptions | ((name: string) => ServerNodeOptions);
   /** Whether each server joins the others by itself when it starts. Default true. */
   readonly join?: boolean;
@@ -61,8 +61,7 @@ export interface SettleOptions {
 }
 
 /**
- * Starts the servers. Each server has its own node and runs `code`. Then this function lets time pass until the servers
- * know each other.
+ * Starts the servers, and lets time pass until they know each other. Each server has its own node and runs `code`.
  *
  * @throws FolkmootError `ERR_OPTION`; SimulationError if `code` throws, or does not return in time.
  */
@@ -137,8 +136,8 @@ export class TestCluster<App> {
   }
 
   /**
-   * The result of each running server's code, by server name. You may read these values at any time. To make a server
-   * do something, use {@link call}.
+   * The value that each running server's code has returned, by server name. You can read these values at any time. To
+   * make a server do something, use {@link call}.
    */
   get apps(): ReadonlyMap<string, App> {
     const ready = [...this.#servers.values()].filter(({ isReady }) => isReady);
@@ -195,8 +194,8 @@ export class TestCluster<App> {
   }
 
   /**
-   * Lets time pass until a promise is settled or a condition is true. The condition is checked each time that a
-   * server's code has run.
+   * Lets time pass until a promise is settled or a condition is true. The condition is checked whenever a server has
+   * executed some code.
    *
    * @throws the promise's error if it rejects; SimulationError if the wait takes too long.
    */
@@ -217,7 +216,7 @@ export class TestCluster<App> {
     return typeof what === 'function' ? undefined : what;
   }
 
-  /** Calls `check` each time that a server's code has run. If `check` throws, the run ends with that error. */
+  /** Calls `check` whenever a server has executed some code. If `check` throws, the run ends with that error. */
   always(check: () => void): void {
     this.#checks.add(check);
   }

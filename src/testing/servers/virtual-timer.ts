@@ -26,7 +26,7 @@ export class VirtualTimer implements Disposable {
   readonly #id = ++lastId;
   #isOpen = true;
   #isReferenced = true;
-  /** Increases whenever this timer is started or refreshed. `ring` ignores a call that passes an outdated value. */
+  /** The number of times that this timer was started or refreshed. `ring` uses the number to ignore outdated calls. */
   arming = 0;
 
   constructor(call: () => void, setup: TimerSetup) {

@@ -17,7 +17,7 @@ type Timers = Pick<
   | 'clearImmediate'
 >;
 
-/** Builds the simulated timer functions. `before` has the original functions. `promises` is `node:timers/promises`. */
+/** Builds the simulated timer functions from the originals in `before`. `promises` is `node:timers/promises`. */
 export function virtualTimers(
   before: Timers,
   promises: typeof TimersPromises,
