@@ -1,4 +1,4 @@
-/** Computes the size of catalogue messages and their parts without encoding them. Callers use it to fill packets. */
+/** Computes the size of catalogue messages and their parts without encoding them. The sizes help to fill packets. */
 
 import type { CatalogueEntry, OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
 import { entryLists } from './catalogue-wide.ts';

@@ -12,7 +12,7 @@ import { textBytes } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
 const usPerMs = 1000;
-/** The bytes reserved for the name, numbers and msgpack headers of one health check, without its output text. */
+/** The bytes reserved per health check for its name, numbers and msgpack headers. The output text is not included. */
 const headerBytesPerOutput = 256;
 
 const kind: Shape<string> = {
@@ -99,8 +99,8 @@ function cutText(text: string, bytesMax: number): string {
 }
 
 /**
- * Rounds a time or duration to a non-negative integer. This is needed because clocks may return fractions, and a clock
- * that was set back may give a negative duration.
+ * Rounds a time or duration to a non-negative integer. Rounding is needed because clocks can return fractions. A
+ * duration can also be negative if the clock was set back.
  */
 function wholeCount(value: number): number {
   const whole = Math.round(value);

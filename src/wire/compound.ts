@@ -4,7 +4,7 @@ import { limits } from './limits.ts';
 import { messageTypes } from './message-types.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
-/** The size of a compound message's header: a type byte and a count byte. The lengths and the parts follow it. */
+/** The size of a compound message's header: a type byte and a count byte. The parts' lengths are not included. */
 const headerBytes = 2;
 const lengthBytes = 2;
 
@@ -40,7 +40,7 @@ export function encodeCompound(parts: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * Reads the compound message in `bytes[start, end)`, which includes the type byte. Calls `part` for each complete part.
+ * Reads the compound message in `bytes[start, end)`, starting with its type byte. Calls `part` for each complete part.
  * Returns how many parts were cut off by the end of the packet. Throws a `WireError` if the header is incomplete.
  */
 export function readCompound(

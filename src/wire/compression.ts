@@ -27,13 +27,13 @@ const scratch = new MsgpackWriter();
 export function compress(message: Uint8Array): Uint8Array {
   // An empty `compress` message crashes Serf agents.
   assertSendable(message.length > 0, 'an empty message to compress');
-  // LZW needs at most 12 bits per input byte, so the result always fits into this size.
+  // LZW needs at most 12 bits per input byte, so the result never reaches the size limit given below.
   const packed = pack(message, 2 * message.length + 16);
   assertSendable(packed !== undefined, 'LZW took more room than it can');
   return packed;
 }
 
-/** Compresses a message for a packet; returns `undefined` if that does not make it shorter. */
+/** Compresses a message for a packet. Returns `undefined` unless the result is shorter than the original. */
 export function compressIfShorter(message: Uint8Array): Uint8Array | undefined {
   const packedBytesMax = message.length - head.length;
   if (packedBytesMax <= 0) return undefined;
@@ -51,8 +51,8 @@ function pack(message: Uint8Array, packedBytesMax: number): Uint8Array | undefin
 }
 
 /**
- * Decompresses the `compress` message in `bytes[start, end)`, which includes the type byte. Throws a `WireError` if the
- * result is empty or larger than `bytesMax`.
+ * Decompresses the `compress` message in `bytes[start, end)`. The range begins with the type byte. Throws a `WireError`
+ * if the result is empty or larger than `bytesMax`.
  */
 export function decompress(
   bytes: Uint8Array,

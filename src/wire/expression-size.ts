@@ -9,8 +9,8 @@ const counted = /\{(\d+)(?:,(\d*))?\}/y;
 const quantified = /[*+?]/;
 
 /**
- * Estimates the number of instructions in a regular expression's compiled program, without compiling it. RE2 expands
- * `a{1000}` to a thousand instructions, and may run all of them for each input character. Nested repetitions multiply.
+ * Estimates the number of instructions in a compiled regular expression, without running the compiler. RE2 expands
+ * `a{1000}` to a thousand instructions, and might run all of them per input character. Nested repetitions multiply.
  */
 export function expressionSize(expression: string): number {
   if (compilingSteps(expression) > compilingStepsMax) return Infinity;
@@ -51,7 +51,7 @@ function append(group: Group, size: number): void {
 }
 
 function repeat(group: Group, least: string | undefined, most: string | undefined): void {
-  // `x{n,m}` expands to `m` copies of `x`. Each copy may need one more instruction that makes it optional.
+  // `x{n,m}` expands to `m` copies of `x`. An optional copy needs one extra instruction. Assume that all are optional.
   const times = Math.max(Number(least), Number(most ?? 0));
   const size = (group.atom + 1) * times;
   group.total += size - group.atom;

@@ -58,7 +58,7 @@ export function encodeFilter(filter: QueryFilter): Uint8Array {
   return writer.finish();
 }
 
-/** Reads an element of a query's `filters`. Throws a `WireError` if it is invalid. */
+/** Reads an element of a query's `filters`. Throws a `WireError` if the element is invalid. */
 export function readFilter(bytes: Uint8Array): QueryFilter {
   if (bytes.length === 0) throw wireErrors.empty;
   const reader = new MsgpackReader(bytes, 1);
@@ -72,7 +72,7 @@ export function readFilter(bytes: Uint8Array): QueryFilter {
   }
 }
 
-/** Matches query filters. Caches the last {@link limits.filterCacheMax} compiled regular expressions. */
+/** Tests nodes against query filters. Caches the last {@link limits.filterCacheMax} compiled regular expressions. */
 export class FilterMatcher {
   readonly #compiled = new Map<string, RE2JS | null>();
 

@@ -8,7 +8,7 @@ import type { MsgpackReader } from './msgpack-reader.ts';
 
 type Read<T> = (reader: MsgpackReader) => T;
 
-/** Describes a struct field: its name in Go, the function that reads it, and its default if the message omits it. */
+/** Describes a struct field: the field's name in Go, a function that reads the value, and the default value. */
 type Field<T> = readonly [name: string, read: Read<T>, zero: T];
 
 /** Builds a struct reader. List the fields in Go's order of declaration, because Go may send a struct as an array. */

@@ -5,7 +5,7 @@ import { ipFromBytes, ipToBytes } from '../model/address.ts';
 /** Maximum number of IP addresses in each cache (bytes to text, and text to bytes). A full cache is cleared. */
 const textsMax = 65_536;
 
-/** Caches IP address conversions, because every alive message contains an address and the same addresses recur. */
+/** Caches IP address conversions. Every `alive` message contains an address, and the same addresses appear often. */
 export class IpCache {
   readonly #byNumber = new Map<number, string>();
   readonly #bytes = new Map<string, Uint8Array>();

@@ -18,7 +18,7 @@ export type KeyringChange =
   | { readonly ok: true; readonly changed: boolean }
   | { readonly ok: false; readonly reason: 'bad-size' | 'not-installed' | 'is-primary' };
 
-/** An ordered set of encryption keys. The first key is used to encrypt. Cluster-wide key operations change this set. */
+/** An ordered set of encryption keys. The first key is used to encrypt. Serf's keyring queries can change the set. */
 export class Keyring {
   #keys: readonly Uint8Array[];
   readonly #nonces = new Uint8Array(noncesDrawn * nonceBytes);

@@ -15,7 +15,7 @@ export function labelBytes(label: string): Uint8Array {
   return bytes;
 }
 
-/** Writes the label header at the start of `out`, and returns its length. An empty label gets no header. */
+/** Writes the label header at the start of `out`, and returns the header's size. An empty label gets no header. */
 export function writeLabel(out: Uint8Array, label: Uint8Array): number {
   if (label.length === 0) return 0;
   out[0] = messageTypes.label;
@@ -39,8 +39,8 @@ export function labelHeaderEnd(bytes: Uint8Array, end: number): number | undefin
 }
 
 /**
- * Checks the label at the start of `bytes[0, end)`, and returns the index after it. Throws a `WireError` if the label
- * differs from `expected`. As in Serf, a node without a label rejects labelled messages.
+ * Checks the label at the start of `bytes[0, end)`, and returns the index after the label. Throws a `WireError` if the
+ * label differs from `expected`. As in Serf, a node without a label rejects labelled messages.
  */
 export function readLabel(bytes: Uint8Array, end: number, expected: string): number {
   if (!hasLabel(bytes)) {

@@ -1,4 +1,4 @@
-/** Decompresses LZW as Go's `compress/lzw` writes it: LSB first, 8-bit literals (the GIF variant). */
+/** Decompresses LZW in the format of Go's `compress/lzw`: LSB first, 8-bit literals (the GIF variant). */
 
 import { lzw } from './lzw-codes.ts';
 import { leaveSpace, takeSpace } from './unfolding-space.ts';
@@ -7,7 +7,7 @@ import { WireError, wireErrors } from './wire-error.ts';
 const badCode = new WireError('compression', 'the compressed data has a code out of turn');
 const noEnd = new WireError('compression', 'the compressed data has no end');
 const initialBytes = 1024;
-/** Strings up to this length are copied in a loop. For longer strings, `copyWithin` is faster. */
+/** Maximum length of a string that is copied in a loop. For longer strings, `copyWithin` is faster. */
 const copyByHandMax = 64;
 // The LZW string table, shared by all decoders. This is safe, because decoders never run concurrently, and a decoder
 // reads only entries that it wrote itself.

@@ -21,7 +21,7 @@ class LzwEncoder {
   readonly #bytes: Uint8Array;
   readonly #packedBytesMax: number;
   readonly #slots: Uint32Array;
-  /** The bit mask that maps a key to a slot. The number of slots is a power of two, and the mask is one less. */
+  /** The bit mask that maps a key to a slot. The number of slots is a power of two. The mask is that number minus 1. */
   readonly #slotMask: number;
   #packed: Uint8Array;
   #used = 0;

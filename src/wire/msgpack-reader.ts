@@ -12,7 +12,7 @@ import { decodeText } from './text.ts';
 import { wireErrors } from './wire-error.ts';
 
 const nilTag = 0xc0;
-/** Byte strings up to this length are copied in a loop. Longer ones are copied with `Uint8Array.set`. */
+/** Maximum length of a byte string that is copied in a loop. Longer strings are copied with `Uint8Array.set`. */
 const copyByHandMax = 64;
 const uint32Size = 2 ** 32;
 
@@ -75,7 +75,7 @@ export class MsgpackReader {
     index: number,
   ): Name | undefined {
     if (shape < 0) return fields.declared[index];
-    // Try the expected field first. Go writes the fields in sorted order, and rarely omits a field.
+    // Go writes the fields in sorted order, and rarely omits a field. So try the field at position `index` first.
     if (this.#isKey(fields.keys[index])) return fields.sorted[index];
     for (let other = 0; other < fields.keys.length; other += 1) {
       if (this.#isKey(fields.keys[other])) return fields.sorted[other];
@@ -149,7 +149,7 @@ export class MsgpackReader {
     return value;
   }
 
-  /** Reads a boolean, which may be encoded as 0 or 1. */
+  /** Reads a boolean. Also accepts the integers 0 and 1. */
   bool(): boolean {
     const tag = this.#take();
     if (tag === 0xc3 || tag === 1) return true;
@@ -157,7 +157,7 @@ export class MsgpackReader {
     throw wireErrors.malformed;
   }
 
-  /** Reads a floating-point number, which may be encoded as an integer. */
+  /** Reads a floating-point number. Also accepts an integer. */
   float(): number {
     const tag = this.#peek();
     if (tag !== 0xca && tag !== 0xcb) return Number(this.#integer());

@@ -17,7 +17,7 @@ export class MsgpackScanner {
     this.#position = position;
   }
 
-  /** The index after the bytes scanned so far. It can be beyond the input, if a value's data has not all arrived. */
+  /** The index after the bytes scanned so far. The index can be beyond the input while a value is incomplete. */
   get position(): number {
     return this.#position;
   }

@@ -13,7 +13,7 @@ import { assertSendable } from './wire-error.ts';
 export type Dialect = 'old' | 'new';
 
 const initialBytes = 1024;
-/** Typed arrays up to this size are cheap to allocate, because V8 stores their bytes inside the object. */
+/** Maximum size of a typed array that V8 stores inside the object itself. Such arrays are cheap to allocate. */
 const inPlaceBytesMax = 64;
 const blockBytes = limits.messageBlockBytes;
 const rawHeaderBytesMax = 5;
@@ -50,8 +50,8 @@ export class MsgpackWriter {
   }
 
   /**
-   * Like {@link finish}, but faster, because several messages may share one memory block. Use it only for messages that
-   * are sent soon or wait in a bounded queue: one message keeps its whole block in memory.
+   * Like {@link finish}, but faster, because several messages can share one memory block. A single message keeps its
+   * whole block in memory. So use this method only for messages that are sent soon or wait in a bounded queue.
    */
   finishMessage(): Bytes {
     const length = this.#position;

@@ -14,7 +14,7 @@ import { flag, list, optional, readOrNothing, struct, uintUpTo } from './struct.
 import type { Shape } from './struct.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
-/** Maximum size of a whole service record. The individual fields have no size limits of their own. */
+/** Maximum size of a whole service record. Most fields have no separate size limit. */
 const { catalogueBodyBytesMax: bodyBytesMax } = limits;
 
 const text: Shape<string> = {
@@ -137,8 +137,8 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
 const writer = new MsgpackWriter();
 
 /**
- * Encodes a service record. If the record would exceed `bytesMax`, the maintenance reasons are left out. A registered
- * service can therefore always enter maintenance, and its record still fits.
+ * Encodes a service record. If the record would exceed `bytesMax`, the maintenance reasons are left out. So the size
+ * limit never prevents a registered service from entering maintenance.
  *
  * Throws a `RangeError` for a record that no reader would accept.
  */
@@ -159,7 +159,7 @@ export function serviceRecordBytes(service: ServiceRecord): number {
   return written(service).length;
 }
 
-/** Decodes the service instance with this id; returns `undefined` if the bytes are invalid. */
+/** Decodes a service instance. `id` is copied into the result. Returns `undefined` if the bytes are invalid. */
 export function decodeServiceRecord(id: string, bytes: Uint8Array): ServiceRecord | undefined {
   if (bytes.length > bodyBytesMax) return undefined;
   const read = readOrNothing(() => ({ id, ...record.read(new MsgpackReader(bytes)) }));

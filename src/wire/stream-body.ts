@@ -1,4 +1,4 @@
-/** Reads the body of a stream message, after decryption and decompression, as its bytes arrive. */
+/** Reads the body of a stream message incrementally. The bytes must already be decrypted and decompressed. */
 
 import type { NodeEntry, StreamMessage } from '../model/message.ts';
 import { limits } from './limits.ts';
@@ -11,8 +11,8 @@ import type { PushPullHeader } from './push-pull-reader.ts';
 import { wireErrors } from './wire-error.ts';
 
 /**
- * Reads one stream message. The message has no length prefix, so the reader scans the bytes to find the end. Call
- * {@link read} again whenever more bytes arrive in the same buffer. No byte is scanned twice.
+ * Reads one stream message. The message has no length prefix, so the reader scans the bytes to find the end. Whenever
+ * more bytes arrive, append them to the buffer and call {@link read} again. No byte is scanned twice.
  */
 export class StreamBody {
   /** The index of the next msgpack value to decode. */
@@ -27,8 +27,8 @@ export class StreamBody {
   #nodesSeen = 0;
 
   /**
-   * `nodesMax` is the maximum number of nodes in a push/pull message. The caller lowers it for a highly compressed
-   * message, to stop decompression bombs.
+   * `nodesMax` is the maximum number of nodes in a push/pull message. For a highly compressed message, the caller
+   * passes a lower maximum, to stop decompression bombs.
    */
   constructor(start: number, nodesMax: number = limits.streamNodesMax) {
     this.#start = start;

@@ -15,7 +15,7 @@ export function streamAssociated(length: number, label: string): Uint8Array {
   return bytes;
 }
 
-/** Writes the header at `start`, and returns the index after it. */
+/** Writes the header at `start`. Returns the index of the first byte after the header. */
 export function writeEnvelopeHeader(bytes: Uint8Array, start: number, length: number): number {
   bytes[start] = messageTypes.encrypt;
   bytes[start + 1] = length >>> 24;

@@ -50,8 +50,8 @@ type Stage =
   | { readonly kind: 'body'; readonly body: StreamBody };
 
 /**
- * Reads a message incrementally. Call `push` with each chunk until it returns a message or an error. The reader buffers
- * at most {@link limits.streamBytesMax} bytes, and scans each byte only once.
+ * Reads a message incrementally. Pass each chunk to `push`, until `push` returns a message or an error. The reader
+ * buffers at most {@link limits.streamBytesMax} bytes, and scans each byte only once.
  */
 export class StreamReader {
   readonly #security: Security;
@@ -76,7 +76,7 @@ export class StreamReader {
     this.#stage = { kind: options.isDialer ? 'type' : 'label' };
   }
 
-  /** The keyring and cluster label to use for the reply to this request. */
+  /** The keyring and cluster label for replying to the request that this reader has read. */
   get replySecurity(): Security {
     const security = this.#security;
     if (security.labelStage === undefined) return security;
@@ -92,7 +92,7 @@ export class StreamReader {
       this.#append(chunk);
       const message = this.#read();
       if (message !== undefined) return { kind: 'message', message };
-      // Decrypted or decompressed data must contain a whole message, because later chunks cannot extend it.
+      // The message is incomplete. If the data was decrypted or decompressed, later chunks cannot complete the message.
       if (this.#isWhole) throw wireErrors.truncated;
       return more;
     });
@@ -106,8 +106,8 @@ export class StreamReader {
   }
 
   /**
-   * Lets the next decompression reuse the message's buffer. Do not use any part of the message afterwards. Reuse
-   * matters during a flood of messages, when the garbage collector cannot free buffers fast enough.
+   * Lets the next decompression reuse the message's buffer. Do not use any part of the message afterwards. Without
+   * reuse, a flood of messages would allocate buffers faster than the garbage collector can free them.
    */
   release(): void {
     if (this.#result.kind === 'message') this.#result = released;

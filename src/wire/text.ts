@@ -109,8 +109,8 @@ function writeThree(point: number, bytes: Uint8Array, to: number): number {
 
 function decodeWide(bytes: Uint8Array, start: number, end: number): string {
   const text = utf8Slice.call(bytes, start, end);
-  // Node.js replaces invalid bytes with U+FFFD. So if the text contains U+FFFD, decode it again with the slower
-  // function that preserves invalid bytes.
+  // Node.js replaces invalid bytes with U+FFFD. So if the text contains U+FFFD, decode the bytes again with
+  // `decodeEscaping`. That function is slower, but preserves invalid bytes.
   return text.includes('\ufffd') ? decodeEscaping(bytes, start, end) : text;
 }
 

@@ -32,13 +32,13 @@ export const wireErrors = {
   tooNested: new WireError('too-nested', 'the message is nested too deeply'),
 } as const;
 
-/** Returns the drop reason of a codec error. Rethrows any other error, because that is a bug in Folkmoot. */
+/** Returns the drop reason of a codec error. Any other error indicates a bug in Folkmoot, and is rethrown. */
 export function dropReasonOf(error: unknown): DropReason {
   if (error instanceof WireError) return error.reason;
   throw error;
 }
 
-/** Checks a value before it is sent. Throws a `RangeError` if `condition` is false, which means a bug in Folkmoot. */
+/** Checks a value before it is sent. A false `condition` indicates a bug in Folkmoot, and causes a `RangeError`. */
 export function assertSendable(condition: boolean, text: string): asserts condition {
   if (!condition) throw new RangeError(`not sendable: ${text}`);
 }

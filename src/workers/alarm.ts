@@ -46,20 +46,20 @@ export class Alarm {
     this.#options = options;
   }
 
-  /** The longest time so far by which the timer or an event loop tick was late. */
+  /** The longest delay of the timer or of an event loop tick so far. */
   get pausedMsMax(): number {
     return this.#pausedMsMax;
   }
 
   /**
-   * Sets the next deadline. The timer fires at that deadline, or after `heartbeatMs` if that is sooner. A running timer
-   * is restarted only if it would fire too late.
+   * Sets the next deadline. The timer fires at that deadline, but at the latest after `heartbeatMs`. A running timer is
+   * restarted only if it would fire too late.
    */
   set(deadline: number): void {
     if (this.#isStopped || this.#isDraining) return;
     this.#deadline = deadline;
     const now = this.#options.now();
-    // Treat a past deadline as due now. Otherwise the timer would seem late, and that would count as a process pause.
+    // Treat a past deadline as due now. Otherwise the timer would seem late, and the alarm would report a false pause.
     const wakeAt = Math.max(now, Math.min(deadline, now + heartbeatMs));
     if (this.#timer !== undefined && wakeAt >= this.#wakeAt) return;
     this.#wake(now, wakeAt);

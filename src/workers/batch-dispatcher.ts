@@ -66,9 +66,9 @@ export class BatchDispatcher {
   }
 
   /**
-   * Prepares the listener for a large checkpoint (a full copy of the state). Compares the checkpoint with the known
-   * members, and delivers the differences in small steps. Few changes then remain when the listener applies the
-   * checkpoint, so the listener does not block the event loop.
+   * Prepares the listener for a large checkpoint (a full copy of the state). Applying many changes at once would block
+   * the event loop. So this method compares the checkpoint with the known members, and delivers the differences in
+   * small steps. The listener gets the checkpoint itself afterwards.
    */
   *#approach(members: readonly Member[], known: ReadonlyMap<string, Member>): SlicedJob {
     if (members.length <= membersPerStep) return;

@@ -1,4 +1,4 @@
-/** Converts the error of a socket that cannot be bound. The new error names the address and suggests a remedy. */
+/** Converts a socket's bind error to a `FolkmootError` that names the address and suggests a remedy. */
 
 import { formatAddress } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
@@ -25,7 +25,7 @@ export function systemCode(error: unknown): string {
   return typeof code === 'string' ? code : '';
 }
 
-/** Creates the `ERR_BIND` error for a failed `open`. Its `details` are `{ address, reason }`. */
+/** Creates the `ERR_BIND` error for a failed `open`. The error's `details` are `{ address, reason }`. */
 export function bindError(bind: Address, cause: unknown): FolkmootError {
   if (FolkmootError.is(cause)) return cause;
   const address = formatAddress(bind);

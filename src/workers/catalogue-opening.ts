@@ -6,7 +6,7 @@ import { FolkmootError } from '../model/error.ts';
 
 /** The part of the supervised runtime that is needed to open the catalogue. */
 export interface OpeningRuntime {
-  /** Resolves when an engine runs. Rejects if no engine will run again. */
+  /** Resolves as soon as an engine is running. Rejects if the runtime has closed or has stopped restarting engines. */
   running(): Promise<void>;
   /** Opens the service catalogue in the running engine. Rejects with `ERR_WORKER` if that engine crashes first. */
   open(start: CatalogueStart): Promise<CommandValue>;
@@ -47,7 +47,7 @@ export class CatalogueOpening {
     }
   }
 
-  /** Opens the catalogue, and retries after each engine restart. Rejects once no more restarts are allowed. */
+  /** Opens the catalogue, and retries after each engine restart. Rejects if the restart limit is reached. */
   async #openInSomeInstance(start: CatalogueStart): Promise<void> {
     for (;;) {
       await this.#runtime.running();

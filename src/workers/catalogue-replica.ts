@@ -18,7 +18,7 @@ export class CatalogueReplica {
     for (const delta of deltas) this.#apply(delta);
   }
 
-  /** Returns the complete list of services of every member that offers services. */
+  /** Returns one complete list of services for each member that offers services. */
   states(): readonly OwnerDelta[] {
     return [...this.#owners].map(([owner, { epoch, version, entries }]) => ({
       owner,
@@ -31,8 +31,8 @@ export class CatalogueReplica {
 
   /**
    * Like {@link states}, but for a restarted engine. Also adds `resumeVersionSkip` to the catalogue version of the
-   * local node, `own`. The crashed engine may have sent versions to its peers that the main thread never received. The
-   * new engine must not use those version numbers again.
+   * local node, `own`. Peers might have received a higher version from the crashed engine than the main thread did. The
+   * new engine must not use any version number a second time.
    */
   statesForNextInstance(own: Pick<OwnerDelta, 'owner' | 'epoch'>): readonly OwnerDelta[] {
     const known = this.#owners.get(own.owner);

@@ -17,7 +17,7 @@ import type { Connection, ConnectionFailure, ConnectionListener, Transport } fro
 
 /**
  * Maximum number of concurrent outgoing TCP exchanges. Further exchanges fail with `overload`. Joins have a separate
- * limit, so that unresponsive seed nodes do not delay probes.
+ * limit. Otherwise joins to unresponsive seed nodes could use up this limit and delay probes.
  */
 export const exchangesMax = 128;
 
@@ -56,7 +56,7 @@ export class Dialler {
     return this.#dialled;
   }
 
-  /** The time at which the next exchange times out. Call {@link Dialler.expire} then. */
+  /** The earliest deadline of all running exchanges. Call {@link Dialler.expire} at that time. */
   get deadline(): number {
     let earliest = Infinity;
     for (const { deadline } of this.#exchanges.values()) earliest = Math.min(earliest, deadline);
@@ -187,7 +187,7 @@ class Exchange {
   readonly startedAt: number;
   readonly reader: StreamReader;
   connection: Connection | undefined;
-  /** The listener that gets all socket events once the connection is a tether (kept open after the exchange). */
+  /** Set if the connection stays open as a tether after the exchange. This listener then gets all socket events. */
   heldBy: ConnectionListener | undefined;
   /** The number of bytes of the reply that have arrived so far. */
   bytes = 0;
@@ -217,7 +217,7 @@ const closedEarly: ExchangeFailure = {
   text: 'the peer closed the connection without an answer',
 };
 
-/** The failure to report to the engine when a reply is dropped, by drop reason. The fallback is `unreadable`. */
+/** Maps the reason for dropping a reply to the failure that the engine gets. Other reasons map to `unreadable`. */
 const failureReasons: ReadonlyMap<DropReason, ExchangeFailure['reason']> = new Map([
   ['undecryptable', 'undecryptable'],
   ['not-encrypted', 'undecryptable'],

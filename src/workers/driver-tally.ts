@@ -5,7 +5,7 @@ import { Sampler } from '../model/samples.ts';
 import type { Samples } from '../model/samples.ts';
 import type { TransportCounters } from './transport.ts';
 
-/** The same metrics as in Serf and memberlist: counters, and the latest samples of each measure. */
+/** Metrics that Serf and memberlist also report. Each metric is either a counter or a set of recent samples. */
 export interface RuntimeMeasures extends EngineMeasures {
   readonly streamBytesReceived: number;
   readonly streamBytesSent: number;

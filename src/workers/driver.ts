@@ -1,6 +1,6 @@
 /**
- * Connects an engine to a transport. The driver converts received messages to inputs, carries out the engine's outputs
- * in order, and wakes the engine at its deadline. It works the same in a worker thread and on the main thread.
+ * Connects an engine to a transport. The driver converts received messages to inputs, acts on the engine's outputs in
+ * order, and wakes the engine at its deadline. The driver works the same in a worker thread and on the main thread.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -105,7 +105,7 @@ export class Driver {
   readonly #tally = new DriverTally();
   readonly #drops: WireDrops;
   readonly #pauseThrottle = new LogThrottle();
-  /** Engine inputs that arrived while the driver was carrying out the engine's outputs. They are processed next. */
+  /** Engine inputs that arrived while the driver was acting on the engine's outputs. The inputs are handled next. */
   readonly #inputs: Input[] = [];
   #engine: DrivenEngine | undefined;
   #isStepping = false;
@@ -226,7 +226,10 @@ export class Driver {
     };
   }
 
-  /** Tells peers that only this thread is ending. Otherwise peers would report the node dead when its sockets close. */
+  /**
+   * Tells peers that the thread is ending but the process is not. Otherwise peers would report the node as dead when
+   * the sockets close.
+   */
   farewell(): void {
     this.#tethers.farewell();
   }
@@ -329,7 +332,7 @@ export class Driver {
     if (this.#engine !== undefined) this.#alarm.set(this.#deadline);
   }
 
-  /** Passes an input to the engine, and carries out the outputs. Any input that arises meanwhile is queued. */
+  /** Passes an input to the engine, and acts on the engine's outputs. Any input that arrives meanwhile is queued. */
   #step(input: Input): void {
     if (this.#engine === undefined) return;
     this.#inputs.push(input);

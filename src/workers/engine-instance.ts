@@ -19,8 +19,8 @@ export interface Loss {
 export interface InstanceListener {
   message(message: ToHost): void;
   /**
-   * If this method is defined, a worker thread's messages go here and not to the `message` method. The messages are
-   * still encoded. The listener can postpone the work of decoding by calling `decode` later.
+   * Receives a worker thread's messages in encoded form. If this method is defined, it is called instead of `message`.
+   * The listener can postpone the work of decoding by calling `decode` later.
    */
   encodedMessage?(decode: () => ToHost): void;
   /**

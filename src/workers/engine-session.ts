@@ -201,7 +201,7 @@ export class EngineSession {
     });
   }
 
-  /** Asks the main thread to release the gossip port. The main thread has held the port since the last engine ended. */
+  /** Asks the main thread to release the gossip port. The main thread keeps the port open during an engine restart. */
   #portFree(): Promise<void> {
     return new Promise((resolve) => {
       this.#goOn = resolve;
@@ -227,7 +227,7 @@ export class EngineSession {
   }
 }
 
-/** The address to advertise. If its port is 0, the bound port is used. */
+/** The address to advertise. If `advertise.port` is 0, the result has the bound port. */
 function advertisedAt(advertise: Address | undefined, bound: Address): Address {
   if (advertise === undefined) return bound;
   return { ip: advertise.ip, port: advertise.port === 0 ? bound.port : advertise.port };
@@ -239,13 +239,13 @@ function securityOf(options: RuntimeOptions): Security {
   return { keyring, label, keyStage, labelStage };
 }
 
-/** Returns the keyring operations for Serf's key queries. `changed` runs after each change, before the reply. */
+/** Returns the operations for Serf's keyring queries. Each change calls `changed` before the query is answered. */
 function accessTo(
   { keyring, keyStage }: Security,
   file: string | undefined,
   changed: (keys: readonly Uint8Array[]) => void,
 ): KeyringAccess | undefined {
-  // Refuse key queries while the node still accepts unencrypted messages. Otherwise anybody could read or set the keys.
+  // Refuse keyring queries while the node accepts unencrypted messages. Otherwise anybody could read or set the keys.
   if (keyring === undefined || keyStage !== undefined) return undefined;
   return announcedKeyring(keyringAccess(keyring, file), () => changed(keyring.all));
 }

@@ -31,7 +31,7 @@ export interface InlineOptions extends Pick<
  * Starts an engine in this thread, and resolves once the engine listens. By then, `listener` has received the initial
  * state (a checkpoint) and the changes made at startup.
  *
- * @throws FolkmootError `ERR_BIND`, `ERR_OPTION`, or `ERR_WORKER` if the engine does not start.
+ * @throws FolkmootError if the start fails. The code is `ERR_BIND`, `ERR_OPTION` or `ERR_WORKER`.
  */
 export function startInline(
   options: RuntimeOptions,

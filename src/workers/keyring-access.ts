@@ -1,11 +1,11 @@
-/** Applies Serf's key queries to a node's keyring. Each change is also saved if the node has a keyring file. */
+/** Applies Serf's keyring queries to a node's keyring. Each change is also saved if the node has a keyring file. */
 
 import type { KeyringAccess } from '../core/keyring.ts';
 import { errorMessage } from '../model/error-message.ts';
 import type { Keyring, KeyringChange } from '../wire/keyring.ts';
 import { saveKeyringFile } from './keyring-file.ts';
 
-/** The error messages for key queries. They match Serf's wording, because operators may search for that text. */
+/** The error messages for keyring queries. They match Serf's wording, because operators might search for that text. */
 const reasons = {
   'bad-size': 'key size must be 16, 24 or 32 bytes',
   'not-installed': 'requested key is not in the keyring',
@@ -15,7 +15,7 @@ const reasons = {
 /**
  * Returns the operations that read and change a keyring. Each change is also saved to the file at `path`, if given.
  *
- * If saving fails, the error is reported. As in Serf, the change stays, because other members may already use the key.
+ * If saving fails, the error is reported. As in Serf, the change is not undone: other members might be using the key.
  */
 export function keyringAccess(keyring: Keyring, path?: string): KeyringAccess {
   const changed = (change: KeyringChange): string | undefined => {

@@ -24,8 +24,8 @@ import { RegistryOutbox } from './registry-outbox.ts';
 export const notesPerBatchMax = 64;
 
 /**
- * The threshold for sending partly filled batches. While this many batches or more are unacknowledged, the outbox sends
- * only full batches. Without this rule, nearly empty batches would quickly use up the limit `batchesUntakenMax`.
+ * The number of unacknowledged batches at which the outbox stops sending partly filled batches. Without this rule,
+ * nearly empty batches would quickly use up the limit `batchesUntakenMax`.
  */
 const batchesUntakenEager = 2;
 
@@ -44,7 +44,7 @@ export interface OutboxOptions {
 }
 
 export class Outbox {
-  /** The queue of service updates. They are sent to the main thread in the same batches as the other outputs. */
+  /** The queue of service updates. The updates go to the main thread in the same batches as the other outputs. */
   readonly registry: RegistryOutbox;
   readonly #options: OutboxOptions;
   #facts: Fact[] = [];
@@ -54,7 +54,7 @@ export class Outbox {
   #notes: Note[] = [];
   #notesDropped = 0;
   #nameLost: Batch['nameLost'];
-  /** Whether the next batch must contain the full state. Set at the start, and when member changes are dropped. */
+  /** Whether the next batch must contain the full state. Dropped member changes and `sendCheckpoint` set this flag. */
   #hasGap = false;
   #lastBatch = 0;
   #isScheduled = false;

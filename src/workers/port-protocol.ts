@@ -33,9 +33,9 @@ export const messagesPerBatchMax = 256;
 export const batchesUntakenMax = 16;
 
 /**
- * Maximum number of unacknowledged member changes, per cluster member. In a large cluster, this limit is higher than
- * what `batchesUntakenMax` batches can hold. The engine then uses the higher limit for member changes. With the lower
- * limit, the engine would often drop a burst of changes and send the full state instead.
+ * Maximum number of unacknowledged member changes, per cluster member. In a large cluster, the engine can exceed
+ * `batchesUntakenMax` to send this many changes. Otherwise the engine would often drop a burst of changes and send the
+ * full state instead.
  */
 export const factsUntakenPerMember = 4;
 
@@ -115,8 +115,8 @@ export type ToHost =
       readonly coordinates: CoordinateView;
     }
   /**
-   * The engine's recorded inputs. `bytes` is undefined if recording is off. The engine's thread also sends this message
-   * on its own after a crash, with `id` 0.
+   * The engine's recorded inputs. `bytes` is undefined if recording is off. After a crash, the engine's thread sends
+   * this message without a request. In that case, `id` is 0.
    */
   | {
       readonly kind: 'recording';
@@ -125,7 +125,7 @@ export type ToHost =
     }
   /**
    * The keys after a keyring change. The main thread stores them, to pass them to a restarted engine. `version` is the
-   * number of key changes so far. It is set only if several processes share the node.
+   * number of keyring changes so far. `version` is set only if several processes share the node.
    */
   | { readonly kind: 'keys'; readonly keys: readonly Uint8Array[]; readonly version?: number };
 
@@ -149,7 +149,7 @@ export type ToEngine =
   | { readonly kind: 'taken' }
   /** The main thread has released the gossip port, so the engine can bind the port. */
   | { readonly kind: 'port-free' }
-  /** Tells the engine's thread to close its sockets, and then the message port. */
+  /** Tells the engine's thread to close its sockets, and then to close the message port. */
   | { readonly kind: 'close' };
 
 /** The result of starting an engine. The error is plain data, because cloning an `Error` loses its class and code. */

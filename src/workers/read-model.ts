@@ -25,7 +25,7 @@ export class ReadModel {
     this.#catalogue.apply(deltas);
   }
 
-  /** The members by name. Changes update this `Map` in place, but receiving a full state creates a new `Map`. */
+  /** The members by name. A member change modifies this `Map` in place. A checkpoint replaces the whole `Map`. */
   get members(): ReadonlyMap<string, Member> {
     return this.#members;
   }

@@ -1,6 +1,6 @@
 /**
- * Lets the main thread acknowledge batches of engine output through a counter in shared memory. Acknowledging by
- * message would wake the engine's thread once per batch, which can be as often as once per packet.
+ * Lets the main thread acknowledge batches of engine output through a counter in shared memory. If acknowledgements
+ * were messages, each batch would wake the engine's thread. There can be one batch for every received packet.
  */
 
 const taken = 0;

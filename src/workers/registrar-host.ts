@@ -42,7 +42,7 @@ export class RegistrarHost {
   readonly #options: RegistrarHostOptions;
   /** The registrar's pending `put-services` commands, by command id. */
   readonly #puts = new Map<number, (result: CommandResult) => void>();
-  /** The id of the registrar's last command. The registrar uses negative ids, and the main thread positive ids. */
+  /** The id of the registrar's latest command. These ids are negative, because the main thread uses positive ids. */
   #lastPut = -1;
   #loading: Promise<DrivenRegistrar> | undefined;
   #registrar: DrivenRegistrar | undefined;

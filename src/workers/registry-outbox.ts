@@ -30,7 +30,7 @@ type Known = Pick<OwnerHead, 'epoch' | 'version'>;
 
 export class RegistryOutbox {
   readonly #options: RegistryOutboxOptions;
-  /** The names of the members whose services have changed since they were last sent to the main thread. */
+  /** The names of the members that have service changes waiting to be sent to the main thread. */
   readonly #changed = new Set<string>();
   readonly #sent = new Map<string, Known>();
   /** The health checks that are due to run on the main thread. Only the latest run of each check is kept. */

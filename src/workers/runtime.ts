@@ -34,7 +34,7 @@ export interface RuntimeOptions {
    * bound port.
    */
   readonly advertise: Address | undefined;
-  /** The engine's options, except those that depend on the bound address and the keys. */
+  /** The engine's options. Options that depend on the bound address or on the keys are left out. */
   readonly engine: Omit<EngineOptions, 'advertise' | 'packetOverheadBytes'>;
   /** Encryption keys of 16, 24 or 32 bytes. The first is the primary key. With no keys, nothing is encrypted. */
   readonly keys: readonly Uint8Array[];
@@ -44,7 +44,7 @@ export interface RuntimeOptions {
   readonly snapshot?: SnapshotSettings;
   /** The label that separates clusters on one network, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
-  /** `keyStage` and `labelStage` say how far a running cluster is in the rollout of encryption and of the label. */
+  /** `keyStage` is the rollout stage of encryption in a running cluster. `labelStage` is the same for the label. */
   readonly keyStage?: Stage;
   readonly labelStage?: Stage;
   /** Messages of at least this many bytes are compressed. `Infinity` turns compression off. */
@@ -63,7 +63,7 @@ export interface Sharing {
   readonly path: string;
   /** A random id for this process. */
   readonly process: string;
-  /** The ids of the processes that can take over the engine, first candidate first. The list may be out of date. */
+  /** The ids of the processes that can take over the engine, in order of priority. The list might be out of date. */
   readonly successors: readonly string[];
   /** How many times the node's keys have changed, as far as this process knows. Default 0. */
   readonly keysVersion?: number;
@@ -116,16 +116,16 @@ export interface RuntimeListener {
   /** Receives a query, to be answered with a `respond` command. The guarantees of {@link userEvent} apply. */
   query?(query: ReceivedQuery): void;
   /**
-   * Asks a delegate (a user's callback) for a decision. The engine's `consults` option lists which decisions are
-   * requested. If the promise rejects or is late, the engine waits until the deadline and then decides by itself.
+   * Asks a delegate (a user's callback) for a decision. The engine asks only for the decisions listed in its `consults`
+   * option. If the promise rejects or does not resolve in time, the engine decides by itself at the deadline.
    */
   askDelegate?(request: DelegateRequest): Promise<Verdict>;
   /**
-   * Receives changes of the service catalogue, as one list of changes per member. Member changes that happened earlier
-   * are delivered first. If the main thread was blocked, it gets only the latest state of each service.
+   * Receives service changes, as one list per member. Any earlier membership changes are delivered before this call. If
+   * the main thread was blocked, the lists contain only the latest state of each service.
    */
   catalogue?(deltas: readonly OwnerDelta[]): void;
-  /** Runs a health check function that is due. The promise need not settle, because the engine applies a timeout. */
+  /** Runs a health check function that is due. The engine applies a timeout, in case the promise never settles. */
   runCheck?(run: CheckRun): Promise<CheckRunResult>;
   /** A service instance was deregistered because one of its checks had been critical for too long. */
   expired?(expiry: Expiry): void;
@@ -161,7 +161,7 @@ export interface CommandListener {
 }
 
 export interface Runtime {
-  /** The address on which the node listens, with the actual port. */
+  /** The address on which the node listens. If port 0 was requested, the address has the port that the kernel chose. */
   readonly bound: Address;
   /** The address that the node advertises. */
   readonly advertised: Address;

@@ -1,4 +1,4 @@
-/** Encodes TCP stream messages. Detects messages that exceed the size limit, as can happen in a very large cluster. */
+/** Encodes TCP stream messages, and detects oversized messages. Such messages can occur in a very large cluster. */
 
 import type { StreamMessage } from '../model/message.ts';
 import { limits } from '../wire/limits.ts';
@@ -19,10 +19,10 @@ export interface SealedOptions {
  */
 export const compressedBytesMax = 2 * 1024 * 1024;
 
-/** Messages above this size must be compressed, to fit within the size limit for encrypted messages. */
+/** The size above which a message needs compression to stay within the size limit for encrypted messages. */
 const plainBytesMax = limits.streamEncryptedBytesMax - 1024;
 
-/** Encodes and encrypts a message. Returns `undefined` if it is larger than any peer accepts. */
+/** Encodes and encrypts a message. Returns `undefined` if the message exceeds the protocol's size limit. */
 export function sealed(
   message: StreamMessage,
   { security, compressedBytesMin, isDialer }: SealedOptions,

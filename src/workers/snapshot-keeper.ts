@@ -69,7 +69,7 @@ export class SnapshotKeeper {
     else await within(snapshotPatienceMs, this.#openAtLeisure());
     if (this.#file === undefined) return undefined;
     const { memberTime, eventTime, queryTime } = this.#file.state;
-    // The file holds the last Lamport times that the node saw, so each clock starts at that time plus 1.
+    // For each Lamport clock, the file holds the last time that the node saw. The clock starts at that time plus 1.
     return {
       memberTime: memberTime + 1,
       eventTime: eventTime + 1,

@@ -115,7 +115,7 @@ export class StreamServer {
     stream.heldBy = this.#options.tethers.hold(tether, stream.connection);
   }
 
-  /** Closes the streams whose timeout has passed, such as those of slow peers and half-open connections. */
+  /** Closes the streams whose timeout has passed. Typical causes are a slow peer or a half-open connection. */
   expire(now: number): void {
     for (const stream of this.#streams.values()) {
       if (stream.deadline > now) return;
@@ -126,7 +126,7 @@ export class StreamServer {
 
   #data(stream: Stream, chunk: Uint8Array): void {
     if (!stream.isReading) return;
-    // `StreamReader` also checks the size, but too late: chunks can pile up in a queue before they reach the reader.
+    // `StreamReader` also checks the size, but cannot see the chunks that are still queued. So check the size here too.
     const isTooLarge = stream.bytes + chunk.length > limits.streamBytesMax;
     if (isTooLarge || this.#requestBytes + chunk.length > requestBytesMax) {
       this.#options.countDrop(isTooLarge ? 'too-large' : 'overload');
@@ -212,7 +212,7 @@ class Stream {
   /** The number of bytes of the request that have arrived so far. */
   bytes = 0;
   isReading = true;
-  /** The listener that gets all socket events once the connection is a tether (kept open after the reply). */
+  /** Set if the connection stays open as a tether after the reply. This listener then gets all socket events. */
   heldBy: ConnectionListener | undefined;
 
   constructor(id: number, connection: Connection, deadline: number, security: Security) {

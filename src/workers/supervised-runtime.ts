@@ -374,7 +374,7 @@ export class SupervisedRuntime implements Runtime {
     this.#registrar.refuseAll(() => this.#unavailable());
   }
 
-  /** Resolves when an engine runs. Rejects if no engine will run again. */
+  /** Resolves as soon as an engine is running. Rejects if the runtime has closed or has stopped restarting engines. */
   protected async running(): Promise<void> {
     await waitFor(this.#actor, ({ value }) => value !== 'starting' && value !== 'backing-off');
     if (this.#state !== 'running') throw this.#unavailable();

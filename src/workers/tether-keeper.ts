@@ -34,7 +34,7 @@ export class TetherKeeper {
     };
   }
 
-  /** Tells the engine that the connection with the id `tether` closed before it could be passed to {@link hold}. */
+  /** Tells the engine that a tether is lost. Call this if the connection closed before {@link hold} was called. */
   lost(tether: number): void {
     this.#report({ kind: 'tether-closed', tether, hasParted: false });
   }

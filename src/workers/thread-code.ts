@@ -1,6 +1,6 @@
 /**
- * Locates the code of the worker thread. Normally that is a file of this package. In a program that was bundled into
- * one file, it is a string inside the bundle.
+ * Locates the code of the worker thread. Normally the code is a file of this package. In a program that was bundled
+ * into one file, the code is a string inside the bundle.
  */
 
 import { existsSync } from 'node:fs';
@@ -30,7 +30,7 @@ function fileBesideThis(): URL | undefined {
   if (!here?.startsWith('file:')) return undefined;
   // Detect a webpack bundle, in which `import.meta.url` is a path from build time and cannot be trusted.
   if (import.meta.dirname !== dirname(fileURLToPath(here))) return undefined;
-  // Build the file name at run time, to hide the file from bundlers. They would copy it without its imports.
+  // Build the file name at run time, to hide the file from bundlers. A bundler would copy the file but not its imports.
   // The extension is `.cjs` in the published package, and `.ts` in the source tree.
   const files = ['.cjs', extname(here)].map(
     (end) => new URL(`../workers/folkmoot-thread${end}`, here),

@@ -38,7 +38,7 @@ export function createPool(code: ThreadCode, limits?: ResourceLimits): ThreadPoo
 }
 
 function filePool(file: URL, how: TextPoolOptions): ThreadPool {
-  // Piscina does not work inside a bundle, because it starts threads from a file in its own folder. Load Piscina with
+  // Piscina starts threads from a file in Piscina's own folder, so it does not work inside a bundle. Load Piscina with
   // `createRequire`, so that bundlers do not include it.
   const { Piscina } = createRequire(import.meta.url)('piscina') as typeof PiscinaPackage;
   return new Piscina<StartTask, StartResult>({
@@ -47,8 +47,8 @@ function filePool(file: URL, how: TextPoolOptions): ThreadPool {
     minThreads: 1,
     maxThreads: 1,
     idleTimeout: Infinity,
-    // Without this setting, the thread would block on `Atomics.wait` after the start task returns. That would freeze
-    // its timers and sockets.
+    // By default, Piscina blocks the thread on `Atomics.wait` after the start task returns. The engine's timers and
+    // sockets would then stop working.
     atomics: 'disabled',
     recordTiming: false,
   });

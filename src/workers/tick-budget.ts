@@ -38,7 +38,7 @@ export class TickBudget {
   #arm(): void {
     if (this.#isArmed) return;
     this.#isArmed = true;
-    // `setImmediate` callbacks run after Node.js has read the sockets. So reading and queued work alternate.
+    // `setImmediate` callbacks run after Node.js has read the sockets. So the sockets are read between rounds of work.
     setImmediate(() => {
       this.#isArmed = false;
       this.#spentMs = 0;

@@ -68,11 +68,11 @@ export interface Transport {
   /** The size of the UDP receive buffer that the kernel granted; 0 if there is no such buffer. */
   readonly receiveBufferBytes: number;
   /**
-   * Listens for packets and streams on the address `bind`, whose port may be 0. Returns the actual address. Rejects
-   * with `ERR_BIND` if that fails.
+   * Listens for packets and streams on the address `bind`. If the port is 0, a free port is chosen. Returns the bound
+   * address. Rejects with `ERR_BIND` if the address cannot be bound.
    */
   open(bind: Address, listener: TransportListener): Promise<Address>;
-  /** Sends a packet without any guarantee of delivery; failures are only counted. */
+  /** Sends a packet without any guarantee of delivery. A failure is counted in `sendErrors`, and is not thrown. */
   send(packet: Uint8Array, to: Address): void;
   /** Opens a stream. Failures are reported to `listener`; there is no timeout. */
   dial(to: Address, listener: ConnectionListener): Connection;

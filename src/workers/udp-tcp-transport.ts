@@ -29,7 +29,7 @@ export const connectionsMax = 512;
 /** The smallest receive buffer to request when the kernel refuses larger ones. */
 const receiveBufferBytesMin = 64 * 1024;
 
-/** The number of connections that the kernel queues before they are accepted. */
+/** Maximum number of incoming connections that can wait in the kernel's accept queue. */
 const listenBacklog = 511;
 
 export interface UdpTcpOptions {
@@ -150,7 +150,7 @@ export class UdpTcpTransport implements Transport {
       this.#counters.bytesReceived += bytes.length;
       listener.packet(bytes, { ip: socketIp(from.address), port: from.port });
     });
-    // Sending to a closed port may raise an error on this socket. The socket stays usable.
+    // Sending to a closed port can cause an `error` event on this socket. The socket stays usable.
     udp.on('error', () => {
       this.#counters.sendErrors += 1;
     });
@@ -246,7 +246,7 @@ function growReceiveBuffer(udp: UdpSocket, wantedBytes: number): number {
       udp.setRecvBufferSize(bytes);
       break;
     } catch {
-      // Try a smaller size. Linux silently reduces a size above its limit, but other systems refuse it.
+      // The system refused this size, so try a smaller size. Linux never refuses: it silently applies its maximum.
     }
   }
   const reported = udp.getRecvBufferSize();

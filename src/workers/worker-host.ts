@@ -1,4 +1,4 @@
-/** Runs an engine in its own worker thread, so that it answers probes even while the main thread is blocked. */
+/** Runs an engine in its own worker thread. The engine can then answer probes while the main thread is blocked. */
 
 import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
@@ -44,7 +44,7 @@ export interface WorkerOptions {
  * Starts an engine in a worker thread, and resolves once the engine listens. By then, `listener` has received the
  * initial state (a checkpoint) and the changes made at startup.
  *
- * @throws FolkmootError `ERR_BIND`, `ERR_OPTION`, or `ERR_WORKER` if the thread does not start.
+ * @throws FolkmootError if the start fails. The code is `ERR_BIND`, `ERR_OPTION` or `ERR_WORKER`.
  */
 export async function startWorker(
   options: RuntimeOptions,
@@ -79,7 +79,7 @@ export class Thread {
 
   constructor(pool: ThreadPool) {
     this.#pool = pool;
-    // Only store the error here. The listener for the thread's `exit` event reports it.
+    // Store the error for later. The listener for the thread's `exit` event reports the error.
     this.#pool.on('error', (error) => {
       this.#lastError = error;
     });
@@ -102,7 +102,7 @@ export class Thread {
     return instance;
   }
 
-  /** Ends the thread. The wait has a timeout, because a thread that is blocked on disk I/O cannot be terminated. */
+  /** Ends the thread. Waits at most `closeTimeoutMs`, because a thread blocked on disk I/O cannot be terminated. */
   end(): Promise<void> {
     this.#ended ??= within(closeTimeoutMs, this.#pool.destroy());
     return this.#ended;
@@ -205,7 +205,7 @@ class ThreadInstance implements EngineInstance {
   async #close(): Promise<void> {
     this.#isOver = true;
     this.post({ kind: 'close' });
-    // Wait until the thread closes the message port. That signals that the thread's sockets are closed.
+    // Wait until the thread closes the message port. The thread closes its sockets before it closes the port.
     const timeout = new AbortController();
     const timer = setTimeout(() => timeout.abort(), closeTimeoutMs);
     try {

@@ -48,8 +48,8 @@ interface Sharer {
   /** The clock of `process` minus the clock of the primary (the process that runs the engine), in ms. */
   readonly aheadMs: number;
   /**
-   * Whether the process has opened a service registry. Until then, the hub sends no catalogue changes to the process.
-   * The hub sends each change only once, so a change that arrived before the registry was open would be lost.
+   * Whether the process has opened a service registry. The hub sends catalogue changes only to a process that has a
+   * registry. A process without a registry would lose the changes, and the hub never sends a change twice.
    */
   hasRegistry: boolean;
 }
@@ -68,7 +68,7 @@ export class Hub implements EngineAudience {
   /** All processes that are connected, including the primary. */
   readonly #sharers = new Map<string, Sharer>();
   readonly #links = new Map<string, SecondaryLink>();
-  /** The processes that must still reconnect, after the engine has moved to this process. */
+  /** The processes that were connected to the previous engine and have not yet reconnected to this engine. */
   readonly #expected: Set<string>;
   #expectedTimer: NodeJS.Timeout | undefined;
   #started: Started | undefined;
@@ -274,16 +274,16 @@ export class Hub implements EngineAudience {
     if (command.kind === 'open-catalogue') this.#openCatalogue(sharer, id, command.start);
     else if (command.kind !== 'leave') this.#routes.send(command, { client: sharer.client, id });
     else if (sharer === this.#primary) this.#leaveAsPrimary({ id, command });
-    // Ignore a secondary's leave command while the primary is ending. The secondary repeats the command after another
-    // process has taken over the engine. If the command succeeded here, all processes could end before the node has
-    // announced its leave to the cluster.
+    // Ignore a secondary's leave command while the primary is ending. If the command succeeded here, all processes
+    // could end without announcing the node's leave to the cluster. The secondary repeats the command after the engine
+    // has moved to another process.
     else if (!this.#isEnding) {
       this.#remove(sharer);
       sharer.client.answered(id, hasLeft);
     }
   }
 
-  /** Handles this process's own leave command. The node leaves the cluster only if no other process shares it. */
+  /** Handles the primary's own leave command. The node stays in the cluster if another process shares the node. */
   #leaveAsPrimary({ id, command }: Leave): void {
     const { client } = this.#primary;
     this.#waitingLeave = { id, command };
@@ -317,7 +317,7 @@ export class Hub implements EngineAudience {
   #followCatalogue(sharer: Sharer, start: CatalogueStart): void {
     const { driver } = this.#base;
     sharer.hasRegistry = true;
-    // Open the engine's catalogue if necessary. The catalogue is still closed if the primary has no registry.
+    // Open the engine's catalogue if necessary. If the primary has no registry, the catalogue might not be open yet.
     if (driver.catalogue === undefined) {
       this.#limits = start.limits;
       this.#routes.send({ kind: 'open-catalogue', start });

@@ -18,19 +18,19 @@ import { KeptSocket } from './kept-socket.ts';
 /** The maximum length of a Unix socket's path, in bytes. */
 const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 
-/** Matches the suffix in the path of a process's own socket: a dot, followed by the random id of the process. */
+/** Matches the suffix of a presence socket's path. The suffix is a dot and the random id of the process. */
 const suffix = /^\.[\da-f]{8}$/;
 
 /**
- * Opens a Unix socket by which other processes can tell that this process is alive. Never rejects, because the node
- * also works without this socket.
+ * Opens a Unix socket that shows other processes that this process is alive. Never rejects, because the node also works
+ * without this socket.
  */
 export async function showPresence(sharing: Sharing): Promise<KeptSocket | undefined> {
   const path = `${sharing.path}.${sharing.process}`;
   if (Buffer.byteLength(path) > pathBytesMax) return undefined;
   const socket = new KeptSocket(path, (connection) => connection.destroy());
   await socket.open().catch(() => undefined);
-  // Called only for its side effect: it removes the sockets that killed processes have left behind.
+  // Called only for its side effect: it removes the stale sockets of dead processes.
   void presentProcesses(sharing.path);
   return socket;
 }

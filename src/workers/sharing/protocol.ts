@@ -54,7 +54,7 @@ export type ToSecondary =
   | ToHost
   | { readonly kind: 'refused'; readonly error: ErrorRecord }
   | { readonly kind: 'tags'; readonly change: TagsChange }
-  /** The ids of the processes that can take over the engine, first candidate first. */
+  /** The ids of the processes that can take over the engine, in order of priority. */
   | { readonly kind: 'successors'; readonly processes: readonly string[] };
 
 export function identityOf({ engine, bind, label, keys }: RuntimeOptions): NodeIdentity {
@@ -72,7 +72,7 @@ export function idSuffix(process: string): string {
   return `@${process}`;
 }
 
-/** Returns the id of the process that offers the service with this id. */
+/** Takes the id of a service, and returns the id of the process that offers the service. */
 export function processOf(id: string): string {
   return id.slice(id.lastIndexOf('@') + 1);
 }

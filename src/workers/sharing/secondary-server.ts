@@ -128,8 +128,8 @@ export class SecondaryServer {
 }
 
 /**
- * Adds a heartbeat buffer from this process to a `watch-main` request. The sender cannot supply the buffer, because
- * shared memory cannot be sent over a socket.
+ * Adds a heartbeat buffer to a `watch-main` request. This process must supply the buffer, because the sender cannot
+ * send shared memory over a socket.
  */
 function withBeat(message: ClientRequest, beat: BeatWriter | undefined): ClientRequest {
   if (message.kind !== 'registrar' || message.request.kind !== 'watch-main') return message;

@@ -92,15 +92,15 @@ export class SharedInstance implements EngineInstance {
     this.#inner?.unref();
   }
 
-  /** Connects to the running engine, or starts one. Resolves with the cause when the engine ends or cannot start. */
+  /** Connects to the running engine, or starts one. Resolves with the reason why the engine ended or did not start. */
   async #run(): Promise<Loss | undefined> {
     const { sharing, runtime } = this.#options;
     const { path } = sharing;
     const isNew = runtime.engine.resume === undefined;
     const beganAt = performance.now();
     let bindAt = beganAt + predecessorsOf(sharing) * precedenceMs;
-    // If the socket's folder was deleted, this process cannot find the other processes, even if they are running. Give
-    // them time to recreate the socket.
+    // A missing folder does not prove that this process is alone: the folder might have been deleted while other
+    // processes were running. Give those processes time to recreate the folder and the socket.
     if (isNew && !existsSync(dirname(path))) bindAt += 2 * lookEveryMs;
     for (let binds = 0; ;) {
       const socket = await connectToPrimary(path);
@@ -183,9 +183,9 @@ function predecessorsOf({ process, successors }: Sharing): number {
 
 /**
  * Raises the version of the node's services, so that no version number is reused. Up to `predecessors` other processes
- * may have run the engine without this process noticing.
+ * might have run the engine in the meantime, and this process might have missed their changes.
  *
- * Each of those processes may have raised the version by up to 3 × `resumeVersionSkip`. A takeover adds
+ * Each of those processes might have raised the version by up to 3 × `resumeVersionSkip`. A takeover adds
  * `resumeVersionSkip` twice: once in the main thread and once in the engine. The third `resumeVersionSkip` is a margin
  * for ordinary service changes.
  */

@@ -1,8 +1,8 @@
 /**
- * Keeps the encryption keys equal in all processes that share a node. A version number counts the changes of the keys.
+ * Keeps the encryption keys equal in all processes that share a node. The keys have a version, which counts changes.
  *
  * A process can miss a change while it is blocked or still starting. If that process takes over the engine, its keys
- * are outdated. The process then copies the keys from any other process that has a higher version.
+ * are outdated. The process then copies the keys from any other process whose keys have a higher version.
  */
 
 import type { KeyringAccess } from '../../core/keyring.ts';

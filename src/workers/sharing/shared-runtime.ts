@@ -51,8 +51,7 @@ export async function startShared(
     listener,
     launch: (resumed, instanceListener) => {
       // The presence socket shows that this process is alive. Recreate the socket's file, in case it was deleted.
-      // Without the file, a new process would not notice this process. The new process could then start the engine
-      // itself, although the new process does not know the members.
+      // Without the file, a new process would not notice this process, and could start an engine that knows no members.
       void presence?.then((socket) => socket?.keep());
       const message = (told: ToHost): void => {
         if (told.kind === 'keys') remember({ keysVersion: told.version ?? 0 });
