@@ -21,6 +21,9 @@ const farewellMs = 40;
 /** In a quick leave, how many times the node resends its leave messages to each node, in case of packet loss. */
 const farewellRepeats = 2;
 
+/** Maximum time that a quick leave waits for acks. With this value, the whole leave takes at most 200 ms. */
+const quickAcksMs = 80;
+
 /**
  * The stages of leaving. In a quick leave from a small cluster, the node notifies every other node directly. The node
  * then uses the stage `farewell` instead of `dead`, and skips the wait in `propagate`.
@@ -62,8 +65,8 @@ export class Leaving {
       this.#pings.add(sequence);
       return [wrapUserMessage(encoded), ctx.codec.encode(pingFor(ctx, member, sequence))];
     };
-    if (sendToEach(ctx, intentAndPing))
-      this.#enter(ctx, 'intent-acks', ctx.options.gossipIntervalMs);
+    const acksMs = isQuick ? quickAcksMs : ctx.options.gossipIntervalMs;
+    if (sendToEach(ctx, intentAndPing)) this.#enter(ctx, 'intent-acks', acksMs);
     else this.#enter(ctx, 'intent', ctx.options.broadcastTimeoutMs);
     ctx.intentBroadcasts.add(encoded, undefined, () => this.#proceed(ctx, 'intent', true));
   }
