@@ -156,12 +156,12 @@ describe('an answer', () => {
     socket.on('message', () => (answers += 1));
     const questions = [{ name: `_serf_${cluster}._tcp.local`, type: 'PTR' }] as const;
     const question = encode({ type: 'query', id: 77, questions: [...questions] });
-    const askUntil = (describe: string, isDone: () => boolean): Promise<unknown> => {
+    const askUntil = (goal: string, isDone: () => boolean): Promise<unknown> => {
       const ask = (): boolean => {
         socket.send(question, 5353, '224.0.0.251');
         return isDone();
       };
-      return waitFor(ask, { describe, everyMs: 20 });
+      return waitFor(ask, { describe: goal, everyMs: 20 });
     };
     await askUntil('a question gets no answer', () => a.mdns.stats.unanswered > 0);
     const before = Math.max(1, answers);

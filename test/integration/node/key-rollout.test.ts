@@ -26,8 +26,10 @@ it('loses no event and no service under load, and nobody is suspected', async ()
     const node = await createNode({ name, bind: '127.0.0.1:0', logger: false, seeds, ...options });
     const heard = new Set<string>();
     node.event$.subscribe((event) => heard.add(event.name));
-    node.status$.subscribe(({ member, to }) => {
-      if (to === 'suspect' || to === 'failed') doubts.push(`${name} sees ${member.name} ${to}`);
+    node.status$.subscribe(({ member, from, to, cause }) => {
+      if (to !== 'suspect' && to !== 'failed') return;
+      const why = JSON.stringify({ from, incarnation: member.incarnation, cause });
+      doubts.push(`${name} sees ${member.name} ${to}: ${why}`);
     });
     const registry = await createRegistry(node);
     await registry.register('web', { port: 80 });
