@@ -129,7 +129,8 @@ export class CommandLine {
 
   #context({ rpcAddr, rpcAuth }: RemoteFlags, { isRemote }: Subcommand): CommandContext {
     const { environment, connect, out, err, terminal, isErrTerminal } = this.#host;
-    // Catch Ctrl-C only if the subcommand connects to an agent. Other subcommands end quickly or catch it themselves.
+    // Catch Ctrl-C only if the subcommand connects to an agent. Other subcommands end quickly or have their own Ctrl-C
+    // handler.
     const signal = isRemote ? this.#host.interrupts() : new AbortController().signal;
     const address = rpcAddr ?? firstSet(environment, ['FOLKMOOT_RPC_ADDR', 'SERF_RPC_ADDR']);
     const authKey = rpcAuth ?? firstSet(environment, ['FOLKMOOT_RPC_AUTH', 'SERF_RPC_AUTH']);

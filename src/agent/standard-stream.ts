@@ -24,8 +24,8 @@ export class StandardStream {
 
   readonly write = (text: string | Uint8Array): void => {
     if (this.#isTerminalGone) return;
-    // Bypass the Node.js stream if the output is a file and write errors are non-fatal. After one failed write, the
-    // stream would stay broken, even when the disk has space again.
+    // Write directly to the file if the output is a file and write errors are non-fatal. A Node.js stream would stay
+    // broken after one failed write, even when the disk has space again.
     if (this.#isAllThatCounts || this.#stream instanceof Socket) this.#stream.write(text);
     else this.#writeToFile(Buffer.from(text));
   };

@@ -87,7 +87,7 @@ export class EntryStore {
     return changed;
   }
 
-  /** Removes or replaces the entries that were kept during an outage. Afterwards, the store matches the server. */
+  /** Makes the store match the server again. Removes or replaces the entries that the server lost in an outage. */
   release(): ReadonlySet<string> {
     const changed = new Set<string>();
     for (const { key, isHeld, instead } of this.#byKey.values()) {
@@ -149,9 +149,9 @@ export class EntryStore {
  */
 function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   if (!entry.isAlive) return true;
-  // A lower version means that the server was restored from a backup. `instead` remembers the entry from the backup. If
-  // the version then changes again, the owner has written the entry. Such an entry is a real update, even if its
-  // version is still lower than `known.version`.
+  // A lower version means that the server was restored from a backup. `instead` holds the entry from that backup. If
+  // `entry` and `instead` have different versions, the entry's owner has written it after the restore. That write is a
+  // real update, even if its version is still lower than `known.version`.
   const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }

@@ -47,7 +47,7 @@ export interface ServerAnswer {
 
 export class HttpServers {
   readonly #options: HttpServersOptions;
-  /** The connection pools for blocking requests. Ordinary requests use `#prompt`, so that they are not delayed. */
+  /** The connection pools for blocking requests. Ordinary requests have their own pools (`#prompt`) to avoid delays. */
   readonly #waiting = agentsOf(Infinity);
   readonly #prompt: Agents;
   readonly #streams = new Set<IncomingMessage>();
@@ -129,8 +129,8 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Close all streams to the previous server. That server gets no more requests, so no request would fail if the
-    // server hangs. Its streams could then stall unnoticed.
+    // Close all streams to the previous server. The client detects a hanging server only through failed requests, and
+    // the previous server gets no more requests. So its streams could stall unnoticed.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 

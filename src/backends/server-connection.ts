@@ -144,7 +144,7 @@ export class ServerConnection {
   }
 }
 
-/** Creates the registrar, which runs health checks. The import is lazy, because it doubles the size of loaded code. */
+/** Creates the registrar, which runs health checks. Imports it lazily, because the module doubles the loaded code. */
 async function createRegistrar(options: RegistrarOptions): Promise<Registrar> {
   const { Registrar: Created } = await import('../checks/registrar.ts');
   return new Created(options);

@@ -145,8 +145,8 @@ export class ServerLink {
   }
 
   /**
-   * The interval between lease renewals. A late answer to a renewal shows that the server is paused. This registry must
-   * notice such a pause before any lease expires. So a short TTL on any entry shortens the interval.
+   * The interval between lease renewals. Renewals also test the server: a late answer shows that the server is paused.
+   * This registry must notice a pause before any entry expires. So the entry with the shortest TTL limits the interval.
    */
   get #paceMs(): number {
     const { backend, view } = this.#options;

@@ -211,8 +211,8 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
 
   /**
    * Returns a node's entries, keyed by service id. Two entries can have the same id, for example after a failover
-   * between Consul agents. If Folkmoot wrote both entries, only the newer entry is listed. If other software wrote an
-   * entry and its id is taken, that entry is listed under its key on the server.
+   * between Consul agents. If Folkmoot wrote both entries, only the newer entry is listed. Otherwise both are listed,
+   * and an entry from other software uses its key on the server as its id.
    */
   #listed(node: string): ReadonlyMap<string, Stored> {
     const { self, epoch } = this.#options;

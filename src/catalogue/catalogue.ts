@@ -9,19 +9,19 @@ import { countOf, OwnerLog } from './owner-log.ts';
 import type { OwnChange } from './owner-log.ts';
 import type { CatalogueLimits, CatalogueStart, NarrowLimits } from './settings.ts';
 
-/** How long this node waits before it retries the fetch of an update that it refused as too large. */
+/** How long this node waits before it requests a refused update again. Updates are refused if they are too large. */
 const refusedRetryMs = 60_000;
 
 /**
- * Maximum amount (100 years) by which a member's epoch, as reported by a peer, can exceed the epoch that the member
- * itself announced. An epoch is the start time of a process. Without this limit, one hostile packet could raise an
- * epoch to `epochMax`.
+ * Maximum jump (100 years) from the epoch that a member has announced to an epoch that a peer reports for that member.
+ * An epoch is the start time of a process. Without this limit, one hostile packet could raise an epoch to `epochMax`.
  */
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
 /**
- * Maximum number of one member's records that this node skips because of local size limits. A member has one record for
- * each service. The `+ 1` is for the record of the member's own health.
+ * Maximum number of one member's records that this node skips because of local size limits. This node refuses an update
+ * that would exceed this number. A member has one record for each service, and one record (the `+ 1`) for its own
+ * health.
  */
 const leftOutMax = catalogueBounds.servicesMax + 1;
 

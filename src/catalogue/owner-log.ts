@@ -44,7 +44,7 @@ export interface ChangeContext {
   readonly narrow?: NarrowLimits | undefined;
 }
 
-/** Maximum number of entries in a delta. The `- 1` leaves room for the entry `notice` that `catalogue-wide.ts` adds. */
+/** Maximum number of entries in a delta. The `- 1` leaves room for a dummy entry (see `catalogue-wide.ts`). */
 const deltaEntriesMax = catalogueBounds.servicesMax + catalogueBounds.tombstonesMax - 1;
 
 /** A map that all empty logs share, to save memory: most members offer no services. The map is never modified. */
@@ -65,7 +65,7 @@ export class OwnerLog {
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
-  /** The version up to which the log might lack services. Set when the log is restored after a gossip thread crash. */
+  /** The version up to which the log might lack services. Nonzero only after a crash of the gossip thread. */
   #incompleteUpTo = 0;
 
   constructor(owner: string, epoch: number) {
@@ -162,7 +162,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** Returns how many of the services that are left out (not stored) would still be left out after the delta. */
+  /** Counts the services that this node has skipped because of a limit, except those that the delta changes. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -231,7 +231,7 @@ export class OwnerLog {
 
   /**
    * Starts a new epoch (run id) with the current services. Afterwards, peers get the complete state. The version does
-   * not restart at 0, because an earlier process might have used the low version numbers in the same epoch.
+   * not restart at 0: an earlier process might have used the same epoch number with low versions.
    */
   renew(epoch: number, now: number): void {
     const kept = [...this.#entries.values()].filter(({ body }) => body !== null);

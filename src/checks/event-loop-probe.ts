@@ -1,4 +1,4 @@
-/** Runs event-loop checks. They measure the main thread's event-loop delay, and work even if that thread is blocked. */
+/** Runs event-loop checks, which measure the main thread's delay. The checks work even if that thread is blocked. */
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import type { CheckProbe } from './check-spec.ts';

@@ -13,7 +13,7 @@ export interface Judged {
   readonly check: string;
 }
 
-/** Creates the log entry for a check's new status. The level is `warn` for `critical`, because traffic then stops. */
+/** Creates the log entry for a check's new status. A critical status stops traffic, so it is logged as a warning. */
 export function verdictNote(judged: Judged, { status, output }: CheckOutcome): Note {
   const [line = ''] = output.split('\n', 1);
   return {

@@ -29,8 +29,8 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
   }
 
   /**
-   * Starts to track a connection, even if its instance is unhealthy. The option `minHealthy` can select unhealthy
-   * instances on purpose. The health of the instance is not tested until the next change of the service.
+   * Starts to track a connection. The connection might lead to an unhealthy instance, because the option `minHealthy`
+   * allows that. Such a connection is not reported until the service changes.
    */
   add(connection: Connection): void {
     const { service } = connection.instance;

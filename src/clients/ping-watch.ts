@@ -93,7 +93,7 @@ export class PingWatch {
     if (peer.pingedAt === undefined) void this.#ping(node, peer);
   }
 
-  /** Pings a node repeatedly. Stops when the node answers a ping, sends response data, or is declared failed. */
+  /** Pings a node repeatedly. Stops when a ping is answered, response data arrives, or the node is declared failed. */
   async #ping(node: string, peer: Peer): Promise<void> {
     const pingedAt = this.#tick;
     peer.pingedAt = pingedAt;

@@ -13,7 +13,7 @@ export interface ServiceName {
   readonly tag: string | undefined;
 }
 
-/** A parsed host name. `service` is the last label before the suffix. {@link meaningOf} finds longer service names. */
+/** A parsed host name. `service` is the label before the suffix. For dotted service names, see {@link meaningOf}. */
 export interface ServiceHost extends ServiceName {
   /** The host name in lower case, without a port. */
   readonly host: string;

@@ -44,7 +44,7 @@ export function resolveZonePreference(
   return { zone, overprovisioningFactor: parseInteger(name, overprovisioningFactor, { min: 100 }) };
 }
 
-/** Counts the healthy and unhealthy instances of a service in a zone. */
+/** Returns the total number of a service's instances in a zone, healthy or not. */
 export function countInZone(
   registry: Pick<Registry, 'resolve'>,
   { service, tag }: ServiceName,

@@ -44,8 +44,8 @@ export class AddressChecks {
     this.#running.set(sequence, { startedAt: ctx.now, done, isRefused: false });
     const ping = pingFor(ctx, target, sequence);
     const to = { ip: target.ip, port: target.port };
-    // If the target has the same name as this node, the check uses only TCP. A UDP ack could carry gossip. That gossip
-    // would make this node part of the cluster, although this node's name is already in use.
+    // Use only TCP if the target has the same name as this node. This node must stay out of the cluster while its name
+    // is in use. A UDP ack could carry gossip, which would make this node part of the cluster.
     if (!ctx.isSelf(target.name)) sendParts(ctx, to, [ctx.codec.encode(ping)], false);
     const timeoutMs = ctx.options.probeTimeoutMs;
     ctx.outputs.push({

@@ -41,9 +41,9 @@ export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, 
 }
 
 /**
- * Whether the cluster is growing because it is starting up. A cluster also grows when a partition heals, but then the
- * gossip about joins must not stop early. A partition makes nodes suspect each other. So this node assumes a partition
- * if it has ever refuted a message about itself.
+ * Whether the cluster is in its start-up phase: it is growing, and there is no sign of a partition. A cluster also
+ * grows when a partition heals, but then the gossip about joins must not stop early. A partition makes nodes suspect
+ * each other. So this node assumes a partition if it has ever refuted a message about itself.
  */
 function isInStartingFleet(ctx: Context): boolean {
   return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);

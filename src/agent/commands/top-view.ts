@@ -19,7 +19,7 @@ const stepsMax = 12;
 const stepLinesMax = 4;
 /** Maximum length of a name when the output goes to a terminal. The limit leaves room for the rest of the line. */
 const nameMax = 30;
-/** The shares of the window's height that unhealthy members and the event history get. Services get the rest. */
+/** The fractions of the window's height for unhealthy members and for the event history. Services get the rest. */
 const illShare = 0.2;
 const historyShare = 0.4;
 

@@ -89,8 +89,8 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
 }
 
 /**
- * Splits a line at commas into seeds. An address provider such as `exec=…` can contain commas. The rest of the line
- * therefore counts as part of that provider.
+ * Splits a line at commas into seeds. An address provider such as `exec=…` can contain commas. So everything from the
+ * start of a provider to the end of the line counts as one seed.
  */
 function seedsOf(line: string): readonly string[] {
   const equals = line.indexOf('=');

@@ -98,7 +98,7 @@ export class AgentServices {
     const first = await this.#resume(declared);
     const hasNodeRecord = first.some(({ service }) => service === nodeRecordService);
     this.declared.adopt({ ...plan, ...(!hasNodeRecord && { nodeChecks: [] }) });
-    // Register the configured services before the clients' services, which could use up the registry's limits.
+    // Register the configured services first. Otherwise the clients' services could use up the registry's limits.
     await this.declared.follow(plan);
     const others = await this.#resume(registered);
     for (const registration of others) this.#restored.add(registration);

@@ -219,7 +219,7 @@ async function openRpc(
     signal,
     ...(tagsFile !== undefined && {
       beforeTags: (tags) => {
-        // `parseTags` throws if the tags are too large. Saving such tags would make the agent's next start fail.
+        // `parseTags` throws if the tags are too large. With such tags in the file, the agent could not start again.
         saveTagsFile(tagsFile, withoutConsulTags(parseTags(tags), resolved.node.consul));
       },
     }),

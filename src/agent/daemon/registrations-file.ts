@@ -52,7 +52,8 @@ export class RegistrationsFile {
   /**
    * Opens the file. If the file is damaged or has a newer format version, renames the file and logs an error.
    *
-   * Returns `undefined` if there is no `place`. Without `data_dir`, an unusable file also gives `undefined`.
+   * Returns `undefined` if there is no `place`. Also returns `undefined` if the file cannot be accessed and `data_dir`
+   * is not set.
    *
    * @throws FolkmootError `ERR_OPTION` if `data_dir` is not writable, or if the file in `data_dir` is not readable.
    */

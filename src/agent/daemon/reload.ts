@@ -41,7 +41,7 @@ export async function reload(
   return resolved;
 }
 
-/** Applies the tags from the reloaded configuration. Unlike Serf, Folkmoot ignores them if a tags file is set. */
+/** Applies the tags from the reloaded configuration. Unlike Serf, does nothing if a tags file is set. */
 async function retag(
   { node }: Agent,
   { tags, tagsFile, node: { consul } }: ResolvedAgent,

@@ -132,7 +132,8 @@ export class Syslog {
       detached: true, // Keeps Ctrl-C from killing `logger` before it has sent the agent's last lines.
     });
     const started = once(child, 'spawn');
-    // Ignore write errors, because the `exit` event reports a dead `logger`. A child without a pid might lack stdin.
+    // Ignore write errors, because the `exit` event reports a dead `logger`.
+    // If the spawn failed, the child has no pid, and `stdin` might not exist.
     if (child.pid !== undefined) child.stdin.on('error', () => undefined);
     await started;
     child.unref();

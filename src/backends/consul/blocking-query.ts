@@ -5,7 +5,7 @@
 
 import type { ConsulAnswer } from './consul-client.ts';
 
-/** Maximum number of responses in a burst. After a burst, the rate is limited to one response per `pacedMs`. */
+/** Maximum number of responses in a burst. After a burst, the client sends only one query every `pacedMs`. */
 export const answersAtOnceMax = 10;
 export const pacedMs = 1_000;
 

@@ -32,7 +32,10 @@ export interface CatalogOwner {
   isAlive(this: void): boolean;
 }
 
-/** Timeout for the member to appear in the catalog. A write fails after this timeout, and is retried later. */
+/**
+ * Maximum time that a write waits for this node to appear in Consul's catalog. If the node does not appear in time, the
+ * write fails and is retried later.
+ */
 const arrivalMs = 3_000;
 
 export class CatalogBackend implements Backend {

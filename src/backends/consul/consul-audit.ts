@@ -57,7 +57,7 @@ export function wrongEntries(
   });
 }
 
-/** Returns the start time of the registry that wrote this service. Returns 0 unless that registry is named `node`. */
+/** Returns the start time of the registry that wrote this service, or 0 if that registry's name is not `node`. */
 function epochOf({ Meta }: Service, node: string): number {
   const { own } = readMeta(Meta ?? {});
   return own.get('node') === node ? Number(own.get('epoch')) : 0;

@@ -22,7 +22,7 @@ export interface EtcdPrefixes {
   readonly grpc: string;
 }
 
-/** The marker on the gRPC endpoints that Folkmoot writes. Folkmoot skips them, since they duplicate full records. */
+/** The marker on the gRPC endpoints that Folkmoot writes. Folkmoot skips marked endpoints when it reads from etcd. */
 const mark = 'folkmoot';
 
 export function serviceKey(

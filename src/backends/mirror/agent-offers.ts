@@ -51,7 +51,7 @@ export class AgentOffers implements CopyTarget {
     const id = input.id ?? input.service;
     if (orphan === undefined) await this.#put(id, input);
     else {
-      // Replace one orphan at a time. During a replacement, the agent briefly holds both the old and the new copy.
+      // Replace one orphan at a time, because each replacement briefly needs room for an extra service in the agent.
       const replaced = this.#replaced.then(() => this.#replace(orphan, id, input));
       this.#replaced = replaced.catch(() => undefined);
       await replaced;

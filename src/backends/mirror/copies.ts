@@ -9,7 +9,7 @@ import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';
 import { byEndpoint, endpointKey, isCopy, mirrorMark } from '../../registry/comparison.ts';
 import { candidateNames } from './candidates.ts';
 
-/** The prefix that starts each copied service's id. The name of the mirror process follows the prefix. */
+/** The prefix of each copied service's id. In the id, the name of the mirror process comes after this prefix. */
 const idPrefix = 'mirror-';
 
 /**
@@ -61,7 +61,7 @@ export function orphanedCopies(target: readonly ServiceInstance[]): ReadonlyMap<
 /** Maximum size of the id of a copied service. Agents before 0.3.0 reject ids that are longer. */
 const idBytesMax = 128;
 
-/** Builds a copy's id from the original instance's `node` and `id`. Uses their hash if the id would be too long. */
+/** Builds a copy's id from the original's `node` and `id`. Hashes those two fields if the result would be too long. */
 function copyId(mirror: string, { node, id }: ServiceInstance): string {
   const original = `${node}/${id}`;
   const prefix = `${idPrefix}${mirror}/`;

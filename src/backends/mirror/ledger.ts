@@ -11,7 +11,7 @@ export interface LastingDifference extends Difference {
 export interface Judgement {
   /** The differences that have lasted for at least `settleMs`. */
   readonly lasting: readonly LastingDifference[];
-  /** The next time that a recent difference will have lasted for `settleMs`, or `undefined` if none is recent. */
+  /** The time when the next difference reaches the age `settleMs`. `undefined` if all have reached that age. */
   readonly nextAt: number | undefined;
 }
 

@@ -45,8 +45,8 @@ export async function serverSide(
       map(read),
     ),
     offers: async (name, ttlMs) => {
-      // The new registry is used only for writing, so it watches just one service. To watch all services, it might need
-      // one connection for each service.
+      // The new registry is used only for writing, so it watches just one service. Watching all services could take one
+      // connection for each service.
       const options = { name, ttlMs, limits: widest, services: [mirrorService] };
       return registryOffers(await connect(options));
     },

@@ -131,7 +131,7 @@ export class ZooKeeperBackend implements Backend {
     return this.#client.close();
   }
 
-  /** Deletes the znodes that this session still has for deregistered services. Keeps a znode that changes meanwhile. */
+  /** Deletes this session's znodes for deregistered services. Skips any znode that is modified during the cleanup. */
   async #deleteStrays(connection: ZkConnection, has: Wanted['has']): Promise<void> {
     const reply = await connection.ask('getEphemerals', (body) => body.text('/'));
     for (const id of this.#written.keys()) if (!has(id)) this.#written.delete(id);

@@ -28,8 +28,8 @@ const faults: ReadonlySet<status> = new Set([
 ]);
 
 /**
- * Maximum size of a gRPC call's sent messages, in bytes, for a retry on another instance. grpc-js must buffer the
- * messages to retry the call, and might stop buffering above this size.
+ * Maximum number of message bytes that a gRPC call can send and still be retried on another instance. grpc-js must
+ * buffer the messages to retry the call, and might stop buffering above this size.
  */
 const movedBytesMax = 65_536;
 

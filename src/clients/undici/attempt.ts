@@ -107,8 +107,8 @@ export abstract class Attempt extends InFlight {
   }
 
   #countStream(body: Readable): void {
-    // While undici is connecting, it sends no data, so the attempt would look stalled and be aborted. A request with a
-    // stream body cannot be retried, so an abort would not help. Increase `#streamed` to prevent the abort.
+    // Report progress while undici is still connecting. Otherwise the attempt would look stalled and be aborted. An
+    // abort would not help, because a request with a stream body cannot be retried.
     if (!this.isSent) this.#streamed += 1;
     else if (!this.#isCounting && body.readableFlowing !== null) {
       // A `data` listener is safe here. Undici is already reading the stream, so undici still gets every chunk.

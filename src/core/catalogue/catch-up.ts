@@ -102,7 +102,7 @@ export class CatalogueCatchUp {
     this.proceed();
   }
 
-  /** Completes each command whose wait is over. Requests the services that are still missing. */
+  /** Completes each command that has no peer left to wait for. Requests the services that are still missing. */
   proceed(): void {
     if (this.#waiting.size === 0) return;
     const { ctx, catalogue } = this.#state;

@@ -69,8 +69,8 @@ export class CatalogueDigests {
     const back = [...this.#returned].filter((name) => peers.has(name));
     this.#returned.clear();
     const peer = back[randomInteger(ctx.random, Math.max(1, back.length))];
-    // Every node runs this code, but only about `comparersWanted` nodes should contact each rejoined member. So this
-    // node skips the catalogue comparison at random.
+    // Every node runs this code, but only about `comparersWanted` nodes should contact each rejoined member. So a
+    // random number decides whether this node compares catalogues with that member.
     if (peer === undefined || ctx.random() * peers.size > comparersWanted * back.length) return;
     this.#compareWith(peer);
   }

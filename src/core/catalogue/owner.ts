@@ -70,7 +70,7 @@ export class CatalogueOwner {
     this.#publishOrWait();
   }
 
-  /** Completes each command whose change needs no more transmissions. Completes all commands if there are no peers. */
+  /** Completes each command whose change has been fully gossiped. Completes all commands if there are no peers. */
   consider(): void {
     if (this.#puts.size === 0) return;
     const { peers } = this.#state;
@@ -86,8 +86,8 @@ export class CatalogueOwner {
   }
 
   /**
-   * Called when another node reports its stored version of this node's services. A version that is too high comes from
-   * an earlier process of this node. This node overrides such a version by raising its epoch (run number).
+   * Called when another node reports which version of this node's services it has. A version ahead of this node's own
+   * version comes from an earlier process. This node then raises its epoch (run number) to override that version.
    */
   seen(known: CatalogueVersion): void {
     const state = this.#state;

@@ -69,9 +69,9 @@ export class CataloguePeers {
   }
 
   /**
-   * Chooses the receiver of a change, so that the change reaches every node. `step` is 1 for the first transmission, 2
-   * for the second, and so on. Returns `undefined` if the membership is unstable or the receiver is gone. The caller
-   * can then choose any peer.
+   * Chooses the next receiver of a change. The choice follows a fixed pattern that reaches every node. `step` is 1 for
+   * the first transmission, 2 for the second, and so on. Returns `undefined` if the membership is unstable or the
+   * receiver is gone. The caller can then choose any peer.
    */
   next({
     step,

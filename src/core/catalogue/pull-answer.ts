@@ -12,8 +12,8 @@ import { randomInteger } from '../../model/random.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * Maximum size of the answer to a request for catalogue data. The answer includes a member only if all of that member's
- * services fit. The next catalogue comparison finds the missing services.
+ * Maximum size of the answer to a request for catalogue data. If a member's services do not all fit, the answer omits
+ * that member. The requester notices the omission at its next catalogue comparison.
  */
 const answerBytesMax = 16 * 1024 * 1024;
 
