@@ -45,8 +45,8 @@ export type DropReason =
   /** An alive, suspect or dead message whose name is empty or too long. Also a ping for another node. */
   | 'bad-name'
   /**
-   * A message from or about an address outside `allowedCidrs`. This reason also applies if a node reports a dead
-   * process, but has no tether (an idle TCP connection) to this node.
+   * A message from or about an address outside `allowedCidrs`. Also a report that a process has died, if the sender of
+   * the report has no tether (an idle TCP connection) to this node.
    */
   | 'not-allowed'
   /** A response to a query that has ended. */

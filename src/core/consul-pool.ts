@@ -36,7 +36,7 @@ export function foreignPool(pool: ConsulPool, found: readonly Found[]): string |
   return undefined;
 }
 
-/** Whether a member is a Consul agent. The datacenter tag is checked only for Consul agents. */
+/** Whether a member is a Consul agent (a server or a client), according to its tag `role`. */
 function isConsul(tags: Tags): boolean {
   const role = tags.get('role');
   return role === 'consul' || role === 'node';

@@ -66,7 +66,7 @@ export class Context implements StepScope {
   readonly suspicions = new Suspicions();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
-  /** The alive messages that correct the outdated suspect and dead messages of one packet. They are sent together. */
+  /** Replies to the outdated suspect and dead messages in one packet. These alive messages are sent together. */
   readonly staleAnswers: Uint8Array[] = [];
   readonly delegateCalls = new DelegateCalls();
   readonly heldAlives = new Map<string, HeldAlive>();
@@ -91,7 +91,7 @@ export class Context implements StepScope {
   readonly addressBytes: Uint8Array;
   /** The value of the tag that announces this node's service catalogue. `set-tags` never removes that tag. */
   capability: string | undefined;
-  /** Called after each fact (a recorded change) is applied. Opening the catalogue sets this callback. */
+  /** Called after each fact (a recorded change) is applied. The service catalogue sets this callback when it opens. */
   onFact: ((fact: Fact) => void) | undefined;
   /** Whether another node claimed this node's name in the current step. */
   isNameDisputed = false;

@@ -1,8 +1,8 @@
 /**
- * Checks whether another node's process is dead, after the tether (an idle TCP connection) to that node has closed. The
- * evidence is a refused connection, which packet loss cannot cause. This node tries to connect twice. It also asks the
- * nodes on its other tethers to try twice. The member is declared failed when two nodes each report two refusals. SWIM
- * keeps running and detects all other failures.
+ * Checks whether a member's process is dead, after the tether (an idle TCP connection) to that member has closed. The
+ * evidence is a refused connection, which packet loss cannot cause. This node tries to connect twice. It asks the other
+ * nodes to which it has tethers to do the same. The member is declared failed when two nodes each report two refusals.
+ * SWIM keeps running and detects all other failures.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -54,7 +54,7 @@ interface Check {
   reportsSent: number;
   /**
    * Whether this node started the check itself, usually because its tether (an idle TCP connection) closed. Only the
-   * starting node asks other nodes to check too. Otherwise the check would spread through the whole cluster.
+   * starting node asks other nodes to check too. This rule keeps the check from spreading through the whole cluster.
    */
   hadTether: boolean;
 }
@@ -132,7 +132,10 @@ export class DeathChecks {
     ctx.arm(delayMs, { kind: 'death-check', name, token: check.token });
   }
 
-  /** Called by the timer. Makes another connection attempt. After `reportsMax` reports, suspects the node instead. */
+  /**
+   * Called by the timer. Tries to connect again. If this node has already reported the death `reportsMax` times without
+   * a confirmation, the method marks the member as suspect instead.
+   */
   due(ctx: Context, name: string, token: number): void {
     const check = this.#running.get(name);
     if (check?.token !== token) return;

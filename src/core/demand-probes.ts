@@ -2,9 +2,10 @@
  * Probes a member on demand, without waiting for SWIM's next regular probe (docs/internals/adr/0017). A client asks for
  * such a probe when its requests to the member get no answer.
  *
- * A silent member is reported to the client before the probe ends. This early report can be wrong, but avoiding a
- * healthy instance costs little. If the member is still silent when the probe ends, the member becomes suspect. That
- * suspicion is _provisional_: it never times out. So an on-demand probe alone never marks a member as failed.
+ * If the first pings get no ack, the client is told before the probe ends. This early report can be wrong. The cost is
+ * low: the client just avoids a healthy instance. If no ack has come by the end of the probe, the member becomes
+ * suspect. That suspicion is _provisional_: it never times out. So an on-demand probe alone never marks a member as
+ * failed.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -67,8 +68,8 @@ export class DemandProbes {
     if (probe === undefined) return;
     if (probe.isAcked) return this.#end(ctx, probe);
     if (probe.pings < pingsMax) return ping(ctx, probe);
-    // A member that has left the cluster ignores pings, but might still be finishing requests. So only an alive or
-    // suspect member is reported as silent.
+    // Reports the member as silent only if it is alive or suspect. A member that has left ignores pings on purpose, and
+    // might still be finishing the client's requests.
     answer(ctx, probe.commands.splice(0), isLive(ctx.members.get(probe.target.name)));
     const { deadlineAt } = probe;
     if (ctx.now < deadlineAt)

@@ -4,8 +4,8 @@
  * minute away.
  *
  * A node makes an extra push/pull when the cluster has grown by 2 % (at least two nodes) since its last push/pull. The
- * extra push/pulls continue as long as they reveal new nodes. The threshold of 2 % might be too low for a cluster that
- * constantly replaces several per cent of its nodes.
+ * extra push/pulls continue as long as they reveal new nodes. A cluster that constantly replaces several per cent of
+ * its nodes might also reach this threshold, and then make needless push/pulls.
  */
 
 import { backOffMs } from '../model/back-off.ts';

@@ -61,7 +61,7 @@ export class FinalSync {
     const isQuiet = this.#changesAtArming === ctx.liveChanges;
     this.#changesAtArming = undefined;
     if (!this.#hasReason(ctx) || !(isQuiet || this.#hasEntered)) return false;
-    // Clears the reasons for the push/pull before its result is known. So a failed push/pull is not repeated.
+    // Marks the push/pull as done before it starts. So a push/pull that fails is not repeated.
     this.#hasEntered = false;
     if (isQuiet) {
       this.#changesAtSync = ctx.liveChanges;

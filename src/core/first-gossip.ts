@@ -16,8 +16,8 @@ import { hasFirstRounds, hasUnsentBroadcasts, sendUnsentBroadcasts } from './gos
 const burstRoundsMax = 4;
 
 /**
- * Rate limit for new broadcasts in a small cluster, in gossip rounds per gossip interval. A short burst is allowed to
- * exceed the limit. Broadcasts that have to wait are sent together in the next round.
+ * Maximum number of gossip rounds for new broadcasts in one gossip interval. This rate limit applies in a small
+ * cluster. A short burst may exceed the limit. At the limit, new broadcasts wait and are then sent together.
  */
 const roundsPerInterval = 4;
 

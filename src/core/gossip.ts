@@ -177,7 +177,7 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   const { counts, copies } = filling;
   const { retransmitMult } = ctx.options;
   const firstBroadcast = parts.length;
-  // If `isForSent` is true, the packet takes only retransmissions, because first-gossip.ts sends the new broadcasts.
+  // Whether the packet takes only retransmissions. In that case, first-gossip.ts sends the new broadcasts.
   const isForSent = counts && hasFirstRounds(ctx);
   let { bytesFree } = filling;
   const take = (queue: BroadcastQueue, nodes: number): void => {

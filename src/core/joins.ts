@@ -213,8 +213,9 @@ export function unexpectedReply(message: StreamMessage): ExchangeFailure {
 }
 
 /**
- * Returns the address of another live member that uses this node's name in the remote state. A state with such a member
- * must not be merged. The name conflict would spread, and a vote could not resolve it in a two-node cluster.
+ * Checks whether the remote state lists a different live member under this node's name. If so, returns that member's
+ * address. Such a state must not be merged, because the name conflict would spread. In a two-node cluster, a vote could
+ * not resolve the conflict.
  */
 function nameHolder(ctx: Context, remote: PushPull): Address | undefined {
   const entry = remote.nodes.find(({ name }) => ctx.isSelf(name));

@@ -27,13 +27,13 @@ const slotBytesMax = 1024 * 1024;
 
 /**
  * Maximum total size of the stored items. The limit keeps push/pulls small, because a push/pull carries all stored
- * events. Each Lamport time in the window still has room for one event of Serf's maximum size.
+ * events. The limit is enough for 512 events of Serf's maximum size: one for each Lamport time in the default window.
  */
 export const windowBytesMax = 8 * 1024 * 1024;
 
 /**
  * Remembers the items of the last `size` Lamport times. If the items exceed `windowBytesMax`, the oldest items are
- * dropped early. An item that is too old to be checked is treated as a duplicate.
+ * dropped early. A received item that is older than the window is treated as a duplicate.
  */
 export class LamportWindow<T> {
   readonly #slots: (Slot<T> | null)[];

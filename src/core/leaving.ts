@@ -1,6 +1,6 @@
 /**
  * Leaves the cluster gracefully. This node broadcasts Serf's leave intent, then SWIM's dead message, and waits for both
- * to spread. In the opposite order, the messages would make receivers list this node as failed instead of left.
+ * to spread. The order matters: a receiver that gets the dead message first lists this node as failed instead of left.
  */
 
 import type { Cause } from '../model/fact.ts';

@@ -59,8 +59,8 @@ export function handleJoinIntent(
   if (member === undefined) return buffer(ctx, node, 'join', time);
   if (!isNewerIntent(time, member)) return false;
   if (ctx.isSelf(node) && ctx.localState === 'alive' && origin.kind === 'push-pull') {
-    // In a push/pull, some nodes report a leave intent as a join intent. So this intent might really mean that the
-    // sender lists this node as leaving. A newer join intent corrects the sender.
+    // The sender might list this node as leaving, because some nodes report a leave intent as a join intent in a
+    // push/pull. So this node broadcasts a newer join intent, which overrides any such leave intent.
     broadcastJoinIntent(ctx);
     return false;
   }

@@ -1,7 +1,7 @@
 /**
  * Handles a _contest_: an alive message that claims a known node name for a different address. Usually the node has
- * restarted on another machine. The new address is accepted once the old process is dead. An old process that still
- * answers keeps the name. When many members move at once, the old address of a failed member is not checked.
+ * restarted on another machine. This node checks the old address, and accepts the new address if the old process is
+ * dead. An old process that still answers keeps the name. {@link massMoveNames} describes when the check is skipped.
  */
 
 import { sameAddress } from '../model/address.ts';

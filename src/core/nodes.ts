@@ -86,7 +86,10 @@ function portOf(ctx: Context, { port }: Pick<Alive, 'port'>): number {
   return port === 0 ? ctx.options.advertise.port : port;
 }
 
-/** Applies an accepted alive message. The member is read again, because it can change while a user's callback runs. */
+/**
+ * Applies an accepted alive message. A user's callback might have taken some time to accept the message. The member can
+ * change during that time, so this function looks up the current record.
+ */
 function takeAlive(ctx: Context, { alive, origin }: HeldAlive, address: Address): void {
   const member = ctx.members.get(alive.node);
   const isKnown = member !== undefined && member.nodeState !== 'unknown';

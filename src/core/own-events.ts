@@ -10,8 +10,8 @@ import { sendUserEvent } from './user-events.ts';
 import type { UserEventRequest } from './user-events.ts';
 
 /**
- * Maximum number of unsent user events in the gossip queue, including events of other nodes. At this limit, new events
- * of this node wait. In a much longer queue, events could become so old that members would reject them.
+ * Maximum number of unsent user events in the gossip queue, including events of other nodes. At this limit, this node
+ * delays its own new events. A much longer queue would deliver events so late that members reject them as too old.
  */
 const eventsUnsentMax = 128;
 

@@ -19,8 +19,8 @@ export function takeAckPayload(
   rttMs: number,
 ): void {
   if (ctx.coordinates === undefined || payload === null || payload.length === 0) return;
-  // Ignores a sender that is not a member. A coordinate is deleted when its member is removed, so the coordinate of
-  // such a sender would stay in memory.
+  // Ignores a sender that is not a member. Only the removal of a member deletes a coordinate. So the coordinate of a
+  // non-member would never be deleted.
   if ((ctx.members.get(name)?.memberState ?? 'none') === 'none') return;
   const coordinate = ctx.codec.decodeCoordinate(payload);
   if (coordinate === undefined) return ctx.drop('malformed');

@@ -90,8 +90,8 @@ export function localState(ctx: Context, join: boolean): PushPull {
   const nodes: NodeEntry[] = [];
   for (const member of ctx.members.values()) {
     const { name, nodeState } = member;
-    // Sends a member as `alive` if the suspicion is only provisional (see demand-probes.ts). A provisional suspicion
-    // must not time out, but the receiver of a `suspect` entry would start a timeout.
+    // A provisional suspicion comes from an on-demand probe, and must not time out. The receiver of a `suspect` entry
+    // would start a timeout. So the entry for such a member says `alive`.
     const isProvisional = nodeState === 'suspect' && ctx.suspicions.get(name)?.isProvisional;
     const state = isProvisional === true ? 'alive' : nodeState;
     if (state !== 'unknown') nodes.push(entryOf(ctx, member, state));
@@ -155,8 +155,8 @@ function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
 
 /** Merges a remote state. If the state is refused, the refusal is logged and not reported to the caller. */
 export function mergeQuietly(ctx: Context, remote: PushPull, from: Address): void {
-  // A restarted seed node sends no join request. It waits for other nodes to contact it. So the seed enters the cluster
-  // with the first push/pull that it receives.
+  // A restarted seed node sends no join request, because it waits for other nodes to contact it. So the first push/pull
+  // that the seed receives counts as the seed's join.
   const isEntering =
     !ctx.hasMerged && (remote.join || remote.nodes.some(({ name }) => ctx.isSelf(name)));
   mergeState(ctx, remote, from, { ignoreOldEvents: false, isEntering }, (refusal) => {

@@ -20,8 +20,8 @@ export function startTimes({ resume, startClocks = noPast }: Past): Clocks {
 }
 
 /**
- * Returns the Lamport times below which events and queries are ignored. After a crash, these times show what the user
- * has already received. So the new engine still accepts the events and queries that the user has not received.
+ * Returns the Lamport times below which events and queries are ignored. After an engine crash, the result marks the
+ * point up to which the user has received events and queries. The restarted engine accepts only later ones.
  */
 export function ignoredBefore({ resume, startClocks }: Past): Clocks {
   return resume ?? startClocks ?? noPast;

@@ -14,7 +14,7 @@ export interface Suspicion {
   readonly isProvisional: boolean;
   /** The number of confirmations from other nodes that shortens the timeout to its minimum. */
   readonly wanted: number;
-  /** `minMs` is the timeout after `wanted` confirmations. `maxMs` is the timeout without any confirmation. */
+  /** The shortest timeout, which applies after `wanted` confirmations. With no confirmation, `maxMs` applies. */
   readonly minMs: number;
   maxMs: number;
   /** The nodes that suspect the member. The first entry started the suspicion; the others have confirmed it. */
@@ -55,9 +55,9 @@ export class Suspicions {
   }
 
   /**
-   * Returns the suspicion if the member should get the suspect message directly, and otherwise `undefined`. The direct
-   * message is due when the minimum timeout has passed with too few confirmations. The member might have missed the
-   * gossip because of a partition. Without the direct message, such a member would never refute the suspicion.
+   * Decides whether to send the suspect message directly to the suspected member. If so, returns the suspicion. The
+   * message is due when the minimum timeout has passed with too few confirmations. A partition might have kept the
+   * gossip from the member. The member cannot refute a suspicion that it has not heard of.
    */
   dueToAccuse(
     ctx: StepScope,
@@ -112,7 +112,7 @@ export class Suspicions {
     return suspicion?.token === token ? suspicion : undefined;
   }
 
-  /** Extends each suspicion after this process was paused for `byMs`. A paused process cannot receive refutations. */
+  /** Extends each suspicion by `byMs`, the length of a process pause. No refutation could arrive during the pause. */
   postpone(ctx: StepScope, byMs: number): void {
     for (const suspicion of this.#running.values()) {
       suspicion.startedAt += byMs;

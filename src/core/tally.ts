@@ -60,7 +60,7 @@ export class Tally {
   readonly messageBytesSent = new Sampler();
   readonly coordinateMovedMs = new Sampler();
 
-  /** Counts a membership change if an alive, suspect or dead message caused it. Each message type has a counter. */
+  /** Counts accepted alive, suspect and dead messages. The kind of the fact shows which message caused it. */
   fact({ kind }: Fact): void {
     const type = messageTypeOf.get(kind);
     if (type !== undefined) this.#messages[type] += 1;

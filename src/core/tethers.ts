@@ -39,8 +39,8 @@ const burstDelayMs = 25;
 const firstDelayMs = 200;
 
 /**
- * Delay before a node replaces tethers (idle TCP connections), if it already has enough. The delay starts at a
- * membership change. It is long, so that nodes in a growing cluster do not reconnect all the time.
+ * Delay before a node with enough tethers (idle TCP connections) replaces some of them. The delay starts at a
+ * membership change. The delay is long, so that nodes in a growing cluster do not reconnect all the time.
  */
 const reviewDelayMs = 1_000;
 

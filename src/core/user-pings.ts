@@ -14,7 +14,7 @@ import { addressOf, pingFor } from './prober.ts';
 /** Maximum number of user pings that may be in progress at the same time. Further pings are refused. */
 export const userPingsMax = 256;
 
-/** Size in bytes of a ping's padding field without its content. Valid for up to 64 KiB of padding. */
+/** Bytes that a ping needs for the name and length of its padding field. Valid for up to 64 KiB of padding. */
 const paddingHeadBytes = 7;
 
 type Request = Extract<Command, { kind: 'ping' }>;

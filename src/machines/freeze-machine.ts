@@ -50,8 +50,8 @@ export interface FreezeContext extends FreezeOptions {
 /** The events of `freezeMachine`. All times are in milliseconds, and must come from the same clock. */
 export type FreezeEvent =
   /**
-   * A member has failed. `failed` is the number of failures within `freezeWindowMs`, plus the number of suspected
-   * members. Those members will probably fail next. `members` is the cluster size at the start of that time window.
+   * A member has failed. `failed` is the number of failures within `freezeWindowMs`. Suspected members count as
+   * failures too, because they will probably fail next. `members` is the cluster size at the start of that window.
    */
   | {
       readonly type: 'failed';

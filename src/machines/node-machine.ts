@@ -34,7 +34,7 @@ export type NodeMachineEvent =
 // This value is never read at run time. XState infers the machine's types from it.
 const types = {} as { context: NodeMachineContext; events: NodeMachineEvent };
 
-/** An empty action. The action's name says what has changed. Use XState's `provide` to set your own action. */
+/** The default for each action in `facts`. It does nothing. Users can replace an action with XState's `provide`. */
 const emitted = (): void => {};
 
 const facts = {

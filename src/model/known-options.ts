@@ -30,8 +30,8 @@ export function fieldsOf<Name extends string>(
 }
 
 /**
- * Throws `ERR_OPTION` if an option name looks like a typo of a known name. Other unknown names are allowed. Call this
- * function if the options belong to another library, or if a strict check would break code written for release 0.1.0.
+ * Throws `ERR_OPTION` if an option name looks like a typo of a known name. Other unknown names are allowed. Some
+ * options need this lenient check: they belong to another library, or release 0.1.0 accepted unknown names in them.
  */
 export function refuseMistyped(input: object, known: readonly string[], group = ''): void {
   if (typeof input !== 'object') return;

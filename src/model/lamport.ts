@@ -15,7 +15,10 @@ export type LamportTime = number & { readonly [lamportTime]?: never };
  */
 export const lamportJumpMax = 2 ** 32;
 
-/** Highest Lamport time that is accepted. The clock can advance past this limit and still be a safe integer. */
+/**
+ * Highest Lamport time that is accepted from another node. The limit is well below the largest safe integer, because
+ * this node's clock must be able to advance further.
+ */
 export const lastLamportTime = Number.MAX_SAFE_INTEGER - lamportJumpMax;
 
 /** A Lamport clock. It never moves backwards, and starts at 0, as in Serf. */

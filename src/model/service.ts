@@ -3,7 +3,7 @@
 /** The status of a health check, as in Consul. The values are in order from best to worst. */
 export type CheckStatus = 'passing' | 'warning' | 'critical';
 
-/** The description and status of a health check, as all nodes see them. `registry.outputs` returns the output. */
+/** The description and status of a health check, as all nodes see them. For its output, call `registry.outputs`. */
 export interface CheckSummary {
   /** The name of the check, unique within its service instance. */
   readonly name: string;

@@ -83,7 +83,7 @@ export class CatalogueSync {
     else this.#outputs.asked(stream, message.id);
   }
 
-  /** Answers a pending request. `body` contains the health check outputs of a local service. */
+  /** Answers another node's request for the health check outputs of a local service. `body` contains the outputs. */
   checkOutputs(stream: number, body: Uint8Array | null): void {
     this.#outputs.answered(stream, body);
   }

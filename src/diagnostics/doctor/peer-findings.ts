@@ -113,7 +113,7 @@ function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check, verdict: 'fail', text, remedy: openUdp }];
 }
 
-/** Describes the packet size. This is a function, because `toLocaleString` would add 20 ms to the module's import. */
+/** Describes the packet size. A constant would call `toLocaleString` at import, and so delay the import by 20 ms. */
 function sizeText(): string {
   return `, with packets of ${fullBytes.toLocaleString('en')} bytes`;
 }

@@ -36,8 +36,8 @@ export class AddressBook {
   }
 
   /**
-   * Returns the name of the node at an `ip:port`. A TCP connection has a random source port, so its address matches no
-   * node. In that case, the method ignores the port, and returns a name only if exactly one node has the IP address.
+   * Returns the name of the node at an `ip:port`. The port might match no node, because TCP uses random source ports.
+   * The method then compares only the IP address, and returns a name if exactly one node has that IP address.
    */
   nameAt(address: string): string | undefined {
     const known = this.#names.get(address);

@@ -7,8 +7,8 @@ const prime = 0x01000193;
 
 /**
  * Returns a 32-bit FNV-1a hash of plain data. A value must have the same hash before and after it is recorded. The
- * function therefore skips `undefined` properties, and treats all types of byte arrays alike. It also replaces known
- * encryption keys with their dummy values.
+ * function therefore skips `undefined` properties, and treats all types of byte arrays alike. A recording replaces
+ * encryption keys with dummy values, so the function hashes those dummy values instead of the keys.
  */
 export function digestOf(value: unknown, guard: KeyGuard): number {
   const digest = new Digest(guard);

@@ -68,7 +68,7 @@ export class KeyGuard {
 
   /**
    * Remembers the encryption keys in an engine input, so that {@link KeyGuard.bytes} can replace them later. Returns
-   * the input to record. If a payload might contain keys but cannot be decoded, the result has zeros in its place.
+   * the input to record. A payload that cannot be decoded is replaced with zeros if it might contain keys.
    */
   inspect(input: Input): Input {
     switch (input.kind) {
@@ -168,7 +168,7 @@ function mayCarryKeys(payload: Uint8Array): boolean {
 }
 
 /**
- * Returns a copy of `bytes` in which `other` replaces `part`. The two arguments must have the same length. By default,
+ * Returns a copy of `bytes` in which `other` replaces `part`. `other` must have the same length as `part`. By default,
  * `other` consists of zeros.
  */
 function replaced(

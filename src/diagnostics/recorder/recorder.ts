@@ -47,7 +47,7 @@ export interface RecorderOptions {
   readonly now: number;
 }
 
-/** Number of obsolete items that are removed from `#changes` in one batch. Each removal copies the whole array. */
+/** Number of obsolete items at which `#changes` is compacted. Compacting copies the array, so it must be rare. */
 const movedUpAfter = 1_024;
 
 export class Recorder {
