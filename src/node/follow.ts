@@ -39,12 +39,12 @@ export interface Following<Peer> extends AsyncDisposable {
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** The duration of a long call of the user's function. When a long call fails, the back-off is reset. */
+/** Minimum time that a call of the user's function must run to reset the back-off. */
 const workedAfterMs = 10_000;
 
 /**
- * The number of consecutive failures that triggers the first warning. A few failures are normal. When a peer shuts
- * down, its connections close before the cluster learns that the peer has left.
+ * The number of consecutive failures that triggers the first warning. A few failures are normal when a peer shuts down,
+ * because the peer's connections close before the cluster learns that the peer has left.
  */
 const firstWarnedFailure = 3;
 const warnEveryFailures = 60;

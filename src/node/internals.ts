@@ -24,7 +24,7 @@ import type { Runtime } from '../workers/runtime.ts';
  * shutdown.
  */
 export interface RegistryFeed {
-  /** Emits the name of each changed member. The node's public `member$` and `suspicion$` report the change later. */
+  /** Emits the name of each changed member, before the node's public `member$` and `suspicion$` report the change. */
   readonly members$: Observable<string>;
   /** Returns the cause of the member change that `members$` is currently emitting. */
   cause?(this: void): Cause;
@@ -33,7 +33,7 @@ export interface RegistryFeed {
   readonly paused$: Observable<{ readonly forMs: number; readonly at: number }>;
   /** Emits when the worker thread has restarted. The new thread has no registered services. */
   readonly restored$: Observable<void>;
-  /** Runs a health check that the user wrote as a function. Without `runCheck`, the check's status is `critical`. */
+  /** Runs a user's health check function. While this field is `undefined`, such checks report `critical`. */
   runCheck: ((run: CheckRun) => Promise<CheckRunResult>) | undefined;
 }
 
@@ -94,9 +94,9 @@ export interface NodeInternals {
 const here = import.meta.url as string | undefined;
 
 /**
- * The folder in which this package is installed. The folder distinguishes two copies of the package in one program. A
- * module-level variable cannot do that job. Each entry point has its own instance of this module, so the variable would
- * differ even within one copy.
+ * The folder in which this package is installed. A program can contain two installations of the package, and the folder
+ * tells them apart. A unique value created in this module would not work as an id. Each entry point loads this module
+ * separately, so one installation would get several ids.
  */
 const home = here?.replace(/\/(?:dist|src)\/.*$/, '') ?? '';
 

@@ -114,7 +114,7 @@ export function checkedBySchema<Out>(schema: StandardSchema<unknown, Out>, value
 }
 
 function checked<Out>(result: SchemaResult<Out> | Promise<SchemaResult<Out>>): Out {
-  // Treat any object with a `then` property as a promise. Without this test, a promise would count as a valid result.
+  // Refuse a promise. A promise has no `issues` property, so the code below would mistake it for a valid result.
   if ('then' in result) {
     result.then(undefined, () => undefined); // Prevents an unhandled rejection.
     throw new TypeError('the schema returned a promise, but payloads need a synchronous schema');

@@ -85,5 +85,8 @@ export const defaultLimits: Omit<ProtocolLimits, 'packetOverheadBytes'> = Object
   consults: Object.freeze({ merge: false, alive: false, timeoutMs: 5_000, acceptOnTimeout: false }),
 });
 
-/** Default size of the UDP receive buffer: room for 2,000 full packets. That many may arrive in a 2.5 s pause. */
+/**
+ * Default size of the UDP receive buffer. Packets wait in this buffer while the process is paused. The buffer holds
+ * 2,000 full packets, which is enough for a pause of about 2.5 s.
+ */
 export const receiveBufferBytesDefault = 4 * 1024 * 1024;

@@ -60,7 +60,10 @@ export class Projection implements RuntimeListener {
     this.feed = { ...this.#reports, members$, cause, runCheck: undefined };
   }
 
-  /** This node's member record, even if the member list has dropped it. `undefined` until `arrival` resolves. */
+  /**
+   * This node's member record, or `undefined` until `arrival` resolves. The record stays available after the member
+   * list has dropped this node.
+   */
   get local(): Member | undefined {
     return this.view.members.get(this.#options.name) ?? this.#local;
   }

@@ -21,8 +21,8 @@ export interface RestingCost {
 }
 
 /**
- * The cost of one run of each periodic task. Each cost includes one reply. The other members run the same tasks, so on
- * average this node sends one reply for each request that it sends.
+ * The cost of one run of each periodic task. Each cost includes sending one reply. The other members run the same
+ * tasks, so on average this node answers as many requests as it sends.
  */
 const probe = { bytes: 240, cpuMs: 1.9 };
 const gossipInterval = { bytes: 28, cpuMs: 0.15 };

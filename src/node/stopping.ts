@@ -50,7 +50,7 @@ export async function windDown(steps: StopSteps, timeoutMs: number): Promise<voi
   const stopping = Array.from(steps.beforeLeave, (step) =>
     attempt(() => step(work.signal), 'a service did not stop cleanly', grace.signal),
   );
-  // Without tasks, skip the `await`. The node then enters the state `leaving` synchronously, before `stop` returns.
+  // Skip the `await` if there are no tasks, so that the node enters the state `leaving` before `stop` returns.
   if (stopping.length > 0) await Promise.all(stopping);
   await attempt(steps.leave, 'shutting down without having left', all.signal);
   for (const timer of timers) clearTimeout(timer);

@@ -41,7 +41,7 @@ export class CatalogueReadiness {
     await abortable(this.#first, signal);
   }
 
-  /** Waits until this node has the services of all current members. Does not wait for services that are unavailable. */
+  /** Waits until this node has fetched the services of all live members. Skips a member if the fetch fails. */
   async catchUp(signal?: AbortSignal): Promise<void> {
     const { node, catalogue, internals } = this.#options;
     let heads = await abortable(this.#headsOfEngine(), signal);

@@ -54,8 +54,8 @@ export function followAliases(
 }
 
 /**
- * Returns the worst status among the checks of the target and of the target's node, as Consul does.
- * Those checks can include the alias check (the parameter `itself`). The alias check's own status is ignored.
+ * Returns the status of an alias check. As in Consul, this is the worst status among the checks of the target service
+ * and its node. The parameter `itself` is the alias check, and is excluded from those checks.
  */
 function aliasOutcome(
   alias: Alias,

@@ -5,7 +5,7 @@ import { judgeCall } from '../model/check-result.ts';
 import type { CheckJudgement } from '../model/check-result.ts';
 import type { CheckFunction } from './check-options.ts';
 
-/** Maximum number of characters that are kept from a check function's output. A stored output is never longer. */
+/** Maximum length of a check function's output, in characters. A longer output is truncated. */
 export const functionOutputLengthMax = 4_096;
 
 export class CheckRuns {

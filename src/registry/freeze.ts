@@ -110,7 +110,7 @@ export class FreezeGuard {
     return [name, ...released];
   }
 
-  /** Records that a member is no longer suspected and has not failed. Usually the member has refuted the suspicion. */
+  /** Records that a suspicion has ended without a failure. Usually the member has refuted the suspicion. */
   memberRefuted(): readonly string[] {
     return this.isFrozen ? this.#fewerFailed() : [];
   }

@@ -100,7 +100,7 @@ export class LocalRegistration implements Registration {
   readonly #setting: RegistrationSetting;
   #input: ServiceInput;
   #resolved: ResolvedService;
-  /** The options that an update is applying. The registrar might call a new check function before the update ends. */
+  /** The new options while an update is in progress. The registrar might already call their check functions. */
   #next: ResolvedService | undefined;
   #mode: OwnMode;
   readonly #reports = new CheckReports();

@@ -29,8 +29,8 @@ export interface DiallerSetting {
 const firstWave = 2;
 
 /**
- * The growth factor of the waves (batches) of dials. With a large factor, only a few waves are needed to dial all
- * seeds. The total time therefore stays short, even if the dialler waits for a long time after each wave.
+ * The growth factor of the waves (batches) of dials. The dialler waits after each wave, so many waves would take a long
+ * time. With a large factor, a few waves are enough to dial all seeds.
  */
 const growth = 4;
 

@@ -28,7 +28,7 @@ export interface SearchSetting {
     target: JoinTarget,
     isByName: boolean,
   ) => Promise<Extract<CommandValue, { kind: 'join' }>>;
-  /** Whether to skip the look-up, because another process runs the protocol for this node and looks up the seeds. */
+  /** Whether another process handles the seeds for this node. If so, this process skips the look-up. */
   readonly isLeftToOthers: () => boolean;
   /** Called after a successful join at the address `target`. `source` is the seed source that gave the address. */
   readonly joined: (source: string, target: JoinTarget) => void;

@@ -51,7 +51,7 @@ export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   return fields;
 }
 
-/** The fields whose value is a map with user-defined keys. Such a field is kept even if the map's values are empty. */
+/** The fields that hold a map with user-defined keys. Such a map counts as empty only if it has no keys. */
 const keepsItsKeys: ReadonlySet<string> = new Set(['meta', 'taggedaddresses']);
 
 /** Maximum nesting depth of Consul's service and check definitions. */

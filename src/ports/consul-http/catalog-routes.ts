@@ -26,7 +26,7 @@ export const catalogRoutes: Routes<ReadRoute> = {
     // With `?node-meta`, the response depends on where each service runs. So any change must wake a blocking query.
     key: query.has('node-meta') ? 'all' : 'services',
     read: () => {
-      // Add a service named `consul`, because some clients expect it. In Consul, its instances are the servers.
+      // Add a service named `consul`, because some clients expect it. Consul lists its own servers under that name.
       const hasServers = cluster.members.some(({ tags }) => hasMeta(tags, query));
       const tagsByName = new Map<string, Set<string>>(hasServers ? [['consul', new Set()]] : []);
       for (const { service, tags } of cluster.allInstances().filter(isIn(cluster, query))) {

@@ -75,7 +75,7 @@ const consulMsMin = { interval: 1_000, deregisterAfter: 60_000 };
 
 const consulTimeoutMs = { script: 30_000, others: 10_000 };
 
-/** The default request headers of Consul's HTTP checks. Some servers do not log requests with these headers. */
+/** The default request headers of Consul's HTTP checks. Some servers recognise a health check by these headers. */
 const consulHeaders = { 'User-Agent': 'Consul Health Check', Accept: 'text/plain, text/*, */*' };
 
 /**

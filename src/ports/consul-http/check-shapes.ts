@@ -87,8 +87,8 @@ function titleOf(check: string, { id, service }: ServiceInstance): string {
 }
 
 /**
- * Why an instance is out of service. Returns `undefined` if the instance is in service. Maintenance of the whole node
- * does not count as a reason here.
+ * Returns the reason why an instance is draining or in maintenance. Returns `undefined` if the instance is serving.
+ * Also returns `undefined` if the instance is in maintenance only because its whole node is in maintenance.
  */
 function maintenanceReason(instance: ServiceInstance, context: ShapeContext): string | undefined {
   const { mode, node, maintenanceReason: reason } = instance;

@@ -51,8 +51,9 @@ export class EntryTexts {
   }
 
   /**
-   * Returns the JSON of all instances, from the cache where possible. Pauses regularly to let the event loop run. The
-   * instances may change during a pause. So if the method has paused, it reads all instances again without pausing.
+   * Returns the JSON of all instances, from the cache where possible. The method pauses regularly to let the event loop
+   * run. The instances might change during a pause. So if the method has paused, it makes a second pass without pauses
+   * to get a consistent list.
    */
   *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];

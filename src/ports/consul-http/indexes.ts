@@ -1,6 +1,6 @@
 /**
- * The indexes of Consul's blocking queries. The data of each response has a case-insensitive key, such as `health/web`.
- * Each change raises the key's index. A client sends the last index that it saw, and waits for a higher index.
+ * The indexes of Consul's blocking queries. Each resource has an index, stored under a case-insensitive key such as
+ * `health/web`. When the resource changes, its index rises. A client sends its last index and waits for a higher index.
  *
  * An index combines the time of the change with a hash of this agent's name. The time makes indexes keep growing across
  * restarts. The hash lets this agent recognise an index that another agent has issued.

@@ -20,7 +20,7 @@ import { handle } from './handler.ts';
 import { isProbe, probeAnswer } from './readiness.ts';
 import { send } from './send.ts';
 
-/** Maximum size of a body that the memory limit ignores. Such a body fits in the kernel's send buffer. */
+/** Maximum size of a small body. Small bodies fit in the kernel's send buffer, so the memory limit ignores them. */
 const smallBodyBytes = 16_384;
 
 export interface ConsulApiOptions extends Access {

@@ -40,8 +40,8 @@ export function readQuery(bytes: Uint8Array): DnsQuery | undefined {
 }
 
 /**
- * The offset at which the question's name ends. Returns `undefined` if the labels in `bytes` do not match `name`. This
- * happens if a label contains a dot. For example, `web\.service` is one label, but `web.service` has two labels.
+ * Returns the offset at which the question's name ends. Returns `undefined` if a label in `bytes` contains a dot. In
+ * the decoded `name`, the single label `web\.service` would look like the two labels `web` and `service`.
  */
 function endOfName(name: string, bytes: Uint8Array): number | undefined {
   let at = dnsHeaderBytes;

@@ -1,6 +1,6 @@
 /**
- * Encodes the DNS records of a service once, for reuse in many responses. Each response shuffles the records. A record
- * always has the same bytes, because its name field is only a compression pointer to the question.
+ * Encodes the DNS records of a service once, for reuse in many responses. Each response shuffles the records. The bytes
+ * of a record are valid at any position, because its name field is only a compression pointer to the question.
  */
 
 import { randomInteger } from '../../model/random.ts';

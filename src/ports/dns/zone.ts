@@ -112,7 +112,7 @@ export class Zone {
     return made;
   }
 
-  /** Appends the records that a CNAME points to, if this server has them. Stub resolvers would not look them up. */
+  /** Appends the records of a CNAME's target, if this server has them. Stub resolvers do not follow CNAMEs. */
   #followed(records: readonly DnsRecord[], type: number, source: ZoneSource): readonly DnsRecord[] {
     if (!followedTypes.has(type)) return records;
     const chain = [...records];

@@ -53,8 +53,8 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   });
   await link.open();
   const { members, members$, member$, status$, suspicion$, changed$ } = view;
-  // Create the service view only after the first response, which lists all past failures at once. The view would
-  // mistake that list for a mass failure, and would keep the services of the failed members.
+  // Create the service view only after the first response, which lists all past failures at once. If the view already
+  // existed, it would mistake that list for a mass failure, and would keep the failed members' services.
   const services = new ServiceView({
     ...resolved.registry,
     self: '',

@@ -8,7 +8,10 @@ import type { BackendKeyReport } from './answers.ts';
 import type { LogLevel } from './log-level.ts';
 import type { MemberEventKind } from './event-filter.ts';
 
-/** An event on an RPC stream. As in Serf, member events are coalesced, and so are user events with `coalesce`. */
+/**
+ * An event on an RPC stream. As in Serf, member events are coalesced. User events are coalesced only if their
+ * `coalesce` flag is set.
+ */
 export type AgentEvent =
   | { readonly kind: MemberEventKind; readonly members: readonly Member[] }
   | {

@@ -26,7 +26,7 @@ export interface NodeBackendOptions {
   shutdown?(this: void): void;
   /** Returns the configured event handlers, keyed by event. The command `stats` reports them. */
   eventHandlers?(): ReadonlyMap<string, string>;
-  /** Whether the first subscriber to events starts with one join event for all alive members. Default false. */
+  /** Whether the first event subscriber gets an initial join event that lists all alive members. Default false. */
   readonly presentFirst?: boolean;
 }
 

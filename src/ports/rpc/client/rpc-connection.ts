@@ -221,8 +221,8 @@ export class RpcConnection {
     const seq = Number(Seq);
     const waiting = this.#waiting.get(seq);
     if (waiting !== undefined) return this.#takeResponse(seq, waiting, error);
-    // This header answers no pending request. If `error` is empty, the header belongs to a stream record.
-    // Read that record even if its stream has stopped.
+    // No request is waiting for this sequence number. If `error` is empty, a stream record follows the header. Read
+    // that record even if its stream has stopped.
     if (error === '') this.#expect((value) => this.#takeRecord(seq, value));
     return undefined;
   }

@@ -34,7 +34,7 @@ export function memberFilter({
   }
 }
 
-/** Whether a filter has too many tags, or regular expressions whose compilation would block the process too long. */
+/** Whether a filter exceeds a limit: the number of tags, or the length or compilation cost of its expressions. */
 export function isFilterTooLarge(
   tags: ReadonlyMap<string, string> | null,
   ...others: readonly string[]
