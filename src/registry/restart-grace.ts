@@ -1,7 +1,7 @@
 /**
- * Keeps a service visible for `restartGraceMs` while its node restarts. This grace period starts when the node's
- * process is known to be dead, or when a new process replaces it. The period ends early if the node registers the
- * service again.
+ * Keeps a service visible for `restartGraceMs` while its node restarts. This grace period starts when the node's old
+ * process is known to be dead, or when a new process replaces the old process. The period ends early if the node
+ * registers the service again.
  */
 
 import type { Member } from '../model/member.ts';

@@ -5,7 +5,7 @@ import type { CheckStatus } from '../model/service.ts';
 import type { ServiceInput } from './api.ts';
 
 export interface SavedService {
-  /** The options of the service. The node's own checks are also saved as a service, which uses only `checks`. */
+  /** The options of the service. If the saved registration is for the node's own checks, only `checks` is used. */
   readonly input: ServiceInput & { readonly id: string };
   /** The names of the checks that the agent's clients added. Checks from the agent's configuration are not listed. */
   readonly added: readonly string[];

@@ -122,7 +122,7 @@ export class ServiceRegistry implements Registry {
     return this.#parts.view.index.offeredBy(node);
   }
 
-  /** Returns a node's own checks and maintenance state, in the form of an instance. `undefined` if there are none. */
+  /** Returns a node's own checks and maintenance state as an instance, or `undefined` if the node has neither. */
   nodeRecord(node: string): ServiceInstance | undefined {
     const records = this.listed(nodeRecordService);
     // Search by node name only, because the id of the node's record can vary.
@@ -263,8 +263,8 @@ export class ServiceRegistry implements Registry {
         changed$: this.#reader
           .watch(target, selection, 0)
           .pipe(filter(({ instances }) => instances.length >= min)),
-        // Count only the matching instances.
-        // The result of `resolve` can be longer, because `minHealthy` adds unhealthy instances.
+        // Count the matches with `selected`, not with `resolve`. To reach `minHealthy`, `resolve` can add unhealthy
+        // instances, and those must not count towards `min`.
         attempt: () =>
           selected(target.read(), selection).length >= min
             ? this.#reader.resolve(target, options)

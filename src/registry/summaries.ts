@@ -16,7 +16,10 @@ export class ServiceSummaries {
   /** Emits the current summaries on subscription, and again whenever a summary changes. */
   readonly services$: Observable<Summaries>;
 
-  /** Call this constructor before subscribing to `changed$`. Otherwise a subscriber reads outdated `services`. */
+  /**
+   * Subscribes to `changed$` to keep `services` up to date. Create this object before anything else subscribes to
+   * `changed$`. An earlier subscriber would be notified before `services` is updated.
+   */
   constructor(index: ServiceIndex, changed$: Observable<ServiceChanges>) {
     this.#index = index;
     this.#update(index.services);

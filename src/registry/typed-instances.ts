@@ -9,7 +9,7 @@ type AnyDefinition = ServiceDefinition<never, unknown>;
 interface Typed {
   /** The parsed form of each instance. It is `undefined` if the metadata does not match the definition. */
   readonly instances: WeakMap<ServiceInstance, ServiceInstance<unknown> | undefined>;
-  /** The last call of the method `read`. The field `of` holds its input, and the field `read` holds its result. */
+  /** A cache for {@link TypedInstances.read}: the input and the result of the latest call. */
   latest?: {
     readonly of: readonly ServiceInstance[];
     readonly read: readonly ServiceInstance<unknown>[];

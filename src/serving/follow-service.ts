@@ -50,8 +50,8 @@ export function followService<Meta>(
 }
 
 /**
- * Whether the instance's member has failed. Returns `false` for a stale instance, because the registry lists such an
- * instance on purpose. For example, the registry can keep listing instances after a mass failure.
+ * Whether `follow` should treat the instance as failed. A stale instance does not count as failed, because the registry
+ * has decided to keep that instance available, for example after a mass failure.
  */
 function hasFailed({ nodeStatus, isStale }: ServiceInstance<unknown>): boolean {
   return nodeStatus === 'failed' && !isStale;

@@ -59,8 +59,8 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
     if (exit && calls.size === 0) process.exit();
   };
   const forget = processSignals().listen((signal) => {
-    // On a second signal, exit with the code that a shell would report for that signal. The usual way is to raise the
-    // signal again, but that does not end a process that runs as PID 1.
+    // On a second signal, exit with the code that a shell would report for that signal. Raising the signal again would
+    // not be enough, because a process that runs as PID 1 would ignore the signal.
     if (isStopping) process.exit(128 + constants.signals[signal]);
     isStopping = true;
     void stop(); // Never rejects.

@@ -346,7 +346,7 @@ export class SnapshotFile {
   }
 }
 
-/** The number of bytes after which reading stops if the file is clearly not a snapshot. */
+/** The number of bytes that are always read. After that, reading stops if the file is clearly not a snapshot. */
 const sniffedBytes = 1024 * 1024;
 
 /** Reads the file. If a read error occurs, the part that was already read is still used, as in Serf. */

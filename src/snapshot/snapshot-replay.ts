@@ -105,7 +105,10 @@ export class SnapshotReplay {
     else this.#skip();
   }
 
-  /** Finishes the replay. A last line without a line break might be truncated, so that line gets an extra check. */
+  /**
+   * Finishes the replay. If the last line has no line break, a crash might have truncated the line. Such a line is
+   * applied only if `isSafeIfCut` accepts it.
+   */
   end(): void {
     if (this.#rest.length === 0) return;
     const parsed = this.#parse(this.#options.text.decode(this.#rest));
@@ -141,9 +144,10 @@ export class SnapshotReplay {
   }
 
   /**
-   * Parses a line, and tolerates whitespace that text editors add, such as CR LF. A valid line is normally not trimmed,
-   * because a member name can end with a space. An invalid line is trimmed and parsed again. If trailing whitespace
-   * made the line invalid, an editor has changed the file. All later lines are then trimmed too.
+   * Parses a line, and tolerates whitespace that text editors add, such as CR LF.
+   *
+   * A member name can end with a space, so this method normally trims only invalid lines. If trimming the end of a line
+   * makes the line valid, an editor must have changed the file. This method then trims all later lines.
    */
   #parse(line: string): ParsedLine {
     const exact = parseLine(line);
@@ -169,7 +173,7 @@ export class SnapshotReplay {
 /** Maximum number of invalid lines per valid line. A file that exceeds this ratio is not treated as a snapshot. */
 const faultsPerRecordMax = 100;
 
-/** Maximum size of a damaged snapshot that has no valid line. A larger file is not treated as a snapshot. */
+/** Maximum size of a snapshot without any line break. A larger file without a line break is not a snapshot. */
 const tornFileBytesMax = 1024 * 1024;
 
 const headBytes = 256;

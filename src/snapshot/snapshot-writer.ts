@@ -38,7 +38,7 @@ export class SnapshotWriter {
   readonly #addresses = new Map<string, Address>();
   #pending = '';
   #isIncomplete = false;
-  /** The last recorded Lamport times. A graceful leave resets the times in `#file`, but does not reset this field. */
+  /** The last recorded Lamport times. Unlike the times in `#file`, these times are kept after a graceful leave. */
   #seen: SnapshotClocks;
   #hasLeft = false;
   #refused = 0;
@@ -159,7 +159,7 @@ export class SnapshotWriter {
     this.#append(later);
   }
 
-  /** Starts a compaction. The new file holds the current state, including pending changes, in the fewest lines. */
+  /** Starts a compaction. The new file holds only the current state. That state includes the pending changes. */
   compact(): Compaction {
     const covered = this.take();
     const wasIncomplete = this.#isIncomplete;

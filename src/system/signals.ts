@@ -9,8 +9,8 @@ export interface Signals {
 }
 
 /**
- * How long a repeat of the same signal is ignored. Under npm, one Ctrl-C arrives twice: the terminal sends the signal,
- * and npm also forwards it.
+ * The time window for duplicate signals. A signal that repeats within this window is ignored. Under npm, one Ctrl-C
+ * arrives twice: the terminal sends the signal, and npm also forwards it.
  */
 const echoMs = 400;
 

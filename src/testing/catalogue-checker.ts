@@ -26,7 +26,7 @@ const ownersSwept = 16;
  */
 const stepsPerSweep = 64;
 
-/** The tag that shows that a member has a registry. The value ends with `:` and the epoch (run id) in base 36. */
+/** The tag of members that have a registry. The tag's value ends with `:` and the registry's epoch in base 36. */
 const capabilityTag = 'rg';
 
 /** Changes to a node's own services. Each entry adds or replaces a service, or deletes it if `body` is `null`. */

@@ -54,7 +54,7 @@ interface Truth {
   readonly live: ReadonlyMap<string, SimulatedNode>;
   /** For each live node, the member record that the node keeps about itself. */
   readonly own: ReadonlyMap<string, Member>;
-  /** The names of paused nodes. The check accepts any status that other nodes report for a paused node. */
+  /** The names of nodes whose status is undecided because they are paused. Other nodes may report any status. */
   readonly open: ReadonlySet<string>;
 }
 

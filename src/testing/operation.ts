@@ -27,7 +27,7 @@ export type Expectation =
     }
   /** Every live node with a registry knows exactly the services that the others offer. */
   | { readonly kind: 'catalogues' }
-  /** `ids` is the complete list of services that each node knows for the member `owner`. */
+  /** In each node's view, the member `owner` offers exactly the services in `ids`. */
   | {
       readonly kind: 'services';
       readonly owner: string;

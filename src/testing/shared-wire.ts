@@ -18,7 +18,7 @@ import type { OpenedPacket } from '../wire/packet.ts';
 /** Maximum number of cached messages. When the cache is full, it is cleared. */
 export const sharedMessagesMax = 262_144;
 
-/** The size of the dummy buffer. The codec returns a slice of this buffer in place of an encoded compound message. */
+/** The size of a buffer of zeros. To skip encoding a compound message, the codec returns a slice of this buffer. */
 const blankBytes = 65_536;
 
 const checksumBytes = 5;

@@ -99,8 +99,8 @@ function cutText(text: string, bytesMax: number): string {
 }
 
 /**
- * Rounds a time or duration to a non-negative integer. Rounding is needed because clocks can return fractions. A
- * duration can also be negative if the clock was set back.
+ * Converts a time or duration to a non-negative integer. Fractions are rounded. A negative value becomes 0. A duration
+ * can be negative if the clock was set back.
  */
 function wholeCount(value: number): number {
   const whole = Math.round(value);

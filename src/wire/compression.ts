@@ -33,7 +33,7 @@ export function compress(message: Uint8Array): Uint8Array {
   return packed;
 }
 
-/** Compresses a message for a packet. Returns `undefined` unless the result is shorter than the original. */
+/** Compresses a message for a packet. Returns `undefined` if compression would not make the message shorter. */
 export function compressIfShorter(message: Uint8Array): Uint8Array | undefined {
   const packedBytesMax = message.length - head.length;
   if (packedBytesMax <= 0) return undefined;

@@ -137,8 +137,8 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
 const writer = new MsgpackWriter();
 
 /**
- * Encodes a service record. If the record would exceed `bytesMax`, the maintenance reasons are left out. So the size
- * limit never prevents a registered service from entering maintenance.
+ * Encodes a service record. Entering maintenance adds a reason text, which can make the record exceed `bytesMax`. In
+ * that case the reasons are left out, so that the service can still enter maintenance.
  *
  * Throws a `RangeError` for a record that no reader would accept.
  */

@@ -92,7 +92,7 @@ export class StreamReader {
       this.#append(chunk);
       const message = this.#read();
       if (message !== undefined) return { kind: 'message', message };
-      // The message is incomplete. If the data was decrypted or decompressed, later chunks cannot complete the message.
+      // The message is incomplete. Decrypted or decompressed data cannot grow, so waiting for more chunks is useless.
       if (this.#isWhole) throw wireErrors.truncated;
       return more;
     });

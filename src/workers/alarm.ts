@@ -52,8 +52,8 @@ export class Alarm {
   }
 
   /**
-   * Sets the next deadline. The timer fires at that deadline, but at the latest after `heartbeatMs`. A running timer is
-   * restarted only if it would fire too late.
+   * Sets the next deadline. The timer fires at the deadline or after `heartbeatMs`, whichever comes first. A running
+   * timer is restarted only if it would fire too late.
    */
   set(deadline: number): void {
     if (this.#isStopped || this.#isDraining) return;

@@ -16,8 +16,8 @@ import type { TetherKeeper } from './tether-keeper.ts';
 import type { Connection, ConnectionFailure, ConnectionListener, Transport } from './transport.ts';
 
 /**
- * Maximum number of concurrent outgoing TCP exchanges. Further exchanges fail with `overload`. Joins have a separate
- * limit. Otherwise joins to unresponsive seed nodes could use up this limit and delay probes.
+ * Maximum number of concurrent outgoing TCP exchanges. Further exchanges fail with `overload`. Joins are counted
+ * separately, so that joins to unresponsive seed nodes cannot delay probes.
  */
 export const exchangesMax = 128;
 
@@ -187,7 +187,7 @@ class Exchange {
   readonly startedAt: number;
   readonly reader: StreamReader;
   connection: Connection | undefined;
-  /** Set if the connection stays open as a tether after the exchange. This listener then gets all socket events. */
+  /** The listener for all socket events after the exchange, if the connection stays open as a tether. */
   heldBy: ConnectionListener | undefined;
   /** The number of bytes of the reply that have arrived so far. */
   bytes = 0;
@@ -217,7 +217,7 @@ const closedEarly: ExchangeFailure = {
   text: 'the peer closed the connection without an answer',
 };
 
-/** Maps the reason for dropping a reply to the failure that the engine gets. Other reasons map to `unreadable`. */
+/** Maps a reply's `DropReason` to the failure reason for the engine. An unlisted `DropReason` gives `unreadable`. */
 const failureReasons: ReadonlyMap<DropReason, ExchangeFailure['reason']> = new Map([
   ['undecryptable', 'undecryptable'],
   ['not-encrypted', 'undecryptable'],

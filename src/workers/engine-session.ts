@@ -201,7 +201,7 @@ export class EngineSession {
     });
   }
 
-  /** Asks the main thread to release the gossip port. The main thread keeps the port open during an engine restart. */
+  /** Asks the main thread to release the gossip port, which the main thread held while the engine was down. */
   #portFree(): Promise<void> {
     return new Promise((resolve) => {
       this.#goOn = resolve;
@@ -239,7 +239,7 @@ function securityOf(options: RuntimeOptions): Security {
   return { keyring, label, keyStage, labelStage };
 }
 
-/** Returns the operations for Serf's keyring queries. Each change calls `changed` before the query is answered. */
+/** Returns the operations for Serf's keyring queries. Operations that change keys call `changed` before returning. */
 function accessTo(
   { keyring, keyStage }: Security,
   file: string | undefined,

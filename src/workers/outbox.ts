@@ -24,8 +24,8 @@ import { RegistryOutbox } from './registry-outbox.ts';
 export const notesPerBatchMax = 64;
 
 /**
- * The number of unacknowledged batches at which the outbox stops sending partly filled batches. Without this rule,
- * nearly empty batches would quickly use up the limit `batchesUntakenMax`.
+ * A threshold for unacknowledged batches. Once this many batches are unacknowledged, the outbox sends only full
+ * batches. Otherwise nearly empty batches would quickly use up the limit `batchesUntakenMax`.
  */
 const batchesUntakenEager = 2;
 
@@ -54,7 +54,7 @@ export class Outbox {
   #notes: Note[] = [];
   #notesDropped = 0;
   #nameLost: Batch['nameLost'];
-  /** Whether the next batch must contain the full state. Dropped member changes and `sendCheckpoint` set this flag. */
+  /** Whether the next batch must contain the full state, for example because the outbox has dropped member changes. */
   #hasGap = false;
   #lastBatch = 0;
   #isScheduled = false;

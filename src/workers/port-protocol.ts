@@ -33,9 +33,9 @@ export const messagesPerBatchMax = 256;
 export const batchesUntakenMax = 16;
 
 /**
- * Maximum number of unacknowledged member changes, per cluster member. In a large cluster, the engine can exceed
- * `batchesUntakenMax` to send this many changes. Otherwise the engine would often drop a burst of changes and send the
- * full state instead.
+ * The number of unacknowledged member changes that are allowed per cluster member. In a large cluster, these changes
+ * need more than `batchesUntakenMax` batches, and the engine may send the extra batches. Without the extra batches, the
+ * engine would often have to drop a burst of changes and send the full state.
  */
 export const factsUntakenPerMember = 4;
 

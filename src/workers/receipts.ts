@@ -1,6 +1,6 @@
 /**
- * Lets the main thread acknowledge batches of engine output through a counter in shared memory. If acknowledgements
- * were messages, each batch would wake the engine's thread. There can be one batch for every received packet.
+ * Lets the main thread acknowledge batches of engine output through a counter in shared memory. The counter is cheaper
+ * than messages: each message would wake the engine's thread, possibly once for every received packet.
  */
 
 const taken = 0;

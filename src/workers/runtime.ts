@@ -44,8 +44,9 @@ export interface RuntimeOptions {
   readonly snapshot?: SnapshotSettings;
   /** The label that separates clusters on one network, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
-  /** `keyStage` is the rollout stage of encryption in a running cluster. `labelStage` is the same for the label. */
+  /** The rollout stage of encryption in a running cluster. */
   readonly keyStage?: Stage;
+  /** The rollout stage of the label in a running cluster. */
   readonly labelStage?: Stage;
   /** Messages of at least this many bytes are compressed. `Infinity` turns compression off. */
   readonly compressedBytesMin: number;

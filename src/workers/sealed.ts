@@ -19,7 +19,7 @@ export interface SealedOptions {
  */
 export const compressedBytesMax = 2 * 1024 * 1024;
 
-/** The size above which a message needs compression to stay within the size limit for encrypted messages. */
+/** Maximum size of a message that can be encrypted without compression. A larger message must be compressed first. */
 const plainBytesMax = limits.streamEncryptedBytesMax - 1024;
 
 /** Encodes and encrypts a message. Returns `undefined` if the message exceeds the protocol's size limit. */

@@ -212,7 +212,7 @@ class Stream {
   /** The number of bytes of the request that have arrived so far. */
   bytes = 0;
   isReading = true;
-  /** Set if the connection stays open as a tether after the reply. This listener then gets all socket events. */
+  /** The listener for all socket events after the reply, if the connection stays open as a tether. */
   heldBy: ConnectionListener | undefined;
 
   constructor(id: number, connection: Connection, deadline: number, security: Security) {

@@ -41,8 +41,8 @@ export interface ServerParts<App> {
   readonly world: Pick<ProcessWorld, 'lookUp' | 'running'>;
   readonly others: () => readonly string[];
   /**
-   * Returns the name of a seed, which is another server to join. `tried` is the number of earlier attempts. If `seed`
-   * is `undefined`, this server does not join the cluster automatically.
+   * A function that returns the name of another server to join. `tried` is the number of earlier attempts. Without this
+   * function, the server does not join the cluster automatically.
    */
   readonly seed: ((tried: number) => string | undefined) | undefined;
   readonly crashed: (error: unknown) => void;

@@ -26,7 +26,7 @@ export class VirtualTimer implements Disposable {
   readonly #id = ++lastId;
   #isOpen = true;
   #isReferenced = true;
-  /** The number of times that this timer was started or refreshed. `ring` uses the number to ignore outdated calls. */
+  /** Counts the starts and refreshes of this timer. `ring` ignores a call that was scheduled with an older count. */
   arming = 0;
 
   constructor(call: () => void, setup: TimerSetup) {

@@ -22,8 +22,8 @@ const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 const suffix = /^\.[\da-f]{8}$/;
 
 /**
- * Opens a Unix socket that shows other processes that this process is alive. Never rejects, because the node also works
- * without this socket.
+ * Opens a Unix socket. Other processes use the socket to detect that this process is alive. Never rejects, because the
+ * node also works without the socket.
  */
 export async function showPresence(sharing: Sharing): Promise<KeptSocket | undefined> {
   const path = `${sharing.path}.${sharing.process}`;

@@ -92,7 +92,7 @@ export class SharedInstance implements EngineInstance {
     this.#inner?.unref();
   }
 
-  /** Connects to the running engine, or starts one. Resolves with the reason why the engine ended or did not start. */
+  /** Connects to the running engine, or starts an engine. Resolves when that engine ends or fails to start. */
   async #run(): Promise<Loss | undefined> {
     const { sharing, runtime } = this.#options;
     const { path } = sharing;
@@ -182,12 +182,11 @@ function predecessorsOf({ process, successors }: Sharing): number {
 }
 
 /**
- * Raises the version of the node's services, so that no version number is reused. Up to `predecessors` other processes
- * might have run the engine in the meantime, and this process might have missed their changes.
+ * Raises the version of the node's services before a takeover, so that no version number is reused. This process might
+ * have missed earlier takeovers by up to `predecessors` other processes.
  *
- * Each of those processes might have raised the version by up to 3 × `resumeVersionSkip`. A takeover adds
- * `resumeVersionSkip` twice: once in the main thread and once in the engine. The third `resumeVersionSkip` is a margin
- * for ordinary service changes.
+ * Each missed takeover counts as 3 × `resumeVersionSkip`. The main thread and the engine each add one such skip during
+ * a takeover. The third skip is a margin for ordinary service changes.
  */
 function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
   const { catalogue, name } = runtime.engine;
