@@ -43,7 +43,7 @@ export const calls: Scenario = {
     'The baseline ("by address") calls the addresses in turn,',
     "with undici's `Agent`, Node's `Agent`, or the `round_robin` balancer of grpc-js.",
     'The other rows are multiples of the baseline, measured in the same process in alternating rounds.',
-    'In the "floor" rows, the caller also uses the addresses in turn. For undici, the floor adds an interceptor that does nothing. For `node:http`, the floor adds the idle timeout that `RegistryAgent` sets.',
+    'The "floor" rows show the baseline with one addition, and use no service name. For undici, the addition is an interceptor that does nothing. For `node:http`, the addition is the idle timeout that `RegistryAgent` also sets.',
     'In the row "shuffled", the caller uses the addresses in random order, which makes worse use of CPU caches. In the rows "by name", the caller uses the service name, and Folkmoot picks the instances in random order. In the row "round-robin", the caller also uses the service name, but Folkmoot picks the instances in turn.',
     'The "guarded" rows are calls by name with `outlierDetection`. For HTTP, these calls also use `retryBudget`. The row "interceptor" uses `registryInterceptor`, while the other undici calls by name use `registryDispatcher`.',
   ].join(' '),

@@ -59,7 +59,7 @@ export const catalogueJoin: Scenario = {
   name: 'catalogue-join',
   title: 'Services: a newcomer',
   about:
-    'Ten agents have 1,000 services of 1 KiB each. A new node calls `createRegistry` and then joins the agents. The time runs until `join()` resolves. At that point, the node must have all 10,000 services. Each run measures five new nodes, one after another. The goal is 2 s.',
+    'Each of ten agents has 1,000 services. Each service has a size of 1 KiB. A new node calls `createRegistry` and then joins the agents. The table shows the time until `join()` resolves. The benchmark checks that the node has all 10,000 services at that moment. Each run measures five new nodes, one after another. The goal is 2 s.',
   kinds: ['ours'],
   figures: { 'has all': delay },
   cases: [sized(10, 'lan')],

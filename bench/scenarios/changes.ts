@@ -17,7 +17,7 @@ export const changes: Scenario = {
   name: 'changes',
   title: 'Graceful leave, and a change of tags',
   about:
-    'The members take turns. In its turn, a member sets a tag and then leaves. The table shows two times: until half of the other members report the change, and until all of them do.',
+    'Several members, one at a time, set a tag and then leave the cluster. The table shows two times: until half of the other members report the change, and until all of them do.',
   kinds: ['go', 'ours', 'mixed'],
   figures: {
     'new tag at half': delay,

@@ -24,7 +24,7 @@ const consul = serverProgram('consul');
 export const consulPorts: Scenario = {
   name: 'consul',
   title: "Consul's HTTP and DNS",
-  about: `In this benchmark, the Go agent is Consul (\`consul agent -dev\`). First, ${clients} clients request \`health/service?passing\` over HTTP. Then they request the SRV records over UDP. Each of the two phases lasts 2 s after a warm-up. Each client sends its next request as soon as it has an answer. CPU time is the time that the agent process uses for one answer. The benchmark also measures how soon a changed check wakes a blocking query at the same agent. While the clients send requests, other processes ping the agent. The Folkmoot agent also probes five members during that time. A probe counts as late if its ack misses the timeout.`,
+  about: `In this benchmark, the Go agent is Consul (\`consul agent -dev\`). First, ${clients} clients send HTTP requests for the path \`health/service?passing\`. Then they send DNS queries for SRV records over UDP. Each of the two phases lasts 2 s after a warm-up. Each client sends its next request as soon as it has an answer. CPU time is the time that the agent process uses for one answer. The benchmark also changes the status of a check, and measures the time until the same agent answers a waiting blocking query. While the clients send requests, other processes ping the agent. The Folkmoot agent also probes five members during that time. A probe counts as late if its ack misses the timeout.`,
   kinds: ['go', 'ours'],
   figures: {
     HTTP: rate,

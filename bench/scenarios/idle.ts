@@ -16,7 +16,7 @@ export const idle: Scenario = {
   name: 'idle',
   title: 'At rest: CPU and memory of an agent',
   about:
-    'The measurement lasts 30 s, and begins 30 s after all agents have joined. "The first minute" begins as soon as all agents have joined, and "the second minute" follows it. Proportional memory (PSS) divides each shared memory page among the processes that use it. For example, the processes share the binary of Node or Serf. "Bare Node" is one process with an idle thread and idle sockets.',
+    '"CPU per agent and minute" is measured over a period of 30 s, which begins 30 s after all agents have joined. Memory is measured at the end of that period. "The first minute" begins as soon as all agents have joined, and "the second minute" follows it. Proportional memory (PSS) divides each shared memory page among the processes that use it. For example, the processes share the binary of Node or Serf. "Bare Node" is one process with an idle thread and idle sockets.',
   kinds: ['go', 'released', 'ours', 'bare'],
   figures: {
     'CPU per agent and minute': { unit: 'ms', better: 'lower' },

@@ -14,7 +14,7 @@ export const join: Scenario = {
   name: 'join',
   title: 'Many join one seed at once',
   about:
-    'All agents are told at once to join one seed. "Answered" is the median time until an agent answers this join request. The other rows show two times: until half of the agents know every member, and until all of them do.',
+    'The benchmark sends a `join` command to all agents at once. Each command names the same seed. "Answered" is the median time until an agent answers this command. The other rows show two times: until half of the agents know every member, and until all of them do.',
   kinds: ['go', 'ours', 'mixed'],
   figures: { answered: time, 'half see all': time, 'all see all': time },
   cases: [sized(10, 'lan'), sized(30, 'lan'), sized(60, 'lan'), sized(30, 'local')],

@@ -13,7 +13,7 @@ export const pushPull: Scenario = {
   name: 'push-pull',
   title: 'Push/pull',
   about:
-    'An agent that already knows all members receives their states again, and replies with its own list. The time runs from connecting until the agent closes the connection. CPU time is the time that the agent process uses for one exchange.',
+    'An agent that already knows all members receives their states again, and replies with its own list. "Exchange" is the time from when the benchmark connects to the agent until the agent closes the connection. CPU time is the time that the agent process uses for one exchange.',
   kinds: ['go', 'ours'],
   figures: {
     exchange: { unit: 'ms', better: 'lower' },

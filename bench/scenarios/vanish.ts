@@ -25,9 +25,9 @@ export const vanish: Scenario = {
   name: 'vanish',
   title: 'Clients: a machine vanishes',
   about: [
-    'There are three callers: one uses undici, one uses `node:http`, and one uses gRPC. Each caller sends 200 GETs a second to five instances. The gRPC caller has a `retryPolicy` for the method that it calls.',
-    'One instance is then stopped and disconnected, so that no reset and no answer comes from it.',
-    'The rows "still gets requests for" show the time from this stop until the caller chooses the stopped instance for the last time.',
+    'There are three callers: one uses undici, one uses `node:http`, and one uses gRPC. Each caller sends 200 requests a second, spread over five instances. The table calls these requests "GETs". The gRPC caller has a `retryPolicy` for the method that it calls.',
+    'One instance is then stopped and disconnected, so that it sends neither an answer nor a TCP reset.',
+    'The rows labelled "still gets requests for" show how long the caller keeps sending requests to the stopped instance.',
     `In a second test, a new process (the "young process") joins and is killed ${youngMs} ms later.`,
     'A member is "known as failed" when all three callers have reported it.',
   ].join(' '),
