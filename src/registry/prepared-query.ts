@@ -3,7 +3,7 @@
 import type { ResolveOptions, ServiceInstance, ServiceMeta } from './api.ts';
 import { ranked } from './ranking.ts';
 import type { ReadTarget } from './reader.ts';
-import { resolveRequest } from './resolve-request.ts';
+import { resolveRequest, withMinHealthy } from './resolve-request.ts';
 import type { ResolveRequest } from './resolve-request.ts';
 import { orderContext } from './resolve.ts';
 import type { ResolveTools } from './resolve.ts';
@@ -28,8 +28,7 @@ export class PreparedQuery {
   /** @throws FolkmootError `ERR_OPTION`. */
   constructor(target: ReadTarget<ServiceMeta>, options: ResolveOptions, tools: ResolveTools) {
     this.#target = target;
-    const { minHealthy = target.minHealthy } = options;
-    this.#request = resolveRequest({ ...options, minHealthy });
+    this.#request = resolveRequest(withMinHealthy(options, target.minHealthy));
     this.#tools = tools;
   }
 

@@ -8,6 +8,7 @@ import { optionError } from '../node/option-values.ts';
 import type { ChangeSet, ResolveOptions, ServiceInstance, ServiceMeta } from './api.ts';
 import type { InstanceKey } from './instance-list.ts';
 import type { RegistryParts } from './registry-parts.ts';
+import { withMinHealthy } from './resolve-request.ts';
 import { pick, resolve, selected } from './resolve.ts';
 import type { Selection } from './selection.ts';
 import type { ServiceDefinition } from './service-definition.ts';
@@ -61,14 +62,14 @@ export class Reader {
     target: ReadTarget<Meta>,
     options: ResolveOptions,
   ): readonly ServiceInstance<Meta>[] {
-    const { minHealthy = target.minHealthy } = options;
-    return resolve(target.service, target.read(), { ...options, minHealthy }, this.#parts.tools);
+    const { service, minHealthy } = target;
+    return resolve(service, target.read(), withMinHealthy(options, minHealthy), this.#parts.tools);
   }
 
   /** @throws FolkmootError `ERR_OPTION`. */
   pick<Meta>(target: ReadTarget<Meta>, options: ResolveOptions): ServiceInstance<Meta> | undefined {
-    const { minHealthy = target.minHealthy } = options;
-    return pick(target.service, target.read(), { ...options, minHealthy }, this.#parts.tools);
+    const { service, minHealthy } = target;
+    return pick(service, target.read(), withMinHealthy(options, minHealthy), this.#parts.tools);
   }
 
   watch<Meta>(

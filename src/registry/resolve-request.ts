@@ -86,3 +86,13 @@ function isTexts(value: unknown): boolean {
   if (typeof value === 'string') return true;
   return Array.isArray(value) && value.every((text) => typeof text === 'string');
 }
+
+/** Returns a copy of `options` in which `minHealthy` is set. Its default is `minimum`. */
+export function withMinHealthy(
+  options: ResolveOptions,
+  minimum: number,
+): ResolveOptions & { readonly minHealthy: number } {
+  const copy = { minHealthy: minimum, ...options };
+  copy.minHealthy ??= minimum;
+  return copy;
+}

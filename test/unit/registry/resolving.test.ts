@@ -146,6 +146,7 @@ describe('resolve', () => {
     const unset = { minHealthy: undefined } as never;
     expect(registry.resolve('log', unset)).toHaveLength(1);
     expect(registry.pick('log', unset)).toBeDefined();
+    expect(registry.resolve('log', null as never)).toHaveLength(1);
   });
 
   it('selects by tags and by zone', async () => {
