@@ -9,7 +9,7 @@ import type { CheckOutput, ServiceRecord } from '../model/service.ts';
 /** A service instance in the form that is written to a server and read from it. */
 export interface Entry {
   /**
-   * The name of the registry that registered the instance. For an entry from other software, the value is the node name
+   * The node name. For a Folkmoot entry, it is the writer's `name` option. For other entries, it is the node name
    * that the server reports. If the server reports no node name, the value is the instance's address.
    */
   readonly node: string;

@@ -54,7 +54,7 @@ export class ServerLink {
   }
 
   /**
-   * Connects, and resolves after the first complete read.
+   * Connects, and resolves when all services have been read from the server once.
    *
    * @throws FolkmootError `ERR_BACKEND` if the server refuses a request, or `ERR_BACKEND_CONNECTION` if no server
    * answers within `timeoutMs`.

@@ -10,7 +10,7 @@ import type { Reachability } from '../registry/api.ts';
 import { BoundedMap } from './bounded-map.ts';
 import type { InFlight } from './in-flight.ts';
 
-/** The number of timer ticks in `quietMs`. `quietMs` is the shortest time without data that triggers a ping. */
+/** A request must be silent for at least this many timer ticks before it triggers a ping. */
 const ticksPerQuiet = 2;
 
 /**

@@ -232,8 +232,8 @@ export function answerGone(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * Answers an outdated suspect or dead message with the accused member's newer alive message. The sender has missed that
- * alive message, and would otherwise not get it until the next push/pull.
+ * Handles a `suspect` or `dead` message that is outdated. The sender has missed the member's newer `alive` message, so
+ * this function sends that message back. Otherwise the sender would get it only with the next push/pull.
  */
 function answerStale(ctx: Context, accusation: Suspect | Dead, from: Address): void {
   const member = ctx.members.get(accusation.node);

@@ -50,7 +50,7 @@ function demandShallow(text: string): void {
   }
 }
 
-/** Matches whitespace that JSON forbids, such as no-break spaces. Also matches strings, so that they can be skipped. */
+/** Matches a quoted string, which stays unchanged, or whitespace that JSON forbids, such as a no-break space. */
 const textOrBlank = /"[^"\\]*(?:\\.[^"\\]*)*"?|[^\S\t\n\r ]/gs;
 
 function blanked(found: string): string {

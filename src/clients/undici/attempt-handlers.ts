@@ -44,7 +44,7 @@ export class CurrentAttempt extends Attempt implements Handler {
 }
 
 /**
- * Implements undici's legacy handler interface, which `request` and `fetch` use up to undici 7.
+ * Implements undici's legacy handler interface. In undici 7 and earlier, `request()` and `fetch()` need it.
  * A method returns `false` to pause the response.
  */
 export class LegacyAttempt extends Attempt implements Handler {
