@@ -32,7 +32,7 @@ import { vetAlive } from './vetting.ts';
 export const incarnationMax = 0xffff_ffff;
 
 /** Number of gossip intervals after which all nodes are assumed to know of a death. */
-export const spreadIntervals = 10;
+const spreadIntervals = 10;
 
 /** Length in bytes of the list of protocol versions in an alive message. */
 const versionBytes = 6;

@@ -12,7 +12,7 @@ import type { Origin } from './held-alive.ts';
 import { causeOf } from './context.ts';
 import type { PushPullPurpose } from './exchanges.ts';
 import { smallClusterNodes } from './final-sync.ts';
-import { applyAlive, applyDead, applySuspect, isStaleAlive, spreadIntervals } from './nodes.ts';
+import { applyAlive, applyDead, applySuspect, isStaleAlive } from './nodes.ts';
 import { addressOf, pingFor } from './prober.ts';
 import { pushPullIntervalMs } from './scaling.ts';
 import { localSerfState, mergeSerfState } from './serf-state.ts';
@@ -174,7 +174,6 @@ function mergeEntry(ctx: Context, entry: NodeEntry, origin: Origin): void {
       return applyAlive(ctx, alive, origin);
     }
     case nodeStateNumbers.left:
-      if (isEarlierProcess(ctx, entry)) return undefined;
       return applyDead(ctx, { kind: 'dead', incarnation, node, from: node }, causeOf(origin));
     case nodeStateNumbers.suspect:
     case nodeStateNumbers.failed: {
@@ -186,18 +185,6 @@ function mergeEntry(ctx: Context, entry: NodeEntry, origin: Origin): void {
     default:
       return ctx.drop('malformed');
   }
-}
-
-/**
- * Whether an entry describes the old process of a member that has just restarted at another address. The new process
- * starts with a low incarnation. Until it has raised that number, the old entry would look newer.
- */
-function isEarlierProcess(ctx: Context, { name, address, port }: NodeEntry): boolean {
-  const member = ctx.members.get(name);
-  if (member?.nodeState !== 'alive' || ctx.isSelf(name)) return false;
-  const isRecent =
-    ctx.now - member.nodeStateSince <= spreadIntervals * ctx.options.gossipIntervalMs;
-  return isRecent && (port !== member.port || ctx.codec.ipText(address) !== member.ip);
 }
 
 function entryOf(
