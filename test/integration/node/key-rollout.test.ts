@@ -5,6 +5,7 @@ import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
+import { freePort } from '../../support/ports.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { at, embed } from './embedded.ts';
 
@@ -21,9 +22,18 @@ it('loses no event and no service under load, and nobody is suspected', async ()
   const running = new Map<string, Awaited<ReturnType<typeof start>>>();
   const doubts: string[] = [];
   let drops = 0;
+  // Each member keeps its address. At a new address, an outdated push/pull can fail it for a moment, as in Serf.
+  const binds = new Map<string, string>();
+  for (const name of names) binds.set(name, `127.0.0.1:${await freePort('127.0.0.1')}`);
   const start = async (name: string, options: NodeOptions) => {
     const seeds = [() => [...running.values()].map(({ node }) => at(node))];
-    const node = await createNode({ name, bind: '127.0.0.1:0', logger: false, seeds, ...options });
+    const node = await createNode({
+      name,
+      bind: binds.get(name),
+      logger: false,
+      seeds,
+      ...options,
+    });
     const heard = new Set<string>();
     node.event$.subscribe((event) => heard.add(event.name));
     node.status$.subscribe(({ member, from, to, cause }) => {
