@@ -9,8 +9,8 @@ import type { CheckOutput, ServiceRecord } from '../model/service.ts';
 /** A service instance in the form that is written to a server and read from it. */
 export interface Entry {
   /**
-   * The node name. For a Folkmoot entry, it is the writer's `name` option. For other entries, it is the node name
-   * that the server reports. If the server reports no node name, the value is the instance's address.
+   * The node name. Folkmoot writes its `name` option here. An entry from other software has the node name that the
+   * server reports. If the server reports none, the instance's address serves as the node name.
    */
   readonly node: string;
   /** The service record. Its address is never empty. */

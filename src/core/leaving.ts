@@ -21,7 +21,7 @@ const farewellMs = 40;
 /** In a quick leave, how many times the node resends its leave messages to each node, in case of packet loss. */
 const farewellRepeats = 2;
 
-/** Maximum time that a quick leave waits for acks. With this value, the whole leave takes at most 200 ms. */
+/** Maximum time that `stop` waits for acks. This value keeps a leave from a small cluster within 200 ms. */
 const quickAcksMs = 80;
 
 /**
