@@ -1,4 +1,4 @@
-/** The I/O that a running agent needs from its process, such as output, signals and timers. Tests pass in fakes. */
+/** The I/O that a running agent needs from its process, such as output, signals and timers. Tests use fakes. */
 
 import { hostname } from 'node:os';
 import { setTimeout as pauseFor } from 'node:timers/promises';

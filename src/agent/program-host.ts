@@ -1,4 +1,4 @@
-/** The I/O that the command-line program needs from its process, such as output and Ctrl-C. Tests pass in fakes. */
+/** The I/O that the command-line program needs from its process, such as output and Ctrl-C. Tests use fakes. */
 
 import type { RpcClient } from '../ports/rpc/client/rpc-client.ts';
 import type { RpcClientOptions } from '../ports/rpc/client/rpc-options.ts';

@@ -24,8 +24,8 @@ export class StandardStream {
 
   readonly write = (text: string | Uint8Array): void => {
     if (this.#isTerminalGone) return;
-    // Write directly to the file if the output is a file and write errors are non-fatal. A Node.js stream would stay
-    // broken after one failed write, even when the disk has space again.
+    // A Node.js file stream stays broken after one failed write, even when the disk has space again.
+    // So `#writeToFile` bypasses the stream. The bypass is needed only if write errors are non-fatal.
     if (this.#isAllThatCounts || this.#stream instanceof Socket) this.#stream.write(text);
     else this.#writeToFile(Buffer.from(text));
   };

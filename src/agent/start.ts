@@ -28,7 +28,7 @@ import { howToJoin } from './how-to-join.ts';
 import type { StartFlags } from './start-flags.ts';
 import type { Signals } from '../system/signals.ts';
 
-/** The I/O that `folkmoot start` needs from its process, such as output and signals. Tests pass in fakes. */
+/** The I/O that `folkmoot start` needs from its process, such as output and signals. Tests use fakes. */
 export interface Surroundings {
   readonly out: (line: string) => void;
   readonly err: (line: string) => void;

@@ -31,8 +31,8 @@ export interface StoredEntry extends Omit<
   readonly epoch: number;
   readonly ttlMs?: number;
   /**
-   * The port, or `null` if the service has no port. Folkmoot versions before 0.3.0 skip an entry whose port is `null`.
-   * If the value were 0, those versions would try to connect to port 0.
+   * The port, or `null` if the service has no port. The format uses `null` instead of 0 because of Folkmoot versions
+   * before 0.3.0. Those versions skip an entry with port `null`, but would try to connect to port 0.
    */
   readonly port: number | null;
   readonly meta: Readonly<Record<string, string>>;
@@ -96,7 +96,7 @@ export function ttlOf(ttlMs: unknown): Pick<Entry, 'ttlMs'> {
   return isWhole(ttlMs, timerMsMax) && ttlMs > 0 ? { ttlMs } : {};
 }
 
-/** The reason to log when {@link fromStored} returns `undefined`. */
+/** The explanation that appears in the log when {@link fromStored} rejects an entry. */
 export const noInstanceReason = 'it is not JSON with a service, an address and a port';
 
 /** Whether the entry in `text` was written by a later process that uses the same `node` name. */
@@ -130,7 +130,7 @@ export function checkDetails({ kind, id, title, notes }: Json): Partial<CheckSum
   return Object.fromEntries(said);
 }
 
-/** Parses JSON. Returns `undefined` for invalid JSON, which other software may have written. */
+/** Parses JSON, or returns `undefined` if the text is invalid. Other software might have written invalid JSON. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);

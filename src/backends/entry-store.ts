@@ -149,9 +149,8 @@ export class EntryStore {
  */
 function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   if (!entry.isAlive) return true;
-  // A lower version means that the server was restored from a backup. `instead` holds the entry from that backup. If
-  // `entry` and `instead` have different versions, the entry's owner has written it after the restore. That write is a
-  // real update, even if its version is still lower than `known.version`.
+  // A lower version means that the server was restored from a backup. `instead` is the entry from that backup.
+  // If the version has changed since the restore, the owner has written `entry` again, so `entry` is a real update.
   const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }

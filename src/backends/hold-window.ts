@@ -1,7 +1,7 @@
 /**
- * Decides when a registry keeps entries that have vanished from the server. After an outage or a pause, a server may
- * expire the leases of processes that are still alive. So the registry keeps such entries for a grace period (the "hold
- * window"). That gives the processes time to write their entries again.
+ * Manages the "hold window": a grace period in which a registry keeps entries that have vanished from the server. A
+ * server that was down or paused may expire the leases of processes that are still alive. The grace period gives those
+ * processes time to write their entries again.
  */
 
 import type { Clock } from '../registry/clock.ts';
@@ -10,7 +10,7 @@ export interface HoldWindowOptions {
   readonly clock: Clock;
   /** How long the registry keeps entries that vanished from the server, so that their owners can write them again. */
   readonly holdMs: number;
-  /** Called when the grace period ends. Entries that are still missing on the server then count as deleted. */
+  /** Called when the hold window ends. Entries that are still missing on the server then count as deleted. */
   closed(this: void): void;
 }
 
@@ -32,11 +32,11 @@ export class HoldWindow {
   /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
   heard(nextMs: number): void {
     if (this.#isAway) this.open();
-    // Assume an outage after 1.5 renewal intervals without an answer. A lease can expire after just two intervals.
+    // A lease can expire after just two renewal intervals. To notice an outage before that, wait only 1.5 intervals.
     this.#silentAt = this.#options.clock.now() + 1.5 * nextMs;
   }
 
-  /** Records a lost connection. Vanished entries are kept during the outage and the grace period that follows it. */
+  /** Records a lost connection. Vanished entries are kept until `holdMs` after the end of the outage. */
   lost(): void {
     this.#isLost = true;
   }
@@ -64,8 +64,8 @@ export class HoldWindow {
   }
 
   /**
-   * Whether the server is unavailable. This getter reads the clock, because a timer could fire too late. A server that
-   * resumes after a pause reports its expired entries at once, possibly before a timer would fire.
+   * Whether the server is unavailable. The getter reads the clock, because a timer could fire too late. When a paused
+   * server resumes, its reports of expired entries might arrive before the timer fires.
    */
   get #isAway(): boolean {
     return this.#isLost || this.#options.clock.now() > this.#silentAt;

@@ -11,7 +11,7 @@ import { parseJson } from './entry-json.ts';
 /** Maximum size of a response. The largest responses contain all instances of a service, or all service names. */
 const bodyBytesMax = 64 * 1024 * 1024;
 
-/** The default timeout of a request. A request's `waitMs` is added to it. */
+/** The default timeout of a request. If a request has a `waitMs`, its timeout is longer by that time. */
 const requestTimeoutMs = 10_000;
 
 /** Time after which the client closes an idle connection. Idle connections count against a server's limit. */
@@ -47,7 +47,7 @@ export interface ServerAnswer {
 
 export class HttpServers {
   readonly #options: HttpServersOptions;
-  /** The connection pools for blocking requests. Ordinary requests have their own pools (`#prompt`) to avoid delays. */
+  /** The connection pools for blocking requests. To avoid delays, non-blocking requests use `#prompt` instead. */
   readonly #waiting = agentsOf(Infinity);
   readonly #prompt: Agents;
   readonly #streams = new Set<IncomingMessage>();
@@ -129,8 +129,8 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Close all streams to the previous server. The client detects a hanging server only through failed requests, and
-    // the previous server gets no more requests. So its streams could stall unnoticed.
+    // Close all streams to the previous server. The client sends no more requests to that server.
+    // Without requests, the client cannot notice if the server hangs.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 

@@ -32,6 +32,6 @@ export interface CommandContext {
   /** Version of this package. */
   readonly version: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Connects to the agent that the flags and the environment select. The caller must close the client. */
+  /** Connects to the agent. The flags and the environment give its address. The caller must close the client. */
   connect(options?: Pick<RpcClientOptions, 'reconnect'>): Promise<RpcClient>;
 }

@@ -26,7 +26,7 @@ export function formatOption(): Option {
   return optionWithDefault('--format <format>', 'output format: text or json', 'text');
 }
 
-/** Throws `ERR_OPTION` with Serf's message for an unknown format. */
+/** Validates the value of `-format`. If the format is unknown, throws `ERR_OPTION` with Serf's message. */
 export function demandFormat(format: string): 'text' | 'json' {
   if (format === 'text' || format === 'json') return format;
   const text = `Encoding error: Invalid output format ${JSON.stringify(format)}: give text or json`;
@@ -66,8 +66,8 @@ export function tagsOf(pairs: readonly string[]): Record<string, string> {
 }
 
 /**
- * Throws `ERR_OPTION` for an invalid regular expression. An agent that receives such an expression closes the
- * connection without an error message.
+ * Throws `ERR_OPTION` if a regular expression is invalid. The client checks expressions before it sends them, because
+ * an agent would close the connection without an error message.
  */
 export function checkExpressions(expressions: Readonly<Record<string, string | undefined>>): void {
   for (const [flag, expression = ''] of Object.entries(expressions)) {

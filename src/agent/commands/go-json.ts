@@ -10,7 +10,7 @@ import { unicodeEscape } from './printable.ts';
 export type GoJson =
   string | number | boolean | null | Uint8Array | readonly GoJson[] | ReadonlyMap<string, GoJson>;
 
-/** Formats a value as JSON, with no final newline. Go sorts the keys of a map, but here the caller must sort them. */
+/** Formats a value as JSON, with no final newline. To match Go's output, the caller must sort the keys of each map. */
 export function goJson(value: GoJson, indent = ''): string {
   const inner = `${indent}  `;
   if (typeof value === 'string') return quoted(value);

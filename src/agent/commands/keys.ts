@@ -55,7 +55,7 @@ export const keysSubcommand: SubcommandSpec<KeysFlags> = {
   },
 };
 
-/** A keyring operation that runs on all members, and the texts that Serf prints for it. */
+/** A cluster-wide keyring operation, together with Serf's messages for its start, success and failure. */
 interface Operation {
   readonly begun: string;
   readonly done: string;

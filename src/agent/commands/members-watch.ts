@@ -22,9 +22,9 @@ export interface MembersShown {
 }
 
 const memberEvents = 'member-join,member-leave,member-failed,member-update,member-reap';
-/** How often the member list is polled. Events are not enough, because no event reports the status `leaving`. */
+/** How often the member list is polled. Polling is needed because the change to `leaving` causes no event. */
 const pollMs = 2_000;
-/** Minimum time between two requests for the member list. It limits the load in a large, busy cluster. */
+/** Minimum time between two requests for the member list. This delay limits the load in a large, busy cluster. */
 const askEveryMs = 200;
 
 /** Prints the member list after each change. Resolves to exit code 0 on Ctrl-C. Rejects if the agent disconnects. */

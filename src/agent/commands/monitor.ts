@@ -62,7 +62,7 @@ async function monitor(
 
 const levelStyles = { ERR: 'red', WARN: 'yellow', DEBUG: 'gray', TRACE: 'gray' } as const;
 
-/** Prepares a log line for output. On a terminal, the line gets its level's colour and loses control characters. */
+/** Prepares a log line for output. On a terminal, colours the line by level and removes control characters. */
 function logLine({ terminal }: CommandContext, line: string): string {
   if (terminal === undefined) return line;
   const harmless = line.split('\n').map(printable).join('\n');

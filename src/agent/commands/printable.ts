@@ -1,4 +1,4 @@
-/** Makes text from the network safe for a terminal. For example, a name may hold escape sequences or line breaks. */
+/** Makes text from the network safe for a terminal. Such text might contain escape sequences or line breaks. */
 
 import { stripVTControlCharacters } from 'node:util';
 

@@ -1,4 +1,4 @@
-/** Describes subcommands and flags for the shell completion scripts. It uses the same definitions as the parser. */
+/** Describes subcommands and flags for the shell completion scripts. The data comes from the parser's definitions. */
 
 import type { Command } from 'commander';
 

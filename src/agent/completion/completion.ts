@@ -10,10 +10,7 @@ import type { CompletedSubcommand } from './command-table.ts';
 import { fishCompletion } from './fish.ts';
 import { zshCompletion } from './zsh.ts';
 
-/**
- * Creates the `completion` subcommand. The list of all subcommands includes `completion`, so the list is still
- * incomplete during this call. `commands` is therefore a callback that returns the list later.
- */
+/** Creates the `completion` subcommand. `commands` is a callback, because the list of subcommands is built later. */
 export function completionSubcommand(commands: () => readonly Command[]): SubcommandSpec<object> {
   return {
     name: 'completion',

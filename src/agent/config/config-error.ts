@@ -1,4 +1,4 @@
-/** Errors in the configuration, worded for the operator who wrote it. */
+/** Creates configuration errors. Their messages are written for operators. */
 
 import { FolkmootError } from '../../model/error.ts';
 import type { ConfigName } from './config-keys.ts';

@@ -80,8 +80,8 @@ function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
     case 'duration':
       return decodeDuration(demand(where, 'a duration such as "30s"', value, isText), where);
     case 'texts':
-      // A value that contains `=` may be a join provider or a script, and both can hold secrets. The error message must
-      // not show such a value.
+      // Do not show a value with `=` in the error message. Such a value might be a seed provider or a script,
+      // which can contain secrets.
       if (isTexts(value) || !JSON.stringify(value).includes('=')) {
         return demand(where, 'an array of strings', value, isTexts);
       }

@@ -73,8 +73,8 @@ function providerFault(seed: string): string | undefined {
 }
 
 /**
- * Validates settings such as `encrypt_verify_incoming`. These settings let a running cluster introduce encryption or a
- * label one member at a time.
+ * Validates settings such as `encrypt_verify_incoming`. With these settings, an operator can roll out encryption or a
+ * label gradually in a running cluster.
  *
  * @throws FolkmootError `ERR_OPTION`
  */

@@ -1,4 +1,4 @@
-/** Prints an agent's status messages in Serf's format. The log formats `json` and `journald` hide these messages. */
+/** Prints an agent's status messages in Serf's format. They are hidden if the log format is `json` or `journald`. */
 
 import { formatAddress } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';

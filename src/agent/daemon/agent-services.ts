@@ -98,7 +98,7 @@ export class AgentServices {
     const first = await this.#resume(declared);
     const hasNodeRecord = first.some(({ service }) => service === nodeRecordService);
     this.declared.adopt({ ...plan, ...(!hasNodeRecord && { nodeChecks: [] }) });
-    // Register the configured services first. Otherwise the clients' services could use up the registry's limits.
+    // Register the configured services before the clients' services, which could otherwise fill the registry.
     await this.declared.follow(plan);
     const others = await this.#resume(registered);
     for (const registration of others) this.#restored.add(registration);
@@ -127,8 +127,8 @@ export class AgentServices {
     const { node, log, closers } = this.#setting;
     let kept = this.#kept();
     const write = (): void => {
-      // A node resets the statuses of its checks when it leaves. The file must keep the earlier statuses. So while the
-      // node leaves, write the last saved state again, and only remove the deregistered services from that state.
+      // A node resets the statuses of its checks when it leaves, but the file must keep the earlier statuses.
+      // So a leaving node saves the previous state again, without the services that were deregistered since then.
       const present = this.#kept();
       const ids = new Set(present.map(({ input }) => input.id));
       kept = node.state === 'alive' ? present : kept.filter(({ input }) => ids.has(input.id));

@@ -104,7 +104,7 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   logMembers(node, logger);
   const fed = feedMetrics(node, metrics);
   closers.add(() => fed.unsubscribe());
-  // Register the services before opening ports and joining, so that the agent is never visible without its services.
+  // Register the services before opening ports and joining. Anyone who sees the agent then also sees its services.
   const services = await openServices(node);
   const base = { node, services, log, handlers, metrics };
   const dns = await openDns(setting, node, closers);
@@ -167,7 +167,7 @@ function startTags(
   return restored;
 }
 
-/** Reads the saved registrations. Returns a function that takes the node and registers all services on it. */
+/** Reads the saved registrations. Returns a function that registers all services once the node exists. */
 async function prepareServices(
   { resolved: { registry: plan } }: AgentSetting,
   log: NodeLogger,
@@ -219,7 +219,8 @@ async function openRpc(
     signal,
     ...(tagsFile !== undefined && {
       beforeTags: (tags) => {
-        // `parseTags` throws if the tags are too large. With such tags in the file, the agent could not start again.
+        // Validate before saving: `parseTags` throws if the tags are too large.
+        // If the file held such tags, the agent could not start again.
         saveTagsFile(tagsFile, withoutConsulTags(parseTags(tags), resolved.node.consul));
       },
     }),

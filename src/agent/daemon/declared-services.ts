@@ -49,8 +49,8 @@ export class DeclaredServices {
       ({ registration }) => registrations.get(registration.id) === registration,
     );
     const { services = [], nodeChecks = [] } = this.#next ?? {};
-    // Include the services that `follow` is still registering. The agent writes the registrations file after each
-    // registration. Without these services, the file would list a configured service as a client's service.
+    // Include the services that `follow` is still registering, because the agent may save the registrations meanwhile.
+    // A service that is missing from this result is saved as if a client had registered it.
     const inputs = new Map([...byId(live.map(({ input }) => input)), ...byId(services)]);
     return {
       services: [...inputs.values()],

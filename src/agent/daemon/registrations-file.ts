@@ -70,8 +70,8 @@ export class RegistrationsFile {
         const remedy = 'Give a folder that this user can write to, and whose files it can read.';
         throw configError(dataDirOrigin, `${text} ${remedy}`, cause);
       }
-      // Without `data_dir`, the file is in the snapshot's folder. The agent must start even if that folder is
-      // read-only, so this error is only a warning.
+      // `data_dir` is not set, so the file is in the snapshot's folder.
+      // Only warn here, because the agent must start even if that folder is read-only.
       log.warn({}, `${text} Give -data-dir.`);
       return undefined;
     }

@@ -183,7 +183,7 @@ class ScriptHandlers implements EventHandlers {
   }
 }
 
-/** Returns a hint about a broken `#!` line. The shell reports such a script as "not found", although it exists. */
+/** Returns a hint if the script has a broken `#!` line. In that case the shell misleadingly reports "not found". */
 function hint(script: string, failure: string): string {
   const [path = ''] = /^[\w./-]+/.exec(script) ?? [];
   const fault = failure === 'exit status 127' ? scriptFault(path) : undefined;

@@ -93,7 +93,7 @@ export class RunningScript {
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (piece: Buffer) => this.#output.push(piece));
     }
-    // Ignore write errors, because a script need not read its input.
+    // Ignore write errors, because a script might exit without reading its input.
     child.stdin.on('error', () => undefined);
     child.stdin.end(input);
     child.once('close', (code, signal) => this.#end(failureText(code, signal)));

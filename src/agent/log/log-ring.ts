@@ -29,7 +29,7 @@ export class LogRing {
     const line = { level, text };
     this.#lines[this.#next] = line;
     this.#next = (this.#next + 1) % this.#linesMax;
-    // A subscriber may itself log while it handles a line. Limit the nesting depth, to avoid endless recursion.
+    // A subscriber might write to the log while it handles a line. Limit the nesting depth to avoid endless recursion.
     if (this.#depth > 1) return;
     this.#depth += 1;
     this.#live.next(line);

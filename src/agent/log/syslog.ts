@@ -1,6 +1,6 @@
 /**
- * Writes to syslog through a long-running `logger` process. Node.js cannot write to `/dev/log` directly, because it
- * does not support Unix datagram sockets.
+ * Writes to syslog through a long-running `logger` process. Node.js has no Unix datagram sockets, so Node.js cannot
+ * write to `/dev/log` directly.
  */
 
 import { spawn } from 'node:child_process';
@@ -19,7 +19,7 @@ export interface SyslogOptions {
   readonly complain: (text: string) => void;
 }
 
-/** How to reach syslog on this machine. Tests replace it. */
+/** The sockets and the command that give access to syslog on this machine. Tests use fakes. */
 export interface SyslogSystem {
   /** Possible paths of the syslog socket. The first one that exists is used, as in Go. */
   readonly sockets: readonly string[];
@@ -129,7 +129,7 @@ export class Syslog {
     this.#startedAt = performance.now();
     const child = spawn(file, args, {
       stdio: ['pipe', 'ignore', 'ignore'],
-      detached: true, // Keeps Ctrl-C from killing `logger` before it has sent the agent's last lines.
+      detached: true, // Ctrl-C must not kill `logger` before `logger` has sent the agent's last lines.
     });
     const started = once(child, 'spawn');
     // Ignore write errors, because the `exit` event reports a dead `logger`.

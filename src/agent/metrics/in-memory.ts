@@ -61,7 +61,7 @@ export class InMemory {
 
   #current(now: number): Interval {
     const latest = this.#intervals.at(-1);
-    // Use the latest interval until it ends, even if the system clock was set back to before the interval's start.
+    // Use the latest interval until it ends, even if the system clock has jumped backwards.
     if (latest !== undefined && now < latest.startedAt + metricTimes.intervalMs) return latest;
     const startedAt = now - (now % metricTimes.intervalMs);
     const values = { count: new Map(), sample: new Map(), gauge: new Map() };

@@ -19,7 +19,7 @@ export const metricTimes = {
   flushMs: 100,
   /** Delay before reconnecting to a metrics server. */
   retryMs: 5_000,
-  /** The time that a connection must last before a new failure is logged. The very first failure is always logged. */
+  /** The time after a reconnect during which failures are not logged. The very first failure is always logged. */
   complainAgainMs: 60_000,
   /** `connectMs` is the timeout for connecting. `closeMs` is the timeout for sending the last lines at shutdown. */
   connectMs: 5_000,

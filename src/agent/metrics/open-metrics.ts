@@ -44,7 +44,7 @@ class RunningMetrics implements Metrics {
     this.#memory = new InMemory(now, (kind, name) => this.#fullName(kind, name));
     this.#sinks = sinks;
     this.isSent = sinks.length > 0;
-    // Gauge names contain the host name. Otherwise the gauges of several hosts would overwrite each other.
+    // Put the host name into each gauge's name. Otherwise the gauges of several hosts would overwrite each other.
     this.#gaugePrefix = this.isSent ? `${prefix}.${hostName}` : prefix;
   }
 

@@ -21,8 +21,8 @@ export interface CatalogOwner {
   readonly name: string;
   readonly ip: string;
   /**
-   * The start time of this process. Services that an earlier process registered for this member are removed, because
-   * that process is dead. If several processes share this member, the value is 0, which turns this removal off.
+   * The start time of this process. The backend removes this member's services if an earlier process registered them.
+   * The value 0 turns that removal off, and is used when several processes share this member.
    */
   readonly ownedSince: number;
   /**

@@ -51,7 +51,7 @@ export class CatalogQueries {
     });
   }
 
-  /** Watches a service until a request fails. On each change, passes the instances to `sink`, then calls `read`. */
+  /** Watches a service until a request fails. Passes each result to `sink`, and then calls the `read` callback. */
   async followService(name: string, signal: AbortSignal, read: () => void): Promise<never> {
     for (;;) {
       await this.follow(serviceQuery(name), signal, (instances) => {
@@ -85,8 +85,8 @@ export class CatalogQueries {
     const { client, datacenter: dc } = this.#options;
     const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
     // A blocking query may take `waitMs`, plus up to 1/16 more because Consul adds jitter.
-    // A plain read must not delay TTL renewals, so it must use the connection pool for blocking queries. The client
-    // chooses that pool for any request with a wait time. A plain read therefore gets a dummy wait time of 1 ms.
+    // A non-blocking read gets a dummy wait time of 1 ms. Any wait time makes the client use the connection pool for
+    // blocking queries. The read then cannot delay TTL renewals, which use the other pool.
     const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
     const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
     const answer = await client.send(request, signal);

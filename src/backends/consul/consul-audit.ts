@@ -20,9 +20,9 @@ export interface Found {
 }
 
 /**
- * Returns the Consul ids of leftover services. A leftover service is still in Consul, but this registry does not offer
- * it. The service's writer must be this registry, or an earlier registry with the same name. An earlier registry counts
- * only if it started before the time `ownedSince`.
+ * Returns the Consul ids of leftover services: services that Consul still has, but this registry no longer offers.
+ * The result includes the leftovers of an earlier registry with the same name, if that registry started before
+ * `ownedSince`.
  */
 export function straysOf(
   { services }: Found,
@@ -57,7 +57,10 @@ export function wrongEntries(
   });
 }
 
-/** Returns the start time of the registry that wrote this service, or 0 if that registry's name is not `node`. */
+/**
+ * Returns the start time of the registry that wrote this service.
+ * Returns 0 if the writer's name differs from `node`.
+ */
 function epochOf({ Meta }: Service, node: string): number {
   const { own } = readMeta(Meta ?? {});
   return own.get('node') === node ? Number(own.get('epoch')) : 0;

@@ -1,6 +1,6 @@
 /**
- * The backend for Consul. It registers services with a Consul agent. Each service gets one TTL check, which the process
- * renews. Each of the service's health checks becomes one more Consul check.
+ * The backend that registers services with a Consul agent. Each service gets a TTL check, which shows that this process
+ * is alive. Each of the service's health checks is also mirrored as a Consul check.
  */
 
 import { setTimeout as pauseFor } from 'node:timers/promises';
@@ -123,8 +123,8 @@ export class ConsulBackend implements Backend {
   /** Compares `wanted` with the services in the local Consul agent. That agent itself keeps the catalog up to date. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    // Filter the ids to shrink the response. The filter uses only the end of the registry's name, because that part
-    // needs no escaping. Ids of other registries can match too, but the comparison below ignores those ids.
+    // Filter by id to shrink the response. Each id starts with `wanted.node`. Use only the end of that name, which
+    // needs no escaping. The filter may also match services of other registries, but the code below ignores them.
     const part = /[\w-]+$/.exec(wanted.node)?.[0];
     const read = async (list: string, field: string): Promise<unknown> => {
       const query = { filter: part && `"${part}/" in ${field}` };

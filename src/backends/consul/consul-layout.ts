@@ -71,7 +71,7 @@ export interface ConsulRegistration {
   readonly results: ReadonlyMap<string, { readonly Status: CheckStatus; readonly Output: string }>;
 }
 
-/** The TTL of the Consul checks that mirror Folkmoot's health checks. It is ten years, so they never expire. */
+/** The TTL of the Consul checks that mirror Folkmoot's health checks: ten years, which in practice means no expiry. */
 const verdictTtl = '87600h';
 
 /** The shortest delay that Consul allows for deregistering a critical service. */

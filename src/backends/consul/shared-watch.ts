@@ -10,7 +10,7 @@ import { pacedMs } from './blocking-query.ts';
 import { waitMs } from './catalog-queries.ts';
 import type { CatalogQueries, CatalogQueryOptions } from './catalog-queries.ts';
 
-/** The pause between two services during a full refresh. A full refresh reads all watched services one by one. */
+/** The delay between two reads during a full refresh. A full refresh reads all watched services one by one. */
 const turnMs = 20;
 
 /** Maximum length of the list of names in a filter. The filter is part of a URL, and servers reject long URLs. */
@@ -100,8 +100,8 @@ export class SharedWatch {
 
   #run(): void {
     const { readsMax, failed } = this.#options;
-    // Wait for the first response to the health check query before reading any service. Otherwise a check could change
-    // unnoticed between the reading of a service and that response.
+    // Wait for the first response to the health check query, because only later changes can be detected.
+    // A service that was read before that response could stay outdated.
     if (this.#fingerprints === undefined) return;
     for (const name of this.#due) {
       if (this.#reading.size >= readsMax) break;

@@ -55,9 +55,9 @@ export class EtcdClient {
   readonly #servers: HttpServers;
   readonly #login: Login | undefined;
   /**
-   * The login token, shared by concurrent requests. The client drops the token when the connection is lost, because
-   * etcd may lose its data during an outage. A token contains a revision number. A request waits until etcd has reached
-   * the token's revision. After a data loss, requests with the old token would therefore hang.
+   * The login token, shared by concurrent requests. The client drops the token when the connection is lost.
+   * The reason is that etcd may lose its data during an outage. Requests with the old token would then hang, because
+   * etcd waits until it reaches the revision that is stored in the token.
    */
   #token: Promise<string> | undefined;
 
