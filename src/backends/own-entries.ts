@@ -55,8 +55,8 @@ export class OwnEntries {
   }
 
   /**
-   * Writes an encoded record, or deletes the entry if `body` is `null`. Fails only if the server refuses the change.
-   * While disconnected, the change is queued.
+   * Writes an encoded record, or deletes the entry if `body` is `null`. Fails only if the server refuses the change. If
+   * there is no connection to the server, the change is queued.
    */
   async put(id: string, body: Uint8Array | null): Promise<CommandResult> {
     const own = this.#own(id);
@@ -110,7 +110,7 @@ export class OwnEntries {
     }
   }
 
-  /** Deletes the entries of earlier processes that had this registry's name. If deleting fails, the entries expire. */
+  /** Deletes the entries that earlier processes wrote under this registry's name. If that fails, the entries expire. */
   async removeFormerLife(): Promise<void> {
     const { session, node } = this.#options;
     const signal = session();
@@ -125,7 +125,7 @@ export class OwnEntries {
     }
   }
 
-  /** Returns the last written entry of each local service that passes the filter `isWritten`. */
+  /** Selects the local services for which `isWritten` is true, and returns the last written entry of each. */
   #entries(isWritten: (own: Own) => boolean): readonly Entry[] {
     return [...this.#byId.values()]
       .filter((own) => own.record !== null && !own.isTaken && isWritten(own))
@@ -273,8 +273,8 @@ export class OwnEntries {
   }
 
   /**
-   * Deletes each entry that matches `isLeft` and was written by an earlier process. Logs errors instead of throwing
-   * them, because the entries expire with their leases anyway.
+   * Deletes the entries of earlier processes, filtered by `isLeft`. A failed deletion is only logged, because the entry
+   * will expire with its lease anyway.
    */
   async #removeLeft(isLeft: (entry: Entry) => boolean, signal: AbortSignal): Promise<void> {
     const { backend, view, log } = this.#options;

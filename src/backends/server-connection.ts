@@ -1,6 +1,6 @@
 /**
- * Connects a registry to its server. This class owns the cache of the server's entries, the reconnect loop, the writer
- * of this registry's entries, and the health checks.
+ * Connects a registry to its server. `ServerConnection` owns four parts: the cache of the server's entries, the
+ * reconnect loop, the writer of this registry's entries, and the health checks.
  */
 
 import type { Registrar, RegistrarOptions } from '../checks/registrar.ts';
@@ -144,7 +144,10 @@ export class ServerConnection {
   }
 }
 
-/** Creates the registrar, which runs health checks. Imports it lazily, because the module doubles the loaded code. */
+/**
+ * Creates the registrar, which runs health checks. The import is lazy, because the registrar's module doubles the
+ * amount of code to load.
+ */
 async function createRegistrar(options: RegistrarOptions): Promise<Registrar> {
   const { Registrar: Created } = await import('../checks/registrar.ts');
   return new Created(options);

@@ -1,7 +1,7 @@
 /**
- * Keeps a registry connected to its server. A session lasts from connecting until the first failure. Each session reads
- * all entries and follows their changes. It also renews and audits this registry's own entries. The next session starts
- * after an exponential back-off with jitter.
+ * Keeps a registry connected to its server. A session lasts until the first failure. Each session reads all entries and
+ * follows their changes. The session also renews this registry's own entries, and verifies that the server has them.
+ * The next session starts after an exponential back-off with jitter.
  */
 
 import { setMaxListeners } from 'node:events';
@@ -122,7 +122,7 @@ export class ServerLink {
     const { backend, view } = this.#options;
     const session = new AbortController();
     const { signal } = session;
-    // Remove the limit on listeners, because each pending request adds one and Node.js would print warnings.
+    // Each pending request adds a listener. Remove the limit on listeners, so that Node.js prints no warnings.
     setMaxListeners(0, signal);
     this.#session = session;
     try {
@@ -145,8 +145,8 @@ export class ServerLink {
   }
 
   /**
-   * The interval between lease renewals. Renewals also test the server: a late answer shows that the server is paused.
-   * This registry must notice a pause before any entry expires. So the entry with the shortest TTL limits the interval.
+   * The interval between lease renewals. A late reply to a renewal shows that the server is paused. The interval is a
+   * fraction of the shortest TTL, so that this registry notices a pause before any entry expires.
    */
   get #paceMs(): number {
     const { backend, view } = this.#options;

@@ -37,7 +37,7 @@ export function serverSource({ product, view, ask, self }: ServerSourceOptions):
   };
 }
 
-/** These statistics apply only to gossip, so they are 0 for a registry on a server. */
+/** The statistics that apply only to gossip. They are all 0 for a registry that uses a server. */
 const noGossip = {
   bytes: 0,
   tombstones: 0,

@@ -41,8 +41,8 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly #changed = new Subject<ServiceChanges>();
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
   /**
-   * Whether the entries are stale after a lost connection. Each instance's `isStale` flag is computed from this field.
-   * The field is separate from `#freeze`, so that those flags can be updated before `#freeze` notifies its subscribers.
+   * Whether the entries are stale after a lost connection. This field changes before `#freeze` emits the same value, so
+   * that subscribers see up-to-date `isStale` flags on the instances.
    */
   #state: Freeze = steady;
   #freezes = 0;

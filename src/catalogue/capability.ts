@@ -19,7 +19,7 @@ export function capabilityOf(epoch: number): string {
 /** Caches the epoch (run id) that was parsed from each `Tags` object. These objects are immutable. */
 const epochs = new WeakMap<Tags, number>();
 
-/** Reads the epoch (run id) from a member's tags. Returns `undefined` if the member is not compatible. */
+/** Reads the epoch (run id) from a member's tags. Returns `undefined` if no compatible catalogue tag exists. */
 export function capableEpoch(tags: Tags): number | undefined {
   const known = epochs.get(tags);
   if (known !== undefined) return known;

@@ -9,19 +9,18 @@ import { countOf, OwnerLog } from './owner-log.ts';
 import type { OwnChange } from './owner-log.ts';
 import type { CatalogueLimits, CatalogueStart, NarrowLimits } from './settings.ts';
 
-/** How long this node waits before it requests a refused update again. Updates are refused if they are too large. */
+/** How long this node waits before it fetches an update again, after refusing that update as too large. */
 const refusedRetryMs = 60_000;
 
 /**
- * Maximum jump (100 years) from the epoch that a member has announced to an epoch that a peer reports for that member.
- * An epoch is the start time of a process. Without this limit, one hostile packet could raise an epoch to `epochMax`.
+ * Maximum amount (100 years) by which an epoch from a peer may exceed the epoch that the member itself announced. An
+ * epoch is the start time of a process. Without this limit, one hostile packet could raise an epoch to `epochMax`.
  */
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
 /**
- * Maximum number of one member's records that this node skips because of local size limits. This node refuses an update
- * that would exceed this number. A member has one record for each service, and one record (the `+ 1`) for its own
- * health.
+ * Maximum number of records per member that this node skips because of local size limits. If more records would be
+ * skipped, the whole update is refused. The `+ 1` is for the record that holds the member's own health.
  */
 const leftOutMax = catalogueBounds.servicesMax + 1;
 
@@ -97,8 +96,8 @@ export class Catalogue {
   }
 
   /**
-   * Like {@link since}, but for sending to peers. The result can be incomplete if this node did not store some
-   * services. A peer would mistake such a result for a complete one, so this method returns `undefined` instead.
+   * Like {@link since}, but returns `undefined` if the result would lack services that this node did not store. Use
+   * this method when sending to peers, because a peer cannot tell that services are missing.
    */
   sendableSince(owner: string, known: CatalogueVersion | undefined): OwnerDelta | undefined {
     if (this.#logs.get(owner)?.lacksSince(known) === true) return undefined;
@@ -109,7 +108,7 @@ export class Catalogue {
     return this.#digest.toBytes();
   }
 
-  /** Compares a peer's digest with the local digest. Returns the versions of all members in the differing buckets. */
+  /** Compares a peer's digest with the local digest. Returns the version of each member whose bucket differs. */
   headsThatDiffer(hashes: Uint8Array): OwnerHead[] {
     const buckets = this.#digest.differing(hashes);
     if (buckets.size === 0) return [];
@@ -166,8 +165,8 @@ export class Catalogue {
   }
 
   /**
-   * Detects a member that has rejoined with an outdated version. Returns the higher version that the member had when it
-   * left, or else `undefined`. An outdated member must raise its epoch (run id) before its services are accepted.
+   * Returns the version that a member had when it left the cluster, if that version is later than the given version.
+   * Such a member has rejoined with an outdated version. Its services are ignored until it raises its epoch (run id).
    */
   laterThan({ owner, epoch, version }: OwnerHead): OwnerHead | undefined {
     const gone = this.#gone.get(owner);
@@ -205,7 +204,7 @@ export class Catalogue {
     return 'taken';
   }
 
-  /** Returns the size limit that `changes` to this node's services would exceed, or `undefined` if they fit. */
+  /** Returns the size limit that this node's services would exceed after `changes`, or `undefined` if they fit. */
   exceededLimit(changes: Iterable<OwnChange>): ExceededLimit | undefined {
     const { recordBytesMax, servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } = this.limits;
     let { services, bytes } = this.own.size;
@@ -248,8 +247,8 @@ export class Catalogue {
   }
 
   /**
-   * Returns the members whose services should be fetched again. This node skipped some of their services because of a
-   * limit, and has room for more services now.
+   * Returns the members whose services should be fetched again. A member qualifies if this node skipped some of the
+   * member's services because of a limit, and there is room for more services now.
    */
   refillable(): readonly OwnerHead[] {
     const { servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } = this.limits;
@@ -262,7 +261,7 @@ export class Catalogue {
       .map(({ head }) => head);
   }
 
-  /** Raises this node's version by `versions`, to skip the numbers that a crashed gossip thread may have used. */
+  /** Adds `versions` to this node's version. A crashed gossip thread might have used the skipped numbers. */
   skip(versions: number): void {
     this.#edit(this.own, () => this.own.skipTo(this.own.head.version + versions));
   }

@@ -20,7 +20,7 @@ export class NarrowPart {
   #services = 0;
   #bytes = 0;
 
-  /** Adds an entry to the totals if `by` is 1, and subtracts it if `by` is -1. Only narrow entries are counted. */
+  /** Adds an entry to the totals (`by` is 1) or subtracts it (`by` is -1). Ignores entries that fail `isNarrow`. */
   count(entry: CatalogueEntry | undefined, by: 1 | -1): void {
     if (!isNarrow(entry)) return;
     this.#services += by;
@@ -28,9 +28,8 @@ export class NarrowPart {
   }
 
   /**
-   * Whether the narrow services, plus a new record of `addedBytes` bytes, fit the `limits` of releases before 0.3.0. If
-   * `version` is at least `wideVersion`, those releases also get a one-byte dummy entry (see `catalogue-wide.ts`). The
-   * dummy entry counts towards the limits too.
+   * Whether the narrow services and a new record of `addedBytes` bytes fit the `limits` of releases before 0.3.0. If
+   * `version` is at least `wideVersion`, the totals also include a one-byte dummy entry (see `catalogue-wide.ts`).
    */
   fits(limits: NarrowLimits, version: number, addedBytes?: number): boolean {
     const notice = Number(version >= wideVersion);

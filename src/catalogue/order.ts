@@ -9,8 +9,8 @@ export type CatalogueVersion = Pick<OwnerHead, 'epoch' | 'version'>;
 export const noVersion: CatalogueVersion = { epoch: 0, version: 0 };
 
 /**
- * Maximum accepted epoch (the id of one run of a node). An epoch is a time in milliseconds since 1970, and this limit
- * is about 140,000 years in the future. An epoch at the limit can still be incremented without losing precision.
+ * Maximum accepted epoch. An epoch identifies one run of a node, and is a time in milliseconds since 1970. The limit is
+ * about 140,000 years in the future. It is low enough that incrementing an epoch never loses precision.
  */
 export const epochMax = 2 ** 52;
 

@@ -56,7 +56,7 @@ export class OwnerLog {
   /** The epoch (run id) that the member itself last announced in its tags. */
   announced: number;
   #head: OwnerHead;
-  /** The version up to which the log might lack deletions. A peer with a lower version gets the complete state. */
+  /** Deletions at or before this version might be missing. A peer with a lower version gets the complete state. */
   #floor = 0;
   /** The entries, sorted by version. A changed entry moves to the end. */
   #entries = noEntries;
@@ -65,7 +65,7 @@ export class OwnerLog {
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
-  /** The version up to which the log might lack services. Nonzero only after a crash of the gossip thread. */
+  /** The log might lack services that changed at or before this version. Nonzero only after a gossip thread crash. */
   #incompleteUpTo = 0;
 
   constructor(owner: string, epoch: number) {
@@ -119,9 +119,8 @@ export class OwnerLog {
   }
 
   /**
-   * Returns the changes after version `known`, or `undefined` if there are none. Returns the complete state instead if
-   * `known` is too old, belongs to another run (epoch), or is newer than this log. `known` can be newer than this log
-   * after the member rejoins.
+   * Returns the changes after version `known`, or `undefined` if there are none. Returns the complete state if the
+   * changes cannot be computed: `known` is too old, is from another run (epoch), or is ahead of this log.
    */
   since(known: CatalogueVersion | undefined): OwnerDelta | undefined {
     const { owner, epoch, version } = this.#head;
@@ -162,7 +161,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** Counts the services that this node has skipped because of a limit, except those that the delta changes. */
+  /** The number of services that were skipped because of a limit. Services with a change in the delta do not count. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -177,7 +176,7 @@ export class OwnerLog {
     return entry?.isLeftOut === true && entry.version === version;
   }
 
-  /** Records that the current state of this log may lack some of the member's services. */
+  /** Marks this log as possibly missing some of the member's services. */
   markIncomplete(): void {
     this.#incompleteUpTo = this.#head.version;
   }
@@ -188,8 +187,8 @@ export class OwnerLog {
     const { epoch, from, to, entries } = delta;
     if (from === 0) {
       this.#clear();
-      // A complete state does not list deletions. So this log cannot compute a delta for a peer that is behind version
-      // `to`. Such a peer gets the complete state.
+      // A complete state does not list deletions, so the deletions up to version `to` are unknown. A peer with an older
+      // version must therefore get the complete state too.
       this.#floor = to;
       this.#incompleteUpTo = 0;
     }
@@ -230,8 +229,8 @@ export class OwnerLog {
   }
 
   /**
-   * Starts a new epoch (run id) with the current services. Afterwards, peers get the complete state. The version does
-   * not restart at 0: an earlier process might have used the same epoch number with low versions.
+   * Starts a new epoch (run id) with the current services. Afterwards, peers get the complete state. The version keeps
+   * growing, so that it exceeds the low versions that an earlier process might have used in the same epoch.
    */
   renew(epoch: number, now: number): void {
     const kept = [...this.#entries.values()].filter(({ body }) => body !== null);
@@ -277,9 +276,8 @@ export class OwnerLog {
   }
 
   /**
-   * Recomputes which services are _narrow_ and which are _wide_. Releases before 0.3.0 receive only the narrow
-   * services, so those services must fit `limits`. The first loop makes services wide until there is room for the dummy
-   * entry (see `catalogue-wide.ts`). The second loop makes each wide service narrow if that service fits.
+   * Recomputes which services are _narrow_ and which are _wide_. Releases before 0.3.0 receive only the narrow services
+   * and one dummy entry (see `catalogue-wide.ts`). Together, those entries must fit `limits`.
    */
   #rebalance(limits: NarrowLimits): void {
     const fits = (bytes?: number): boolean => this.#narrow.fits(limits, wideVersion, bytes);

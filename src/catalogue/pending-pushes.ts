@@ -94,7 +94,7 @@ export class PendingPushes {
       .sort((one, other) => one.transmits - other.transmits || other.order - one.order);
   }
 
-  /** Records that a member's changes were sent once more. A change leaves the queue after `transmitsMax` sends. */
+  /** Counts one transmission of a member's changes. A change leaves the queue after `transmitsMax` transmissions. */
   sent(owner: string, transmitsMax: number): void {
     const push = this.#pushes.get(owner);
     if (push === undefined) return;
@@ -104,7 +104,7 @@ export class PendingPushes {
     if (push.boundaries.length === 0) this.#pushes.delete(owner);
   }
 
-  /** Whether the queue still holds any of the member's changes whose version is `version` or lower. */
+  /** Whether any of the member's changes up to and including `version` is still queued. */
   isSpreading(owner: string, version: number): boolean {
     const push = this.#pushes.get(owner);
     return push !== undefined && push.from < version;

@@ -28,7 +28,7 @@ export interface CatalogueLimits {
   readonly catalogueBytesMax: number;
   /** Maximum number of deleted services that are remembered for each node. */
   readonly tombstonesMax: number;
-  /** How long a deletion is remembered; a node that stays out of date for longer fetches the complete state. */
+  /** How long a deletion is remembered; a node that is further behind must fetch the complete state. */
   readonly tombstoneTimeoutMs: number;
 }
 
@@ -37,7 +37,7 @@ export interface CatalogueStart {
   readonly limits: CatalogueLimits;
   /** The size limits of peers older than 0.3.0. Set this only if those peers use custom limits. */
   readonly narrow?: NarrowLimits;
-  /** A number that identifies this run of the node. If peers know a higher epoch, the node raises its own epoch. */
+  /** The epoch, which identifies this run of the node. If peers know a higher epoch, the node raises its own epoch. */
   readonly epoch: number;
   /** The state to restore after a worker restart: the main thread's catalogue, including this node's services. */
   readonly resume?: readonly OwnerDelta[];

@@ -37,7 +37,7 @@ export interface CheckTls {
 
 /** What a check does when it runs. There is one variant for each kind of check. */
 export type CheckProbe =
-  /** Sends an HTTP request. By default, as in Consul, 2xx is passing, 429 is a warning, and the rest is critical. */
+  /** Sends an HTTP request. By default, as in Consul, 2xx passes, 429 is a warning, and other codes are critical. */
   | {
       readonly kind: 'http';
       readonly url: string;
@@ -65,7 +65,7 @@ export type CheckProbe =
       readonly service: string;
       readonly tls?: CheckTls;
     }
-  /** Runs a command without a shell. As in Consul, exit code 0 is passing, 1 is a warning, and the rest is critical. */
+  /** Runs a command without a shell. As in Consul, exit code 0 is passing, 1 is a warning, and others are critical. */
   | {
       readonly kind: 'script';
       readonly command: readonly string[];
@@ -79,7 +79,7 @@ export type CheckProbe =
    * node's own status is copied.
    */
   | { readonly kind: 'alias'; readonly service: string; readonly node: string }
-  /** Calls a user's function on the main thread. The call is requested through `runCheck`. */
+  /** Calls a user's function on the main thread. */
   | { readonly kind: 'function' }
   /** Checks the delay of the main thread's event loop. */
   | { readonly kind: 'event-loop'; readonly warningMs: number; readonly criticalMs: number };
@@ -117,7 +117,7 @@ export interface RegistrationSpec {
   readonly recordBytesMax?: number;
   /** The last known statuses of the checks. They become the initial statuses after the worker thread restarts. */
   readonly resumed?: readonly CheckSummary[];
-  /** The checks to restart even if their definition is unchanged, for example to reset a TTL timer. */
+  /** The checks that must restart even if their definition is unchanged, for example to reset a TTL timer. */
   readonly starts?: readonly CheckStart[];
 }
 

@@ -17,7 +17,7 @@ import { unescaped } from './unescaped.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 
-/** Maximum time to wait for the rest of the body, if the check has no `match` expression. */
+/** The time between two tests of a partly received body. A check without `match` ends at the first test. */
 const checkBodyWaitMs = 100;
 
 /** Sends the request, and resolves with the response after closing the connection. Rejects if `signal` aborts. */

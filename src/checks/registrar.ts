@@ -264,8 +264,8 @@ export class Registrar {
 
   #announce(registered: Registered, awaitSpread: boolean): Promise<CommandResult> {
     const { id, isOfNode, record, recordBytesMax } = registered;
-    // The node's health may have changed, and each service record includes that health. Republish the services before
-    // writing the node's record. The services are then up to date when the caller gets its reply.
+    // Each service record includes the node's health, which might have changed. Republish the services before writing
+    // the node's record, so that the services are up to date when the caller gets its reply.
     if (isOfNode) this.#followNodeHealth();
     const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
     let body: Bytes;

@@ -19,8 +19,8 @@ import type { StandingContext } from './standing.ts';
 const waitingMax = 1_024;
 
 /**
- * How an attempt ended without a response. `refused`: there was no connection, so nothing was sent. `broken`: the
- * connection broke or the client abandoned the attempt. Only `broken` allows a retry on the same instance.
+ * How an attempt ended without a response. `refused` means that the client could not connect, so nothing was sent.
+ * `broken` means that the connection broke or the client abandoned the attempt.
  */
 export type Failure = 'refused' | 'broken';
 
@@ -78,9 +78,8 @@ export class Chooser {
   }
 
   /**
-   * Chooses the instance for a retry, and counts the retry against the retry budget. Prefers an untried instance.
-   * Otherwise takes an instance whose connection broke, because healthy servers also close idle connections. Never
-   * takes an instance that refused the connection.
+   * Chooses the instance for a retry, within the retry budget. Prefers an untried instance. The second choice is an
+   * instance whose connection broke. That instance might be healthy, and might just have closed an idle connection.
    */
   retry(failures: readonly FailedAttempt[], key?: string): ServiceInstance | undefined {
     if (failures.length >= this.#shared.options.attemptsMax) return undefined;
@@ -140,7 +139,7 @@ export class Chooser {
     }
   }
 
-  /** The error of a request that found no instance, or could not connect to any. */
+  /** Creates the error for a request that found no instance, or whose connection attempts all failed. */
   noInstance(attempts: readonly FailedAttempt[]): FolkmootError {
     const { registry } = this.#shared;
     const { host } = this.target;

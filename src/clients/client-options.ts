@@ -21,7 +21,7 @@ export type ServiceReader = Pick<Registry, 'resolve' | 'watch' | 'waitFor'> &
     prepare?(service: string, options: ResolveOptions): PreparedQuery;
   };
 
-/** Options that control which service instances a client uses, in which order, and how it handles failures. */
+/** Options that control how a client selects service instances, orders them, and handles failures. */
 export interface ClientOptions extends Pick<
   ResolveOptions,
   'healthy' | 'minHealthy' | 'near' | 'strategy' | 'zone'

@@ -53,7 +53,7 @@ export class OutlierDetector {
   readonly #hosts = new Map<string, Host>();
   readonly #running = new Roster<Running>();
   #compareAt: number;
-  /** Whether there may be an ejected instance. If the value is `false`, `isEjected` skips its map lookup. */
+  /** `false` guarantees that no instance is ejected, so that `isEjected` can skip its map lookup. */
   #hasEjections = false;
   /** The number of service instances, including those that are ejected (avoided as outliers). */
   #instances = 0;
@@ -174,7 +174,7 @@ export class OutlierDetector {
     const measured = [...this.#hosts.values()]
       .filter(({ latencies }) => latencies.count >= options.requestVolume)
       .map((host) => ({ host, median: host.latencies.median }))
-      // Sort the slowest instances first, because only a limited number of instances can be ejected.
+      // Start with the slowest instance, because the number of ejections is limited.
       .toSorted((a, b) => b.median - a.median);
     if (measured.length < options.minimumHosts) return;
     const typical = measured[Math.floor(measured.length / 2)]?.median ?? 0;

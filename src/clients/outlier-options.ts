@@ -29,7 +29,7 @@ export interface LatencyEjection {
 export interface OutlierDetectionOptions {
   /** Time between two comparisons of the instances, in milliseconds. Default 10,000. */
   readonly intervalMs?: number;
-  /** How long an instance's first ejection lasts. The second lasts twice as long, and so on. Default 30,000 ms. */
+  /** How long an instance's first ejection lasts. The nth ejection lasts n times as long. Default 30,000 ms. */
   readonly baseEjectionTimeMs?: number;
   /** The maximum length of an ejection. Default 300,000 ms, or `baseEjectionTimeMs` if that is more. */
   readonly maxEjectionTimeMs?: number;

@@ -10,7 +10,7 @@ import type { Reachability } from '../registry/api.ts';
 import { BoundedMap } from './bounded-map.ts';
 import type { InFlight } from './in-flight.ts';
 
-/** A request must be silent for at least this many timer ticks before it triggers a ping. */
+/** Minimum number of timer ticks without data before a request triggers a ping. */
 const ticksPerQuiet = 2;
 
 /**
@@ -82,7 +82,7 @@ export class PingWatch {
     if (!this.#peers.has(node)) this.#peers.set(node, peer);
     request.quietTicks += 1;
     if (this.#tick - peer.heardAt < ticksPerQuiet) return;
-    // If a ping has had no answer for a whole tick, steer new requests away from the node. A false alarm is harmless.
+    // If a ping has had no answer for a whole tick, new requests avoid the node. A false alarm is harmless.
     const { pingedAt = this.#tick } = peer;
     if (pingedAt < this.#tick && peer.heardAt < pingedAt) this.avoided.add(node);
     if (request.quietTicks < Math.max(ticksPerQuiet, peer.usualTicks, request.pingAfterTicks))

@@ -31,7 +31,7 @@ export class Roster<Entry extends Listed> {
     return true;
   }
 
-  /** Entries may be added and deleted during the iteration. Neither new nor deleted entries are visited. */
+  /** You can add and delete entries while iterating. The iterator skips the added and the deleted entries. */
   *[Symbol.iterator](): Generator<Entry, void, undefined> {
     for (const entry of this.#entries.slice()) {
       if (entry.position !== -1) yield entry;

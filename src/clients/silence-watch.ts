@@ -14,9 +14,8 @@ const checkMsMax = 1_000;
 type ByNode = ReadonlyMap<string, readonly ServiceInstance[]>;
 
 /**
- * Ends a request if the instance's node has failed and the request exchanges no data. The failure of the node is not
- * enough, because a node may still serve requests while its gossip is blocked. {@link PingWatch} reacts sooner than
- * this class, but `PingWatch` can only move a request to another instance.
+ * Ends a request if its target node has failed and no data flows. Both conditions are needed, because a node might
+ * still serve requests while its gossip is blocked. {@link PingWatch} reacts sooner, but never makes a request fail.
  */
 export class SilenceWatch {
   readonly #registry: Pick<ServiceReader, 'watch'>;
@@ -39,7 +38,7 @@ export class SilenceWatch {
     return this.#pings?.avoided.has(node) === true;
   }
 
-  /** Starts to watch a request. The `node:http` client passes the request's connection as the argument. */
+  /** Starts to watch a request. For the `node:http` client, `request` is the request's connection. */
   add(request: InFlight): void {
     request.quietTicks = -1;
     this.#requests.add(request);
@@ -73,7 +72,7 @@ export class SilenceWatch {
       const { instance } = request;
       const present = known.get(instance.service) ?? this.#present(instance.service);
       known.set(instance.service, present);
-      // If the instance is no longer listed, `hasFailed` returns `undefined`, and the last scan's result is kept.
+      // `hasFailed` returns `undefined` for an unlisted instance. In that case, keep the result of the previous scan.
       const isGone =
         hasFailed(instance, present.get(instance.node) ?? []) ?? request.silence !== undefined;
       if (isGone) this.#endIfSilent(request);
@@ -96,7 +95,7 @@ export class SilenceWatch {
     }
   }
 
-  /** Returns all instances of a service, healthy or not. Uses `watch`, because `resolve` affects round-robin order. */
+  /** Returns all instances of a service, healthy or not. Calling `resolve` would advance the round-robin position. */
   #present(service: string): ByNode {
     let present: readonly ServiceInstance[] = [];
     const watching = this.#registry.watch(service, { healthy: false });

@@ -63,7 +63,7 @@ export class SlowStart {
 
   /** Updates the list of known service instances. Called before an instance is chosen for a request. */
   observe(instances: readonly ServiceInstance[]): void {
-    // The count does not change if one instance replaces another. In that case, `isHeldBack` updates the list later.
+    // Comparing the sizes misses an instance that replaces another. `isHeldBack` detects that case later.
     if (instances.length !== this.#since.size) this.#note(instances);
   }
 

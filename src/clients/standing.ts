@@ -20,13 +20,13 @@ export interface StandingContext {
   readonly random: Random;
 }
 
-/** The reasons to avoid an instance, from weakest to strongest. A smaller number is a better rank. */
+/** The ranks of an instance, from best (0) to worst. Each rank except `fine` is a reason to avoid the instance. */
 export const ranks = {
   fine: 0,
   warmingUp: 1,
   otherZone: 2,
   outlier: 3,
-  /** The node may have failed. Only gRPC uses this rank. For HTTP, `resolve` already puts such instances last. */
+  /** The node is suspected of failure. Used only for gRPC, because HTTP clients already get such instances last. */
   suspected: 4,
   /** A connection failed recently. Used only for HTTP, because gRPC picks only connected instances. */
   refusing: 5,

@@ -51,7 +51,7 @@ export class AgentOffers implements CopyTarget {
     const id = input.id ?? input.service;
     if (orphan === undefined) await this.#put(id, input);
     else {
-      // Replace one orphan at a time, because each replacement briefly needs room for an extra service in the agent.
+      // Replace one old copy at a time, because each replacement briefly needs room for an extra service in the agent.
       const replaced = this.#replaced.then(() => this.#replace(orphan, id, input));
       this.#replaced = replaced.catch(() => undefined);
       await replaced;
@@ -99,7 +99,7 @@ export class AgentOffers implements CopyTarget {
     await this.#send('folkmoot-update', { ...fields, id });
   }
 
-  /** Registers a service. If the agent already has the service, for example after a lost reply, updates it. */
+  /** Registers a service, or updates the service if the agent already has it (for example after a lost reply). */
   async #put(id: string, input: ServiceInput): Promise<void> {
     try {
       await this.#send('folkmoot-register', this.#withLife(input));
@@ -113,7 +113,7 @@ export class AgentOffers implements CopyTarget {
     }
   }
 
-  /** Sends a service definition. Omits the newer fields if the agent is older than 0.3.0. */
+  /** Sends a service definition. Omits the {@link wideFields} if the agent is older than 0.3.0. */
   async #send(command: ExtensionName, service: object): Promise<void> {
     if (!this.#isNarrow) {
       try {

@@ -53,8 +53,10 @@ export class Copier {
 
   /**
    * Writes the `wanted` service copies to the target registry, and removes this mirror's other copies. Resolves when
-   * each write has been tried. The next call retries failed writes. `orphans` maps each endpoint to the id of a copy
-   * that a dead mirror process left behind. A new copy replaces the orphan at the same endpoint.
+   * each write has been tried. The next call retries failed writes.
+   *
+   * `orphans` holds the ids of old copies from dead mirror processes, keyed by endpoint. A new copy replaces the old
+   * copy at the same endpoint.
    */
   async keep(
     wanted: ReadonlyMap<string, ServiceInput>,

@@ -30,9 +30,8 @@ export async function gossipSide(
 }
 
 /**
- * Calls `ask` whenever `signal$` emits, with at most one request in flight. If `signal$` emits during a request, one
- * more request follows. The errors "connection lost" and "agent not ready" are ignored. When the agent is back,
- * `signal$` emits again, so the request is repeated.
+ * Calls `ask` whenever `signal$` emits, with at most one call in flight. If `signal$` emits during a call, one more
+ * call follows. A call fails silently if the agent is unreachable or not ready, because `signal$` will emit again.
  */
 function askedAfter<T>(signal$: Observable<unknown>, ask: () => Promise<T>): Observable<T> {
   return new Observable((subscriber) => {

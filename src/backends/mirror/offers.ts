@@ -13,14 +13,13 @@ export interface OfferedCopy {
 /** A registry that services are copied to. The copies vanish when this process dies or this object is disposed of. */
 export interface CopyTarget extends AsyncDisposable {
   /**
-   * Registers a copy of a service. The copy's id must be unique in the whole registry. `orphan` is the id of an older
-   * copy that a dead mirror process left behind. Some registries limit the number of services. In such a registry, the
-   * new copy replaces the older copy.
+   * Registers a copy of a service. The copy's id must be unique in the whole registry. `orphan` is the id of an old
+   * copy from a dead mirror process. If the registry limits the number of services, the new copy replaces the old copy.
    */
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
 }
 
-/** Wraps a registry as a target for copied services. The registry must expire the services of dead processes. */
+/** Wraps a registry as a target for copies. The registry must itself remove the services of dead processes. */
 export function registryOffers(registry: Registry): CopyTarget {
   return {
     register: (input) => registry.register(input),

@@ -45,8 +45,7 @@ export async function serverSide(
       map(read),
     ),
     offers: async (name, ttlMs) => {
-      // The new registry is used only for writing, so it watches just one service. Watching all services could take one
-      // connection for each service.
+      // This registry only writes. It watches just one service, because each watched service might need a connection.
       const options = { name, ttlMs, limits: widest, services: [mirrorService] };
       return registryOffers(await connect(options));
     },

@@ -185,8 +185,8 @@ export class ZkConnection {
   /** Opens a new session, or resumes the session `former`. Returns false if that session has expired. */
   async #begin(former: ZkSession | undefined, timeoutMs: number): Promise<boolean> {
     const { id = 0n, password = Buffer.alloc(16) } = former ?? {};
-    // Always send 0 as the last seen transaction id, because a server restored from a backup would refuse a higher id.
-    // Stale reads are not a risk: the later `sync` request makes the server catch up with its leader.
+    // Send 0 as the last seen transaction id. A server that was restored from a backup might refuse the real id. Reads
+    // are still up to date, because a later `sync` request makes the server catch up with its leader.
     const request = new JuteWriter().int(0).long(0n).int(timeoutMs).long(id).bytes(password);
     const answered = new Promise<JuteReader>((resolve) => {
       this.#welcome = resolve;

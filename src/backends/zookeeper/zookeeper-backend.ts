@@ -37,7 +37,7 @@ export class ZooKeeperBackend implements Backend {
   readonly #options: ZooKeeperBackendOptions;
   /** The znodes that were written for each service, keyed by service id. */
   readonly #written = new Map<string, Written>();
-  /** Whether this backend has written anything yet. Before the first write, there is nothing to audit. */
+  /** Whether this backend has written anything yet. Until the first write, `audit` has nothing to verify. */
   #hasWritten = false;
 
   constructor(client: ZkClient, options: ZooKeeperBackendOptions) {

@@ -30,10 +30,9 @@ declare module 'fastify' {
  * health route, and registers the server's address as soon as the server listens. To offer several services on one
  * server, register the plugin once for each service, with a different `id` and `healthPath`.
  *
- * When you close the server, the plugin begins with a drain. During the drain, `resolve` no longer returns the
- * instance, but the server keeps serving. The drain ends when the other nodes have learned of the drain and
- * `drainGraceMs` has passed. Then the server closes and is deregistered. Stopping the registry or its node also closes
- * the server.
+ * When you close the server, the plugin drains the instance: `resolve` stops returning the instance, but the server
+ * keeps serving. The plugin waits until the other nodes know of the change and `drainGraceMs` has passed. Then the
+ * server closes and is deregistered. Stopping the registry or its node also closes the server.
  */
 export async function folkmoot(
   server: FastifyInstance,

@@ -6,8 +6,8 @@ import type { InterceptorOptions, NextCall } from '@grpc/grpc-js';
 import { timeLeftMs } from '../deadline.ts';
 
 /**
- * Pass this function in a client's `interceptors` option. `withDeadline` then applies to the client's calls. If a call
- * also has its own deadline, the earlier deadline applies.
+ * Applies the deadline from `withDeadline` to a gRPC client's calls. Pass this function in the client's `interceptors`
+ * option. If a call also has its own deadline, the earlier deadline applies.
  */
 export function deadlineInterceptor(options: InterceptorOptions, next: NextCall): InterceptingCall {
   const deadline = Math.min(Number(options.deadline ?? Infinity), Date.now() + timeLeftMs());

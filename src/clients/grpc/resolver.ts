@@ -71,8 +71,8 @@ const resolverOptions = [
 
 /**
  * Registers a name resolver. `new Client('folkmoot:///log', …)` then connects to the instances of the service `log`,
- * and `folkmoot:///<tag>.log` selects the instances with a tag. Clients follow all changes without a restart. Schemes
- * are global in grpc-js. If you register a scheme again, only new clients use the new resolver.
+ * and `folkmoot:///<tag>.log` selects the instances with a tag. A client's list of instances updates automatically.
+ * Schemes are global in grpc-js. If you register a scheme again, only new clients use the new resolver.
  *
  * @throws FolkmootError `ERR_OPTION` for an option that is not valid.
  */
@@ -135,7 +135,7 @@ class ServiceResolver implements experimental.Resolver {
   readonly #parts: ResolverParts;
   #subscription: Subscription | undefined;
   #latest: readonly ServiceInstance[] | undefined;
-  /** A counter that numbers the scheduled reports to the channel. Only the report with the latest number is sent. */
+  /** The sequence number of the latest scheduled report to the channel. Older scheduled reports are dropped. */
   #reports = 0;
 
   constructor(parts: ResolverParts) {

@@ -28,8 +28,8 @@ const faults: ReadonlySet<status> = new Set([
 ]);
 
 /**
- * Maximum number of message bytes that a gRPC call can send and still be retried on another instance. grpc-js must
- * buffer the messages to retry the call, and might stop buffering above this size.
+ * Maximum size of a gRPC call that can be retried on another instance, in bytes of sent messages. A retry needs the
+ * messages that grpc-js has buffered, and grpc-js might stop buffering above this size.
  */
 const movedBytesMax = 65_536;
 

@@ -29,7 +29,7 @@ export interface RegistryDispatcherOptions extends RegistryInterceptorOptions {
 /**
  * Creates a dispatcher for `fetch(url, { dispatcher })` or `setGlobalDispatcher`. Requests to
  * `http://<service>.service.folkmoot/…` go to an instance of the service. Requests to other hosts work as usual. The
- * dispatcher has a connection pool for each instance, and watches the registry until you close it.
+ * dispatcher has a connection pool for each instance. Close the dispatcher to stop it from watching the registry.
  *
  * @throws FolkmootError `ERR_OPTION` for an option that is not valid.
  */

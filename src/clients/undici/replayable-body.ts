@@ -38,8 +38,8 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   }
 
   /**
-   * Whether the body is either unread or completely read. If the body is only partly read, its final size is unknown.
-   * The body could still exceed `keptBytesMax`, and a replay would then be impossible.
+   * Whether the body is either unread or completely read. A partly read body might still grow beyond `keptBytesMax`,
+   * and could then not be replayed.
    */
   get isAtRest(): boolean {
     return this.#taken === 0 || this.#isDone;
@@ -49,8 +49,7 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   async *[Symbol.asyncIterator](): AsyncGenerator<Chunk, void, undefined> {
     for (let at = 0; ; at += 1) {
       while (at >= this.#taken && !this.#isDone) await this.#next();
-      // Throws if the chunk was discarded because the body is larger than `keptBytesMax`. Ending the iteration instead
-      // would send a truncated body.
+      // A body larger than `keptBytesMax` loses its early chunks. Throw, so that a truncated body is never sent.
       if (at < this.#keptFrom)
         throw new Error('The body is too long to be sent again. Raise replayBytesMax.');
       const chunk = this.#kept[at - this.#keptFrom];
@@ -105,8 +104,8 @@ export function canSend(body: unknown): boolean {
 }
 
 /**
- * Whether the body could be sent again if the running attempt were aborted. This is false for a Node.js stream, because
- * undici destroys the stream on abort.
+ * Whether the body could be sent again after aborting the current attempt. A Node.js stream cannot be sent again,
+ * because undici destroys the stream on abort.
  */
 export function canMove(body: unknown): boolean {
   return body instanceof ReplayableBody ? body.canReplay && body.isAtRest : !isStream(body);

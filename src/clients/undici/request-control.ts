@@ -13,8 +13,8 @@ interface Aborted {
 }
 
 /**
- * Forwards `abort`, `pause` and `resume` to the attempt that delivers the response. An abort or a pause that comes
- * before the response is forwarded when the response begins.
+ * Forwards `abort`, `pause` and `resume` to the attempt that delivers the response. If the response has not begun yet,
+ * this class remembers an abort or a pause, and forwards it when the response begins.
  */
 export class RequestControl implements Controller {
   #attempt: AttemptControl | undefined;

@@ -12,7 +12,7 @@ export function headerOf(headers: Headers, name: string): string | undefined {
   return undefined;
 }
 
-/** Adds `host` to the headers, unless they have it already. */
+/** Adds a `host` header, unless the request already has that header. */
 export function withHost(headers: Headers, host: string): NonNullable<Headers> {
   if (headers === undefined || headers === null) return { host };
   if (headerOf(headers, 'host') !== undefined) return headers;

@@ -14,8 +14,8 @@ import type { ServiceInstance } from '../../registry/api.ts';
 
 export interface RegistryInterceptorOptions extends ClientOptions {
   /**
-   * The header or function that supplies a request's key for rendezvous hashing. For a request without a key, the other
-   * options decide which instance is chosen.
+   * The header or function that supplies a request's key for rendezvous hashing. If a request has no key, the options
+   * `strategy` and `near` choose the instance.
    */
   readonly rendezvousKey?:
     | { readonly header: string }
