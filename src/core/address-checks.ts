@@ -1,6 +1,6 @@
 /**
- * Checks once, by UDP and TCP, whether a node with a given name still answers at an address. This distinguishes a live
- * member from the stale record of a dead process. A failed check does not make the node suspect.
+ * Checks whether a node with a given name still answers at an address. The check is one ping, sent by UDP and TCP. It
+ * distinguishes a live member from the stale record of a dead process. A failed check does not make the node suspect.
  */
 
 import type { Address } from '../model/address.ts';
@@ -44,8 +44,8 @@ export class AddressChecks {
     this.#running.set(sequence, { startedAt: ctx.now, done, isRefused: false });
     const ping = pingFor(ctx, target, sequence);
     const to = { ip: target.ip, port: target.port };
-    // Use only TCP if the target has the same name as this node. This node must stay out of the cluster while its name
-    // is in use. A UDP ack could carry gossip, which would make this node part of the cluster.
+    // Skips the UDP ping if the target has this node's name. A UDP ack could carry gossip, which would make this node
+    // part of the cluster. This node must stay out of the cluster while another node uses the same name.
     if (!ctx.isSelf(target.name)) sendParts(ctx, to, [ctx.codec.encode(ping)], false);
     const timeoutMs = ctx.options.probeTimeoutMs;
     ctx.outputs.push({

@@ -25,8 +25,8 @@ export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): vo
     if (member?.nodeState === 'alive' && member.incarnation === incarnation)
       ctx.nodeBroadcasts.retire(name);
   }
-  // This node has dropped some retransmissions, and other nodes probably do the same. So gossip may never tell this
-  // node about some joins. An extra push/pull finds those joins.
+  // This node has dropped some retransmissions, and other nodes probably do the same. So this node might miss some
+  // joins. An extra push/pull finds those joins.
   if (ctx.nodeBroadcasts.size < size) ctx.finalSync.require();
 }
 
@@ -50,7 +50,7 @@ function isInStartingFleet(ctx: Context): boolean {
 }
 
 function hasBacklog(ctx: Context, queue: BroadcastQueue): boolean {
-  // Without push/pulls, only gossip spreads the joins. So even a long queue must keep all its retransmissions.
+  // If push/pulls are turned off, only gossip spreads the joins. Even a long queue must then keep its retransmissions.
   if (ctx.options.pushPullIntervalMs === 0) return false;
   return ctx.roster.size > smallClusterNodes && queue.size > smallClusterNodes;
 }

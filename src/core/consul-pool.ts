@@ -15,9 +15,8 @@ interface Found {
 }
 
 /**
- * Checks that the nodes found by a join belong to this Consul pool. Returns the reason for a mismatch, or `undefined`.
- * Consul applies the same rules, but does not report its refusal to the joining node. Without this check, the join
- * would seem to succeed.
+ * Returns the reason why the nodes of a join reply do not belong to this Consul pool, or `undefined` if they belong.
+ * Consul applies the same rules, but refuses a join silently. Without this check, a refused join would seem to succeed.
  */
 export function foreignPool(pool: ConsulPool, found: readonly Found[]): string | undefined {
   if (found.length > 0 && found.every(isWanServer)) {

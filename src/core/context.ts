@@ -66,11 +66,11 @@ export class Context implements StepScope {
   readonly suspicions = new Suspicions();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
-  /** Replies to the outdated suspect and dead messages in one packet. These alive messages are sent together. */
+  /** The alive messages that answer the outdated suspect and dead messages of the current packet. */
   readonly staleAnswers: Uint8Array[] = [];
   readonly delegateCalls = new DelegateCalls();
   readonly heldAlives = new Map<string, HeldAlive>();
-  /** The alive messages of the current engine step that claim a known node name for a different address. */
+  /** The alive messages that give a different address for a known node name. Collected during one engine step. */
   readonly contested: ContestedAlive[] = [];
   readonly recentIntents = new RecentIntents();
   /** The members whose removal was requested. Each is removed as soon as SWIM reports it as failed or left. */

@@ -75,7 +75,7 @@ export class DeathChecks {
     if (check !== undefined) check.hadTether = true;
   }
 
-  /** Handles a report from another node: a process has refused connections. This node then checks that process too. */
+  /** Called when another node reports that a process refuses connections. This node then checks that process too. */
   reported(ctx: Context, { from, node, refusals }: RefusalReport): void {
     // Only a node that has a tether (an idle TCP connection) to this node may request a check.
     if (!this.#tethers.names.has(from)) return ctx.drop('not-allowed');
@@ -93,7 +93,7 @@ export class DeathChecks {
     if (check.refusals >= refusalsWanted) this.#judge(ctx, check);
   }
 
-  /** Ends the check that sent this ping, because the ack proves that the process is alive. */
+  /** Handles an ack to the ping of a check. Ends that check, because the ack proves that the process is alive. */
   acknowledged(sequence: number): void {
     for (const { name, sequence: asked } of this.#running.values()) {
       if (asked === sequence) this.#running.delete(name);
@@ -212,9 +212,8 @@ export class DeathChecks {
   }
 
   /**
-   * Returns the recipients of this node's refusal reports. The reports go to the nodes that requested the check. If
-   * this node started the check, the reports also go to all nodes to which this node has a tether (an idle TCP
-   * connection). Nodes that seem dead are left out.
+   * Returns the recipients of this node's refusal reports: the nodes that requested the check. If this node started the
+   * check, the peers of its tethers (idle TCP connections) are recipients too. Nodes that seem dead are left out.
    */
   #others(check: Check): ReadonlySet<string> {
     const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...check.requesters]);

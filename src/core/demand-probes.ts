@@ -2,10 +2,10 @@
  * Probes a member on demand, without waiting for SWIM's next regular probe (docs/internals/adr/0017). A client asks for
  * such a probe when its requests to the member get no answer.
  *
- * If the first pings get no ack, the client is told before the probe ends. This early report can be wrong. The cost is
- * low: the client just avoids a healthy instance. If no ack has come by the end of the probe, the member becomes
- * suspect. That suspicion is _provisional_: it never times out. So an on-demand probe alone never marks a member as
- * failed.
+ * If the first pings get no ack, the client is told before the probe ends. This early report can be wrong. At worst,
+ * the client then avoids a healthy instance. If no ack has come by the end of the probe, the member becomes suspect.
+ * That suspicion is _provisional_: it has no timeout until it is confirmed. So an on-demand probe alone never marks a
+ * member as failed.
  */
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
@@ -68,8 +68,8 @@ export class DemandProbes {
     if (probe === undefined) return;
     if (probe.isAcked) return this.#end(ctx, probe);
     if (probe.pings < pingsMax) return ping(ctx, probe);
-    // Reports the member as silent only if it is alive or suspect. A member that has left ignores pings on purpose, and
-    // might still be finishing the client's requests.
+    // A member that has left is not reported as silent. Such a member ignores pings on purpose, but might still be
+    // finishing the client's requests.
     answer(ctx, probe.commands.splice(0), isLive(ctx.members.get(probe.target.name)));
     const { deadlineAt } = probe;
     if (ctx.now < deadlineAt)

@@ -149,7 +149,7 @@ export class Engine {
     return this.#ctx.members;
   }
 
-  /** The known network coordinates by member, including the local node. Empty if coordinates are turned off. */
+  /** The known network coordinates, keyed by member name. Includes this node. Empty if coordinates are turned off. */
   get coordinates(): CoordinateView {
     return this.#ctx.coordinates?.byName ?? noCoordinates;
   }

@@ -12,7 +12,7 @@ import { startPushPullByName } from './push-pull.ts';
 /** Maximum number of pending pings to failed members. Beyond this, the oldest ping is forgotten. */
 const greetingsMax = 64;
 
-/** Minimum size of the group of most recently failed members. This group gets its own reconnect attempt. */
+/** Minimum number of failed members that count as "recently failed" in `reconnect`. */
 const recentMin = 3;
 
 export class FailedMembers {

@@ -41,9 +41,8 @@ export class FinalSync {
   /** Called after each push/pull. `revealed` is the number of membership changes that the push/pull found. */
   synced(ctx: Scope, revealed: number, isFirst: boolean): void {
     if (isFirst) this.#hasEntered = ctx.roster.size > smallClusterNodes;
-    // Membership changes are counted, because a high count triggers an extra push/pull. The count restarts after the
-    // first push/pull, and after any push/pull that finds no change. After other push/pulls the count continues,
-    // because nodes may still be joining or failing.
+    // Restarts the count of membership changes. A high count triggers an extra push/pull. The count continues while
+    // push/pulls keep finding changes, because nodes might still be joining or failing.
     if (revealed === 0 || isFirst) this.#changesAtSync = ctx.liveChanges;
   }
 

@@ -16,14 +16,14 @@ import { hasFirstRounds, hasUnsentBroadcasts, sendUnsentBroadcasts } from './gos
 const burstRoundsMax = 4;
 
 /**
- * Maximum number of gossip rounds for new broadcasts in one gossip interval. This rate limit applies in a small
- * cluster. A short burst may exceed the limit. At the limit, new broadcasts wait and are then sent together.
+ * Rate limit for sending new broadcasts, in gossip rounds per gossip interval. The limit is an average, so short bursts
+ * are allowed. A large cluster has a lower limit. At the limit, new broadcasts wait and are then sent together.
  */
 const roundsPerInterval = 4;
 
 /**
- * Cluster size at which the rate limit for new broadcasts has fallen to one round per gossip interval. A smaller
- * cluster allows more rounds, because each node has fewer broadcasts to forward.
+ * Cluster size at which new broadcasts are limited to one gossip round per gossip interval. A smaller cluster allows
+ * more rounds, because each node has fewer broadcasts to forward.
  */
 const largeClusterNodes = 320;
 
@@ -31,7 +31,7 @@ export class FirstGossip {
   /** The time at which the rate limit will allow a full burst of gossip rounds again. */
   #restedAt = 0;
   #isArmed = false;
-  /** Sending is paused until this time. A pause begins when no queued broadcast fits into a packet. */
+  /** The end of the pause in sending. A pause begins when no queued broadcast fits into a packet. */
   #quietUntil = -Infinity;
 
   /** Called after each engine step. Sends new broadcasts, or sets a timer to send them later. */

@@ -27,7 +27,7 @@ export function wrapUserMessage(message: Uint8Array): Uint8Array {
   return wrapped;
 }
 
-/** Sends one round of gossip to random members. A recently failed member gets a ping from `greet` instead of gossip. */
+/** Sends one round of gossip to random members. For a recently failed member, calls `greet` to send a ping instead. */
 export function gossip(ctx: Context, greet: (member: Member) => void): void {
   ctx.tally.gossipRounds += 1;
   for (const name of sample(ctx.roster.names, ctx.options.gossipNodes, ctx.random, isTarget(ctx))) {
@@ -42,7 +42,7 @@ export function gossip(ctx: Context, greet: (member: Member) => void): void {
 /** Sends one packet of broadcasts to a member. Returns whether there were any broadcasts to send. */
 export function gossipTo(ctx: Context, member: Member): boolean {
   const parts: Uint8Array[] = [];
-  // Only packets to live members count towards the retransmission limit. Other packets are probably lost.
+  // A packet to a failed member is probably lost, so that packet does not count towards the retransmission limit.
   fillWithBroadcasts(ctx, parts, { bytesFree: packetBudget(ctx), counts: isLive(member) });
   if (parts.length > 0) sendMessages(ctx, member, parts);
   return parts.length > 0;
@@ -64,7 +64,7 @@ export function hasUnsentBroadcasts(ctx: Context): boolean {
 }
 
 /**
- * Sends all never-sent broadcasts to each of `targets`, in as few packets as possible.
+ * Sends the new broadcasts to each of `targets`, in at most `packetsPerRoundMax` packets per target.
  * @returns whether at least one broadcast was sent
  */
 export function sendUnsentBroadcasts(ctx: Context, targets: readonly Member[]): boolean {
@@ -177,7 +177,7 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   const { counts, copies } = filling;
   const { retransmitMult } = ctx.options;
   const firstBroadcast = parts.length;
-  // Whether the packet takes only retransmissions. In that case, first-gossip.ts sends the new broadcasts.
+  // Whether a regular packet must skip the new broadcasts, because first-gossip.ts sends them.
   const isForSent = counts && hasFirstRounds(ctx);
   let { bytesFree } = filling;
   const take = (queue: BroadcastQueue, nodes: number): void => {

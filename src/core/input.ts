@@ -87,7 +87,7 @@ export type Command =
       readonly services: readonly { readonly id: string; readonly body: Uint8Array | null }[];
       readonly awaitSpread: boolean;
     }
-  /** Wait until the fetch of each live member's services has succeeded, failed or timed out. */
+  /** Wait until the services of all live members have arrived. Skip members that do not answer. */
   | { readonly kind: 'sync-catalogue' }
   /** Fetch the latest health check outputs of a service instance from the member that offers it. */
   | { readonly kind: 'fetch-outputs'; readonly owner: string; readonly id: string }
@@ -151,13 +151,13 @@ export type Input =
       readonly failure: ExchangeFailure;
     }
   /**
-   * A tether (an idle TCP connection) has closed. `hasParted` means that the other node closed it on purpose. Otherwise
-   * the other node's process may be dead.
+   * A tether (an idle TCP connection) has closed. `hasParted` is true if the other node closed the tether on purpose.
+   * If `hasParted` is false, the other node's process might be dead.
    */
   | { readonly kind: 'tether-closed'; readonly tether: number; readonly hasParted: boolean }
   /** The decision of a delegate (a user's callback) on the question in a `consult` output. */
   | { readonly kind: 'verdict'; readonly consult: number; readonly verdict: Verdict }
-  /** The health check outputs requested by `outputs-wanted`. `body` is `null` if there is no such service. */
+  /** The answer to `outputs-wanted`. `body` has the health check outputs, or is `null` if there is no such service. */
   | { readonly kind: 'check-outputs'; readonly stream: number; readonly body: Uint8Array | null }
   /** This process was suspended for `forMs`. Answers that were missed during the pause do not cause suspicions. */
   | { readonly kind: 'paused'; readonly forMs: number }

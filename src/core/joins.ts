@@ -213,9 +213,9 @@ export function unexpectedReply(message: StreamMessage): ExchangeFailure {
 }
 
 /**
- * Checks whether the remote state lists a different live member under this node's name. If so, returns that member's
- * address. Such a state must not be merged, because the name conflict would spread. In a two-node cluster, a vote could
- * not resolve the conflict.
+ * Returns the address of another live member that has this node's name, if the remote state lists such a member. This
+ * node must not merge that state, because the name conflict would spread. The members normally resolve a conflict by a
+ * vote, but a two-node cluster has no voters.
  */
 function nameHolder(ctx: Context, remote: PushPull): Address | undefined {
   const entry = remote.nodes.find(({ name }) => ctx.isSelf(name));

@@ -59,8 +59,8 @@ export function handleJoinIntent(
   if (member === undefined) return buffer(ctx, node, 'join', time);
   if (!isNewerIntent(time, member)) return false;
   if (ctx.isSelf(node) && ctx.localState === 'alive' && origin.kind === 'push-pull') {
-    // The sender might list this node as leaving, because some nodes report a leave intent as a join intent in a
-    // push/pull. So this node broadcasts a newer join intent, which overrides any such leave intent.
+    // This join intent might really be a leave intent, because some nodes report both kinds as joins in a push/pull. So
+    // this node broadcasts a newer join intent, which overrides any such leave intent.
     broadcastJoinIntent(ctx);
     return false;
   }
@@ -119,9 +119,8 @@ export function reapMember(
 }
 
 /**
- * Removes a member on request. If SWIM still reports the member as up, the removal waits until the member is gone. The
- * wait is needed because SWIM reports a running member only once, when the member joins. So a member that is removed
- * while it is running would never be listed again.
+ * Removes a member on request. If the member is still running, the removal waits until the member is gone. SWIM reports
+ * each join only once, so a running member would never return to the list after a removal.
  */
 function pruneMember(ctx: Context, name: string): void {
   if (isLive(ctx.members.get(name))) ctx.pendingPrunes.add(name);

@@ -138,8 +138,8 @@ export class NameContests {
       return;
     }
     if (member.nodeStateSince >= since) contest.isOver = true;
-    // The new address needs a higher incarnation than the old process had. If the incarnation is too low, this node
-    // waits: the new process will learn the old incarnation and announce a higher one.
+    // The new process needs a higher incarnation than the old process had. If the incarnation is too low, this node
+    // waits. The new process will learn the old incarnation and then raise its own incarnation.
     if (!contest.isOver || latest.alive.incarnation <= member.incarnation) return;
     this.#move(ctx, latest);
   }

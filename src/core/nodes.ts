@@ -87,8 +87,8 @@ function portOf(ctx: Context, { port }: Pick<Alive, 'port'>): number {
 }
 
 /**
- * Applies an accepted alive message. A user's callback might have taken some time to accept the message. The member can
- * change during that time, so this function looks up the current record.
+ * Applies an accepted alive message. Looks up the member again, because the member might have changed while a user's
+ * callback was checking the message.
  */
 function takeAlive(ctx: Context, { alive, origin }: HeldAlive, address: Address): void {
   const member = ctx.members.get(alive.node);

@@ -85,7 +85,7 @@ export interface ProtocolLimits {
   readonly broadcastQueueMax: number;
   /** The maximum number of members, including those that failed or left; further members are dropped as `overload`. */
   readonly membersMax: number;
-  /** Whether nodes exchange network coordinates, which `rtt`, `nearest` and the option `near` need. */
+  /** Whether nodes exchange network coordinates (required for `rtt`, `nearest` and the option `near`). */
   readonly coordinates: boolean;
   /** Whether the members vote when two nodes use the same name; the loser shuts down. */
   readonly nameConflictResolution: boolean;

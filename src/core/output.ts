@@ -34,8 +34,8 @@ export type CommandValue =
   /** The result of `fetch-outputs`: the encoded output of the health checks, or `null` if the service is unknown. */
   | { readonly kind: 'fetch-outputs'; readonly body: Uint8Array | null }
   /**
-   * The result of `sync-catalogue`. `heads` has the latest known version of each member's services. The main thread may
-   * not have received all of these versions yet.
+   * The result of `sync-catalogue`. `heads` has the latest known version of each member's services. Some of these
+   * versions might still be on their way to the main thread.
    */
   | { readonly kind: 'sync-catalogue'; readonly heads: readonly OwnerHead[] }
   | { readonly kind: 'user-event'; readonly time: LamportTime }
@@ -80,7 +80,7 @@ export type CommandResult =
   | { readonly ok: true; readonly value: CommandValue }
   | { readonly ok: false; readonly error: ErrorRecord };
 
-/** A log message that the engine wants to have written. */
+/** A log message from the engine. The driver writes the message to the log. */
 export interface Note {
   readonly level: 'debug' | 'info' | 'warn' | 'error';
   readonly text: string;

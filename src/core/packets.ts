@@ -147,7 +147,7 @@ export function receiveSerfStream(
 
 /** Rebroadcasts a message byte for byte, as Serf does. */
 function rebroadcast(ctx: Context, queue: BroadcastQueue, payload: Uint8Array, key?: string): void {
-  // A message that fits into no packet would stay in the queue forever.
+  // A message that is too large for a packet would stay in the queue forever.
   if (payload.length > gossipBytesMax(ctx)) ctx.drop('too-large');
   else queue.add(payload, key);
 }
@@ -219,9 +219,8 @@ function answerPing(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * Answers a ping from a member that is listed as failed or left. The answer is a `dead` message about that member,
- * which the member can refute immediately. A restarted member needs this answer, because the member may not know that
- * its old process was declared dead.
+ * Sends a `dead` message in reply to a ping from a member that is listed as failed or left. A restarted member thus
+ * learns that its old process was declared dead. The member can then refute the message immediately.
  */
 export function answerGone(ctx: Context, ping: Ping, from: Address): void {
   const member = ctx.members.get(ping.sourceNode);
@@ -232,8 +231,8 @@ export function answerGone(ctx: Context, ping: Ping, from: Address): void {
 }
 
 /**
- * Handles a `suspect` or `dead` message that is outdated. The sender has missed the member's newer `alive` message, so
- * this function sends that message back. Otherwise the sender would get it only with the next push/pull.
+ * Answers an outdated `suspect` or `dead` message with the member's newer `alive` message. Without this answer, the
+ * sender would stay out of date until its next push/pull.
  */
 function answerStale(ctx: Context, accusation: Suspect | Dead, from: Address): void {
   const member = ctx.members.get(accusation.node);

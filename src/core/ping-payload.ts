@@ -19,8 +19,8 @@ export function takeAckPayload(
   rttMs: number,
 ): void {
   if (ctx.coordinates === undefined || payload === null || payload.length === 0) return;
-  // Ignores a sender that is not a member. Only the removal of a member deletes a coordinate. So the coordinate of a
-  // non-member would never be deleted.
+  // Ignores a sender that is not a member. A coordinate is deleted only when its member is removed. So the coordinate
+  // of a non-member would stay forever.
   if ((ctx.members.get(name)?.memberState ?? 'none') === 'none') return;
   const coordinate = ctx.codec.decodeCoordinate(payload);
   if (coordinate === undefined) return ctx.drop('malformed');

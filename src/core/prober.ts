@@ -34,8 +34,8 @@ export interface Probe {
   readonly deadlineAt: number;
   readonly relays: Relay[];
   /**
-   * Whether the direct ack is overdue. If so, the probe does not measure the round trip, because an ack that arrives
-   * from then on may have come through a relay.
+   * Whether the direct ack is overdue. A late ack might have come through a relay, so the probe does not use a late ack
+   * to measure the round-trip time.
    */
   isLate: boolean;
   exchange: number | undefined;

@@ -66,8 +66,8 @@ export function startPushPull(ctx: Context, to: Address, purpose: PushPullPurpos
 }
 
 /**
- * Like {@link startPushPull}, but first checks by a ping that the node at the address has the given name. This works
- * because all nodes, including Go agents, ignore a ping for another name.
+ * Like {@link startPushPull}, but starts with a ping for the target's name. An ack proves that the expected node is at
+ * the address, because all nodes (including Go agents) ignore a ping for another name.
  */
 export function startPushPullByName(
   ctx: Context,
@@ -85,7 +85,7 @@ export function startPushPullByName(
   });
 }
 
-/** The state of all known nodes, including this one. */
+/** The state of all known nodes, including the local node. */
 export function localState(ctx: Context, join: boolean): PushPull {
   const nodes: NodeEntry[] = [];
   for (const member of ctx.members.values()) {
@@ -177,8 +177,8 @@ function mergeEntry(ctx: Context, entry: NodeEntry, origin: Origin): void {
       return applyDead(ctx, { kind: 'dead', incarnation, node, from: node }, causeOf(origin));
     case nodeStateNumbers.suspect:
     case nodeStateNumbers.failed: {
-      // A remote "failed" entry only starts a suspicion, because the sender itself may be cut off from the cluster. The
-      // suspected member can then refute the suspicion.
+      // The sender might be cut off from the cluster, so its "failed" entry can be wrong. This node therefore marks the
+      // member as suspect, not as failed. The member can then refute the suspicion.
       const from = ctx.options.name;
       return applySuspect(ctx, { kind: 'suspect', incarnation, node, from }, causeOf(origin));
     }

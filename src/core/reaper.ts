@@ -26,9 +26,9 @@ export function reap(ctx: Context): void {
 }
 
 /**
- * Sends a leave intent to a member that is listed as `leaving` but is still up. The member might not know that another
- * node has run `forceLeave` on it. Such a member refutes the intent, and is listed as `alive` again. A member that is
- * really leaving ignores the intent.
+ * Sends a leave intent to a member that is listed as `leaving` but is still up. Another node might have run
+ * `forceLeave` without the member's knowledge. In that case the member refutes the intent, and is listed as `alive`
+ * again. A member that is really leaving ignores the intent.
  */
 function askWhetherLeaving(ctx: Context, member: Member): void {
   const { name: node, statusTime: time } = member;

@@ -20,8 +20,8 @@ export function startTimes({ resume, startClocks = noPast }: Past): Clocks {
 }
 
 /**
- * Returns the Lamport times below which events and queries are ignored. After an engine crash, the result marks the
- * point up to which the user has received events and queries. The restarted engine accepts only later ones.
+ * Returns the Lamport times below which events and queries are ignored. These times keep a restarted engine from
+ * delivering the same events and queries again.
  */
 export function ignoredBefore({ resume, startClocks }: Past): Clocks {
   return resume ?? startClocks ?? noPast;

@@ -12,7 +12,7 @@ export interface Suspicion {
   readonly incarnation: number;
   /** Whether the suspicion is provisional: it comes only from a failed on-demand probe, and it has no timeout. */
   readonly isProvisional: boolean;
-  /** The number of confirmations from other nodes that shortens the timeout to its minimum. */
+  /** How many other nodes must confirm the suspicion before the timeout reaches its minimum. */
   readonly wanted: number;
   /** The shortest timeout, which applies after `wanted` confirmations. With no confirmation, `maxMs` applies. */
   readonly minMs: number;

@@ -36,7 +36,7 @@ export interface EngineMeasures {
   readonly messageBytesReceived: Samples;
   /** The sizes in bytes of the Serf messages that were gossiped. Each transmission is one sample. */
   readonly messageBytesSent: Samples;
-  /** How far each measured round trip moved this node's coordinate, in ms. */
+  /** The distances that this node's coordinate has moved, in ms. Each update of the coordinate is one sample. */
   readonly coordinateMovedMs: Samples;
 }
 
@@ -60,7 +60,7 @@ export class Tally {
   readonly messageBytesSent = new Sampler();
   readonly coordinateMovedMs = new Sampler();
 
-  /** Counts accepted alive, suspect and dead messages. The kind of the fact shows which message caused it. */
+  /** Counts the alive, suspect or dead message that caused a fact (a recorded change). */
   fact({ kind }: Fact): void {
     const type = messageTypeOf.get(kind);
     if (type !== undefined) this.#messages[type] += 1;

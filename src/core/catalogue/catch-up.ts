@@ -19,8 +19,8 @@ const failuresMax = 3;
 const olderAnswersWanted = 2;
 
 /**
- * Time after which this node stops waiting for a peer's services. If `streamTimeoutMs` is longer, that option sets the
- * time instead. The services of a working peer arrive within this time, by gossip or by a catalogue comparison.
+ * How long this node waits for a peer's services. The wait is extended to `streamTimeoutMs` if that option is longer.
+ * The services of a working peer arrive within this time, by gossip or by a catalogue comparison.
  */
 const settleMsMin = 10_000;
 
@@ -72,7 +72,7 @@ export class CatalogueCatchUp {
     );
   }
 
-  /** Completes the command when the fetch of each current peer's services has succeeded, failed or timed out. */
+  /** Waits for the services of the current peers, and then completes the command. Skips peers that do not answer. */
   wait(command: number): void {
     this.#waiting.set(command, [...this.#unknown.keys()]);
     this.proceed();
@@ -96,7 +96,7 @@ export class CatalogueCatchUp {
     if (unknown !== undefined) unknown.failures += 1;
   }
 
-  /** Called by the timer. Asks another peer for the missing services, in case the first peer hangs. */
+  /** Called by the timer. Repeats the request with another peer if the first peer is too slow. */
   due(): void {
     this.#isArmed = false;
     this.proceed();

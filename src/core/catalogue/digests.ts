@@ -92,7 +92,7 @@ export class CatalogueDigests {
     return this.#send(from, [packets[randomInteger(ctx.random, packets.length)] as Uint8Array]);
   }
 
-  /** Compares the catalogue versions in a notice with the local versions. Each node then gets the changes it lacks. */
+  /** Handles another node's list of catalogue versions. The two nodes then exchange the changes that they lack. */
   noticed({ heads, isReply }: CatalogueNotice, from: Address): void {
     const { catalogue, peers } = this.#state;
     const peer = peers.at(from);

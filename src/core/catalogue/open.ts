@@ -167,7 +167,7 @@ export class OpenCatalogue implements CatalogueView {
     const state = this.#state;
     if (task === 'catch-up') return this.catchUp.due();
     if (task === 'put-deadline') return put === undefined ? undefined : this.owner.deadline(put);
-    // After this node has left the cluster, it starts no traffic. It still answers requests.
+    // A node that has left the cluster still answers requests, but sends nothing else.
     if (state.ctx.localState === 'left') return undefined;
     switch (task) {
       case 'push':

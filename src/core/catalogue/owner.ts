@@ -86,8 +86,8 @@ export class CatalogueOwner {
   }
 
   /**
-   * Called when another node reports which version of this node's services it has. A version ahead of this node's own
-   * version comes from an earlier process. This node then raises its epoch (run number) to override that version.
+   * Called when another node reports its version of this node's services. If that version is ahead of the local
+   * version, it comes from an earlier process. This node then raises its epoch (run number) to override that version.
    */
   seen(known: CatalogueVersion): void {
     const state = this.#state;
@@ -152,7 +152,7 @@ export class CatalogueOwner {
     const waitMs = this.#changeSets.waitMs(1, ctx.now);
     if (waitMs > 0) {
       this.#isPublishArmed = true;
-      // Rounds up to whole milliseconds, because the driver's clock may have no finer resolution.
+      // Rounds up, because the driver's clock might count only whole milliseconds.
       return this.#state.arm(Math.ceil(waitMs), 'publish');
     }
     this.#changeSets.spend(1, ctx.now);

@@ -92,7 +92,7 @@ export class CataloguePulls {
     if (isStarted && this.#completeLeft > 0) this.#askedForAll.add(peer);
   }
 
-  /** Schedules a request for the version `head` of a member's services. The request goes to `peer` if possible. */
+  /** Schedules a request for a member's services. `head` is the wanted version, and `peer` is the preferred source. */
   want(head: OwnerHead, peer: string | undefined): void {
     const state = this.#state;
     if (!state.catalogue.isWanted(head, state.ctx.now)) return;
@@ -122,7 +122,7 @@ export class CataloguePulls {
     this.#start(peer, heads, { purpose: 'difference', wanted: [] });
   }
 
-  /** Fetches all services of a member again. Services that were skipped because of a size limit may fit this time. */
+  /** Fetches all services of a member again. Services that were skipped because of a size limit might fit this time. */
   refill({ owner, epoch }: OwnerHead): void {
     const known = [{ owner, epoch, version: 0 }];
     this.#start(owner, known, { purpose: 'difference', wanted: [] });
@@ -134,8 +134,7 @@ export class CataloguePulls {
     const answer = this.#read(message);
     const owners = new Set(answer?.deltas.map(({ owner }) => owner));
     for (const { head } of running?.wanted ?? []) {
-      // The answer may omit a member's services, because the peer may have only an incomplete copy. In that case, this
-      // node asks the member directly.
+      // A peer omits a member's services if the peer's copy is incomplete. This node then asks the member directly.
       const { owner } = head;
       if (!owners.has(owner) && owner !== peer && this.#state.peers.has(owner)) {
         this.want(head, owner);

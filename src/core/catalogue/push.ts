@@ -26,8 +26,8 @@ export class CataloguePush {
   readonly #rounds = new Ticker({ kind: 'catalogue', task: 'push' });
   #isFirstPushArmed = false;
   /**
-   * Whether the next packet starts with the changes of other members. The flag alternates while this node's own changes
-   * need more than half a packet. So this node and the other members share the packets fairly.
+   * Whether the changes of other members come first in the packet. If this node's own changes need more than half a
+   * packet, this node and the other members take turns to come first.
    */
   #areOthersFirst = false;
 

@@ -35,8 +35,8 @@ export class StreamFallback {
 
   /**
    * Called once per digest interval. Compares the catalogue over TCP with a peer that has sent no UDP packet lately.
-   * UDP may be blocked for only some peers, so this node looks for such a peer once per push/pull interval. If no UDP
-   * packets arrive from any peer (see `silentTicksMax`), this node runs a comparison at every call.
+   * The comparison normally runs once per push/pull interval. It runs at every call while UDP seems to be blocked for
+   * all peers (see `silentTicksMax`).
    */
   tick(): void {
     const { ctx, peers, catalogue } = this.#state;
