@@ -14,7 +14,7 @@ import { addressOf, pingFor } from './prober.ts';
 /** Maximum number of user pings that may be in progress at the same time. Further pings are refused. */
 export const userPingsMax = 256;
 
-/** Bytes that a ping needs for the name and length of its padding field. Valid for up to 64 KiB of padding. */
+/** Size of the header (name and length) of a ping's padding field. The size is valid for up to 64 KiB of padding. */
 const paddingHeadBytes = 7;
 
 type Request = Extract<Command, { kind: 'ping' }>;

@@ -27,8 +27,8 @@ interface Speaker {
  * @returns why the nodes are incompatible, or `undefined` if they are compatible
  */
 export function versionConflict(ctx: Context, remote: readonly NodeEntry[]): string | undefined {
-  // Both arrays start with an entry for this node. The loops skip every node that has the same versions as this node,
-  // because a duplicate entry would not change the result.
+  // `speakers` and `ranges` start with an entry for this node. A second entry with the same versions would not change
+  // the result, so the loops skip such entries.
   const speakers: Speaker[] = [{ name: ctx.options.name, versions: ownVersions }];
   const ranges: Versions[] = [ownVersions];
   for (const { name, state, versions: bytes } of remote) {

@@ -246,7 +246,7 @@ const activity = configured.createStateConfig({
   },
 });
 
-/** The parallel state that holds the check's status, which follows from the results of the runs. */
+/** The parallel state that holds the check's status. The check's results determine the status. */
 const verdict = configured.createStateConfig({
   initial: 'choosing',
   states: {

@@ -24,7 +24,7 @@ export interface StepTable<S extends string, E extends { type: string }, C, F ex
   remember(context: C, event: E): C;
 }
 
-/** The name of the action that updates the context. Every other action has the name of the change that it reports. */
+/** The name of the action that updates the context. All other actions only report a change. */
 export const rememberAction = 'remember';
 
 /** The names of a machine's actions, without `remember`. */
@@ -62,7 +62,7 @@ export type TableOf<M extends AnyStateMachine> = StepTable<
  * - flat states
  * - a list of transitions for each event; the table takes the first transition whose guard is true
  * - guards by name, also inside `and`, `or` and `not`
- * - actions by name, which become facts
+ * - actions by name; the table returns the names in the field `facts`
  * - one `assign` named `remember`
  *
  * @throws Error if the machine uses any other feature. The message names the machine, the state and the feature.

@@ -50,8 +50,8 @@ export type LifecycleEvent =
   /** The member announces that it joins, or that it stays in the cluster. */
   | { readonly type: 'join-intent'; readonly time: LamportTime }
   /**
-   * The member leaves, or a force-leave declares that it will not return. With `prune`, the member is removed instead
-   * of staying listed as `left`.
+   * The member leaves, or a force-leave declares that the member will not return. With `prune`, the member is removed
+   * instead of staying listed as `left`.
    */
   | {
       readonly type: 'leave-intent';

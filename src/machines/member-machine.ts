@@ -10,7 +10,7 @@ export interface MemberMachineContext {
   readonly statusTime: LamportTime;
 }
 
-/** The events of a member: reports from SWIM, join and leave intents, and the removal of its record. */
+/** The events of a member: SWIM's reports, join intents, leave intents, and the removal of the member's record. */
 export type MemberMachineEvent =
   /**
    * SWIM reports that the node is up. If a join or leave intent of the node arrived earlier, `intent` is the kind of

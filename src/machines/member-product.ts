@@ -32,7 +32,7 @@ export const reachablePairs: readonly MemberPair[] = [
   { node: 'failed', member: 'failed' },
   { node: 'left', member: 'none' },
   { node: 'left', member: 'left' },
-  // SWIM saw the node leave. Serf counts it as failed, because the leave intent never arrived.
+  // SWIM saw the node leave. Serf counts the node as failed, because the leave intent never arrived.
   { node: 'left', member: 'failed' },
 ];
 

@@ -1,4 +1,4 @@
-/** The node and member machines as lookup tables for the engine. They are compiled when this module loads. */
+/** The engine's lookup tables for `nodeMachine` and `memberMachine`. The tables are compiled when this module loads. */
 
 import type { MemberFactKind, NodeFactKind } from '../model/fact.ts';
 import type { MemberState, NodeState } from '../model/member.ts';

@@ -53,7 +53,7 @@ export function formatAddress(address: Address): string {
   return ip.includes(':') ? `[${ip}]:${address.port}` : `${ip}:${address.port}`;
 }
 
-/** Compares addresses as Go does: an IPv4 address differs from its IPv6-mapped form. */
+/** Compares addresses as Go does: `10.0.0.1` differs from `::ffff:10.0.0.1`. */
 export function sameAddress(a: Address, b: Address): boolean {
   return a.port === b.port && a.ip === b.ip;
 }

@@ -5,7 +5,7 @@ import type { Random } from './random.ts';
 export interface BackOff {
   /** Maximum delay before the first retry. */
   readonly firstMs: number;
-  /** Maximum delay before any retry, however many failures there were. */
+  /** Maximum delay before any retry, regardless of the number of failures. */
   readonly maxMs: number;
 }
 

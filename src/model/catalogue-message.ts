@@ -72,7 +72,7 @@ export interface OwnerDelta {
   readonly to: number;
   /** The changed entries in order of version, at most one per id. If `from` is 0, there are no deletions. */
   readonly entries: readonly CatalogueEntry[];
-  /** Whether large entries might be missing, because a release before 0.3.0 has forwarded this delta. */
+  /** Whether large entries might be missing. Releases before 0.3.0 drop large entries when they forward a delta. */
   readonly isNarrowed?: boolean;
 }
 
@@ -118,13 +118,13 @@ export interface CataloguePull {
   readonly heads: readonly OwnerHead[];
 }
 
-/** Asks a node, by TCP, for the latest health check outputs of its service instance `id`. */
+/** Asks a node by TCP for the latest outputs of an instance's health checks. `id` identifies the instance. */
 export interface CheckOutputsRequest {
   readonly kind: 'check-outputs-request';
   readonly id: string;
 }
 
-/** The reply with the encoded outputs of an instance's health checks. `body` is `null` for an unknown instance. */
+/** The reply to a `CheckOutputsRequest`. `body` holds the encoded outputs, or `null` if the instance is unknown. */
 export interface CheckOutputsReply {
   readonly kind: 'check-outputs-reply';
   readonly body: Bytes | null;

@@ -71,8 +71,8 @@ function draftOf(member: Member): Draft {
 }
 
 /**
- * Whether a fact (a recorded change) alters the member's record. Confirmations and name conflicts are not stored in the
- * record. `member-updated` only reports the new tags: an earlier fact has already stored them.
+ * Whether a fact (a recorded change) alters the member's record. The record does not store name conflicts or the
+ * confirmations of a suspicion. `member-updated` only reports tags that an earlier fact has already stored.
  */
 function changesRecord({ kind }: Fact): boolean {
   return kind !== 'suspicion-confirmed' && kind !== 'name-conflicted' && kind !== 'member-updated';
@@ -108,8 +108,8 @@ function change(member: Draft, fact: Fact): void {
     case 'member-time-advanced':
       return enterMemberState(member, member.memberState, fact.statusTime);
     case 'member-left':
-      // The timeout for removing the member starts at `goneSince`. If `forced` is set, the member failed before it
-      // left. The failure has already started the timeout, so keep `goneSince`.
+      // The timeout for removing the member starts at `goneSince`. If `forced` is set, the member has already failed.
+      // Keep `goneSince` in that case, so that the timeout does not restart.
       if (!fact.forced) member.goneSince = fact.at;
       return enterMemberState(member, 'left', fact.statusTime);
     case 'member-failed':

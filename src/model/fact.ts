@@ -182,7 +182,7 @@ export interface MemberStayed extends FactAbout {
   readonly statusTime: LamportTime;
 }
 
-/** Serf: a join or leave message increased `statusTime`, the member's Lamport time. The state is unchanged. */
+/** Serf: a join or leave message increased the member's Lamport time (`statusTime`). The state is unchanged. */
 export interface MemberTimeAdvanced extends FactAbout {
   readonly kind: 'member-time-advanced';
   readonly statusTime: LamportTime;

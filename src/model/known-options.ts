@@ -30,8 +30,8 @@ export function fieldsOf<Name extends string>(
 }
 
 /**
- * Throws `ERR_OPTION` if an option name looks like a typo of a known name. Other unknown names are allowed. Some
- * options need this lenient check: they belong to another library, or release 0.1.0 accepted unknown names in them.
+ * Throws `ERR_OPTION` if an option name looks like a typo of a known name. Other unknown names are allowed. Use this
+ * lenient check for the options of another library, and wherever release 0.1.0 accepted unknown names.
  */
 export function refuseMistyped(input: object, known: readonly string[], group = ''): void {
   if (typeof input !== 'object') return;

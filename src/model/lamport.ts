@@ -10,8 +10,8 @@ export type LamportTime = number & { readonly [lamportTime]?: never };
 
 /**
  * Maximum amount by which a received Lamport time may exceed this node's clock. Without this limit, one malicious
- * packet with a time near 2^63 would break every clock permanently. The limit does not apply during a join. A new node
- * starts with a low clock, so a long-running cluster can be ahead of that node by more than this limit.
+ * packet with a time near 2^63 would break every clock permanently. The limit does not apply during a join, because a
+ * long-running cluster can be far ahead of a new node's clock.
  */
 export const lamportJumpMax = 2 ** 32;
 

@@ -15,7 +15,7 @@ export function writtenChecks({
   nodeHealth,
 }: Pick<ServiceRecord, 'checks' | 'nodeHealth'>): readonly CheckSummary[] {
   if (nodeHealth === undefined) return checks;
-  // The service may already have a check with this name, so find a free name.
+  // The extra check needs a unique name. The service might already have a check named `node`.
   let name: string = nodeCheck;
   while (checks.some((check) => check.name === name)) name = `_${name}`;
   return [...checks, { name, status: nodeHealth, kind: nodeCheck }];

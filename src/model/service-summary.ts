@@ -21,7 +21,7 @@ export interface ServiceCondition {
   readonly level: ServiceLevel;
   readonly usable: number;
   readonly total: number;
-  /** Describes the problems of the instances. Empty if there are none. */
+  /** A description of the instances' problems. Empty if there are no problems. */
   readonly trouble: string;
 }
 

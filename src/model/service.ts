@@ -26,7 +26,7 @@ export type ServiceMode = 'serving' | 'draining' | 'maintenance';
 
 /** An additional address of an instance, for example for another network or protocol. */
 export interface TaggedAddress {
-  /** The address. It may be any string, because some clients store a URL here. */
+  /** The address. Any string is allowed, because some clients store a URL here. */
   readonly address: string;
   readonly port: number;
 }

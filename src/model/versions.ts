@@ -15,7 +15,7 @@ export const ownVersions: Versions = {
 
 const ownBytes = write(ownVersions);
 
-/** Decodes the six version bytes. Missing bytes count as 0. The result may be the shared object `ownVersions`. */
+/** Decodes the six version bytes. Missing bytes count as 0. The result might be the shared object `ownVersions`. */
 export function versionsFromBytes(bytes: Uint8Array | null): Versions {
   if (sameBytes(bytes, ownBytes)) return ownVersions;
   const at = (index: number): number => bytes?.[index] ?? 0;
@@ -29,7 +29,7 @@ export function versionsFromBytes(bytes: Uint8Array | null): Versions {
   };
 }
 
-/** Encodes the protocol versions as six bytes. Do not modify the result, because it may be a shared array. */
+/** Encodes the protocol versions as six bytes. Do not modify the result, because it might be a shared array. */
 export function versionsToBytes(versions: Versions): Uint8Array {
   return versions === ownVersions ? ownBytes : write(versions);
 }

@@ -47,7 +47,7 @@ const joinAddressesMax = 1_024;
 /** Maximum number of IP addresses to try for one host name. DNS can return thousands of addresses for one name. */
 export const hostAddressesMax = 64;
 
-/** How long to wait for more DNS results after the first result, so that they can be returned in one batch. */
+/** How long to wait for more DNS results after the first result. The wait collects the results into one batch. */
 const batchMs = 100;
 
 /** Matches `_service._tcp.domain`. Ordinary host names do not contain such underscores. */
@@ -55,8 +55,8 @@ const srvName = /^_[^.]+\._(?:tcp|udp)(?:\.|$)/i;
 
 /**
  * Resolves `host`, `host:port`, `[v6]:port`, a bare IPv6 address or an SRV name, each with an optional prefix
- * `nodename/`. All names are looked up in parallel. Each IP address becomes one target to join. Usually all targets are
- * yielded in one batch, in the order of `addresses`. Slow look-ups are yielded in later batches.
+ * `nodename/`. All names are looked up in parallel. Each IP address becomes one target to join. Usually one batch holds
+ * all targets, in the order of `addresses`. The targets from slow look-ups come in later batches.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid address.
  */

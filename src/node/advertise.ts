@@ -76,7 +76,7 @@ function remedyFor(publicIps: readonly string[]): string {
   );
 }
 
-/** Lists the network interfaces. The interface of the default route comes first, because others are often virtual. */
+/** Lists the network interfaces, starting with the default route's interface. Other interfaces are often virtual. */
 function systemInterfaces(): Interfaces {
   const interfaces = networkInterfaces();
   const name = defaultInterface();
@@ -103,7 +103,7 @@ export function defaultRoute(table: string): string | undefined {
   return defaults[0]?.[0];
 }
 
-/** Whether this address may be reachable from the internet. */
+/** Whether this address might be reachable from the internet. */
 export function isPublic(ip: string): boolean {
   return !unroutedRanges.has(rangeOf(ip));
 }

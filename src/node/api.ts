@@ -115,7 +115,7 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    * in the member list. Completes at shutdown.
    */
   readonly status$: Observable<StatusChange>;
-  /** Emits when a member is suspected of failure, and when it refutes the suspicion. Most suspicions are refuted. */
+  /** Emits when a member is suspected of failure, and when a suspicion is refuted. Most suspicions are refuted. */
   readonly suspicion$: Observable<SuspicionEvent>;
   /** The journal of the latest membership changes, each with its cause. It has at most `journalEntriesMax` entries. */
   readonly journal: JournalView;
@@ -126,7 +126,7 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   /** Resolves when the node is shut down, for whatever reason. Never rejects. */
   readonly closed: Promise<CloseReason>;
   /**
-   * Whether this node knows its cluster. While this is `false`, `members` may be incomplete.
+   * Whether this node knows its cluster. While the value is `false`, `members` might be incomplete.
    *
    * A node is ready when two conditions are both met. First, it has joined a cluster, or has tried all seeds and found
    * that it is the first member. Second, it knows `minMembers` live members. A node with no seeds, no snapshot and no

@@ -47,7 +47,7 @@ export function advertiseFinding(
   }
   const text = `${whose}, and does not lead here: ${inWords(self)}`;
   const isHeard = tests.some(({ out }) => out.udp > 0);
-  // Members send their acks to the advertised address, so an ack proves that the address works.
+  // Members send their acks to this node's advertised address. An ack therefore proves that the address works.
   if (isHeard) return { check, verdict: 'ok', text: `${whose}, and acks of members arrive there` };
   const isProven = tests.length > 0 || isTaken(self);
   return { check, verdict: isProven ? 'fail' : 'warn', text, remedy: anotherRemedy };

@@ -113,7 +113,7 @@ function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check, verdict: 'fail', text, remedy: openUdp }];
 }
 
-/** Describes the packet size. A constant would call `toLocaleString` at import, and so delay the import by 20 ms. */
+/** Describes the packet size. The text is built on demand, because `toLocaleString` would add 20 ms to the import. */
 function sizeText(): string {
   return `, with packets of ${fullBytes.toLocaleString('en')} bytes`;
 }
@@ -149,7 +149,7 @@ function silent(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check: 'udp', verdict: 'fail', text, remedy }];
 }
 
-/** Lists the members that could not test their connection to this node. The finding has the verdict `ok`. */
+/** Lists the members that answer pings but did not test the opposite direction. The verdict is still `ok`. */
 function unable(tests: readonly PeerTest[]): readonly Finding[] {
   const heard = tests.filter(({ out, report }) => out.udp > 0 && !isAble(report));
   if (heard.length === 0) return [];

@@ -20,7 +20,7 @@ export interface PeerTest {
   readonly report: VisitReport | undefined;
 }
 
-/** The number of other members that relay a copy of each query response, if the cluster has that many. */
+/** Maximum number of other members that relay a copy of each query response. */
 const relayFactor = 2;
 
 export async function testPeer(node: TestingNode, member: Member): Promise<PeerTest> {

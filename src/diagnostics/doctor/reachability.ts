@@ -20,7 +20,7 @@ export interface Reachability {
 /** The `bytes` option for the smallest possible ping. Such a ping has no padding. */
 export const smallBytes = 1;
 
-/** Runs the TCP and UDP tests for a member in parallel. Failures are returned. Rejects only if this node stops. */
+/** Tests TCP and UDP to a member in parallel. The result describes any failures. Rejects only if this node stops. */
 export async function testReachability(
   node: Pick<FolkmootNode, 'ping'>,
   member: Member,

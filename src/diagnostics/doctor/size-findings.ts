@@ -17,7 +17,7 @@ export interface NodeUsage {
 /** Minimum uptime before average resource usage is reported. Until then, start-up costs would distort the averages. */
 const settledMs = 10 * 60_000;
 
-/** Fraction of the size limit at which the service catalogue counts as nearly full. */
+/** How full the service catalogue must be to cause a warning, as a fraction of its size limit. */
 const fullShare = 0.8;
 
 /** The resources to check. A warning is given if the usage exceeds `factor` times the usage of an idle node. */

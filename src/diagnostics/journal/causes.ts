@@ -73,7 +73,7 @@ export class Causes {
   #accuse(name: string, before: readonly string[], by: string): Grounds | undefined {
     // `by` is empty if the change was inferred by comparing member lists. The suspecting node is then unknown.
     if (by === '') return undefined;
-    // One node can suspect a member twice: after an on-demand probe, and after a regular probe. List it only once.
+    // One node can suspect a member twice: after an on-demand probe, and after a regular probe. List that node once.
     const accusers = before.includes(by) ? before : [...before, by];
     this.#accusers.set(name, accusers);
     return { accusers, by };

@@ -135,8 +135,8 @@ function addDescription(facts: NodeFacts, now: Member, at: number): void {
     facts.add({ kind: 'node-refuted', at: now.nodeStateSince, ...descriptionOf(now) });
     return;
   }
-  // If the node has become suspect, failed or left, `addNodeState` will record the new incarnation later. The fact
-  // `node-refreshed` must not record that change too, so it gets the old incarnation.
+  // If the new state is `suspect`, `failed` or `left`, `addNodeState` records the new incarnation.
+  // Keep the old incarnation here, so that the change is not recorded twice.
   const isNext = before.nodeState !== now.nodeState && now.nodeState !== 'alive';
   const described = isNext ? { ...now, incarnation: before.incarnation } : now;
   if (!sameDescription(before, described)) {

@@ -26,7 +26,7 @@ function headline({ name, observer, status, since }: Reasons, now: number): stri
   return `${what}, since ${timeText(since)} (for ${durationText(now - since)}).`;
 }
 
-/** Returns notes on which steps are missing from the explanation, and where to find them. */
+/** Returns notes about missing steps. The notes say what the explanation omits, and how to get those steps. */
 function remarks({ name, status, gaps, refutedBefore, journalSince, chain }: Reasons): string[] {
   const lines: string[] = [];
   const more = `history({ name: '${name}' }) has them`;

@@ -9,7 +9,7 @@ import type { KnownStatus, NarratedFact } from './narrator.ts';
 /** Maximum number of steps in an explanation. A longer explanation keeps its first step and its newest steps. */
 export const stepsMax = 64;
 
-/** Maximum number of name conflicts in an explanation. The same limit applies to the local node's refutations. */
+/** Maximum number of name conflicts in an explanation. Refutations by the local node have the same limit. */
 export const asidesMax = 3;
 
 /** One step in the explanation of a member's status. */
@@ -104,7 +104,7 @@ class Story {
     this.refutedBefore = 0;
   }
 
-  /** If `fact` begins a new suspicion, removes the steps of the old suspicion. Does the same for a new leave. */
+  /** Removes outdated steps. A new suspicion replaces the old suspicion, and a new leave replaces the old leave. */
   #forgetWhatIsSettled(fact: Fact): void {
     if (fact.kind === 'node-suspected') {
       this.refutedBefore += this.#drop(suspicionKinds).filter(isRefutation).length;

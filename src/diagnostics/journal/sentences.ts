@@ -21,7 +21,7 @@ export interface Setting {
   readonly nameAt: (address: string) => string | undefined;
 }
 
-/** Describes a membership change in one English sentence. For a consequence, use `consequenceText` instead. */
+/** Describes a membership change in one English sentence. `consequenceText` describes the follow-up changes. */
 export function sentenceOf(fact: Fact, setting: Setting): string {
   const { observer } = setting;
   const heard = heardText(fact.cause, setting);

@@ -68,8 +68,8 @@ export class Timeline {
   }
 
   /**
-   * Forgets a node's old addresses. If the node is no longer known, forgets everything about the node. Without this
-   * clean-up, memory use would keep growing, because a web page can show the timeline for months.
+   * Forgets a node's old addresses. If the node is no longer known, forgets everything about the node. This clean-up
+   * limits memory use when a web page shows the timeline for months.
    */
   #dropPast(name: string): void {
     const member = this.#narrators.get(name)?.member;

@@ -1,4 +1,4 @@
-/** Measures the event loop lag of this thread. The measuring timer runs only while somebody reads the results. */
+/** Measures the event loop lag of this thread. Measuring stops if nobody has read the results for a while. */
 
 import { Histogram } from '../../model/histogram.ts';
 import type { HistogramCounts } from '../../model/histogram.ts';

@@ -25,7 +25,7 @@ export class NodeMetrics {
     void node.closed.then(() => this.#lag.stop());
   }
 
-  /** The present values of all metrics. Readers that ask at the same time get the same values. */
+  /** Returns the current values of all metrics. Concurrent calls share one result. */
   read(): Promise<readonly MetricValues[]> {
     this.#pending ??= this.#read().finally(() => {
       this.#pending = undefined;

@@ -44,7 +44,7 @@ class Collector {
     return { name, help, type, aggregator, values: own === undefined ? [] : this.#valuesOf(own) };
   }
 
-  /** Called by `register.resetMetrics()`. It does nothing, because the counters belong to the node. */
+  /** Does nothing. `register.resetMetrics()` calls this method, but must not reset the node's counters. */
   reset(): void {
     // There is no state to reset.
   }

@@ -16,8 +16,8 @@ const kinds: Readonly<Record<OperationInfo['kind'], SpanKind>> = {
 };
 
 /**
- * Creates spans until you call the returned function. Each join, event, sent query and answered query gets a span. Each
- * request through `folkmoot/undici`, `folkmoot/http` or `folkmoot/grpc` also gets a span.
+ * Creates spans until you call the returned function. These operations get a span: joins, events, sent queries,
+ * answered queries, and requests through `folkmoot/undici`, `folkmoot/http` or `folkmoot/grpc`.
  *
  * @param tracer Default: a tracer from the global provider.
  */
@@ -51,7 +51,7 @@ function end(span: Span, { failure, attributes = {} }: Outcome): void {
   span.end();
 }
 
-/** Returns the error's code or name, for grouping failures. Error messages vary too much to group by. */
+/** Returns the error's code or name, for grouping failures. Error messages vary too much for that purpose. */
 function typeOf(failure: Error | string): string {
   if (typeof failure === 'string') return failure;
   const { code } = failure as NodeJS.ErrnoException;

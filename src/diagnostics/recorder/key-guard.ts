@@ -14,7 +14,7 @@ import { isKeyQuery, serfTypes } from '../../wire/message-types.ts';
 /** Maximum number of encryption keys to hide in recordings. Beyond this limit, the oldest key is forgotten. */
 export const guardedKeysMax = 256;
 
-/** Minimum length of a key to hide. A shorter key would often match unrelated data by chance. */
+/** Minimum length of the keys that the guard hides. A shorter key would often match unrelated data by chance. */
 const keyBytesMin = 8;
 
 interface Secret {
@@ -68,7 +68,7 @@ export class KeyGuard {
 
   /**
    * Remembers the encryption keys in an engine input, so that {@link KeyGuard.bytes} can replace them later. Returns
-   * the input to record. A payload that cannot be decoded is replaced with zeros if it might contain keys.
+   * the input to record. In the result, zeros replace any undecodable payload that might contain keys.
    */
   inspect(input: Input): Input {
     switch (input.kind) {

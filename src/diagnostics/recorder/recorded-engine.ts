@@ -23,7 +23,7 @@ export class RecordedEngine extends Engine {
     const recorded = recorder.begin(input);
     try {
       const outputs = super.step(input, now);
-      // The engine can restore members from saved state. It emits no facts for them, so record the whole list.
+      // When the engine restores members from saved state, it emits no facts. So record the whole member list.
       const members =
         input.kind === 'start' && this.#hasResumed ? this.checkpoint().members : undefined;
       recorder.record(recorded, now, { outputs, members, error: undefined });

@@ -26,7 +26,7 @@ interface Change {
   /** The number of the step. The engine's first step has the number 1. */
   readonly number: number;
   readonly facts: readonly Fact[];
-  /** All members after the step. Set only for a start from saved state, because such a start has no `facts`. */
+  /** All members after the step. Set only for a start from saved state, which restores members without `facts`. */
   readonly members: readonly Member[] | undefined;
 }
 
@@ -47,7 +47,7 @@ export interface RecorderOptions {
   readonly now: number;
 }
 
-/** Number of obsolete items at which `#changes` is compacted. Compacting copies the array, so it must be rare. */
+/** Maximum number of obsolete items in `#changes`. They are removed in bulk, because a removal copies the array. */
 const movedUpAfter = 1_024;
 
 export class Recorder {

@@ -1,4 +1,4 @@
-/** A queue of byte strings. They are packed into large buffers, so that a small string has little memory overhead. */
+/** A queue of byte strings. The queue packs the strings into large buffers, to reduce the memory overhead. */
 
 /** Size in bytes of the length prefix (big-endian) of each byte string. */
 export const lengthBytes = 4;
