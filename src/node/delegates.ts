@@ -16,8 +16,8 @@ import { optionError, parseChoice } from './option-values.ts';
 import { defaultLimits } from './profiles.ts';
 
 /**
- * The result of the delegate `merge` or `alive`: a boolean, or an object that gives the reason for a refusal. If the
- * delegate throws, that counts as a refusal, and the error's message is the reason.
+ * The result of the delegate `merge` or `alive`: a boolean, or an object that gives the reason for a refusal. A thrown
+ * error also counts as a refusal. The error's message is then the reason.
  */
 export type DelegateVerdict = boolean | Verdict;
 
@@ -30,15 +30,15 @@ export interface CandidateOrigin {
 /**
  * The user's callbacks that make decisions for a node. They all run on the main thread.
  *
- * `merge` and `alive` may be async. A slow delegate delays only the join or the member in question. The rest of the
- * protocol continues. If there is no result within `timeoutMs`, `onTimeout` decides.
+ * `merge` and `alive` may be async. A slow delegate delays only the join or the member that is being checked. The rest
+ * of the protocol continues. If there is no result within `timeoutMs`, `onTimeout` decides.
  */
 export interface Delegates {
   /**
    * Decides whether this node may merge another node's member list with its own list. The delegate is called for both
    * outgoing and incoming joins. It is not called for the periodic push/pull syncs.
    *
-   * `candidates` are the alive nodes in the other node's list. This node may be among them. If the delegate refuses,
+   * `candidates` are the alive nodes in the other node's list, and might include this node. If the delegate refuses,
    * this node's `join` rejects with the reason. As in Serf, the other node is not told of the refusal.
    *
    * If you do not set the delegate `alive`, `merge` is also called for each node that gossip announces. A refused node

@@ -1,4 +1,7 @@
-/** Implements `node.follow`. It runs a function for each remote member, until that member fails or leaves. */
+/**
+ * Implements `node.follow`. Calls the user's function for each remote member, and aborts the call when that member
+ * fails or leaves.
+ */
 
 import { Subscription } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -42,7 +45,7 @@ export class MemberFollowers {
     return followers;
   }
 
-  /** Stops every running `follow`, and resolves when their `leave` handlers have finished. */
+  /** Stops every running `follow`, and resolves when all `leave` handlers have finished. */
   async stop(): Promise<void> {
     await Promise.all(Array.from(this.#all, (following) => following.stop()));
   }

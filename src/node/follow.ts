@@ -39,7 +39,7 @@ export interface Following<Peer> extends AsyncDisposable {
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** Minimum time that a call of the user's function must run to reset the back-off. */
+/** Minimum run time of a stable call of the user's function. When a stable call fails, the back-off is reset. */
 const workedAfterMs = 10_000;
 
 /**

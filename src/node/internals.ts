@@ -37,13 +37,16 @@ export interface RegistryFeed {
   runCheck: ((run: CheckRun) => Promise<CheckRunResult>) | undefined;
 }
 
-/** How far the search for the cluster has come. `tried`: all seeds were dialled. `met`: another member was found. */
+/**
+ * The progress of the search for the cluster. `tried` means that all seeds were dialled. `met` means that another
+ * member was found.
+ */
 export type SeedStage = 'searching' | 'tried' | 'met';
 
 /** Finds the node's cluster by dialling the seed addresses. */
 export interface NodeSeeder {
   readonly stats: readonly SeedStats[];
-  /** Whether this node's own address is among its seeds. Such a node may be the first member of its cluster. */
+  /** Whether this node's own address is among its seeds. Such a node might be the first member of its cluster. */
   readonly isListed: boolean;
   /** Emits after each successful join through a seed. The value is the name of the seed source. */
   readonly joined$: Observable<string>;
@@ -94,9 +97,8 @@ export interface NodeInternals {
 const here = import.meta.url as string | undefined;
 
 /**
- * The folder in which this package is installed. A program can contain two installations of the package, and the folder
- * tells them apart. A unique value created in this module would not work as an id. Each entry point loads this module
- * separately, so one installation would get several ids.
+ * The folder in which this package is installed. A program can contain several installations, so the folder serves as
+ * an id. A random id would not work, because each entry point of one installation loads this module separately.
  */
 const home = here?.replace(/\/(?:dist|src)\/.*$/, '') ?? '';
 

@@ -46,7 +46,7 @@ export function failedAddress(
   const asked = targets.find((candidate) => isSame(candidate.target, target));
   const dialled = { ip: target.ip, port: target.port };
   const address = asked?.address ?? formatAddress(target);
-  // Replace the engine's text for the reason `closed`, because that text is too technical for users.
+  // The engine's text for `closed` is too technical for users, so use a simpler text.
   const said = reason === 'closed' ? 'it closed the connection instead of answering' : text;
   return { address, dialled, reason, text: said, remedy: remedies[reason] };
 }

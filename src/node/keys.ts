@@ -1,4 +1,4 @@
-/** Installs, uses, removes and lists encryption keys on all members. */
+/** Manages the encryption keys of all members, with the operations `install`, `use`, `remove` and `list`. */
 
 import type { KeyOperation, KeyReport } from '../core/keyring.ts';
 import { FolkmootError } from '../model/error.ts';
@@ -18,7 +18,7 @@ export const keyOperationsMax = 64;
 export interface KeyOptions extends WaitOptions {
   /** How many other members relay a copy of each answer, from 0 to 255. Default 0. */
   readonly relayFactor?: number | undefined;
-  /** If `true`, the call returns its report instead of throwing `ERR_KEYS` when some members fail. Default `false`. */
+  /** If `true` and some members fail, the call returns its report instead of throwing `ERR_KEYS`. Default `false`. */
   readonly allowPartial?: boolean | undefined;
 }
 

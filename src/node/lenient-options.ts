@@ -1,6 +1,6 @@
 /**
- * Checks options leniently, because a node's method may be used as an event handler. The method then receives arguments
- * that are not options. For example, `process.on('SIGTERM', node.leave.bind(node))` passes the string 'SIGTERM'.
+ * Checks options leniently, because a program might use a node's method as an event handler. For example,
+ * `process.on('SIGTERM', node.leave.bind(node))` calls `leave` with the string 'SIGTERM' instead of options.
  */
 
 import { refuseMistyped } from '../model/known-options.ts';

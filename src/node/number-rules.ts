@@ -77,7 +77,7 @@ export function resolveTiming(profile: unknown): ProtocolTiming {
 }
 
 export function resolveLimits(input: unknown): Limits {
-  // Users cannot set `allowedCidrs` and `consults` in `limits`. They come from other options.
+  // `allowedCidrs` and `consults` come from other options, so users cannot set these two fields in `limits`.
   const { allowedCidrs, consults, ...defaults } = defaultLimits;
   return { ...resolveSettings('limits', input, defaults, limitRules), allowedCidrs, consults };
 }

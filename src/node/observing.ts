@@ -1,4 +1,4 @@
-/** The methods that explain what a node has seen: history, earlier member lists, reasons for a status, recordings. */
+/** The methods that explain what a node has seen: `history`, `at`, `why` and `recording`. */
 
 import type { JournalEntry } from '../diagnostics/journal/journal.ts';
 import { FolkmootError } from '../model/error.ts';

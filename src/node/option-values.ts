@@ -1,4 +1,4 @@
-/** Parses single option values. Each error says what is wrong and how to correct it. */
+/** Parses the values of individual options. Each error says what is wrong and how to correct it. */
 
 import type { Address, Cidr } from '../model/address.ts';
 import { parseCidr, parseIp } from '../model/address.ts';
@@ -30,7 +30,7 @@ const keysMax = 64;
 
 const keySizes: readonly number[] = [16, 24, 32];
 
-/** Parses an address to listen on or to advertise. It refuses host names, because a name may have several addresses. */
+/** Parses an address to listen on or to advertise. Refuses a host name, which might resolve to several addresses. */
 export function parseSocketAddress(
   option: string,
   text: unknown,
@@ -45,8 +45,8 @@ export function parseSocketAddress(
 }
 
 /**
- * Validates the name of this node. Serf accepts any name by default, but Folkmoot has two rules. The name must not be
- * empty, because other nodes need a name to address this node. It must fit in 128 bytes, to save room in packets.
+ * Validates the name of this node. Folkmoot is stricter than Serf's default. The name must not be empty, because other
+ * nodes address this node by name. The name must also fit in 128 bytes, to save room in packets.
  */
 export function parseName(name: unknown): string {
   if (typeof name !== 'string' || name === '') {
@@ -76,7 +76,7 @@ export function parseTags(input: unknown): Tags {
   throw new FolkmootError('ERR_TAGS_SIZE', message, { bytes, bytesMax: metaBytesMax });
 }
 
-/** Copies an object or `Map` of strings into a new `Map`. It is used for both tags and tag filters. */
+/** Copies tags or tag filters into a new `Map`. The input must be an object or a `Map` of strings. */
 export function parseTagTexts(input: unknown): Tags {
   // Refuse arrays and sets, because copying them would give wrong tags or no tags.
   if (!isObject(input) || input instanceof Set) {

@@ -70,7 +70,7 @@ export interface NodeOptions {
   readonly advertise?: string | undefined;
   /**
    * Where to look for other members: addresses, host names, SRV names, `provider=k8s …`, `provider=mdns …`, `exec=…` or
-   * functions. The node tries them in the background for as long as it runs. Default: none. More: docs/SEEDS.md.
+   * functions. While the node runs, it keeps trying the seeds in the background. Default: none. More: docs/SEEDS.md.
    */
   readonly seeds?: readonly Seed[] | undefined;
   /**
@@ -142,9 +142,9 @@ export interface NodeOptions {
    */
   readonly labelVerify?: VerifyInput | undefined;
   /**
-   * `true` compresses every message if that makes it smaller, as Serf does. `false` compresses nothing. The node always
-   * accepts compressed messages. Default: only TCP messages of 64 KiB to 2 MiB are compressed. More:
-   * docs/internals/adr/0014-packets-are-not-compressed.md.
+   * With `true`, the node compresses a message whenever the result is smaller, as Serf does. With `false`, the node
+   * compresses nothing. The node always accepts compressed messages. Default: only TCP messages of 64 KiB to 2 MiB are
+   * compressed. More: docs/internals/adr/0014-packets-are-not-compressed.md.
    */
   readonly compression?: boolean | undefined;
   /**
@@ -204,7 +204,7 @@ export interface ResolvedOptions {
   /** The settings for being a member of a Consul cluster. `undefined` without the option `consul`. */
   readonly consul: ConsulMembership | undefined;
   readonly seeding: SeedPlan;
-  /** The functions that query DNS and list the network interfaces on the main thread. The simulator replaces them. */
+  /** The main thread's functions for DNS and for listing network interfaces. The simulator replaces both functions. */
   readonly host: { readonly openResolver: OpenResolver; readonly interfaces: () => Interfaces };
 }
 

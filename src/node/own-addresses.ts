@@ -1,4 +1,4 @@
-/** Recognises this node's own addresses. A join skips these addresses, so a node may appear in its own `seeds`. */
+/** Recognises this node's own addresses. A join skips these addresses, so `seeds` can safely include them. */
 
 import { networkInterfaces } from 'node:os';
 

@@ -35,7 +35,7 @@ export interface PingResult {
 /** The API of `node.ping`. */
 export interface PingApi {
   /**
-   * Pings one member, which may be a Serf agent. The option `bytes` sets the size of the ping, but the ack is always
+   * Pings one member. Serf agents answer pings too. The option `bytes` sets the size of the ping. The ack is always
    * small. The result never changes the member's status.
    *
    * @throws FolkmootError `ERR_OPTION` for an unknown member or an invalid option. `ERR_OVERLOAD` if 256 pings are

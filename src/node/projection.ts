@@ -29,7 +29,7 @@ export interface ProjectionOptions {
   readonly inbox: Inbox;
   readonly delegates: Delegates;
   /**
-   * Whether several processes share the node. If so, the engine restarts whenever another process takes over. Such a
+   * Whether several processes share the node. A shared engine restarts whenever it moves to another process. Such a
    * restart is normal, so the node logs no warning.
    */
   readonly isShared: boolean;

@@ -67,7 +67,7 @@ interface QueryCall<T> {
   readonly options: QueryOptions;
 }
 
-/** Sends a query, and passes each answer to `asked` (the running query) until the query ends. */
+/** Sends a query, and passes each answer to `asked` until the query ends. */
 async function send<T>(
   { commands, inbox }: NodeParts,
   asked: AskedQuery<T>,

@@ -66,7 +66,7 @@ export function parseRelayFactor(relayFactor: number | undefined): number {
 function nodeFilter(nodes: unknown): readonly QueryFilter[] {
   if (nodes === undefined) return [];
   const isList = Array.isArray(nodes) && nodes.every((name) => typeof name === 'string');
-  // Refuse an empty array. The caller would mean "no members", but the query would go to all members.
+  // Refuse an empty array, because an empty filter would select all members instead of none.
   if (isList && nodes.length > 0) return [{ kind: 'nodes', names: nodes }];
   throw optionError('nodes', nodes, 'Give the names of members, one at least; or leave it out.');
 }

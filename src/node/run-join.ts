@@ -1,4 +1,4 @@
-/** Implements `node.join`. Each address is joined as soon as its host name has been resolved. */
+/** Implements `node.join`. The node dials each address as soon as the DNS look-up for that address is done. */
 
 import type { Address } from '../model/address.ts';
 import { abortable } from './abort.ts';

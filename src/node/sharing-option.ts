@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import type { RuntimeOptions } from '../workers/runtime.ts';
 import { optionError } from './option-values.ts';
 
-/** Maximum length of a socket path. macOS silently truncates a longer path. Linux would allow 107 bytes. */
+/** Maximum length of a socket path, in bytes. The limit comes from macOS, which silently truncates a longer path. */
 export const socketPathBytesMax = 103;
 
 interface SharingInput {

@@ -21,8 +21,8 @@ export interface RestingCost {
 }
 
 /**
- * The cost of one run of each periodic task. Each cost includes sending one reply. The other members run the same
- * tasks, so on average this node answers as many requests as it sends.
+ * The cost of one run of each periodic task. Each cost includes sending one reply, because on average a node answers as
+ * many requests as it sends.
  */
 const probe = { bytes: 240, cpuMs: 1.9 };
 const gossipInterval = { bytes: 28, cpuMs: 0.15 };

@@ -6,7 +6,7 @@ import type { ThreadPool } from '../workers/thread-pool.ts';
 import { startWorker } from '../workers/worker-host.ts';
 import type { ResolvedOptions } from './options.ts';
 
-/** Starts a runtime (the host of the engine), and resolves when it is listening. Rejects with a `FolkmootError`. */
+/** Starts a runtime, which hosts the engine. Resolves when the node is listening. Rejects with a `FolkmootError`. */
 export type StartRuntime = (options: RuntimeOptions, listener: RuntimeListener) => Promise<Runtime>;
 
 /** Chooses the start function for the option `runtime`. `pool` holds a worker thread that was started early. */
@@ -25,7 +25,7 @@ export function runtimeStarter(
       return async (options, listener) => {
         // Import lazily, because only the `inline` runtime needs the engine's code on the main thread.
         const { startInline } = await import('../workers/inline-host.ts');
-        // In a single-file bundle, `threadCode` has a side effect: it makes the RE2 library available.
+        // `threadCode` is called only for its side effect. In a single-file bundle, the call loads the RE2 library.
         await threadCode();
         return startInline(options, listener, transport === undefined ? {} : { transport });
       };

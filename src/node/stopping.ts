@@ -17,8 +17,7 @@ const leaveReserveMsMax = 1_000;
 
 /** Validates the options of `stop`, and returns the timeout. Throws `ERR_OPTION`. */
 export function stopTimeoutOf(options: { readonly timeoutMs?: number | undefined }): number {
-  // Refuse only typos, not all unknown options. A program may use `node.stop.bind(node)` as a signal handler. Then
-  // `options` is a string such as 'SIGTERM', and `stop` must still work.
+  // Be lenient, because `stop` must work as a signal handler. In that case, `options` is a string such as 'SIGTERM'.
   refuseMistyped(options, ['timeoutMs'], 'stop');
   const timeoutMs = options.timeoutMs ?? stopTimeoutMsDefault;
   return parseInteger('timeoutMs', timeoutMs, { min: 0, max: timerMsMax });

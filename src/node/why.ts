@@ -28,7 +28,7 @@ export class Explanation implements Reasons {
     this.journalSince = reasons.journalSince;
   }
 
-  /** Formats the reasons in English, one step per line. Ages are calculated from `now`, in Unix milliseconds. */
+  /** Formats the reasons in English, one step per line. `now` is the current time, in Unix milliseconds. */
   explain(now: number = processNow()): string {
     return explanationText(this, now);
   }

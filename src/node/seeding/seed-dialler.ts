@@ -28,10 +28,7 @@ export interface DiallerSetting {
 
 const firstWave = 2;
 
-/**
- * The growth factor of the waves (batches) of dials. The dialler waits after each wave, so many waves would take a long
- * time. With a large factor, a few waves are enough to dial all seeds.
- */
+/** The factor by which each wave of dials grows. A large factor means fewer waves, and therefore less waiting. */
 const growth = 4;
 
 export class SeedDialler {

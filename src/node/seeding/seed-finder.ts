@@ -1,4 +1,4 @@
-/** Turns sources of seeds, and the members in a snapshot, into IP addresses to dial. */
+/** Finds the IP addresses to dial. The addresses come from a seed source or from the snapshot. */
 
 import type { JoinTarget } from '../../core/input.ts';
 import { formatAddress } from '../../model/address.ts';

@@ -22,7 +22,7 @@ const refusals: ReadonlySet<Reason> = new Set([
 ]);
 
 /**
- * The inconclusive join failures. After such a failure, a cluster may or may not exist. For example, the address might
+ * The inconclusive join failures. Such a failure does not show whether a cluster exists. For example, the address might
  * belong to a proxy that has no backend.
  */
 const doubts: ReadonlySet<Reason> = new Set(['closed', 'unreadable', 'overload']);
@@ -61,7 +61,7 @@ export class SeedRecord {
     return this.#reasons.some((reason) => refusals.has(reason));
   }
 
-  /** Whether a look-up or a dial had an inconclusive failure. If so, a cluster may or may not exist. */
+  /** Whether a look-up or a dial had an inconclusive failure. If so, the node cannot know if a cluster exists. */
   get isInDoubt(): boolean {
     return this.#isAnswerInDoubt || this.#reasons.some((reason) => doubts.has(reason));
   }

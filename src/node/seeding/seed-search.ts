@@ -62,9 +62,8 @@ export class SeedSearch {
 
   /** Whether a cluster at one of these seed addresses has refused to let this node join. */
   get isRefused(): boolean {
-    // An address from the snapshot (`isByName`) may belong to another cluster by now. That cluster would refuse this
-    // node, for example because the keys differ. So for these addresses, only the refusal `name-taken` counts. It means
-    // that a member already uses this node's name.
+    // For addresses from the snapshot (`isByName`), only the refusal `name-taken` counts. Other refusals prove nothing,
+    // because such an old address might belong to an unrelated cluster.
     return this.#finder.isByName ? this.record.hasFailed('name-taken') : this.record.isRefused;
   }
 

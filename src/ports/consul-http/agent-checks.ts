@@ -33,7 +33,7 @@ async function list({ query }: ApiRequest, cluster: ConsulCluster): Promise<obje
   return Object.fromEntries(shown.map((check) => [check.CheckID, check]));
 }
 
-/** Adds a check to this node or to one of its services. It replaces any check with the same id. */
+/** Adds a check to this node or to one of its services. The new check replaces any check with the same id. */
 async function register({ body }: ApiRequest, cluster: ConsulCluster): Promise<void> {
   const { registry } = cluster;
   const { serviceId, check } = checkOfDefinition(parse(body), cluster);

@@ -31,8 +31,8 @@ export function fieldName(key: string): string {
 }
 
 /**
- * Returns the fields of an object, and refuses fields that are not in `known`. An empty field is always ignored, even
- * if it is unknown. Many client libraries send all fields of their Consul version, including the empty fields.
+ * Returns the fields of an object, and refuses fields that are not in `known`. Empty fields are ignored, even if they
+ * are unknown. The reason is that many client libraries send every field of their Consul version, even the unset ones.
  */
 export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   if (!isObject(value)) {

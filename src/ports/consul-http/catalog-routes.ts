@@ -23,7 +23,7 @@ export const catalogRoutes: Routes<ReadRoute> = {
     };
   },
   'catalog/services': (_, query, cluster) => ({
-    // With `?node-meta`, the response depends on where each service runs. So any change must wake a blocking query.
+    // With `?node-meta`, a change of any instance or node can affect the response, so use the key `all`.
     key: query.has('node-meta') ? 'all' : 'services',
     read: () => {
       // Add a service named `consul`, because some clients expect it. Consul lists its own servers under that name.
@@ -73,7 +73,7 @@ export const catalogRoutes: Routes<ReadRoute> = {
   },
 };
 
-/** Returns a function that lists a member's services, filtered as the query requests. */
+/** Returns a function that lists a member's services. The function applies the URL parameter `filter`. */
 function servicesOf(query: URLSearchParams, cluster: ConsulCluster) {
   const test = filterOf(query, filterFields.service);
   return ({ name }: Member) => {
@@ -83,7 +83,7 @@ function servicesOf(query: URLSearchParams, cluster: ConsulCluster) {
   };
 }
 
-/** Returns a predicate for instances. It tests the instance's tags and the node's metadata against the query. */
+/** Returns a predicate that tests whether an instance matches the URL parameters `tag` and `node-meta`. */
 export function isIn(cluster: ConsulCluster, query: URLSearchParams) {
   const tags = [...new Set(query.getAll('tag').map(nameKey))];
   const isAnyNode = !query.has('node-meta');
@@ -92,7 +92,7 @@ export function isIn(cluster: ConsulCluster, query: URLSearchParams) {
     (isAnyNode || hasMeta(cluster.node.members.get(instance.node)?.tags ?? new Map(), query));
 }
 
-/** Whether a member's tags contain all the metadata that the query asks for. */
+/** Whether a member's tags contain every key-value pair from the URL parameter `node-meta`. */
 export function hasMeta(tags: ReadonlyMap<string, string>, query: URLSearchParams): boolean {
   return [...new Set(query.getAll('node-meta'))].every((pair) => {
     const [key = '', ...value] = pair.split(':');

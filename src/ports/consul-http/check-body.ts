@@ -100,7 +100,7 @@ export function checkOfDefinition(
 }
 
 /**
- * Converts the checks in a service definition, and skips empty checks. If two have the same id, the last one wins.
+ * Converts the checks in a service definition, and skips empty checks. If checks share an id, the last check wins.
  *
  * @throws ConsulError 400. If Consul has a message for the same mistake, the error uses that message.
  */
@@ -153,7 +153,7 @@ function converted(
   };
 }
 
-/** Reads what a health check does (such as an HTTP request), and how often it runs. */
+/** Reads the action of a health check, such as an HTTP request. Also reads how often the check runs. */
 function behaviourOf(fields: Fields, rules: CheckRules): CheckInput {
   const [intervalMs, ttlMs] = [timeAt(fields, 'Interval'), timeAt(fields, 'TTL')];
   const alias = { node: textAt(fields, 'AliasNode'), service: textAt(fields, 'AliasService') };

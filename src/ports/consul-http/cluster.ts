@@ -1,4 +1,4 @@
-/** The view of the cluster that the HTTP endpoints read. It also holds the change indexes for blocking queries. */
+/** The view of the cluster that the HTTP endpoints read. The view also holds the indexes for blocking queries. */
 
 import { Subscription } from 'rxjs';
 
@@ -162,10 +162,7 @@ export class ConsulCluster {
     this.indexes.touch(new Set([...own, ...this.#keysOfHealth(name), ...offers]));
   }
 
-  /**
-   * Wakes the blocking queries for a local service. Call it after a change that is not gossiped, such as a new output
-   * of a health check.
-   */
+  /** Wakes the blocking queries that watch a local service. Call this method after a change that is not gossiped. */
   ownChanged(
     { id, service }: Pick<Registration, 'id' | 'service'>,
     keysOf: typeof keysOfHealth,

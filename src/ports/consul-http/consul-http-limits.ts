@@ -3,7 +3,7 @@
 export const consulHttpLimits = {
   /** Maximum size of a request body. */
   bodyBytesMax: 65_536,
-  /** Maximum number of requests that wait for a change at one time. */
+  /** Maximum number of concurrent requests that wait for a change. */
   waitersMax: 20_000,
   /** Maximum time that a request waits while the node is starting and does not know its cluster yet. */
   readyMsMax: 2_000,

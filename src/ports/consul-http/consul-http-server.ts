@@ -58,8 +58,8 @@ export class ConsulHttpServer implements AsyncDisposable {
       headersTimeout: headerMsMax,
       requestTimeout: requestMsMax,
       handshakeTimeout: headerMsMax,
-      // How often Node.js checks `headersTimeout` and `requestTimeout`. Node.js checks only the requests that are still
-      // being received, so blocking queries do not slow down this check.
+      // How often Node.js checks `headersTimeout` and `requestTimeout`. The check is cheap even with many blocking
+      // queries, because Node.js skips the requests that it has fully received.
       connectionsCheckingInterval: 1_000,
     };
     this.#server =

@@ -35,7 +35,7 @@ export const agentCoordinateRoutes: Routes<AgentRoute> = {
   },
 };
 
-/** Returns a member's coordinate as an array. Consul uses an array, with one coordinate per network segment. */
+/** Returns a list that holds a member's coordinate, if known. Consul lists one coordinate per network segment. */
 function placesOf(view: CoordinateView, name: string): readonly object[] {
   const coordinate = view.get(name);
   return coordinate === undefined

@@ -52,8 +52,7 @@ export class EntryTexts {
 
   /**
    * Returns the JSON of all instances, from the cache where possible. The method pauses regularly to let the event loop
-   * run. The instances might change during a pause. So if the method has paused, it makes a second pass without pauses
-   * to get a consistent list.
+   * run. Instances might change during a pause, so the method then makes a second pass without pauses.
    */
   *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];
@@ -104,7 +103,7 @@ export class EntryTexts {
 function joined(entries: readonly EntryText[]): ReadyBody {
   if (entries.length === 0) return new ReadyBody(Buffer.from('[]'));
   const list = Buffer.concat([...entries.map(({ bytes }) => bytes), closing]);
-  // The opening bracket overwrites the comma before the first instance.
+  // Each entry begins with a comma. Overwrite the first comma with the opening bracket.
   list.write('[');
   return new ReadyBody(list);
 }

@@ -29,8 +29,8 @@ export interface ConsulHttpServerOptions extends ConsulHttpOptions {
 const names = ['datacenter', 'readToken', 'writeToken', 'hosts', 'scriptChecks'] as const;
 
 /**
- * Creates a request listener that you can mount in any HTTP server. It answers `/v1/…` as a Consul agent does. Opens
- * the node's registry if it is not open yet.
+ * Creates a request listener that you can mount in any HTTP server. The listener answers `/v1/…` as a Consul agent
+ * does. This function opens the node's registry if the registry is not open yet.
  *
  * @throws FolkmootError `ERR_OPTION`; `ERR_STATE` if the node is not up.
  */
@@ -45,7 +45,7 @@ export async function createConsulHandler(
 }
 
 /**
- * Starts a server for Consul's HTTP API. The server closes with the node.
+ * Starts a server for Consul's HTTP API. The server closes when the node closes.
  *
  * @throws FolkmootError `ERR_OPTION`; `ERR_BIND`; `ERR_STATE` if the node is not up.
  */

@@ -11,7 +11,7 @@ import { createHash } from 'node:crypto';
 import { nameKey } from '../../model/service.ts';
 import type { Wait } from './consul-request.ts';
 
-/** The number of distinct hashes of agent names. An index includes such a hash, and must stay below 2^53. */
+/** The number of distinct hashes of agent names. The number is small, so that every index stays below 2^53. */
 const agentsMax = 1_024;
 
 /** The epoch of the timestamp in each index: the start of 2020. */
@@ -23,7 +23,7 @@ const keysMax = 100_000;
 export class Indexes {
   readonly #now: () => number;
   readonly #agent: number;
-  /** The change index that is shared by all keys without an entry in `#byKey`. */
+  /** The index that is shared by all keys without an entry in `#byKey`. */
   #others: number;
   readonly #waiters = new Map<string, Set<() => void>>();
   readonly #byKey = new Map<string, number>();
@@ -39,16 +39,16 @@ export class Indexes {
     this.#others = this.#last;
   }
 
-  /** Returns the change index of a key. The index never decreases. */
+  /** Returns the current index of a key. The index never decreases. */
   of(key: string): number {
     return this.#byKey.get(nameKey(key)) ?? this.#others;
   }
 
-  /** Gives all these keys the same new index, and wakes the requests that wait for them. */
+  /** Gives all these keys the same new index, and wakes the blocking queries on these keys. */
   touch(keys: Iterable<string>): void {
     this.#last = this.#next();
     for (const key of Array.from(keys, nameKey)) {
-      // Overwrite the entry in place. Deleting and adding it again would slow down `Map` look-ups in V8.
+      // Do not call `delete` before `set` here. Frequent deletions would slow down `Map` look-ups in V8.
       this.#byKey.set(key, this.#last);
       for (const wake of this.#waiters.get(key) ?? []) wake();
     }

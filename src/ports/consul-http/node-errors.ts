@@ -1,9 +1,9 @@
-/** Converts the errors that a Folkmoot node throws to HTTP error responses. */
+/** Converts the errors of a Folkmoot node into HTTP error responses. */
 
 import { FolkmootError } from '../../model/error.ts';
 import { ConsulError } from './consul-request.ts';
 
-/** Runs a command of the node, and converts its error to a response: 400 for an invalid request, 500 for a failure. */
+/** Runs `command`. A `FolkmootError` becomes status 400 if the request was invalid, and 500 otherwise. */
 export async function said<T>(command: () => Promise<T>): Promise<T> {
   try {
     return await command();

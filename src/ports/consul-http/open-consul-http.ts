@@ -28,7 +28,7 @@ export interface ConsulApiOptions extends Access {
   readonly datacenter: string;
 }
 
-/** An HTTP request listener for Consul's API. `close` ends its subscriptions to the node and the registry. */
+/** An HTTP request listener for Consul's API. `close` unsubscribes the listener from the node and the registry. */
 export interface ConsulHandler {
   (request: IncomingMessage, response: ServerResponse): void;
   close(): void;

@@ -19,7 +19,7 @@ interface Reported {
   readonly outputs: readonly CheckOutput[];
 }
 
-/** How long cached check outputs count as fresh. A change of a check's status triggers a refresh at once. */
+/** The age at which the cached outputs of checks are refreshed. A new check status causes a refresh at once. */
 const outputsAgeMsMax = 1_000;
 
 /**
@@ -41,7 +41,7 @@ export class OwnServices {
   readonly #changed: Set<string>;
   #asking: Promise<void> | undefined;
   #revision = 0;
-  /** For each service id, the value of `#revision` when its check outputs last changed. */
+  /** For each service id, the value that `#revision` had after the latest change of the service's outputs. */
   readonly #revisions = new Map<string, number>();
 
   constructor(node: string, registry: ServiceRegistry) {
@@ -50,13 +50,13 @@ export class OwnServices {
     this.#changed = new Set(registry.own.all.map(({ id }) => id));
   }
 
-  /** The output of a local health check, as the last {@link refresh} fetched it. */
+  /** Returns the cached output of a local health check. {@link refresh} updates the cache. */
   outputOf({ node, id }: InstanceName, check: string): CheckOutput | undefined {
     const reported = node === this.node ? this.#reported.get(id) : undefined;
     return reported?.outputs.find(({ name }) => name === check);
   }
 
-  /** Marks the changed local services for a refresh. Ignores the changes of services on other nodes. */
+  /** Marks each local service that has changed, so that the next refresh includes that service. */
   changed(services: ServiceChanges): void {
     for (const changes of services.values()) {
       for (const { before, now } of changes) {
@@ -74,7 +74,7 @@ export class OwnServices {
     this.#changed.add(id);
   }
 
-  /** A counter that increases whenever a refresh finds changed check outputs. */
+  /** A counter that increases whenever a refresh finds that a check has a new output. */
   get revision(): number {
     return this.#revision;
   }
@@ -85,8 +85,8 @@ export class OwnServices {
   }
 
   /**
-   * Whether the cached check outputs are fresh enough for a response. If the outputs will soon be too old, this method
-   * also starts a background refresh. Frequent requests then never have to wait.
+   * Whether the cached check outputs are fresh enough for a response. This method also starts a background refresh
+   * before the outputs get too old, so that frequent requests do not have to wait.
    */
   isCurrent(): boolean {
     if (this.#isIdle) return true;
@@ -125,8 +125,8 @@ export class OwnServices {
   }
 
   /**
-   * Returns the ids of the services to refresh. The result always includes the changed services. In a periodic refresh
-   * (at most once per second), the result also includes the services with the oldest outputs.
+   * Returns the ids of the services to refresh. The result always includes the changed services. At most once per
+   * second, the result also includes the services with the oldest outputs.
    */
   #toAsk(): readonly string[] {
     const { own } = this.#registry;

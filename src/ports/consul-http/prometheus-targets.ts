@@ -4,7 +4,7 @@ import { formatAddress } from '../../model/address.ts';
 import { isServiceName } from '../../model/service.ts';
 import type { ConsulCluster } from './cluster.ts';
 
-/** The targets for all healthy instances that have a port, filtered by the query's `service` and `tag`. */
+/** The targets for all healthy instances that have a port. The URL parameters `service` and `tag` filter the list. */
 export function targetsOf(query: URLSearchParams, { registry }: ConsulCluster): readonly object[] {
   const service = query.get('service');
   const tag = query.getAll('tag');

@@ -73,7 +73,7 @@ export class ReadyAnswers {
       (one) => one !== undefined && this.#isTrue(one),
     );
     if (known !== undefined) return known.answer;
-    // Read the index and revision first. If the data changes while `make` runs, the response will count as stale.
+    // Read the index and revision before `make` runs, so that a change during `make` marks the response as stale.
     const basis = { key, index: this.#indexes.of(key), revision: this.#revision };
     const making = { ...basis, answer: this.#inTurn(() => make(basis.index)) };
     this.#making.set(url, making);
@@ -118,7 +118,7 @@ export class ReadyAnswers {
     }
   }
 
-  /** A number that increases when a check output changes, or when a client changes a local service. */
+  /** A number that increases when a check has a new output, or when a client changes a local service. */
   get #revision(): number {
     return this.#own.revision + this.#changes;
   }

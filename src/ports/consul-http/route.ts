@@ -9,8 +9,8 @@ export interface AgentRoute {
   /** Whether the request must wait until the node knows its cluster. Before that time, the response could be wrong. */
   readonly needsCluster?: boolean;
   /**
-   * Handles a request. `rest` is the URL path after the route's prefix. The result is sent as JSON, unless it is an
-   * {@link Answer}. The result `undefined` gives an empty body.
+   * Handles a request. `rest` is the URL path after the route's prefix. If the result is an {@link Answer}, the server
+   * sends that answer. The result `undefined` gives an empty body. Any other result is sent as JSON.
    */
   run(request: ApiRequest, cluster: ConsulCluster, rest: string): Promise<unknown>;
 }
@@ -20,7 +20,7 @@ export interface AgentRoute {
  * change.
  */
 export interface Readable {
-  /** The name of the data in the response, such as `nodes`. A blocking query wakes when this data changes. */
+  /** The key that identifies the response's data, such as `nodes`. A blocking query wakes when that data changes. */
   readonly key: string;
   /**
    * Returns a blocking-query index to use instead of the index of `key`. A request waits for a change only if its
@@ -37,7 +37,7 @@ export type ReadRoute = (rest: string, query: URLSearchParams, cluster: ConsulCl
 /** A table of routes, keyed by the URL path after `/v1/`. */
 export type Routes<Route> = Readonly<Record<string, Route>>;
 
-/** Finds the route whose path is the longest prefix of the request's path. Also returns the rest of the path. */
+/** Finds the route with the longest prefix that matches `path`. Also returns the rest of `path`. */
 export function routeAt<Route>(
   routes: Routes<Route>,
   path: readonly string[],

@@ -1,4 +1,4 @@
-/** Writes HTTP responses. A body is streamed or sent whole. A whole body may be gzipped, if the client accepts gzip. */
+/** Writes HTTP responses, either streamed or whole. Can compress a whole body for clients that accept gzip. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';

@@ -50,7 +50,7 @@ const serviceFields: readonly string[] = [
 ];
 
 /**
- * Converts a service definition from `agent/service/register` or a configuration file to the registry's format.
+ * Converts a service definition to the registry's format.
  *
  * @throws ConsulError 400. If Consul has a message for the same mistake, the error uses that message.
  */

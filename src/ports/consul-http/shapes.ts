@@ -21,7 +21,7 @@ export interface ShapeContext {
    */
   readonly isKept: (name: string) => boolean;
   readonly index: (key: string) => number;
-  /** Returns the blocking-query index of an instance. Each instance object gets its index on the first call. */
+  /** Returns the blocking-query index of an instance. The result stays the same for the same instance object. */
   readonly indexOf: (instance: ServiceInstance) => number;
   readonly own: OwnServices;
 }

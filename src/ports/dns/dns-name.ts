@@ -16,7 +16,7 @@ export type Target =
        * such a name, `_udp` can mean either the tag `udp` or the protocol UDP.
        */
       readonly isTagOptional?: boolean;
-      /** The label that selects a zone (location). If the label is the datacenter's name, it selects all zones. */
+      /** The DNS label that selects one zone, such as `eu`. The datacenter's name selects all zones. */
       readonly where: string | undefined;
     }
   /** A member. Its name may contain dots. */
@@ -44,7 +44,7 @@ export function targetOf(name: string): Target {
   if (name === 'ns') return { kind: 'server' };
   const labels = name.split('.');
   const last = labels.length - 1;
-  // Find the label `service`, `node` or `addr`. It is last in `web.service`, and second to last in `web.service.dc1`.
+  // The label `service`, `node` or `addr` comes last (`web.service`) or second to last (`web.service.dc1`).
   const places = [
     { at: last, where: undefined },
     { at: last - 1, where: labels[last] },

@@ -9,8 +9,8 @@ export interface DnsZoneOptions {
   /** The domains that the server answers for, such as `consul`. Default `['folkmoot']`. */
   readonly domains?: readonly string[];
   /**
-   * The name that Consul's clients use for the whole cluster, as in `web.service.dc1.consul`. Any other label in that
-   * position selects a zone. Default `dc1`.
+   * The name that Consul's clients use for the whole cluster, as in `web.service.dc1.consul`. To select only one zone,
+   * a client uses the zone's name instead. Default `dc1`.
    */
   readonly datacenter?: string;
   /** How long resolvers may cache an answer, in seconds. Default 1. */

@@ -1,4 +1,4 @@
-/** A DNS server on UDP and TCP. It answers from memory, so no query waits for another. */
+/** A DNS server on UDP and TCP. The server answers queries from memory. */
 
 import { createSocket } from 'node:dgram';
 import type { RemoteInfo, Socket as UdpSocket } from 'node:dgram';

@@ -1,4 +1,4 @@
-/** The TypeScript types for the DNS queries, answers and records that this server uses. */
+/** The types, numeric codes and helper functions for DNS queries, answers and records. */
 
 import { unmapIp } from '../../model/address.ts';
 import type { Random } from '../../model/random.ts';

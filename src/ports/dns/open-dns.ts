@@ -22,7 +22,7 @@ export async function openDns(
 ): Promise<DnsServer> {
   const zone = new Zone(options);
   const internals = internalsOf(node);
-  // Look up the registry for each query, because a program may close its registry and open another.
+  // Fetch the registry again on every query, because a program might close its registry and open a new registry.
   const registry = (): ServiceRegistry | undefined =>
     internals.openRegistry as ServiceRegistry | undefined; // Safe cast: `createRegistry` sets this field.
   const resolve = ((service: string) => registry()?.resolve(service) ?? []) as Registry['resolve'];

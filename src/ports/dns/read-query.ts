@@ -40,8 +40,8 @@ export function readQuery(bytes: Uint8Array): DnsQuery | undefined {
 }
 
 /**
- * Returns the offset at which the question's name ends. Returns `undefined` if a label in `bytes` contains a dot. In
- * the decoded `name`, the single label `web\.service` would look like the two labels `web` and `service`.
+ * Returns the offset at which the question's name ends. Returns `undefined` if a label in `bytes` contains a dot,
+ * because that label would look like two labels in the decoded `name`.
  */
 function endOfName(name: string, bytes: Uint8Array): number | undefined {
   let at = dnsHeaderBytes;

@@ -50,7 +50,7 @@ export class ResponseWriter {
     return filled;
   }
 
-  /** Stores the offset `at` of `name` in the response. Later names can use a compression pointer to that offset. */
+  /** Remembers that `name` is at the offset `at`. Later names can use a compression pointer to that offset. */
   point(name: string, at: number): void {
     this.#names.set(name, at);
   }

@@ -45,7 +45,7 @@ export function addressRecords(
   return { records: target === undefined ? [] : [{ ...setting.named, type: 'CNAME', target }] };
 }
 
-/** The SRV records of the instances that have a port, and the addresses of their targets. */
+/** Returns an SRV record for each instance that has a port. Also returns the addresses of the SRV targets. */
 export function srvRecords(instances: readonly ServiceInstance[], setting: RecordSetting): Found {
   const { named } = setting;
   const reachable = instances.filter(({ port }) => port !== 0);
@@ -93,8 +93,8 @@ function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[]
 }
 
 /**
- * Returns the host of an instance. If that host equals the queried name, a CNAME record would point to itself. In that
- * case, the function returns the member's IP address.
+ * Returns the host of an instance. If that host equals the queried name, returns the member's IP address instead. This
+ * rule prevents a CNAME record that points to itself.
  */
 function hostOf({ address, node }: ServiceInstance, { named, members }: RecordSetting): string {
   const host = address.endsWith('.') ? address.slice(0, -1) : address;

@@ -63,8 +63,8 @@ interface Asked {
 }
 
 /**
- * The empty result for a name that has subdomains, but no records of its own. NXDOMAIN would be wrong here, because it
- * says that the subdomains do not exist either (RFC 8020).
+ * The empty result for a name that has subdomains, but no records of its own. NXDOMAIN would be wrong for such a name.
+ * NXDOMAIN tells resolvers that the subdomains do not exist either (RFC 8020).
  */
 const parent: Found = { records: [] };
 
@@ -112,7 +112,7 @@ export class Zone {
     return made;
   }
 
-  /** Appends the records of a CNAME's target, if this server has them. Stub resolvers do not follow CNAMEs. */
+  /** Appends the known records of a CNAME's target, because stub resolvers do not follow a CNAME on their own. */
   #followed(records: readonly DnsRecord[], type: number, source: ZoneSource): readonly DnsRecord[] {
     if (!followedTypes.has(type)) return records;
     const chain = [...records];

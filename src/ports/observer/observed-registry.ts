@@ -81,7 +81,7 @@ export function observedRegistry(
   });
 }
 
-/** A stub for the registry methods that an observer lacks. Only code without type checks can reach this stub. */
+/** A stub for the registry methods that an observer lacks. The type `ObservedRegistry` hides these methods. */
 function refuse(): never {
   const message =
     "An observer's registry only finds services. For all else, create a node and its registry.";

@@ -26,8 +26,8 @@ export interface ClusterObserver
     AsyncDisposable {
   readonly registry: ObservedRegistry;
   /**
-   * Emits the name of the member that the observer reads from: on subscription, and after each change. The value is
-   * `undefined` while no member answers. The observer's data is then stale.
+   * Emits the name of the member that the observer reads from. A subscriber gets the current name, and then each
+   * change. While no member answers, the value is `undefined` and the observer's data is stale.
    */
   readonly source$: Observable<string | undefined>;
   /** Closes the observer and completes its observables. The last known state can still be read. */
@@ -94,8 +94,8 @@ function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): rea
 }
 
 /**
- * Whether the observer has received an older list of a member's services than it has already stored. This can happen
- * after the observer has switched to an RPC server that lags behind.
+ * Whether a received list of a member's services is older than the stored list. An older list can arrive after the
+ * observer has switched to an RPC server that lags behind.
  */
 function isBehind({ owner, epoch, to }: OwnerDelta, store: CatalogueStore): boolean {
   const part = store.part(owner);

@@ -28,7 +28,7 @@ export type AgentEvent =
       readonly payload: Uint8Array;
       /** The deadline of the query in milliseconds, on the clock of `processNow()`. */
       readonly deadlineAt: number;
-      /** Responds to the query. If this fails, the client receives the error's message. */
+      /** Responds to the query. If this method rejects, the client receives the error's message. */
       respond(payload: Uint8Array): Promise<void>;
     };
 
@@ -75,6 +75,6 @@ export interface RpcBackend {
   stats(): Promise<ReadonlyMap<string, ReadonlyMap<string, string>>>;
   coordinate(name: string): Promise<Coordinate | undefined>;
   readonly event$: Observable<AgentEvent>;
-  /** Emits the latest log lines of at least this level, and then new lines as they are logged. */
+  /** Emits the latest log lines, and then each new line. Lines below `level` are skipped. */
   monitor(level: LogLevel): Observable<string>;
 }

@@ -1,4 +1,4 @@
-/** A stream that a client subscribes to. It can restart after a lost connection. */
+/** A stream that a client subscribes to. The stream can restart after a lost connection. */
 
 import { backOffMs } from '../../../model/back-off.ts';
 import { FolkmootError } from '../../../model/error.ts';
@@ -67,7 +67,7 @@ export class Following<T> {
       this.#stream = { connection, seq };
       this.#hasBegun = isStoppable;
       this.#failures = 0;
-      // If `stop()` was called before the agent accepted the stream, tell the agent to stop it now.
+      // If `stop()` was called before the agent accepted the stream, tell the agent now to end the stream.
       if (this.#hasEnded) this.#leave();
     } catch (error) {
       this.#lost(error);
