@@ -61,7 +61,7 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   readonly epoch: number;
   /** The sequence number of the instance's last change. The numbering begins again with each new `epoch`. */
   readonly version: number;
-  /** The Lamport time of the instance's last change, from the node's clock for user events. For display only. */
+  /** The Lamport time of the instance's last change. User events use the same Lamport clock. For display only. */
   readonly time: number;
 }
 
@@ -273,12 +273,12 @@ export interface Registry extends AsyncDisposable {
   /**
    * Resolves when {@link isReady} becomes `true`.
    *
-   * @throws FolkmootError `ERR_STATE` if the node shuts down first.
+   * @throws FolkmootError `ERR_STATE` if the node shuts down during the wait.
    */
   ready(options?: WaitOptions): Promise<void>;
   /**
-   * Registers a service of this node. Resolves when this node knows the service. The other nodes learn of it a moment
-   * later.
+   * Registers a service of this node. Resolves when the service is in this node's registry. Other nodes see the service
+   * a moment later.
    *
    * @throws FolkmootError `ERR_OPTION` for an invalid option. `ERR_SERVICE_LIMIT` if the service exceeds a limit.
    * `ERR_STATE` if the id is already registered, or the node has left or shut down.
@@ -346,7 +346,7 @@ export interface Registry extends AsyncDisposable {
   /**
    * Waits until at least `min` instances are usable, and returns them as `resolve` does.
    *
-   * @throws FolkmootError `ERR_STATE` if the node shuts down first.
+   * @throws FolkmootError `ERR_STATE` if the node shuts down during the wait.
    */
   waitFor(service: string, options?: WaitForOptions): Promise<readonly ServiceInstance[]>;
   waitFor<Meta>(

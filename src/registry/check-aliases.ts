@@ -55,7 +55,7 @@ export function followAliases(
 
 /**
  * Returns the status of an alias check. As in Consul, this is the worst status among the checks of the target service
- * and its node. The parameter `itself` is the alias check, and is excluded from those checks.
+ * and its node. The alias check does not count its own status, which is passed as `itself`.
  */
 function aliasOutcome(
   alias: Alias,

@@ -1,4 +1,4 @@
-/** Health checks as users write them, and their defaults. Times are in milliseconds. */
+/** The user-facing options of health checks, and their defaults. Times are in milliseconds. */
 
 import type { CheckTiming, CheckTls } from '../checks/check-spec.ts';
 import type { CheckResult } from '../model/check-result.ts';
@@ -67,9 +67,9 @@ export type CheckInput = CheckOptions &
         readonly statuses?: readonly number[];
         /** A regular expression in RE2 syntax that must match some part of the body. */
         readonly match?: string;
-        /** Whether to use HTTP/2 if there is no TLS. With TLS, the HTTP version is negotiated. Default false. */
+        /** Whether to use HTTP/2 on connections without TLS. TLS connections negotiate the version. Default false. */
         readonly http2?: boolean;
-        /** Follow up to 10 redirects. Default false: a redirect is treated like any other status code. */
+        /** Whether to follow up to 10 redirects. Default false: a redirect is treated like any other status code. */
         readonly redirects?: boolean;
         readonly tls?: CheckTlsInput;
       }

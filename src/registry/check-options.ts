@@ -1,4 +1,4 @@
-/** Parses health checks as users write them, and fills in their defaults. */
+/** Parses the user's options for health checks, and fills in the defaults. */
 
 import { checkTimeMsMax } from '../checks/check-spec.ts';
 import type { CheckProbe, CheckSpec, CheckTiming } from '../checks/check-spec.ts';

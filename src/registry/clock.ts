@@ -1,4 +1,4 @@
-/** The registry's clock on the main thread. It is a parameter, so that tests can control the time. */
+/** The registry's clock on the main thread. Tests can replace the clock to control the time. */
 
 import { processNow } from '../system/process-now.ts';
 

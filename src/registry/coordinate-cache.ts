@@ -1,4 +1,4 @@
-/** Caches the network coordinates of members on the main thread, and refreshes them while they are used. */
+/** The main thread's cache of the members' network coordinates. The cache is refreshed only while it is in use. */
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Clock } from './clock.ts';

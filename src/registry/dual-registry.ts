@@ -262,7 +262,7 @@ interface RegistrationTools {
   ended(this: void): void;
 }
 
-/** A service that is registered in both registries. `#second` is `undefined` if registering in the shadow failed. */
+/** A service that is registered in both registries. `#second` is `undefined` if the shadow registration failed. */
 class TwoRegistrations implements Registration {
   readonly #first: Registration;
   readonly #second: Registration | undefined;

@@ -44,8 +44,8 @@ export class NodeCatalogue {
   /**
    * Reserves the catalogue for one registry. Returns a function that ends the reservation.
    *
-   * The callback `release` must disconnect the registry from the catalogue. The end of the reservation does not call
-   * `release`. The callback runs only when the next registry calls `take`.
+   * `release` must disconnect that registry from the catalogue. `release` is not called when the reservation ends, but
+   * later, when the next registry calls `take`.
    *
    * @throws FolkmootError `ERR_STATE` if another registry has reserved the catalogue.
    */

@@ -7,7 +7,7 @@ import { optionError } from '../node/option-values.ts';
 
 export interface OwnMode {
   readonly isDraining: boolean;
-  /** The reason for this service's own maintenance; `undefined` if there is none. Node maintenance is separate. */
+  /** Why this service is in maintenance; `undefined` if it is not. Maintenance of the whole node does not count. */
   readonly maintenance: string | undefined;
 }
 

@@ -126,7 +126,7 @@ export class OwnRegistrations {
       const added = service.checks.map(({ name }) => name);
       if (known?.service === service.service) {
         await known.edit({
-          // Keep the old zone. Clients of Consul's API cannot send a zone, because that API has no such field.
+          // Keep the old zone across updates. Consul's API has no field for the zone, so its clients never send one.
           input: ({ zone, checks }) => ({ ...(zone !== undefined && { zone }), ...merged(checks) }),
           starts,
           added,
@@ -190,7 +190,7 @@ export class OwnRegistrations {
     return registration && spec && { registration, name: spec.name };
   }
 
-  /** Removes `checks` from other services, so that they can move to `target`. Returns the checks' initial states. */
+  /** Removes `checks` from other services, so that `target` can own them. Returns their initial states in `target`. */
   async #takeOver(
     checks: readonly NamedCheck[],
     target: LocalRegistration | undefined,

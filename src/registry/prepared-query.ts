@@ -9,7 +9,7 @@ import { orderContext } from './resolve.ts';
 import type { ResolveTools } from './resolve.ts';
 import { firstInOrder, inOrder } from './strategies.ts';
 
-/** A reusable `pick`. It needs no disposal: it looks for changes at each call, instead of subscribing to them. */
+/** A reusable `pick`. The query holds no subscription, so it needs no disposal. Each call looks for changes. */
 export class PreparedQuery {
   readonly #target: ReadTarget<ServiceMeta>;
   readonly #request: ResolveRequest;

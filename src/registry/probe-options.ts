@@ -55,7 +55,7 @@ const parsers: {
   'event-loop': eventLoopProbe,
 };
 
-/** Parses the options of a check whose kind is already known. Throws `ERR_OPTION`. */
+/** Parses the options of a check whose kind is already known. Throws `ERR_OPTION` for an invalid option. */
 export function probeOf<K extends CheckKind>(
   kind: K,
   option: string,

@@ -15,7 +15,7 @@ export interface Ranking<T> {
   readonly others: Levels<T>;
 }
 
-/** Maximum number of cached rankings per service. Each set of filters has one ranking. A full cache is cleared. */
+/** Maximum number of cached rankings per service, one per set of filters. At the limit, the cache is cleared. */
 const rankingsMax = 100;
 
 /** The cached rankings, keyed by a service's instance array. Each change creates a new array, and so a new key. */

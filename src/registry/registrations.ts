@@ -1,4 +1,4 @@
-/** Manages this node's services. They share the node's maintenance state and the event-loop heartbeat. */
+/** Manages this node's services, and what they share: node maintenance and the heartbeat for event-loop checks. */
 
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -47,7 +47,7 @@ export class Registrations {
   readonly #expired = new Subject<Expired>();
   /** The heartbeat of the main thread. It exists only while at least one event-loop check is registered. */
   #beat: MainBeat | undefined;
-  /** The heartbeat that was last sent to the registrar (the scheduler of checks). Reset when the registrar restarts. */
+  /** The heartbeat that the registrar (the scheduler of checks) has received. A registrar restart clears this field. */
   #beatKnown: MainBeat | undefined;
   #maintenanceReason: string | undefined;
   #isClosed = false;
@@ -91,7 +91,7 @@ export class Registrations {
     return id === undefined ? undefined : this.get(id);
   }
 
-  /** Registers a service. `resolve` validates this input and each later update, and must throw for invalid input. */
+  /** Registers a service. The callback `resolve` must throw if `input`, or a later update, is invalid. */
   async register(
     input: ServiceInput,
     resolve: (input: ServiceInput) => ResolvedService,

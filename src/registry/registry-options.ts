@@ -154,9 +154,8 @@ function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
 }
 
 /**
- * Returns the limits that old nodes probably use. An old node runs a release before 0.3.0.
- * If a limit has its default value on this node, the result is the default of the old releases.
- * If a limit has a custom value, the result is that value, because old releases require equal limits on all nodes.
+ * Guesses the limits of nodes that run a release before 0.3.0. Those releases require equal limits on all nodes, so a
+ * custom limit of this node is assumed for those nodes too. Every other limit gets the default of those releases.
  */
 function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
   const of = (name: keyof NarrowLimits): number =>

@@ -87,7 +87,7 @@ function isTexts(value: unknown): boolean {
   return Array.isArray(value) && value.every((text) => typeof text === 'string');
 }
 
-/** Returns a copy of `options` in which `minHealthy` is set. Its default is `minimum`. */
+/** Returns a copy of `options` in which `minHealthy` defaults to `minimum`. */
 export function withMinHealthy(
   options: ResolveOptions,
   minimum: number,

@@ -1,4 +1,4 @@
-/** Resolves a service: selects its instances, adds unhealthy instances up to `minHealthy`, and orders them. */
+/** Resolves a service: selects its instances and orders them. Adds unhealthy instances if `minHealthy` needs them. */
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Random } from '../model/random.ts';

@@ -45,10 +45,7 @@ export function startsOf(
   });
 }
 
-/**
- * Merges two lists of initial check states. If a check is in both lists, the entry in `starts` has priority, and the
- * check's TTL restarts.
- */
+/** Merges two lists of initial check states. An entry in `starts` has priority, and restarts the TTL of its check. */
 export function overridden(
   resumed: readonly CheckStart[],
   starts: readonly CheckStart[],

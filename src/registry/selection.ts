@@ -1,4 +1,4 @@
-/** Filters instances and rates their reliability. Both steps run before a strategy orders the instances. */
+/** The filters and the reliability rating for instances. Both are applied before a strategy orders the instances. */
 
 import { nameKey } from '../model/service.ts';
 import type { ResolveOptions, ServiceInstance } from './api.ts';
@@ -26,7 +26,7 @@ export function selectionOf({
   };
 }
 
-/** Whether an instance has the requested tags, zone and port, regardless of its state. */
+/** Whether an instance passes the filters `tags`, `zone` and `hasPort`. The instance's health is ignored. */
 export function isMeant(
   instance: ServiceInstance<unknown>,
   { tags, zone, hasPort }: Selection,
@@ -59,7 +59,7 @@ export function isHealthy(instance: ServiceInstance<unknown>): boolean {
   return mode === 'serving' && status !== 'critical' && (nodeStatus !== 'failed' || isStale);
 }
 
-/** Whether an unhealthy instance may be added to reach `minHealthy`. Only instances in the mode `serving` qualify. */
+/** Whether a look-up may return this unhealthy instance in order to reach `minHealthy`. */
 export function mayFillUp({ mode }: ServiceInstance<unknown>): boolean {
   return mode === 'serving';
 }

@@ -63,12 +63,12 @@ export class ServiceIndex {
     return this.#services.keys();
   }
 
-  /** All instances of a service in any state, ordered by node and id. The array is reused until an instance changes. */
+  /** A service's instances, healthy or not, ordered by node and id. The array is reused until an instance changes. */
   instancesOf(service: string): readonly ServiceInstance[] {
     return this.#services.get(nameKey(service))?.instances ?? none;
   }
 
-  /** The instance counts of a service, or `undefined` if the service has no instances. */
+  /** The instance counts and the tags of a service, or `undefined` if the service has no instances. */
   summaryOf(service: string): ServiceSummary | undefined {
     const list = this.#services.get(nameKey(service));
     if (list === undefined || service === nodeRecordService) return undefined;
@@ -83,7 +83,7 @@ export class ServiceIndex {
       .sort(byNodeAndId);
   }
 
-  /** Returns a node's name in the letter case that the node itself uses. Works only for nodes that offer services. */
+  /** Returns a node's name in the node's own letter case. If the node offers no services, returns `node` unchanged. */
   spellingOf(node: string): string {
     return spellingIn(this.#byOwner, node);
   }

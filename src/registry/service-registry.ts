@@ -104,7 +104,7 @@ export class ServiceRegistry implements Registry {
     return this.#parts.view.changed$;
   }
 
-  /** A service's instances in any state, ordered by node and id. The array is reused until an instance changes. */
+  /** A service's instances, healthy or not, ordered by node and id. The array is reused until an instance changes. */
   listed(service: string): readonly ServiceInstance[] {
     return this.#parts.view.index.instancesOf(service);
   }
@@ -117,7 +117,7 @@ export class ServiceRegistry implements Registry {
     return this.#parts.view.index.summaryOf(service)?.tags;
   }
 
-  /** The instances that a node offers, in any state. */
+  /** All instances that a node offers, healthy or not. */
   offeredBy(node: string): readonly ServiceInstance[] {
     return this.#parts.view.index.offeredBy(node);
   }

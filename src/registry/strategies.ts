@@ -86,9 +86,9 @@ function drawnByWeight<T extends ServiceInstance<unknown>>(
 }
 
 /**
- * Returns a shuffled copy (inside-out Fisher–Yates). `random()` is slow, so the loop calls it only at every second
- * step. The integer part of `drawn` is the position for the current step. The fractional part of `drawn` is the random
- * number for the next step.
+ * Returns a shuffled copy (inside-out Fisher–Yates). `random()` is slow, so each random number serves two steps.
+ * The integer part of `drawn` is the position for the current step.
+ * The fractional part of `drawn` is the random number for the next step.
  */
 function atRandom<T>(instances: readonly T[], random: Random): T[] {
   const order = [...instances];

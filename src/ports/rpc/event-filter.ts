@@ -22,7 +22,7 @@ export interface EventFilter {
   readonly name: string | undefined;
 }
 
-/** Parses comma-separated filters. Returns `undefined` if any filter is invalid. An empty string means all events. */
+/** Parses comma-separated filters. An empty `text` selects all events. Returns `undefined` if a filter is invalid. */
 export function parseEventFilters(text: string): readonly EventFilter[] | undefined {
   const filters: EventFilter[] = [];
   for (const part of new Set((text === '' ? '*' : text).split(','))) {

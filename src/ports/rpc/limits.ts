@@ -13,7 +13,7 @@ export const rpcLimits = {
   filterCompileStepsMax: 1_000_000,
   /** Maximum number of compiled instructions for each regular expression in a member filter. */
   filterProgramMax: 500,
-  /** Maximum size of a response or record, enough for 100,000 members. A client disconnects if it receives more. */
+  /** Maximum size of a response or record, enough for 100,000 members. Beyond this size, the client disconnects. */
   responseBytesMax: 64 * 1024 * 1024,
   /** Maximum total number of list items and map entries (such as members, tag names and tag values) in one response. */
   responseItemsMax: 2_097_152,
@@ -48,7 +48,7 @@ export const rpcLimits = {
   handshakeTimeoutMs: 10_000,
   /** Maximum number of wrong auth keys per connection. At this limit, the server closes the connection. */
   wrongKeysMax: 5,
-  /** Maximum time that the server waits for a full output buffer to drain. The server then disconnects the client. */
+  /** Maximum time that the server waits for a full output buffer to drain. On timeout, the client is disconnected. */
   writeTimeoutMs: 30_000,
   /** Time limit for clients to read the remaining output when the server or the connection closes. */
   closeGraceMs: 1_000,

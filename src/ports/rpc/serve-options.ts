@@ -33,9 +33,9 @@ const anywhere = { ip: '127.0.0.1', port: rpcPort };
 const countRule = { min: 1, max: Number.MAX_SAFE_INTEGER };
 
 /**
- * @throws FolkmootError `ERR_OPTION` for an invalid or misspelt option. If `authKey` is missing, the function also
- * refuses unknown options that look like a secret, such as `token`. The user probably meant `authKey`. Ignoring such an
- * option would leave the port unprotected.
+ * @throws FolkmootError `ERR_OPTION` for an invalid or misspelt option. If `authKey` is not set, the function also
+ * refuses an unknown option whose name suggests a secret, such as `token`. The user probably meant `authKey`, and would
+ * otherwise get an unprotected port.
  */
 export function resolveServeOptions(
   options: ServeRpcOptions,

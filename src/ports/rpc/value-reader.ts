@@ -61,7 +61,7 @@ export class ValueReader {
     this.#start = 0;
     this.#end = size;
     // The scanner's position is invalid in the new buffer, so the current value must be scanned again.
-    // Each new buffer has twice the required size. So even a large value needs only a few new buffers and scans.
+    // Such repeated scans are rare, because each new buffer has twice the required size.
     this.#scanner = undefined;
   }
 }

@@ -31,7 +31,7 @@ export class LiveFeed {
     return this.#pages.size;
   }
 
-  /** Streams changes to a response until the page is closed or the node shuts down. */
+  /** Sends the cluster's changes through `response`, until the page is closed or the node shuts down. */
   open(response: ServerResponse, isCompressed: boolean): void {
     const picture = (this.#picture ??= this.#follow());
     const page = new LivePage(response, isCompressed, () => line(picture.all()));

@@ -83,7 +83,7 @@ export class RpcClient implements AsyncDisposable {
     this.#link = new Link(options);
   }
 
-  /** Connects if there is no connection. With the option `reconnect`, each request connects automatically. */
+  /** Connects if there is no connection. A lost connection is replaced only if the option `reconnect` is set. */
   async connect(signal?: AbortSignal): Promise<void> {
     admitSignal(signal);
     await this.#link.connected(signal ?? undefined);
@@ -164,7 +164,7 @@ export class RpcClient implements AsyncDisposable {
     await this.request('tags', { Tags: new Map(Object.entries(set)), DeleteTags: remove });
   }
 
-  /** Sends a query when you subscribe, once per subscriber. Emits the answers, and completes when the query ends. */
+  /** Sends the query once for each subscription. Emits the answers, and completes when the query ends. */
   query(name: string, payload?: Uint8Array, options: RpcQueryOptions = {}): Observable<RpcAnswer> {
     const { nodes, tags, requestAck = false, relayFactor = 0, timeoutMs = 0 } = options;
     const { dispatched } = options;
@@ -216,7 +216,7 @@ export class RpcClient implements AsyncDisposable {
     }));
   }
 
-  /** Emits the agent's log, beginning with its latest lines. Each connection can have one monitor. */
+  /** Emits the agent's log, beginning with its latest lines. Each connection can have only one log stream. */
   monitor(level: LogLevel = 'INFO'): Observable<string> {
     return this.#following((subscriber) => ({
       call: () => callOf('monitor', { LogLevel: level }),
@@ -260,7 +260,7 @@ export class RpcClient implements AsyncDisposable {
     return coordinateOf(await this.request('get-coordinate', { Node: node }));
   }
 
-  /** Closes the connection. Requests in progress reject, and streams complete. Idempotent. */
+  /** Closes the connection. Pending requests fail, and streams complete. Safe to call twice. */
   close(): Promise<void> {
     return this.#link.close();
   }

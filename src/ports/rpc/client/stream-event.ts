@@ -17,7 +17,7 @@ export type StreamEvent =
     }
   | {
       readonly kind: 'query';
-      /** The id of the query. The agent assigns it, and it is valid only on this connection. */
+      /** The id that the agent assigned to the query. The id is valid only on this connection. */
       readonly id: number;
       readonly name: string;
       readonly payload: Uint8Array;

@@ -23,7 +23,7 @@ export interface ExtensionContext extends RefusalCounters {
   readonly isAgent?: boolean;
   /** Registers a service for an RPC client. Default: the registry's own `register`. */
   readonly register?: Register | undefined;
-  /** Rewrites the text of `folkmoot-why`, for example to replace the names of node options. */
+  /** Rewrites the text of `folkmoot-why`. The agent uses this hook to turn option names into configuration keys. */
   readonly reword?: (text: string) => string;
 }
 

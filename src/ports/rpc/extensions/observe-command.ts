@@ -1,6 +1,6 @@
 /**
  * `folkmoot-observe`: a long poll that returns the changes of members and services since a cursor. The server keeps no
- * state per client (observer), so a slow client costs no memory.
+ * state per client, so a slow client costs no memory.
  */
 
 import { auditTime, firstValueFrom, merge, race, share, timer } from 'rxjs';
@@ -47,7 +47,7 @@ class ObserverFeed {
   /** A log of recent service changes, oldest first. Each entry is the name of the member whose services changed. */
   readonly #changed: string[] = [];
   #forgotten = 0;
-  /** The cached last response. It is reused for all observers that send the same cursor. */
+  /** The most recent response. Clients that send the same cursor share this response. */
   #last: { readonly key: string; readonly text: string } | undefined;
 
   constructor(node: FolkmootNode) {

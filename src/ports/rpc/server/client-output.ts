@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 /** The kind of output: responses or stream records. Some clients fail if one socket write contains both kinds. */
 export type OutputKind = 'answers' | 'records';
 
-/** Maximum average chunk size for joining. If the average is higher, the chunks are written separately. */
+/** Maximum average size of chunks that are joined into one buffer. Above this average, each chunk is written alone. */
 const joinedPartBytesMax = 1024;
 
 export class ClientOutput {
@@ -49,8 +49,8 @@ export class ClientOutput {
     this.#parts = [];
     this.#partBytes = 0;
     if (parts.length === 0 || socket.destroyed) return;
-    // Join the chunks into one buffer only if the socket's queue is empty. Joining copies the chunks, which all
-    // connections share. If the copy had to wait in the queue, each slow connection would hold extra memory.
+    // Join the chunks only if the socket's queue is empty. All connections share the chunks, but the joined buffer is a
+    // copy. A copy that waits in the queue would cost extra memory for each slow connection.
     if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
       socket.write(Buffer.concat(parts, bytes), this.#onSent);
       return;

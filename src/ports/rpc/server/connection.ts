@@ -22,7 +22,7 @@ export interface ConnectionOptions extends Omit<
   readonly held: HeldBytes;
   /** Called when the server drops a stream record because the client is not reading. */
   dropped(): void;
-  /** Called when the server disconnects the client because of invalid or oversized data, a timeout or memory use. */
+  /** Called when the server disconnects the client. Causes are invalid or oversized data, timeouts, and memory use. */
   refused(reason: string): void;
 }
 

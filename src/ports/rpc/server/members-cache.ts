@@ -30,7 +30,7 @@ export class MembersCache {
     return this.#body;
   }
 
-  /** Encodes a response with only the members that pass `isMeant`. If filtering is slow, it runs over several ticks. */
+  /** Encodes a response with only the members that pass `isMeant`. Slow filtering is spread over several ticks. */
   bodyOf(isMeant: (member: Member) => boolean): Promise<Uint8Array> {
     return this.#queue.resultOf(this.#select(isMeant));
   }

@@ -1,7 +1,7 @@
 /**
  * The protocol state of one client: handshake, authentication, and the dispatch of requests. As in Serf's Go agent,
- * requests run one at a time, and stream records are sent between responses. Exception: consecutive requests to
- * register a service may run concurrently, but their responses stay in order.
+ * requests run one at a time, and stream records are sent between responses. Only consecutive service registrations may
+ * run concurrently. Their responses still stay in order.
  */
 
 import type { Observable } from 'rxjs';
@@ -48,7 +48,7 @@ export interface SessionOptions {
   requested?(this: void, command: string): void;
   /** Called for each wrong auth key. */
   wrongKey?(this: void): void;
-  /** Called for each refused request. Exception: for a wrong auth key, only `wrongKey` is called. */
+  /** Called for each refused request. A wrong auth key does not count as a refused request. */
   commandRefused?(this: void): void;
   /** Sends one message, given as a list of byte chunks, to the client. */
   send(this: void, parts: readonly Uint8Array[]): void;
@@ -62,7 +62,7 @@ export interface SessionOptions {
 interface Pending {
   readonly command: CommandName | RpcExtension;
   readonly seq: Uint64;
-  /** The error to send if the command is refused. The session first reads and discards the command's body. */
+  /** The error to send if the command is refused. The error is sent after the body has been read and discarded. */
   readonly refusal: string | undefined;
 }
 
@@ -132,7 +132,7 @@ export class Session {
     return this.#run(command, seq, shape === undefined ? undefined : decodeValue(shape, value));
   }
 
-  /** Ends this client's event streams, log monitor and queries. */
+  /** Ends the event streams, the log stream and the queries of this client. */
   close(): void {
     this.#streams.close();
   }

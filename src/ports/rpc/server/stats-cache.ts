@@ -39,7 +39,7 @@ export class StatsCache {
     return this.#kept.body;
   }
 
-  /** Clears the cache, so that `stats` shows a command's effect. Called for every Serf command except `stats`. */
+  /** Clears the cache. Called for every Serf command except `stats`, because a command might change the statistics. */
   clear(): void {
     this.#kept = undefined;
   }

@@ -1,4 +1,4 @@
-/** Tracks the event streams, log monitor and queries of one client, keyed by the sequence numbers of their requests. */
+/** Tracks the event streams, the log stream and the queries of one client, by the sequence number of the request. */
 
 import { concatMap, Subscription, throttle, timer } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -117,7 +117,7 @@ export class ClientStreams {
     );
   }
 
-  /** Ends the stream or log monitor whose request had the sequence number `seq`. Does nothing if there is none. */
+  /** Ends the stream that the request `seq` started. Also works for the log stream. Ignores an unknown `seq`. */
   stop(seq: Uint64): void {
     const key = keyOf(seq);
     this.#streams.get(key)?.unsubscribe();
