@@ -52,9 +52,9 @@ export function parsePort(text: string): number | undefined {
 }
 
 /**
- * Whether a pod may be running a Folkmoot node. A pod that is not ready is accepted, because a pod may need to join the
- * cluster before it becomes ready. A pending pod is accepted too: its status may be outdated, or the node may already
- * run in a sidecar. A finished pod is refused, because another pod may have taken its address.
+ * Whether a Folkmoot node might be running in the pod. The pod does not have to be ready, because its readiness can
+ * depend on joining the cluster. A pending pod is accepted too: its status might be outdated, or the node might already
+ * run in a sidecar. A finished pod is refused, because another pod might have taken its address.
  */
 function mayGossip({ metadata, status }: Pod): boolean {
   const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';

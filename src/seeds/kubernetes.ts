@@ -57,7 +57,7 @@ function namespaceOf(text: string): string | undefined {
   throw optionError('k8s.namespace', text, 'Use up to 63 lowercase letters, digits and hyphens.');
 }
 
-/** Parses a boolean like Go's `strconv.ParseBool`, but ignores case. The empty string means `false`. */
+/** Parses a boolean. Accepts the same words as Go's `strconv.ParseBool`, but ignores case. `''` means `false`. */
 function isHostNetworkOf(text: string): boolean {
   if (/^(?:1|t|true)$/i.test(text)) return true;
   if (/^(?:0|f|false|)$/i.test(text)) return false;

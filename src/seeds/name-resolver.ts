@@ -27,7 +27,7 @@ const queries = { timeout: 2_000, tries: 2 };
 /** Time to wait for the AAAA answer after the A answer, or vice versa. Some DNS servers ignore AAAA queries. */
 const otherFamilyMs = 100;
 
-/** Uses the system's resolver, which cannot look up SRV records. */
+/** A `NameResolver` that calls the operating system's resolver. It cannot look up SRV records. */
 export const systemResolver: NameResolver = {
   ips: async (host) => {
     const found = await lookup(host, { all: true });

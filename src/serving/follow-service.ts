@@ -16,7 +16,7 @@ import type { Lifetime } from './lifetime.ts';
 export interface FollowedService<Meta> {
   readonly lifetime: Lifetime;
   watch(options: WatchOptions): Observable<ChangeSet<Meta>>;
-  /** Whether this process offers the instance. Another process does not count, even if it shares this node. */
+  /** Whether this process offers the instance. `false` for an instance of another process on the same node. */
   isOwn(instance: ServiceInstance<Meta>): boolean;
 }
 

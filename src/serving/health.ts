@@ -29,7 +29,7 @@ export interface HealthAnswer {
 
 /**
  * Returns 503 if the server is unhealthy, draining or in maintenance, and 200 otherwise. Never rejects.
- * For the built-in health check, the answer ignores draining and maintenance. That check gets 429 for a warning.
+ * The built-in health check is an exception: it gets 503 only if the server is unhealthy, and 429 for a warning.
  */
 export async function healthAnswer(question: HealthQuestion): Promise<HealthAnswer> {
   const { health, mode, isOwnCheck } = question;

@@ -111,7 +111,7 @@ export class Lifetime {
     await Promise.all(Array.from(this.#followers, (follower) => follower.stop()));
   }
 
-  /** Adds a server or a follower to `set`, and makes sure that the node stops it before leaving the cluster. */
+  /** Adds a server or a follower to `set`. The node will stop `item` before the node leaves the cluster. */
   #add<T>(set: Set<T>, item: T): () => void {
     const { node } = this.#parts;
     const beforeLeave = node === undefined ? undefined : internalsOf(node).beforeLeave;

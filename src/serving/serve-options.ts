@@ -20,7 +20,7 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
   readonly health?: HealthFunction;
   /** The options of the built-in health check, or `false` to turn it off. */
   readonly check?: CheckOptions | false;
-  /** The options of the built-in check of the event loop, or `false` to turn it off. */
+  /** The options of the built-in event loop check, or `false` to turn the check off. */
   readonly eventLoopCheck?: CheckOptions | false;
   /**
    * How long the server keeps accepting requests after announcing that it is draining, in milliseconds. By default,

@@ -73,7 +73,7 @@ export class ServedService implements Served, RunningServer {
       : 'ready';
   }
 
-  /** Registers the server. Call it once the server is listening. */
+  /** Registers the server. The server must already be listening. */
   register(): Promise<void> {
     if (this.#isDraining) return Promise.resolve();
     this.#registering ??= this.#register();

@@ -59,7 +59,7 @@ export function serviceOptionsOf(
  * @throws FolkmootError `ERR_OPTION` if the server does not listen on a port.
  */
 export function addressInfo(address: AddressInfo | string | null | undefined): AddressInfo {
-  // If the address is a string, the server listens on a Unix socket. Such a server cannot be registered.
+  // Only an IP address with a port can be registered. A string is the path of a Unix socket.
   if (typeof address === 'object' && address !== null) return address;
   const where = typeof address === 'string' ? `on an IP address but on ${address}` : 'anywhere';
   const message = `The server does not listen ${where}, so it cannot be registered. Listen on a port.`;

@@ -17,7 +17,7 @@ const lookEveryMs = 10;
 /** A hook that sees a server event before the server's listeners do. The hook calls `next` to pass the event on. */
 export type Interceptor = (event: string, args: readonly unknown[], next: () => boolean) => boolean;
 
-/** The events in which an HTTP/1 server emits a request and its response. */
+/** The names of the HTTP/1 server events whose arguments are a request and its response. */
 export const requestEvents: readonly string[] = ['request', 'checkContinue', 'checkExpectation'];
 
 /** The protocol of a server. An `HTTP/2` server may accept HTTP/1 as well. */

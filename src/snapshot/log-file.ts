@@ -112,7 +112,7 @@ export class LogFile {
       await quietly(this.#disk.remove(path));
       throw error;
     }
-    // Ignore errors, as some file systems cannot sync a folder. On those, a power failure may undo the rename.
+    // Ignore errors: some file systems cannot sync a folder. Without the sync, a power loss can undo the rename.
     await quietly(this.#disk.syncFolderOf(this.#path));
   }
 

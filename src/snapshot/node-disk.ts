@@ -45,7 +45,7 @@ export const nodeDisk: Disk = {
       throw error;
     }
   },
-  // Wrap `rename` in a function, so that the bundle does not load `node:fs/promises` until a snapshot is used.
+  // The bundle loads `node:fs/promises` on first use. Without this wrapper, reading `rename` would load it at start-up.
   rename: (from, to) => rename(from, to),
   remove: (path) => rm(path, { force: true }),
   async syncFolderOf(path) {

@@ -18,7 +18,7 @@ import { SnapshotReplay } from './snapshot-replay.ts';
 import type { SnapshotState } from './snapshot-replay.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
 
-/** Maximum time that a line is buffered before it is written. A killed process loses at most this much history. */
+/** Maximum time that a line is buffered before it is written. If the process is killed, buffered lines are lost. */
 export const flushIntervalMsDefault = 500;
 
 /** The size that a file must exceed before it is compacted. Serf uses the same value. */
@@ -28,8 +28,8 @@ export const compactBytesMinDefault = 128 * 1024;
 const bytesPerNode = 128;
 
 /**
- * The delay before a retry after a disk error, as in Serf. At the same interval, Folkmoot checks whether the file still
- * exists.
+ * The interval between retries after a disk error, as in Serf.
+ * Also the interval between checks that the file still exists.
  */
 export const recoveryIntervalMs = 30_000;
 
@@ -346,7 +346,7 @@ export class SnapshotFile {
   }
 }
 
-/** The number of bytes that are always read. After that, reading stops if the file is clearly not a snapshot. */
+/** The number of bytes to read before deciding that a file is not a snapshot. */
 const sniffedBytes = 1024 * 1024;
 
 /** Reads the file. If a read error occurs, the part that was already read is still used, as in Serf. */

@@ -5,7 +5,7 @@ import { portMax } from '../model/default-ports.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import type { SnapshotRecord } from './snapshot-line.ts';
 
-/** The latest Lamport times that this node has seen, initially 0. Each Lamport clock resumes at its time plus 1. */
+/** The latest Lamport times that this node has seen, initially 0. After a restart, each clock starts 1 higher. */
 export interface SnapshotClocks {
   readonly memberTime: LamportTime;
   readonly eventTime: LamportTime;

@@ -44,7 +44,7 @@ const failedPrefix = '# failed: ';
 /** Maximum length of a member name in the file, in UTF-16 units. Serf's own limit is 128 bytes. */
 export const nameUnitsMax = 4_096;
 
-/** Maximum size of a line that can be read, not counting the line break. Folkmoot writes only shorter lines. */
+/** Maximum size of a line that can be read, not counting the line break. Every line that Folkmoot writes is shorter. */
 export const lineBytesMax = 3 * nameUnitsMax + 128;
 
 /** Maximum Lamport time in a snapshot. It is below `Number.MAX_SAFE_INTEGER`, so that clocks can keep counting. */
@@ -75,7 +75,7 @@ export function formatLine(record: SnapshotRecord): string | undefined {
   }
 }
 
-/** Parses a line without its line break. Never throws. */
+/** Parses one line. The caller must remove the line break first. Never throws. */
 export function parseLine(line: string): ParsedLine {
   if (line === 'leave') return { kind: 'leave' };
   if (line.startsWith(failedPrefix)) {
@@ -119,7 +119,7 @@ export function isRecordable(name: string): boolean {
   );
 }
 
-/** Parses `NAME ADDRESS`. Splits at the last space, because only the name may contain spaces. */
+/** Parses `NAME ADDRESS`. Splits at the last space, because a name can contain spaces but an address cannot. */
 function parseAlive(value: string): ParsedLine {
   const blank = value.lastIndexOf(' ');
   const address = blank < 0 ? undefined : parseAddress(value.slice(blank + 1));

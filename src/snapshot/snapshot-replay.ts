@@ -147,7 +147,7 @@ export class SnapshotReplay {
    * Parses a line, and tolerates whitespace that text editors add, such as CR LF.
    *
    * A member name can end with a space, so this method normally trims only invalid lines. If trimming the end of a line
-   * makes the line valid, an editor must have changed the file. This method then trims all later lines.
+   * makes the line valid, an editor must have changed the file. From that line on, every line is trimmed.
    */
   #parse(line: string): ParsedLine {
     const exact = parseLine(line);
@@ -173,7 +173,7 @@ export class SnapshotReplay {
 /** Maximum number of invalid lines per valid line. A file that exceeds this ratio is not treated as a snapshot. */
 const faultsPerRecordMax = 100;
 
-/** Maximum size of a snapshot without any line break. A larger file without a line break is not a snapshot. */
+/** Maximum size of a file that has no line break. Above this size, such a file is not treated as a snapshot. */
 const tornFileBytesMax = 1024 * 1024;
 
 const headBytes = 256;

@@ -52,7 +52,7 @@ export interface MemberRefutedEvent extends EventAbout {
   readonly kind: 'member-refuted';
 }
 
-/** The events that `suspicion$` emits. Serf does not report them, because most suspicions are refuted. */
+/** The events that `suspicion$` emits. Most suspicions are refuted. Serf has no such events. */
 export type SuspicionEvent = MemberSuspectEvent | MemberRefutedEvent;
 
 /**

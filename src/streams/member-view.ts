@@ -74,8 +74,8 @@ export class MemberView {
   /**
    * Emits a frozen array of the members on subscription, and after each batch of changes.
    *
-   * Each emission copies the member list, so one emission per change would be too slow during a mass failure. The list
-   * is an array, which is far faster to copy than a map. The array is built only when someone reads it.
+   * Changes are batched because each emission copies the member list. One copy per change would be too slow during a
+   * mass failure. An array is far faster to copy than a map. The array is built only when someone reads it.
    */
   readonly members$: StateObservable<readonly Member[]> = stateObservable(
     () => (this.#snapshot ??= Object.freeze(Array.from(this.#listed.values()))),

@@ -9,7 +9,7 @@ import { Observable } from 'rxjs';
 export interface StateObservable<T> extends Observable<T> {
   /** Returns the current value. Repeated calls return the same object until the value changes. */
   readonly getSnapshot: () => T;
-  /** Calls `listener` after each change. Returns a function that unsubscribes it. */
+  /** Calls `listener` after each change. Returns a function that removes the listener. */
   readonly onChange: (listener: () => void) => () => void;
 }
 

@@ -15,7 +15,7 @@ const remedies: Readonly<Record<string, string>> = {
 };
 
 /**
- * Calls `start`, and resolves when the socket listens.
+ * Calls `start`, and waits until the socket is listening.
  *
  * @throws FolkmootError `ERR_BIND`, with a message that says what to change.
  */

@@ -21,7 +21,7 @@ export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
   }
 }
 
-/** Maximum length of a JSON text that may contain comments. In a longer text, comment removal needs too much memory. */
+/** Maximum length of a JSON text in which comments are allowed. Removing comments uses a lot of memory. */
 const lenientLengthMax = 4 * 1024 * 1024;
 
 /** Replaces comments, trailing commas and non-JSON whitespace with spaces. Error positions stay the same. */
@@ -50,7 +50,7 @@ function demandShallow(text: string): void {
   }
 }
 
-/** Matches a quoted string, which stays unchanged, or whitespace that JSON forbids, such as a no-break space. */
+/** Matches whitespace that JSON forbids, such as a no-break space. Also matches quoted strings, to skip over them. */
 const textOrBlank = /"[^"\\]*(?:\\.[^"\\]*)*"?|[^\S\t\n\r ]/gs;
 
 function blanked(found: string): string {

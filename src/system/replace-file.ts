@@ -37,7 +37,7 @@ export function replaceFile(path: string, content: string): void {
     rmSync(temporary, { force: true });
     throw error;
   }
-  // Ignore errors, as some file systems cannot sync a folder. On those, a power failure may undo the rename.
+  // Ignore errors, because some file systems cannot sync a folder. Without the sync, a power loss can undo the rename.
   quietly(() => syncFolder(dirname(target)));
 }
 

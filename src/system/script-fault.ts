@@ -1,4 +1,4 @@
-/** Explains a "not found" error for a script that exists. The cause is a missing interpreter in the `#!` line. */
+/** Explains a "not found" error for a script that exists: the `#!` line names an interpreter that does not exist. */
 
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 

@@ -1,7 +1,7 @@
 /**
  * Checks a node's catalogue (its copy of every member's services) after each engine step. The copy of a member's
- * services must match a version that the member really had. The copy must never go back to an older version. The
- * catalogue may hold only the services of known members.
+ * services must match a version that the member really had. The copy must never go back to an older version. Every
+ * service in the catalogue must belong to a known member.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -56,7 +56,7 @@ export class CatalogueChecker {
   #own: ReadonlyMap<string, Uint8Array>;
   #ownHead: OwnerHead | undefined;
   #puts: Put[] = [];
-  /** Maps each value of the registry tag `rg` to the epoch (run id) parsed from that value. */
+  /** A cache for `#epochOf`. It maps a value of the `rg` tag to the epoch (run id) in that value. */
   readonly #epochs = new Map<string, number>();
   #steps = 0;
   #problem: string | undefined;

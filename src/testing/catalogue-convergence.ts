@@ -78,7 +78,7 @@ function differenceOfStates(holder: Holder, owners: readonly Holder[]): string |
   return undefined;
 }
 
-/** Describes services that a node should have dropped, because their member is gone or has no registry. */
+/** Describes services that the node still holds, although their member is gone or has no registry. */
 function leftover(
   { node, catalogue }: Holder,
   there: { readonly holders: ReadonlyMap<string, Holder>; readonly paused: ReadonlySet<string> },

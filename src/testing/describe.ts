@@ -123,7 +123,7 @@ export function describeTags(tags: Tags): string {
   return tags.size === 0 ? 'none' : [...tags].map(([key, value]) => `${key}=${value}`).join(' ');
 }
 
-/** Describes an output that a node emits to the application, other than a member event. */
+/** Describes an output that a node emits to the application. Member events are not handled here. */
 export function describeUserOutput(output: UserOutput): string {
   switch (output.kind) {
     case 'user-event':

@@ -10,7 +10,7 @@ export const linkRulesMax = 256;
 
 /** The delay before a lost TCP segment is resent. The value is Linux's minimum. Each further loss doubles the delay. */
 const retransmissionTimeoutMs = 200;
-/** Maximum number of retransmissions of one TCP segment. A stream would time out before further retransmissions. */
+/** Maximum number of retransmissions of one TCP segment. More are not needed, because the stream times out first. */
 const retransmissionsMax = 8;
 
 /** A direction of traffic, given as the indexes of the sending and the receiving node. */

@@ -16,7 +16,7 @@ import { readStream } from './stream-bytes.ts';
 import type { World } from './world.ts';
 
 const plain: Security = { keyring: undefined, label: '' };
-/** With the option `checks: 'sampled'`, one node out of this many gets all invariant checks. */
+/** The sampling interval for the option `checks: 'sampled'`: every Nth node gets all invariant checks. */
 const sampleEvery = 32;
 
 export abstract class NetworkedNode extends ObservedNode {

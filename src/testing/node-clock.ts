@@ -32,7 +32,7 @@ export class NodeClock {
     return this.#latest;
   }
 
-  /** Resets {@link read} to the clock's raw time, which may be earlier. Called when a new process starts. */
+  /** Called when a new process starts. Lets {@link read} return a time that is earlier than its previous results. */
   forget(now: number): void {
     this.#latest = this.wall(now);
   }

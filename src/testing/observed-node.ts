@@ -1,4 +1,4 @@
-/** The part of a simulated node that can be read without affecting it. */
+/** The part of a simulated node that tests can read. Reading does not affect the node. */
 
 import type { CatalogueView } from '../catalogue/view.ts';
 import type { LocalState } from '../core/engine.ts';

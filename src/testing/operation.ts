@@ -19,7 +19,7 @@ export type Expectation =
     }
   /** This many members are alive. */
   | { readonly kind: 'alive'; readonly count: number; readonly at?: readonly string[] }
-  /** No event of this kind was emitted since the last `mark` operation, or since the start if there was none. */
+  /** No event of this kind was emitted since the last `mark` operation. Without a `mark`, the whole run is checked. */
   | {
       readonly kind: 'no-event';
       readonly event: SimulatedEventKind;
@@ -59,7 +59,7 @@ export type Operation =
       readonly clockOffsetMs?: number;
       readonly registry?: RegistryOption;
     }
-  /** Opens the registry of a node that was started without a registry. */
+  /** Opens a node's registry. Use this operation if the node did not open its registry at the start. */
   | { readonly kind: 'open-registry'; readonly node: string }
   /** Registers several services of a node at once. `services` maps each service id to its content. */
   | {

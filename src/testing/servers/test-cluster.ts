@@ -44,14 +44,14 @@ export interface TestClusterOptions {
 }
 
 export interface UntilOptions {
-  /** Virtual ms after which the wait fails. Default 60,000. */
+  /** Maximum time to wait, in virtual ms. After that time, the wait fails. Default 60,000. */
   readonly withinMs?: number;
   /** Describes the awaited condition in the error message. */
   readonly what?: string;
 }
 
 export interface SettleOptions {
-  /** Virtual ms after which the wait fails. Default 600,000. */
+  /** Maximum time to wait, in virtual ms. After that time, the wait fails. Default 600,000. */
   readonly withinMs?: number;
   /**
    * How long to keep running after the servers agree on the members, in virtual ms. This gives the servers' code time
