@@ -10,7 +10,7 @@ export interface FailureContext {
   readonly time: number;
   /** The last lines of the trace. */
   readonly trace: readonly string[];
-  /** The scenario as a script, if one was running. */
+  /** The script of the running scenario. Absent if no scenario was running. */
   readonly script?: string;
 }
 

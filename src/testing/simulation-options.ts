@@ -77,7 +77,7 @@ export interface StartOptions {
 export interface RestartOptions {
   /**
    * What the restarted node remembers. With `none` (default), the node starts with no state, like a new process. With
-   * `checkpoint`, the node keeps its state from before the stop. This simulates a restart of only the worker thread.
+   * `checkpoint`, the node keeps its state from before the stop, as if only the worker thread had restarted.
    */
   readonly memory?: 'checkpoint' | 'none';
   /** The ids of services that the user deregistered while the node was down. Used only with `memory: 'checkpoint'`. */

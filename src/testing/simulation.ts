@@ -63,7 +63,7 @@ export function createSimulation(options: SimulationOptions = {}): Simulation {
   return simulation;
 }
 
-/** A simulated cluster that runs only the protocol. Its API is synchronous. See {@link createSimulation}. */
+/** A simulated cluster of protocol engines, with a synchronous API. See {@link createSimulation}. */
 export class Simulation {
   readonly #options: SimulationOptions;
   readonly #cluster: Cluster;
@@ -218,7 +218,7 @@ export class Simulation {
     return this.#running(id).command({ kind: 'set-tags', tags: tagsOf(tags) });
   }
 
-  /** Opens the registry of a node. The node then exchanges services with other nodes. */
+  /** Opens the registry of a node. The node then exchanges service records with other nodes. */
   openRegistry(id: string, limits: Partial<CatalogueLimits> = {}): PendingCommand {
     const node = this.#running(id);
     const wallMs = node.clock.wall(this.now);
@@ -361,7 +361,7 @@ export class Simulation {
     this.#cluster.script = script;
   }
 
-  /** Adds a machine, and returns it with the options for its engine. */
+  /** Adds a node without starting it. Returns the node and the options for its engine. */
   #add(options: StartOptions): { node: SimulatedNode; engine: EngineOptions } {
     const count = this.#cluster.nodes.size;
     const id = options.id ?? options.name ?? `n${count + 1}`;
@@ -466,8 +466,8 @@ function stateError(id: string, text: string): FolkmootError {
 }
 
 /**
- * Whether every packet must be encoded to bytes. Returns `true` if all checks are on. Also returns `true` for a custom
- * engine, because such an engine may read the bytes.
+ * The default of the option `bytes`. The default is `true` if all checks are on. It is also `true` for a custom engine,
+ * because such an engine might read the encoded packets.
  */
 function isCheckedFully({ checks = 'all', createEngine }: SimulationOptions): boolean {
   return checks === 'all' || createEngine !== undefined;

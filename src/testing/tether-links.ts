@@ -25,7 +25,7 @@ export class TetherLinks {
     this.#network = network;
   }
 
-  /** Called when the listening node agrees to keep a stream open. `tether` is the stream id on the listening node. */
+  /** Called when the listening node agrees to keep a stream open. `tether` is that node's id for the connection. */
   add(
     { dialler, diallerEpoch, listener, tether: dialled }: SimulatedStream<SimulatedNode>,
     tether: number,

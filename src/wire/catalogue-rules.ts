@@ -20,7 +20,7 @@ export function isSoundDelta({ from, to, entries }: OwnerDelta): boolean {
   return before <= to && haveUniqueIds(entries);
 }
 
-/** Whether a number is a non-negative safe integer. Every epoch (run id), version and time must pass this check. */
+/** Whether a number is a non-negative safe integer. This rule applies to every epoch, version and time. */
 export function isCount(value: number): boolean {
   return Number.isSafeInteger(value) && value >= 0;
 }

@@ -22,7 +22,7 @@ const notice: CatalogueEntry = {
 /**
  * Splits a member's service changes into two lists: normal entries and "wide" entries. A wide entry is too large for
  * Folkmoot versions before 0.3.0.
- * Returns only one list if the member has never had a wide entry, or if `delta.isNarrowed` is set.
+ * The second list is omitted if the member has never had a wide entry, or if `delta.isNarrowed` is set.
  */
 export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry[])[] {
   const { from, to, entries, isNarrowed = false } = delta;

@@ -1,4 +1,4 @@
-/** Encodes the name and status of a health check. Service records and health check results both contain them. */
+/** Encodes the name and status of a health check. Both fields are used in service records and in check outputs. */
 
 import type { CheckStatus } from '../model/service.ts';
 import { limits } from './limits.ts';

@@ -18,13 +18,13 @@ export const envelopeBytes = headerBytes + tagBytes;
 
 export interface EnvelopeOptions {
   readonly version: EncryptionVersion;
-  /** The 12-byte nonce. It must never have been used with this key before. */
+  /** The 12-byte nonce. Never use the same nonce twice with one key. */
   readonly nonce: Uint8Array;
   /** Additional data that AES-GCM authenticates. It is not sent, because the receiver already knows it. */
   readonly associated: Uint8Array;
 }
 
-/** The size of a plaintext of `textBytes` bytes after encryption. */
+/** The size of the encrypted message for a plaintext of `textBytes` bytes. */
 export function sealedBytes(textBytes: number, version: EncryptionVersion): number {
   return envelopeBytes + textBytes + (version === 0 ? paddingBytes(textBytes) : 0);
 }

@@ -10,7 +10,7 @@ const quantified = /[*+?]/;
 
 /**
  * Estimates the number of instructions in a compiled regular expression, without running the compiler. RE2 expands
- * `a{1000}` to a thousand instructions, and might run all of them per input character. Nested repetitions multiply.
+ * `a{1000}` to a thousand instructions. In the worst case, RE2 runs every instruction for each input character.
  */
 export function expressionSize(expression: string): number {
   if (compilingSteps(expression) > compilingStepsMax) return Infinity;

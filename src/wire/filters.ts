@@ -1,6 +1,6 @@
 /**
- * Encodes, reads and matches query filters. The filters select the members that a query is for. Folkmoot runs their
- * regular expressions with RE2, which needs only linear time.
+ * Encodes, reads and matches query filters. A filter selects the members that should answer a query. Folkmoot runs a
+ * filter's regular expression with RE2, which needs only linear time.
  */
 
 import type { RE2JS } from 're2js';
@@ -135,7 +135,7 @@ export class FilterMatcher {
   }
 }
 
-/** Whether a query filter can use this regular expression. It must be valid RE2 and not too large. */
+/** Whether a query filter can use this regular expression. The expression must be valid RE2 and not too large. */
 export function isUsableExpression(expression: string): boolean {
   return expression.length <= limits.filterExpressionLengthMax && tryCompile(expression) !== null;
 }

@@ -5,8 +5,8 @@ import { lzw } from './lzw-codes.ts';
 /** Maximum number of hash table slots: twice the number of LZW codes. A half-empty table keeps lookups fast. */
 const slotsMax = 8192;
 /**
- * The hash table of known strings. A slot holds a 20-bit key (prefix code and next byte) and a 12-bit code, or 0 if it
- * is empty. All encoders share this table, because they never run concurrently.
+ * The hash table of known strings. A slot holds a 20-bit key (prefix code and next byte) and a 12-bit code. An empty
+ * slot holds 0. All encoders share this table, because they never run concurrently.
  */
 const slotsScratch = new Uint32Array(slotsMax);
 /** Maximum output of one encoding step, in bytes: a data code, a `clear` code, the `end` code and leftover bits. */

@@ -17,7 +17,7 @@ export class MsgpackScanner {
     this.#position = position;
   }
 
-  /** The index after the bytes scanned so far. The index can be beyond the input while a value is incomplete. */
+  /** The index of the next byte to scan. While a value is incomplete, the index can be beyond the input. */
   get position(): number {
     return this.#position;
   }

@@ -50,7 +50,7 @@ export class MsgpackWriter {
   }
 
   /**
-   * Like {@link finish}, but faster, because several messages can share one memory block. A single message keeps its
+   * Like {@link finish}, but faster, because several messages can share one memory block. Keeping one message keeps its
    * whole block in memory. So use this method only for messages that are sent soon or wait in a bounded queue.
    */
   finishMessage(): Bytes {

@@ -59,8 +59,8 @@ export function sealPacket(message: Uint8Array, options: SealPacketOptions): Uin
 }
 
 /**
- * Decodes a received packet. Never throws. An unreadable packet is dropped with a reason. In a compound message, only
- * the unreadable parts are dropped.
+ * Decodes a received packet. Never throws. An unreadable packet is dropped, and the result says why. In a compound
+ * message, only the unreadable parts are dropped.
  */
 export function openPacket(bytes: Uint8Array, security: Security): OpenedPacket {
   const unfolding = new Unfolding();

@@ -90,7 +90,7 @@ export function readQuery(reader: MsgpackReader): Query {
   for (let index = 0; index < fieldCount(shape); index += 1) {
     readQueryField(reader, shape, index, query);
   }
-  // Reject a query with an empty filter, and a keyring query without a payload, because both crash Serf agents.
+  // Two kinds of query crash Serf agents: a query with an empty filter, and a keyring query without a payload.
   if (query.filters?.some((filter) => filter.length === 0) === true) throw wireErrors.malformed;
   if (isKeyQuery(query.name) && (query.payload?.length ?? 0) === 0) throw wireErrors.malformed;
   return query;

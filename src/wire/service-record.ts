@@ -137,8 +137,8 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
 const writer = new MsgpackWriter();
 
 /**
- * Encodes a service record. Entering maintenance adds a reason text, which can make the record exceed `bytesMax`. In
- * that case the reasons are left out, so that the service can still enter maintenance.
+ * Encodes a service record. If the record would exceed `bytesMax`, the maintenance reasons are left out. So a long
+ * reason cannot stop a service from entering maintenance.
  *
  * Throws a `RangeError` for a record that no reader would accept.
  */
@@ -154,7 +154,7 @@ export function encodeServiceRecord(
   return bytes;
 }
 
-/** The encoded size of a service record. It can be computed even for a record that is too large to send. */
+/** The encoded size of a service record. This function also accepts a record that is too large to send. */
 export function serviceRecordBytes(service: ServiceRecord): number {
   return written(service).length;
 }

@@ -81,8 +81,8 @@ export class StreamBody {
   }
 
   /**
-   * Decodes the node entries of a push/pull message. A decoded entry can be a hundred times larger than its bytes. So
-   * the reader waits for all entries before it decodes any of them, and an unfinished stream uses little memory.
+   * Decodes the node entries of a push/pull message. Decoding can make an entry a hundred times larger. The reader
+   * therefore waits for all entries before decoding, so that an unfinished stream uses little memory.
    */
   #nodes(bytes: Uint8Array, count: number): NodeEntry[] {
     const nodes: NodeEntry[] = [];
@@ -115,8 +115,8 @@ export class StreamBody {
   }
 
   /**
-   * Returns the last `length` bytes of the message, or `undefined` if they have not all arrived. The result is a view
-   * and not a copy, because it may be many megabytes long. The caller uses it immediately.
+   * Returns the last `length` bytes of the message, or `undefined` if they have not all arrived. The result can be many
+   * megabytes long, so it is a view and not a copy. The caller must use the view immediately.
    */
   #rest(bytes: Uint8Array, end: number, length: number): Uint8Array | undefined {
     if (this.#at + length > end) return undefined;

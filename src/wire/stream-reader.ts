@@ -92,7 +92,7 @@ export class StreamReader {
       this.#append(chunk);
       const message = this.#read();
       if (message !== undefined) return { kind: 'message', message };
-      // The message is incomplete. Decrypted or decompressed data cannot grow, so waiting for more chunks is useless.
+      // The message is incomplete. If the data is already decrypted or decompressed, no more bytes can follow.
       if (this.#isWhole) throw wireErrors.truncated;
       return more;
     });
@@ -148,7 +148,7 @@ export class StreamReader {
     }
   }
 
-  /** Reads the current part of the message and moves to the next stage. Returns `false` if bytes are missing. */
+  /** Reads the current part of the message and moves to the next stage. Returns `false` if the part is incomplete. */
   #readStage(kind: Exclude<Stage['kind'], 'body'>): boolean {
     switch (kind) {
       case 'label':

@@ -117,7 +117,7 @@ export function uintUpTo(max: number): Shape<number> {
   };
 }
 
-/** Returns the result of `read`, or `undefined` if `read` throws a `WireError`. Rethrows any other error as a bug. */
+/** Returns the result of `read`, or `undefined` if `read` throws a `WireError`. Any other error is rethrown. */
 export function readOrNothing<T>(read: () => T): T | undefined {
   try {
     return read();

@@ -8,7 +8,7 @@ import { FolkmootError } from '../model/error.ts';
 export interface OpeningRuntime {
   /** Resolves as soon as an engine is running. Rejects if the runtime has closed or has stopped restarting engines. */
   running(): Promise<void>;
-  /** Opens the service catalogue in the running engine. Rejects with `ERR_WORKER` if that engine crashes first. */
+  /** Opens the service catalogue in the running engine. Rejects with `ERR_WORKER` if that engine crashes meanwhile. */
   open(start: CatalogueStart): Promise<CommandValue>;
 }
 
@@ -54,8 +54,8 @@ export class CatalogueOpening {
       if (this.#isGivenToInstance) return;
       try {
         const value = await this.#runtime.open(start);
-        // Store the epoch (the id of this run of the node) that the engine returns. It can differ from `start.epoch`,
-        // because another process that shares this node may have opened the catalogue first.
+        // Store the engine's epoch, which identifies this run of the node. The epoch can differ from `start.epoch` if
+        // another process shares this node and opened the catalogue first.
         if (value.kind === 'open-catalogue') this.#start = { ...start, epoch: value.epoch };
         return;
       } catch (error) {

@@ -31,8 +31,8 @@ export class CatalogueReplica {
 
   /**
    * Like {@link states}, but for a restarted engine. Also adds `resumeVersionSkip` to the catalogue version of the
-   * local node, `own`. Peers might have received a higher version from the crashed engine than the main thread did. The
-   * new engine must not use any version number a second time.
+   * local node, `own`, so that no version number is reused. The crashed engine might have sent a newer version to
+   * peers, but not to the main thread.
    */
   statesForNextInstance(own: Pick<OwnerDelta, 'owner' | 'epoch'>): readonly OwnerDelta[] {
     const known = this.#owners.get(own.owner);

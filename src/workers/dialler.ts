@@ -187,7 +187,7 @@ class Exchange {
   readonly startedAt: number;
   readonly reader: StreamReader;
   connection: Connection | undefined;
-  /** The listener for all socket events after the exchange, if the connection stays open as a tether. */
+  /** Receives the socket's events while the connection is a tether (an idle connection that is kept open). */
   heldBy: ConnectionListener | undefined;
   /** The number of bytes of the reply that have arrived so far. */
   bytes = 0;
@@ -217,7 +217,7 @@ const closedEarly: ExchangeFailure = {
   text: 'the peer closed the connection without an answer',
 };
 
-/** Maps a reply's `DropReason` to the failure reason for the engine. An unlisted `DropReason` gives `unreadable`. */
+/** The failure to report for a dropped reply, by `DropReason`. The default is `unreadable`. */
 const failureReasons: ReadonlyMap<DropReason, ExchangeFailure['reason']> = new Map([
   ['undecryptable', 'undecryptable'],
   ['not-encrypted', 'undecryptable'],

@@ -1,6 +1,6 @@
 /**
  * Represents one main thread inside the engine's thread. An `EngineClient` handles that main thread's requests, and
- * queues the engine's outputs for delivery. It also runs the health checks of the services that the thread registered.
+ * queues the engine's outputs for delivery. It also runs the health checks of that main thread's services.
  */
 
 import type { Command } from '../core/input.ts';

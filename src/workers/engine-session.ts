@@ -131,8 +131,8 @@ export class EngineSession {
     // When processes share a node, only the process that has bound the port may open the snapshot file.
     const bound = await this.#driver.open(this.#isShared ? openSnapshot : undefined);
     if (this.#hasResumed) {
-      // Start the engine before sending the full state. `start` restores members, but does not report them as member
-      // changes. So the main thread learns of these members only from the full state.
+      // Start the engine before sending the full state, so that the state includes the members that `start` restores.
+      // The main thread gets no other report of these members.
       this.#driver.start();
       outbox.sendCheckpoint();
     } else {
@@ -153,7 +153,7 @@ export class EngineSession {
   receive(message: ToEngine): void {
     if (this.#isClosing) return;
     if (message.kind === 'port-free') this.#goOn?.();
-    // This promise never rejects, because closing sockets cannot fail.
+    // `#closeForOther` never rejects, because the sockets always close without an error.
     else if (message.kind === 'close') void this.#closeForOther();
     else this.#audience.receive(message);
   }
@@ -239,7 +239,7 @@ function securityOf(options: RuntimeOptions): Security {
   return { keyring, label, keyStage, labelStage };
 }
 
-/** Returns the operations for Serf's keyring queries. Operations that change keys call `changed` before returning. */
+/** Returns the operations for Serf's keyring queries. `changed` is called after each attempt to change the keys. */
 function accessTo(
   { keyring, keyStage }: Security,
   file: string | undefined,

@@ -1,7 +1,7 @@
 /**
- * Runs an engine in the caller's thread, so blocking that thread also blocks the node. Output batches, replies and
- * restarts work as with a worker thread. Use this mode for tests, for many nodes in one process, and where worker
- * threads are not available.
+ * Runs an engine in the caller's thread, so blocking that thread also blocks the node. Message delivery and crash
+ * recovery are the same as with a worker thread. Use this mode for tests, for many nodes in one process, and where
+ * worker threads are not available.
  */
 
 import type { SupervisionOptions } from '../machines/supervision-machine.ts';
@@ -28,8 +28,8 @@ export interface InlineOptions extends Pick<
 }
 
 /**
- * Starts an engine in this thread, and resolves once the engine listens. By then, `listener` has received the initial
- * state (a checkpoint) and the changes made at startup.
+ * Starts an engine in this thread, and resolves once the engine's sockets are open. By then, `listener` has received
+ * the initial state (a checkpoint) and the changes made at startup.
  *
  * @throws FolkmootError if the start fails. The code is `ERR_BIND`, `ERR_OPTION` or `ERR_WORKER`.
  */

@@ -13,9 +13,9 @@ const reasons = {
 } as const;
 
 /**
- * Returns the operations that read and change a keyring. Each change is also saved to the file at `path`, if given.
+ * Returns the operations that read and change a keyring. If `path` is given, each change is saved to that file.
  *
- * If saving fails, the error is reported. As in Serf, the change is not undone: other members might be using the key.
+ * If saving fails, the operation returns the error. As in Serf, the change stays: other members might be using the key.
  */
 export function keyringAccess(keyring: Keyring, path?: string): KeyringAccess {
   const changed = (change: KeyringChange): string | undefined => {

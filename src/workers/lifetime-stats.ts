@@ -41,7 +41,7 @@ export class LifetimeStats {
   /** The engine instance that `#latest` came from. */
   #instance: object | undefined;
   #latest: DriverStats | undefined;
-  /** The summed counters of earlier engines. Anything an engine counted after its last `stats` reply is missing. */
+  /** The summed counters of earlier engines. The values come from each engine's last `stats` reply. */
   #earlier: DriverStats | undefined;
 
   /** Adds the totals of earlier engines to the statistics of the engine `instance`. */

@@ -24,8 +24,8 @@ import { RegistryOutbox } from './registry-outbox.ts';
 export const notesPerBatchMax = 64;
 
 /**
- * A threshold for unacknowledged batches. Once this many batches are unacknowledged, the outbox sends only full
- * batches. Otherwise nearly empty batches would quickly use up the limit `batchesUntakenMax`.
+ * The number of unacknowledged batches at which the outbox starts to send only full batches. Without this rule, nearly
+ * empty batches would quickly use up the limit `batchesUntakenMax`.
  */
 const batchesUntakenEager = 2;
 

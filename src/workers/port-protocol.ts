@@ -23,19 +23,19 @@ import type { ErrorRecord } from '../model/error.ts';
 import type { Fact } from '../model/fact.ts';
 import type { DriverStats } from './runtime.ts';
 
-/** Maximum number of facts (recorded changes of members) in one batch. */
+/** Maximum number of member changes (facts) in one batch. */
 export const factsPerBatchMax = 256;
 
-/** Maximum number of messages in one batch: user events, queries, query responses, delegate calls and pauses. */
+/** Maximum number of messages in one batch. {@link EngineMessage} lists the kinds of message. */
 export const messagesPerBatchMax = 256;
 
 /** Maximum number of unacknowledged batches, whether in transit or waiting for a blocked main thread. */
 export const batchesUntakenMax = 16;
 
 /**
- * The number of unacknowledged member changes that are allowed per cluster member. In a large cluster, these changes
- * need more than `batchesUntakenMax` batches, and the engine may send the extra batches. Without the extra batches, the
- * engine would often have to drop a burst of changes and send the full state.
+ * The number of unacknowledged member changes that are allowed per cluster member. In a large cluster, this allowance
+ * lets the engine exceed `batchesUntakenMax`. With only that fixed limit, the engine would often have to drop a burst
+ * of changes and send the full state.
  */
 export const factsUntakenPerMember = 4;
 
@@ -50,7 +50,7 @@ export type EngineMessage = Extract<
   }
 >;
 
-/** A message in a batch. `facts` says how many member changes of the batch are delivered before the message. */
+/** A message in a batch. `facts` is the number of the batch's member changes that come before the message. */
 export interface PositionedMessage {
   readonly facts: number;
   readonly message: EngineMessage;
@@ -68,10 +68,10 @@ export interface RegistrarAnswer {
 
 /** The service updates in a batch. The fields are delivered in the order in which they are declared here. */
 export interface RegistryUpdates {
-  /** The service changes: at most one delta (list of changes) per member, relative to the previous batches. */
+  /** The service changes since the previous batch. There is at most one list of changes per member. */
   readonly catalogue: readonly OwnerDelta[];
   readonly expiries: readonly Expiry[];
-  /** Health checks that are due and must run on the main thread, because they are functions. */
+  /** The health checks that are due. Each check is a user's function, which only the main thread can call. */
   readonly runs: readonly CheckRun[];
   readonly replies: readonly RegistrarAnswer[];
 }
@@ -103,7 +103,7 @@ export type ToHost =
       readonly kind: 'started';
       readonly bound: Address;
       readonly advertised: Address;
-      /** The members in the snapshot file, if there is one. */
+      /** The members in the snapshot file. Absent if the node has no snapshot file. */
       readonly remembered?: readonly JoinTarget[];
     }
   /** A restarted engine asks the main thread to release the gossip port. The main thread answers `port-free`. */
@@ -141,7 +141,7 @@ export type ToEngine =
       readonly names: readonly string[] | undefined;
     }
   | { readonly kind: 'recording'; readonly id: number }
-  /** A request to the registrar, which manages local services. Any service changes are sent before the reply. */
+  /** A request to the registrar, which manages local services. The resulting changes are sent before the reply. */
   | { readonly kind: 'registrar'; readonly id: number; readonly request: RegistrarRequest }
   /** The result of a health check function that ran on the main thread. */
   | { readonly kind: 'check-ran'; readonly result: CheckRunResult }

@@ -132,8 +132,8 @@ export class RegistrarHost {
     const id = this.#lastPut;
     return new Promise((resolve) => {
       this.#puts.set(id, resolve);
-      // Pass the command to the engine outside this promise. If the engine throws, the error must crash the thread.
-      // Without `setImmediate`, the error would only reject the promise.
+      // Use `setImmediate`, so that an error from the engine crashes the thread. In a direct call, the error would only
+      // reject this promise.
       setImmediate(() => {
         if (this.#puts.has(id)) {
           this.#options.command(id, { kind: 'put-services', services, awaitSpread });

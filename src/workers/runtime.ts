@@ -94,7 +94,7 @@ export interface RuntimeStats extends EngineStats {
   readonly wireDrops: Readonly<Partial<Record<DropReason, number>>>;
 }
 
-/** The statistics of a single engine. `restarts` is omitted, because each restart creates a new engine. */
+/** The statistics of a single engine. `restarts` is omitted, because the runtime counts the restarts. */
 export type DriverStats = Omit<RuntimeStats, 'restarts'>;
 
 /**

@@ -22,7 +22,7 @@ export interface SnapshotSettings {
   readonly path: string;
   /** Whether to rejoin even if the file says that this node left gracefully. */
   readonly rejoinAfterLeave: boolean;
-  /** Maximum time that a line is buffered before it is written. */
+  /** Maximum time that a change is buffered before it is written to the file. */
   readonly flushIntervalMs: number;
 }
 
@@ -69,7 +69,7 @@ export class SnapshotKeeper {
     else await within(snapshotPatienceMs, this.#openAtLeisure());
     if (this.#file === undefined) return undefined;
     const { memberTime, eventTime, queryTime } = this.#file.state;
-    // For each Lamport clock, the file holds the last time that the node saw. The clock starts at that time plus 1.
+    // For each Lamport clock, the file holds the highest value seen. The clock starts at that value plus 1.
     return {
       memberTime: memberTime + 1,
       eventTime: eventTime + 1,

@@ -78,10 +78,10 @@ export class StreamServer {
   }
 
   /**
-   * Sends the engine's reply (if `message` is not null), and closes the stream.
+   * Sends the engine's reply, unless `message` is null. Without `tether`, the stream is then closed. With `tether`, the
+   * stream stays open to detect the peer's death.
    *
-   * If `tether` is given, the stream stays open as a tether, which detects the peer's death. If the stream has already
-   * closed, nothing is sent, and the engine is told that the tether is lost.
+   * If the stream has already closed, nothing is sent. In that case, a requested tether is reported as lost.
    */
   reply({ stream: id, message, tether }: Omit<ReplyOutput, 'kind'>): void {
     const stream = this.#streams.get(id);
@@ -115,7 +115,7 @@ export class StreamServer {
     stream.heldBy = this.#options.tethers.hold(tether, stream.connection);
   }
 
-  /** Closes the streams whose timeout has passed. Typical causes are a slow peer or a half-open connection. */
+  /** Closes the streams that have timed out, typically because the peer is slow or the connection is half-open. */
   expire(now: number): void {
     for (const stream of this.#streams.values()) {
       if (stream.deadline > now) return;
@@ -142,7 +142,7 @@ export class StreamServer {
     if (stream.isReading) this.#read(stream, () => stream.reader.end());
   }
 
-  /** Removes a closed stream. The removal is queued, so that the stream's waiting chunks are read first. */
+  /** Removes a closed stream. The removal is queued, so that the chunks already in the queue are read first. */
   #closed(stream: Stream): void {
     if (!this.#budget.run(() => this.#forget(stream))) this.#forget(stream);
   }
@@ -212,7 +212,7 @@ class Stream {
   /** The number of bytes of the request that have arrived so far. */
   bytes = 0;
   isReading = true;
-  /** The listener for all socket events after the reply, if the connection stays open as a tether. */
+  /** Receives the socket's events while the connection is a tether (an idle connection that is kept open). */
   heldBy: ConnectionListener | undefined;
 
   constructor(id: number, connection: Connection, deadline: number, security: Security) {

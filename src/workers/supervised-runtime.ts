@@ -37,7 +37,7 @@ import type { SlicedJob } from '../system/sliced-queue.ts';
 
 type Started = Extract<ToHost, { readonly kind: 'started' }>;
 
-/** The default limits and delays for restarting a lost engine. */
+/** The default limits and delays for restarting an engine after a crash. */
 export const supervisionDefaults: SupervisionOptions = {
   restartsMax: 5,
   windowMs: 60_000,
@@ -91,7 +91,7 @@ export class SupervisedRuntime implements Runtime {
   #loss: Loss | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isReferenced = true;
-  /** The first engine's `started` message, which holds the node's addresses. */
+  /** The node's addresses, as reported in the first engine's `started` message. */
   #addresses: Started | undefined;
   #closed: Promise<void> | undefined;
 
@@ -323,7 +323,7 @@ export class SupervisedRuntime implements Runtime {
       // Acknowledge the batch even if a listener throws, because the engine would otherwise wait forever.
       instance.taken(batch.number);
     }
-    // `close` never rejects. It is not awaited, because callers that need to wait call `close` themselves.
+    // `close` never rejects. To wait for the shutdown, the user can call `close` again.
     if (batch.nameLost !== undefined) void this.close();
   }
 

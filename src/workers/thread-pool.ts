@@ -18,8 +18,8 @@ import type { ThreadCode } from './thread-code.ts';
 export const workerHeapMbMax = 512;
 
 /**
- * Default limit of the heap's young generation, in MiB. Without a limit, V8 lets that generation grow up to 48 MiB,
- * mostly with garbage. In a cluster of a thousand members, the limit saves about 6 MB.
+ * Default limit of the heap's young generation, in MiB. Without a limit, V8 lets that generation grow to 48 MiB, and
+ * most of that memory is garbage. In a cluster of a thousand members, the limit saves about 6 MB.
  */
 export const workerYoungMbMax = 3;
 
@@ -38,8 +38,8 @@ export function createPool(code: ThreadCode, limits?: ResourceLimits): ThreadPoo
 }
 
 function filePool(file: URL, how: TextPoolOptions): ThreadPool {
-  // Piscina starts threads from a file in Piscina's own folder, so it does not work inside a bundle. Load Piscina with
-  // `createRequire`, so that bundlers do not include it.
+  // Load Piscina with `createRequire`, so that bundlers leave it out. Piscina cannot work inside a bundle, because it
+  // needs a file from its own package folder.
   const { Piscina } = createRequire(import.meta.url)('piscina') as typeof PiscinaPackage;
   return new Piscina<StartTask, StartResult>({
     ...how,
@@ -47,8 +47,8 @@ function filePool(file: URL, how: TextPoolOptions): ThreadPool {
     minThreads: 1,
     maxThreads: 1,
     idleTimeout: Infinity,
-    // By default, Piscina blocks the thread on `Atomics.wait` after the start task returns. The engine's timers and
-    // sockets would then stop working.
+    // By default, Piscina blocks an idle thread with `Atomics.wait`. The thread counts as idle as soon as the engine
+    // has started, so the engine's timers and sockets would stop working.
     atomics: 'disabled',
     recordTiming: false,
   });

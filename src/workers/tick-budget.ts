@@ -17,8 +17,7 @@ export class TickBudget {
   }
 
   /**
-   * Runs `work` now, or in a later tick if this tick's time budget is used up. Work items run in the order of the
-   * calls.
+   * Runs `work` now, or in a later tick if this tick's time budget is used up. The order of the calls is preserved.
    * @returns `false` if the work was rejected because too many items are waiting
    */
   run(work: () => void): boolean {

@@ -28,7 +28,7 @@ export interface Connection {
   write(bytes: Uint8Array): void;
   /** Ends this side of the connection, once the bytes written so far have been sent. */
   end(): void;
-  /** Enables TCP keep-alive, so that a peer that silently disappeared is detected. */
+  /** Enables TCP keep-alive, which detects that the peer has disappeared without closing the connection. */
   keepAlive(): void;
   /** Aborts the connection. `closed` is still reported. Idempotent. */
   destroy(): void;

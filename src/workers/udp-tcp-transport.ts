@@ -250,6 +250,6 @@ function growReceiveBuffer(udp: UdpSocket, wantedBytes: number): number {
     }
   }
   const reported = udp.getRecvBufferSize();
-  // Linux reports twice the requested size: half of it is for the kernel's bookkeeping.
+  // Linux reports twice the usable size, because the kernel keeps one half for its own bookkeeping.
   return process.platform === 'linux' ? Math.floor(reported / 2) : reported;
 }

@@ -6,7 +6,7 @@ import { LogThrottle } from '../core/log-throttle.ts';
 import { formatAddress } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
 
-/** The warning for each drop reason that suggests a wrong key, a missing key, or a sender from another cluster. */
+/** The warnings to log, by drop reason. These reasons suggest a wrong key, a missing key, or another cluster. */
 const foreign: Partial<Record<DropReason, string>> = {
   undecryptable:
     'dropped a message that no key of this node decrypts: do all members have the same keys?',

@@ -31,7 +31,7 @@ const placeholderBufferBytes = 64 * 1024;
 
 /** Options of the thread; all of them have defaults. */
 export interface WorkerOptions {
-  /** Heap limits of the thread. A thread that exceeds them ends and is restarted. */
+  /** Heap limits of the thread. If the thread exceeds a limit, it is terminated and restarted. */
   readonly resourceLimits?: ResourceLimits;
   readonly supervision?: Partial<SupervisionOptions>;
   /** The module to run in the thread. The default is Folkmoot's own `folkmoot-thread`. */
@@ -41,8 +41,8 @@ export interface WorkerOptions {
 }
 
 /**
- * Starts an engine in a worker thread, and resolves once the engine listens. By then, `listener` has received the
- * initial state (a checkpoint) and the changes made at startup.
+ * Starts an engine in a worker thread, and resolves once the engine's sockets are open. By then, `listener` has
+ * received the initial state (a checkpoint) and the changes made at startup.
  *
  * @throws FolkmootError if the start fails. The code is `ERR_BIND`, `ERR_OPTION` or `ERR_WORKER`.
  */
@@ -65,13 +65,13 @@ export async function startWorker(
   });
 }
 
-/** Loads the transport lazily, because the main thread needs sockets only after the worker thread has crashed. */
+/** Loads the transport lazily. The main thread needs sockets only to keep the port open after a worker crash. */
 async function placeholderTransport(): Promise<Transport> {
   const { UdpTcpTransport } = await import('./udp-tcp-transport.ts');
   return new UdpTcpTransport({ receiveBufferBytes: placeholderBufferBytes });
 }
 
-/** A Piscina pool with one thread. If the thread ends, Piscina replaces it. */
+/** A Piscina pool with one thread. If the thread ends, Piscina starts a new thread. */
 export class Thread {
   readonly #pool: ThreadPool;
   #lastError: unknown;
@@ -185,7 +185,7 @@ class ThreadInstance implements EngineInstance {
 
   ref(): void {
     this.#port.ref();
-    // Call `ref` on the worker too. Otherwise the process could exit between the thread's end and its restart.
+    // Call `ref` on the worker too. Otherwise the process could exit before a crashed thread is restarted.
     this.#worker?.ref();
   }
 
@@ -205,7 +205,7 @@ class ThreadInstance implements EngineInstance {
   async #close(): Promise<void> {
     this.#isOver = true;
     this.post({ kind: 'close' });
-    // Wait until the thread closes the message port. The thread closes its sockets before it closes the port.
+    // Wait until the thread closes the message port. By then, the thread has closed its sockets.
     const timeout = new AbortController();
     const timer = setTimeout(() => timeout.abort(), closeTimeoutMs);
     try {

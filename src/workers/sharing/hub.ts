@@ -73,7 +73,7 @@ export class Hub implements EngineAudience {
   #expectedTimer: NodeJS.Timeout | undefined;
   #started: Started | undefined;
   #limits: CatalogueLimits | undefined;
-  /** The primary's own `leave` command. It waits until the other processes have reconnected or timed out. */
+  /** The primary's own `leave` command. The hub delays it until the other processes have reconnected or timed out. */
   #waitingLeave: Leave | undefined;
   #isEnding = false;
 
@@ -274,9 +274,9 @@ export class Hub implements EngineAudience {
     if (command.kind === 'open-catalogue') this.#openCatalogue(sharer, id, command.start);
     else if (command.kind !== 'leave') this.#routes.send(command, { client: sharer.client, id });
     else if (sharer === this.#primary) this.#leaveAsPrimary({ id, command });
-    // Ignore a secondary's leave command while the primary is ending. If the command succeeded here, all processes
-    // could end without announcing the node's leave to the cluster. The secondary repeats the command after the engine
-    // has moved to another process.
+    // While the primary is ending, ignore a secondary's leave command. Otherwise all processes could end, and no
+    // process would tell the cluster that the node has left. The secondary repeats the command after the engine has
+    // moved to another process.
     else if (!this.#isEnding) {
       this.#remove(sharer);
       sharer.client.answered(id, hasLeft);

@@ -59,6 +59,6 @@ export function restoreFolderOf(path: string): void {
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   } catch {
-    // Ignore the error, because the following `listen` also fails and reports the cause.
+    // Ignore the error. The next `listen` call will also fail, and will report the cause.
   }
 }

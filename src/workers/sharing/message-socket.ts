@@ -40,8 +40,8 @@ export class MessageSocket<In, Out> {
     try {
       for (let next = this.#read(); next !== undefined; next = this.#read()) receive(next);
     } catch (error) {
-      // `receive` threw, but the program may survive the error. Schedule another read, because the `readable` event
-      // does not fire again for messages that are already buffered.
+      // `receive` threw, but the program might keep running. Schedule another read, because the `readable` event does
+      // not fire again for messages that are already buffered.
       setImmediate(() => this.#drain(receive));
       throw error;
     }

@@ -2,8 +2,8 @@
  * Lets other processes see that this process is alive. A new process must not start a shared node's engine while an
  * older process is alive, because only the older process knows the members and the current keys.
  *
- * Each process listens on its own Unix socket, in the folder of the shared socket. The kernel accepts connections to
- * this socket even while the process is blocked, and refuses them once the process has died.
+ * Each process listens on its own Unix socket, in the folder of the shared socket. The kernel accepts connections to a
+ * blocked process, but refuses connections to a dead process.
  */
 
 import { once } from 'node:events';

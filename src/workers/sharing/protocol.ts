@@ -1,6 +1,6 @@
 /**
  * The messages between processes that share one node. One process, the _primary_, runs the engine. The other processes,
- * the _secondaries_, reach the engine over a Unix socket. They use the same messages as a main thread and its worker.
+ * the _secondaries_, reach the engine over a Unix socket. Most messages are defined in `port-protocol.ts`.
  */
 
 import type { CatalogueStart } from '../../catalogue/settings.ts';
@@ -28,8 +28,8 @@ export interface Hello {
   readonly process: string;
   readonly identity: NodeIdentity;
   /**
-   * The sender's current time. The clocks of two processes can differ, because a process does not follow changes of the
-   * system time. Each process reads the system time once, at its start, and then adds the elapsed time.
+   * The sender's current time. The clocks of two processes can differ if the system time was changed. Each process
+   * reads the system time only once, at its start, and then adds the elapsed time.
    */
   readonly now: number;
   /** The sender's `tags` option. `undefined` if the sender is reconnecting because the previous engine has ended. */
@@ -67,7 +67,7 @@ export function identityOf({ engine, bind, label, keys }: RuntimeOptions): NodeI
   };
 }
 
-/** The suffix that a process adds to its service ids. It keeps the ids unique when several copies of a program run. */
+/** The suffix that a process adds to its service ids, so that the ids differ from those of other processes. */
 export function idSuffix(process: string): string {
   return `@${process}`;
 }

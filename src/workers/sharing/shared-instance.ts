@@ -182,11 +182,11 @@ function predecessorsOf({ process, successors }: Sharing): number {
 }
 
 /**
- * Raises the version of the node's services before a takeover, so that no version number is reused. This process might
- * have missed earlier takeovers by up to `predecessors` other processes.
+ * Raises the version of the node's services before a takeover, so that no version number is reused. Up to
+ * `predecessors` other processes might already have taken over the engine, unnoticed by this process.
  *
- * Each missed takeover counts as 3 × `resumeVersionSkip`. The main thread and the engine each add one such skip during
- * a takeover. The third skip is a margin for ordinary service changes.
+ * A takeover adds `resumeVersionSkip` twice: once in the main thread and once in the engine. The factor 3 leaves a
+ * margin for ordinary service changes.
  */
 function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
   const { catalogue, name } = runtime.engine;

@@ -1,5 +1,5 @@
 /**
- * Tracks the latest `setTags` call on a node that several processes share. A blocked process may not learn of another
+ * Tracks the latest `setTags` call on a node that several processes share. A blocked process might miss another
  * process's call. If the blocked process later takes over the engine, its tags are outdated. The other processes then
  * send the latest tags when they reconnect.
  */
