@@ -129,8 +129,8 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Close all streams to the previous server. The client sends no more requests to that server.
-    // Without requests, the client cannot notice if the server hangs.
+    // Close all streams to the previous server. Only a request can reveal that a server hangs, and the previous server
+    // gets no more requests.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 

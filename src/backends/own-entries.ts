@@ -273,8 +273,8 @@ export class OwnEntries {
   }
 
   /**
-   * Deletes the entries of earlier processes, filtered by `isLeft`. A failed deletion is only logged, because the entry
-   * will expire with its lease anyway.
+   * Deletes each entry that matches `isLeft` and comes from an earlier process. A failed deletion is only logged,
+   * because the entry will expire with its lease anyway.
    */
   async #removeLeft(isLeft: (entry: Entry) => boolean, signal: AbortSignal): Promise<void> {
     const { backend, view, log } = this.#options;

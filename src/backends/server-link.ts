@@ -1,7 +1,7 @@
 /**
- * Keeps a registry connected to its server. A session lasts until the first failure. Each session reads all entries and
- * follows their changes. The session also renews this registry's own entries, and verifies that the server has them.
- * The next session starts after an exponential back-off with jitter.
+ * Keeps a registry connected to its server. A session begins with connecting, and ends at the first failure.
+ * Each session reads all entries and follows their changes. It also renews this registry's own entries, and verifies
+ * that the server has them. The next session starts after an exponential back-off with jitter.
  */
 
 import { setMaxListeners } from 'node:events';
@@ -145,8 +145,8 @@ export class ServerLink {
   }
 
   /**
-   * The interval between lease renewals. A late reply to a renewal shows that the server is paused. The interval is a
-   * fraction of the shortest TTL, so that this registry notices a pause before any entry expires.
+   * The interval between lease renewals. A late reply to a renewal shows that the server is paused. This registry must
+   * notice a pause before any entry expires, so a short TTL shortens the interval.
    */
   get #paceMs(): number {
     const { backend, view } = this.#options;

@@ -41,8 +41,8 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly #changed = new Subject<ServiceChanges>();
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
   /**
-   * Whether the entries are stale after a lost connection. This field changes before `#freeze` emits the same value, so
-   * that subscribers see up-to-date `isStale` flags on the instances.
+   * The current freeze state. A freeze means that the entries are stale after a lost connection. The `isStale`
+   * flags come from this separate field, so that they can be updated before `#freeze` notifies its subscribers.
    */
   #state: Freeze = steady;
   #freezes = 0;

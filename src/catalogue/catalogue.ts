@@ -13,8 +13,8 @@ import type { CatalogueLimits, CatalogueStart, NarrowLimits } from './settings.t
 const refusedRetryMs = 60_000;
 
 /**
- * Maximum amount (100 years) by which an epoch from a peer may exceed the epoch that the member itself announced. An
- * epoch is the start time of a process. Without this limit, one hostile packet could raise an epoch to `epochMax`.
+ * Maximum jump (100 years) in a member's epoch, measured from the epoch that the member announced. An epoch is the
+ * start time of a process. Without this limit, one hostile packet could raise an epoch to `epochMax`.
  */
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
@@ -96,8 +96,8 @@ export class Catalogue {
   }
 
   /**
-   * Like {@link since}, but returns `undefined` if the result would lack services that this node did not store. Use
-   * this method when sending to peers, because a peer cannot tell that services are missing.
+   * Like {@link since}, but returns `undefined` instead of an incomplete result. Use this method when sending to peers,
+   * because a peer cannot tell that services are missing.
    */
   sendableSince(owner: string, known: CatalogueVersion | undefined): OwnerDelta | undefined {
     if (this.#logs.get(owner)?.lacksSince(known) === true) return undefined;
@@ -165,8 +165,9 @@ export class Catalogue {
   }
 
   /**
-   * Returns the version that a member had when it left the cluster, if that version is later than the given version.
-   * Such a member has rejoined with an outdated version. Its services are ignored until it raises its epoch (run id).
+   * Detects a member that has rejoined with an outdated version. Returns the version that the member had before it
+   * left, or `undefined` if the member is not outdated. An outdated member's services are ignored until the member
+   * raises its epoch (run id).
    */
   laterThan({ owner, epoch, version }: OwnerHead): OwnerHead | undefined {
     const gone = this.#gone.get(owner);
@@ -261,7 +262,7 @@ export class Catalogue {
       .map(({ head }) => head);
   }
 
-  /** Adds `versions` to this node's version. A crashed gossip thread might have used the skipped numbers. */
+  /** Skips the next `versions` version numbers of this node. A crashed gossip thread might have used them. */
   skip(versions: number): void {
     this.#edit(this.own, () => this.own.skipTo(this.own.head.version + versions));
   }

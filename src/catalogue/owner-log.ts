@@ -56,7 +56,7 @@ export class OwnerLog {
   /** The epoch (run id) that the member itself last announced in its tags. */
   announced: number;
   #head: OwnerHead;
-  /** Deletions at or before this version might be missing. A peer with a lower version gets the complete state. */
+  /** The version up to which deletions might be unknown. A peer with a lower version gets the complete state. */
   #floor = 0;
   /** The entries, sorted by version. A changed entry moves to the end. */
   #entries = noEntries;
@@ -65,7 +65,7 @@ export class OwnerLog {
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
-  /** The log might lack services that changed at or before this version. Nonzero only after a gossip thread crash. */
+  /** The version up to which services might be missing. It is 0 unless the gossip thread has crashed. */
   #incompleteUpTo = 0;
 
   constructor(owner: string, epoch: number) {
@@ -161,7 +161,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** The number of services that were skipped because of a limit. Services with a change in the delta do not count. */
+  /** Counts the services that were skipped because of a limit. Excludes the services that the delta changes. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -229,8 +229,8 @@ export class OwnerLog {
   }
 
   /**
-   * Starts a new epoch (run id) with the current services. Afterwards, peers get the complete state. The version keeps
-   * growing, so that it exceeds the low versions that an earlier process might have used in the same epoch.
+   * Starts a new epoch (run id) with the current services. Afterwards, peers get the complete state. The version is not
+   * reset, because an earlier process might already have used the new epoch number with low versions.
    */
   renew(epoch: number, now: number): void {
     const kept = [...this.#entries.values()].filter(({ body }) => body !== null);
@@ -276,8 +276,8 @@ export class OwnerLog {
   }
 
   /**
-   * Recomputes which services are _narrow_ and which are _wide_. Releases before 0.3.0 receive only the narrow services
-   * and one dummy entry (see `catalogue-wide.ts`). Together, those entries must fit `limits`.
+   * Decides again which services are sent to releases before 0.3.0. Those services are called _narrow_, and the others
+   * _wide_. The narrow services and one dummy entry (see `catalogue-wide.ts`) must together fit `limits`.
    */
   #rebalance(limits: NarrowLimits): void {
     const fits = (bytes?: number): boolean => this.#narrow.fits(limits, wideVersion, bytes);

@@ -17,7 +17,7 @@ import { unescaped } from './unescaped.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 
-/** The time between two tests of a partly received body. A check without `match` ends at the first test. */
+/** How often to check whether a partly received body already decides the result of the health check. */
 const checkBodyWaitMs = 100;
 
 /** Sends the request, and resolves with the response after closing the connection. Rejects if `signal` aborts. */

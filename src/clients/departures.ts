@@ -29,8 +29,8 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
   }
 
   /**
-   * Starts to track a connection. With the option `minHealthy`, the connection's instance might be unhealthy already.
-   * In that case, `onDeparture` is not called until the service changes.
+   * Starts to track a connection. The option `minHealthy` allows a connection to an unhealthy instance. For such a
+   * connection, `onDeparture` is not called until the service changes.
    */
   add(connection: Connection): void {
     const { service } = connection.instance;

@@ -53,7 +53,7 @@ export class OutlierDetector {
   readonly #hosts = new Map<string, Host>();
   readonly #running = new Roster<Running>();
   #compareAt: number;
-  /** `false` guarantees that no instance is ejected, so that `isEjected` can skip its map lookup. */
+  /** Whether an ejected instance might exist. If the value is `false`, `isEjected` skips its map lookup. */
   #hasEjections = false;
   /** The number of service instances, including those that are ejected (avoided as outliers). */
   #instances = 0;

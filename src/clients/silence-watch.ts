@@ -95,7 +95,7 @@ export class SilenceWatch {
     }
   }
 
-  /** Returns all instances of a service, healthy or not. Calling `resolve` would advance the round-robin position. */
+  /** Returns all instances of a service, healthy or not. Avoids `resolve`, which would advance the round robin. */
   #present(service: string): ByNode {
     let present: readonly ServiceInstance[] = [];
     const watching = this.#registry.watch(service, { healthy: false });

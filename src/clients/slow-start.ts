@@ -63,7 +63,7 @@ export class SlowStart {
 
   /** Updates the list of known service instances. Called before an instance is chosen for a request. */
   observe(instances: readonly ServiceInstance[]): void {
-    // Comparing the sizes misses an instance that replaces another. `isHeldBack` detects that case later.
+    // If one instance replaces another, the count stays the same. `isHeldBack` detects that case later.
     if (instances.length !== this.#since.size) this.#note(instances);
   }
 

@@ -66,7 +66,7 @@ export class Context implements StepScope {
   readonly suspicions = new Suspicions();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
-  /** The alive messages that answer the outdated suspect and dead messages of the current packet. */
+  /** The replies to outdated suspect and dead messages. They are sent together after each received packet. */
   readonly staleAnswers: Uint8Array[] = [];
   readonly delegateCalls = new DelegateCalls();
   readonly heldAlives = new Map<string, HeldAlive>();

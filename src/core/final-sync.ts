@@ -41,8 +41,8 @@ export class FinalSync {
   /** Called after each push/pull. `revealed` is the number of membership changes that the push/pull found. */
   synced(ctx: Scope, revealed: number, isFirst: boolean): void {
     if (isFirst) this.#hasEntered = ctx.roster.size > smallClusterNodes;
-    // Restarts the count of membership changes. A high count triggers an extra push/pull. The count continues while
-    // push/pulls keep finding changes, because nodes might still be joining or failing.
+    // Many membership changes trigger an extra push/pull. Reset their count only after the first push/pull, or after a
+    // push/pull that found nothing new. In all other cases, nodes might still be joining or failing.
     if (revealed === 0 || isFirst) this.#changesAtSync = ctx.liveChanges;
   }
 

@@ -21,7 +21,7 @@ export function resume(ctx: Context): boolean {
   ctx.tags = self.tags;
   ctx.meta = self.meta;
   restore(ctx, { ...self, nodeState: 'alive', memberState: 'alive', status: 'alive' });
-  // Tethers (idle TCP connections) are opened only after a membership change. So the restart counts as a change.
+  // Count the restart as a membership change. Only such a change makes the engine open tethers (idle TCP connections).
   ctx.liveChanges += 1;
   ctx.hasMerged = members.length > 1;
   if (ctx.options.resume?.isCurrent === true) ctx.earlySync.synced(ctx, 0);

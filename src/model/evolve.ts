@@ -71,8 +71,8 @@ function draftOf(member: Member): Draft {
 }
 
 /**
- * Whether a fact (a recorded change) alters the member's record. The record does not store name conflicts or the
- * confirmations of a suspicion. `member-updated` only reports tags that an earlier fact has already stored.
+ * Whether a fact (a recorded change) alters the member's record. The record has no field for name conflicts or for
+ * confirmations of a suspicion. `member-updated` changes nothing, because an earlier fact has already stored the tags.
  */
 function changesRecord({ kind }: Fact): boolean {
   return kind !== 'suspicion-confirmed' && kind !== 'name-conflicted' && kind !== 'member-updated';

@@ -39,7 +39,7 @@ export interface Following<Peer> extends AsyncDisposable {
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** Minimum run time of a stable call of the user's function. When a stable call fails, the back-off is reset. */
+/** Minimum run time that resets the back-off. It is measured from the call of the user's function to its failure. */
 const workedAfterMs = 10_000;
 
 /**

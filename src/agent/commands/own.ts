@@ -30,7 +30,7 @@ export async function askOwn(
   });
 }
 
-/** Reports an error, and resolves to the exit code. Explains the error if the agent does not know the command. */
+/** Reports an error, and resolves to the exit code. Adds a hint if the agent does not know the command. */
 export async function ownFailure(context: CommandContext, error: unknown): Promise<number> {
   const isUnknown =
     FolkmootError.is(error) && error.details['error'] === rpcErrors.unsupportedCommand;

@@ -128,7 +128,7 @@ export class AgentServices {
     let kept = this.#kept();
     const write = (): void => {
       // A node resets the statuses of its checks when it leaves, but the file must keep the earlier statuses.
-      // So a leaving node saves the previous state again, without the services that were deregistered since then.
+      // So a leaving node only removes deregistered services from the file, and changes nothing else.
       const present = this.#kept();
       const ids = new Set(present.map(({ input }) => input.id));
       kept = node.state === 'alive' ? present : kept.filter(({ input }) => ids.has(input.id));

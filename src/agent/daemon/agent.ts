@@ -167,7 +167,7 @@ function startTags(
   return restored;
 }
 
-/** Reads the saved registrations. Returns a function that registers all services once the node exists. */
+/** Reads the saved registrations. Returns a function that registers all services on a given node. */
 async function prepareServices(
   { resolved: { registry: plan } }: AgentSetting,
   log: NodeLogger,

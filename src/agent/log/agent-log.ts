@@ -58,7 +58,7 @@ class RunningLog implements AgentLog {
       (level: NodeLevel) =>
       (fields: object, text: string): void =>
         this.#write(level, fields, text);
-    // Folkmoot's API names its own options in messages. Replace those names with the agent's configuration keys.
+    // Warnings and errors mention the API's option names. Replace those names with the agent's configuration keys.
     const withKeys =
       (level: NodeLevel) =>
       (fields: object, text: string): void =>

@@ -57,10 +57,7 @@ export function wrongEntries(
   });
 }
 
-/**
- * Returns the start time of the registry that wrote this service.
- * Returns 0 if the writer's name differs from `node`.
- */
+/** Returns the start time of the registry that wrote this service, or 0 if that registry is not named `node`. */
 function epochOf({ Meta }: Service, node: string): number {
   const { own } = readMeta(Meta ?? {});
   return own.get('node') === node ? Number(own.get('epoch')) : 0;

@@ -17,7 +17,7 @@ export function isRoutable(text: string): boolean {
   return !/^\/|\/\/|(?:^|\/)\.{1,2}(?:\/|$)|\p{C}|(?! )\p{Z}/u.test(text);
 }
 
-/** A service's id in Consul's catalog. The `node` prefix keeps ids unique if several registries share a Consul node. */
+/** A service's id in Consul's catalog. The registry's name (`node`) keeps the ids of different registries apart. */
 export function plainServiceId({ node, record }: Pick<Entry, 'node' | 'record'>): string {
   return `${node}/${record.id}`;
 }

@@ -100,8 +100,8 @@ export class SharedWatch {
 
   #run(): void {
     const { readsMax, failed } = this.#options;
-    // Wait for the first response to the health check query, because only later changes can be detected.
-    // A service that was read before that response could stay outdated.
+    // Wait for the first response to the health check query. That response is the baseline for detecting changes.
+    // If a service were read earlier, a change to its checks could go unnoticed.
     if (this.#fingerprints === undefined) return;
     for (const name of this.#due) {
       if (this.#reading.size >= readsMax) break;

@@ -19,7 +19,7 @@ export interface CopyTarget extends AsyncDisposable {
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
 }
 
-/** Wraps a registry as a target for copies. The registry must itself remove the services of dead processes. */
+/** Wraps a registry as a `CopyTarget`. The registry must remove the services of dead processes automatically. */
 export function registryOffers(registry: Registry): CopyTarget {
   return {
     register: (input) => registry.register(input),

@@ -45,7 +45,7 @@ export async function serverSide(
       map(read),
     ),
     offers: async (name, ttlMs) => {
-      // This registry only writes. It watches just one service, because each watched service might need a connection.
+      // The new registry is needed only for writing. Watch just one service, because each watch can cost a connection.
       const options = { name, ttlMs, limits: widest, services: [mirrorService] };
       return registryOffers(await connect(options));
     },

@@ -86,8 +86,8 @@ export class CatalogueOwner {
   }
 
   /**
-   * Called when another node reports its version of this node's services. If that version is ahead of the local
-   * version, it comes from an earlier process. This node then raises its epoch (run number) to override that version.
+   * Handles a peer's report of this node's catalogue version. A version that is ahead of the local version comes from
+   * an earlier process. This node then raises its epoch (run number) to override the reported version.
    */
   seen(known: CatalogueVersion): void {
     const state = this.#state;

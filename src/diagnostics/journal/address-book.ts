@@ -36,8 +36,8 @@ export class AddressBook {
   }
 
   /**
-   * Returns the name of the node at an `ip:port`. TCP uses random source ports, so the port might be unknown. In that
-   * case, the method returns a name only if exactly one node has the IP address.
+   * Returns the name of the node at an `ip:port`. TCP uses random source ports, so the port might match no node. In
+   * that case, the method returns a name only if exactly one node has the IP address.
    */
   nameAt(address: string): string | undefined {
     const known = this.#names.get(address);

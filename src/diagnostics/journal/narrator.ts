@@ -19,7 +19,7 @@ export interface NarratedFact {
 }
 
 export interface NarratorOptions {
-  /** The node's record before the first change that the narrator describes. */
+  /** The record of the member whose history is told, as it was before the first journal entry. */
   readonly before: Member | undefined;
   /** The name of the local node, whose journal is being described. */
   readonly observer: string;
@@ -66,7 +66,7 @@ export class Narrator {
     return this.status === 'unknown' ? undefined : this.#since;
   }
 
-  /** Adds a journal entry to the latest step if that step caused the entry. Otherwise starts a new step. */
+  /** Adds a journal entry to the history. A consequence extends the latest step; other entries start a new step. */
   narrate(entry: JournalEntry): { readonly narrated: NarratedFact; readonly isNew: boolean } {
     const { fact } = entry;
     const before = this.#members.get(this.#name);

@@ -21,7 +21,7 @@ export interface Setting {
   readonly nameAt: (address: string) => string | undefined;
 }
 
-/** Describes a membership change in one English sentence. `consequenceText` describes the follow-up changes. */
+/** Describes a membership change in one English sentence. See `consequenceText` for the effects of a change. */
 export function sentenceOf(fact: Fact, setting: Setting): string {
   const { observer } = setting;
   const heard = heardText(fact.cause, setting);

@@ -67,8 +67,8 @@ export class KeyGuard {
   }
 
   /**
-   * Remembers the encryption keys in an engine input, so that {@link KeyGuard.bytes} can replace them later. Returns
-   * the input to record. In the result, zeros replace any undecodable payload that might contain keys.
+   * Looks for encryption keys in an engine input. Remembers the keys, so that {@link KeyGuard.bytes} can replace them.
+   * Returns the input to record. An undecodable payload is replaced with zeros if the payload might contain keys.
    */
   inspect(input: Input): Input {
     switch (input.kind) {

@@ -23,7 +23,7 @@ export class RecordedEngine extends Engine {
     const recorded = recorder.begin(input);
     try {
       const outputs = super.step(input, now);
-      // When the engine restores members from saved state, it emits no facts. So record the whole member list.
+      // The engine does not report the members that it restores from saved state. So record the whole member list.
       const members =
         input.kind === 'start' && this.#hasResumed ? this.checkpoint().members : undefined;
       recorder.record(recorded, now, { outputs, members, error: undefined });
