@@ -17,7 +17,7 @@ const leaveReserveMsMax = 1_000;
 
 /** Validates the options of `stop`, and returns the timeout. Throws `ERR_OPTION`. */
 export function stopTimeoutOf(options: { readonly timeoutMs?: number | undefined }): number {
-  // Be lenient, because `stop` must work as a signal handler. In that case, `options` is a string such as 'SIGTERM'.
+  // Do not require an object here. If `stop` is used as a signal handler, `options` is a string such as 'SIGTERM'.
   refuseMistyped(options, ['timeoutMs'], 'stop');
   const timeoutMs = options.timeoutMs ?? stopTimeoutMsDefault;
   return parseInteger('timeoutMs', timeoutMs, { min: 0, max: timerMsMax });

@@ -71,8 +71,8 @@ export class CatalogueStore {
 
   /**
    * Applies one delta, and returns whether anything changed. Skips duplicates, which the engine may send after a
-   * restart. A delta with `from === 0` replaces all of the member's services.
-   * If its `epoch` is also 0, the delta removes the services instead.
+   * restart. A delta with `from === 0` is the complete list of the member's services.
+   * A delta with both `from === 0` and `epoch === 0` removes the member from the store.
    */
   #take(delta: OwnerDelta): boolean {
     const { owner, epoch, from, to } = delta;

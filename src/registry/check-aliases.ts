@@ -54,8 +54,8 @@ export function followAliases(
 }
 
 /**
- * Returns the status of an alias check. As in Consul, this is the worst status among the checks of the target service
- * and its node. The alias check does not count its own status, which is passed as `itself`.
+ * Returns the status of an alias check. As in Consul, the result is the worst status among the checks of the target
+ * service and its node. The alias check, passed as `itself`, is skipped.
  */
 function aliasOutcome(
   alias: Alias,

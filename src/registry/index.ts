@@ -1,8 +1,8 @@
 /** The public exports of `folkmoot/registry`, for registering, checking, resolving and watching services. */
 
 /**
- * The name of the tag that a member has if it runs a registry. Do not store the tag's value, because that value changes
- * at each restart.
+ * The name of a member tag. Every member that runs a registry has this tag. Do not store the tag's value, because the
+ * value changes at each restart.
  */
 export { capabilityKey as registryTag } from '../catalogue/capability.ts';
 export { readinessOf } from '../serving/readiness.ts';

@@ -76,7 +76,7 @@ export type NamedService = Omit<ServiceInput, 'checks'> & {
   readonly checks: readonly NamedCheck[];
 };
 
-/** Extra input for creating or editing a registration. The field `starts` lists the initial states of the checks. */
+/** Details about the checks of a new or edited registration. `starts` lists the initial states of the checks. */
 export interface CheckChanges {
   readonly starts?: readonly CheckStart[];
   /** The names of the checks that an API client is adding. The names are saved in `SavedService.added`. */
@@ -100,7 +100,7 @@ export class LocalRegistration implements Registration {
   readonly #setting: RegistrationSetting;
   #input: ServiceInput;
   #resolved: ResolvedService;
-  /** The new options during an update. Their check functions might be called before the update has finished. */
+  /** The new options while an update is in progress. A new check might run before the update has finished. */
   #next: ResolvedService | undefined;
   #mode: OwnMode;
   readonly #reports = new CheckReports();

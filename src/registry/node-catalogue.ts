@@ -44,8 +44,8 @@ export class NodeCatalogue {
   /**
    * Reserves the catalogue for one registry. Returns a function that ends the reservation.
    *
-   * `release` must disconnect that registry from the catalogue. `release` is not called when the reservation ends, but
-   * later, when the next registry calls `take`.
+   * The callback `release` must disconnect that registry from the catalogue. The callback runs when the next registry
+   * calls `take`, not when the reservation ends.
    *
    * @throws FolkmootError `ERR_STATE` if another registry has reserved the catalogue.
    */

@@ -190,7 +190,7 @@ export class OwnRegistrations {
     return registration && spec && { registration, name: spec.name };
   }
 
-  /** Removes `checks` from other services, so that `target` can own them. Returns their initial states in `target`. */
+  /** Removes `checks` from other services, so that `target` can own them. Returns the checks' initial states. */
   async #takeOver(
     checks: readonly NamedCheck[],
     target: LocalRegistration | undefined,

@@ -9,7 +9,7 @@ import { orderContext } from './resolve.ts';
 import type { ResolveTools } from './resolve.ts';
 import { firstInOrder, inOrder } from './strategies.ts';
 
-/** A reusable `pick`. The query holds no subscription, so it needs no disposal. Each call looks for changes. */
+/** A reusable `pick`. The query needs no disposal, because it holds no subscription. Each call reads current data. */
 export class PreparedQuery {
   readonly #target: ReadTarget<ServiceMeta>;
   readonly #request: ResolveRequest;

@@ -154,8 +154,8 @@ function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
 }
 
 /**
- * Guesses the limits of nodes that run a release before 0.3.0. Those releases require equal limits on all nodes, so a
- * custom limit of this node is assumed for those nodes too. Every other limit gets the default of those releases.
+ * Guesses the limits of old nodes, which run a release before 0.3.0. A default limit is replaced by the old default. A
+ * custom limit stays the same, because old releases require equal limits on all nodes.
  */
 function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
   const of = (name: keyof NarrowLimits): number =>

@@ -25,7 +25,7 @@ export interface ServiceViewOptions extends FreezeOptions {
   readonly members: ReadonlyMap<string, Member>;
   /** Emits the name of each member whose record changed. The view ends when this stream completes. */
   readonly members$: Observable<string>;
-  /** Returns why the member in the current `members$` event changed. The cause can prove that its process is dead. */
+  /** Returns the cause of the change that `members$` is emitting. The view uses the cause to detect a dead process. */
   readonly cause?: (() => Cause) | undefined;
   /** Emits the names of the members whose services have changed in `store`. */
   readonly owners$: Observable<ReadonlySet<string>>;

@@ -112,7 +112,7 @@ export class LogFile {
       await quietly(this.#disk.remove(path));
       throw error;
     }
-    // Ignore errors: some file systems cannot sync a folder. Without the sync, a power loss can undo the rename.
+    // Sync the folder, so that the rename survives a power loss. Ignore errors: some file systems cannot sync folders.
     await quietly(this.#disk.syncFolderOf(this.#path));
   }
 

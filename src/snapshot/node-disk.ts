@@ -45,7 +45,7 @@ export const nodeDisk: Disk = {
       throw error;
     }
   },
-  // The bundle loads `node:fs/promises` on first use. Without this wrapper, reading `rename` would load it at start-up.
+  // The bundle loads `node:fs/promises` lazily. A direct reference to `rename` would load that module at start-up.
   rename: (from, to) => rename(from, to),
   remove: (path) => rm(path, { force: true }),
   async syncFolderOf(path) {

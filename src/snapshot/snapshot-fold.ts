@@ -5,7 +5,7 @@ import { portMax } from '../model/default-ports.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import type { SnapshotRecord } from './snapshot-line.ts';
 
-/** The latest Lamport times that this node has seen, initially 0. After a restart, each clock starts 1 higher. */
+/** The latest Lamport times that this node has seen, initially 0. A restarted node resumes at these times plus 1. */
 export interface SnapshotClocks {
   readonly memberTime: LamportTime;
   readonly eventTime: LamportTime;

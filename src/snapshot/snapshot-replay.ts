@@ -146,8 +146,8 @@ export class SnapshotReplay {
   /**
    * Parses a line, and tolerates whitespace that text editors add, such as CR LF.
    *
-   * A member name can end with a space, so this method normally trims only invalid lines. If trimming the end of a line
-   * makes the line valid, an editor must have changed the file. From that line on, every line is trimmed.
+   * A valid line is normally not trimmed, because a member name can end with a space. If an invalid line becomes valid
+   * without its trailing whitespace, an editor must have changed the file. From that line on, every line is trimmed.
    */
   #parse(line: string): ParsedLine {
     const exact = parseLine(line);

@@ -52,7 +52,7 @@ export interface MemberRefutedEvent extends EventAbout {
   readonly kind: 'member-refuted';
 }
 
-/** The events that `suspicion$` emits. Most suspicions are refuted. Serf has no such events. */
+/** The events that `suspicion$` emits. Serf has no such events. Most suspicions end with `member-refuted`. */
 export type SuspicionEvent = MemberSuspectEvent | MemberRefutedEvent;
 
 /**

@@ -37,7 +37,7 @@ export function replaceFile(path: string, content: string): void {
     rmSync(temporary, { force: true });
     throw error;
   }
-  // Ignore errors, because some file systems cannot sync a folder. Without the sync, a power loss can undo the rename.
+  // Sync the folder, so that the rename survives a power loss. Ignore errors: some file systems cannot sync folders.
   quietly(() => syncFolder(dirname(target)));
 }
 

@@ -1,4 +1,4 @@
-/** Explains a "not found" error for a script that exists: the `#!` line names an interpreter that does not exist. */
+/** Explains why a script fails with "not found" although the file exists. The cause is a faulty `#!` line. */
 
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 

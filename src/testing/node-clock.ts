@@ -32,7 +32,7 @@ export class NodeClock {
     return this.#latest;
   }
 
-  /** Called when a new process starts. Lets {@link read} return a time that is earlier than its previous results. */
+  /** Resets {@link read} to the clock's raw time, even if that time is earlier. Called when a new process starts. */
   forget(now: number): void {
     this.#latest = this.wall(now);
   }

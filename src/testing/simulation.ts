@@ -466,8 +466,8 @@ function stateError(id: string, text: string): FolkmootError {
 }
 
 /**
- * The default of the option `bytes`. The default is `true` if all checks are on. It is also `true` for a custom engine,
- * because such an engine might read the encoded packets.
+ * Whether to encode every packet if the option `bytes` is not set. Packets are encoded if all checks are on. Packets
+ * are also encoded for a custom engine, because such an engine might read the bytes.
  */
 function isCheckedFully({ checks = 'all', createEngine }: SimulationOptions): boolean {
   return checks === 'all' || createEngine !== undefined;

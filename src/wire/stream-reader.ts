@@ -92,7 +92,7 @@ export class StreamReader {
       this.#append(chunk);
       const message = this.#read();
       if (message !== undefined) return { kind: 'message', message };
-      // The message is incomplete. If the data is already decrypted or decompressed, no more bytes can follow.
+      // The message is incomplete. After decryption or decompression, the buffer is final, so waiting would not help.
       if (this.#isWhole) throw wireErrors.truncated;
       return more;
     });

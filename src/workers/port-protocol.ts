@@ -33,9 +33,9 @@ export const messagesPerBatchMax = 256;
 export const batchesUntakenMax = 16;
 
 /**
- * The number of unacknowledged member changes that are allowed per cluster member. In a large cluster, this allowance
- * lets the engine exceed `batchesUntakenMax`. With only that fixed limit, the engine would often have to drop a burst
- * of changes and send the full state.
+ * The number of unacknowledged member changes that are allowed per cluster member. The engine applies this limit or
+ * `batchesUntakenMax`, whichever allows more changes. Without this limit, an engine in a large cluster would often have
+ * to drop a burst of changes and send the full state.
  */
 export const factsUntakenPerMember = 4;
 
@@ -71,7 +71,7 @@ export interface RegistryUpdates {
   /** The service changes since the previous batch. There is at most one list of changes per member. */
   readonly catalogue: readonly OwnerDelta[];
   readonly expiries: readonly Expiry[];
-  /** The health checks that are due. Each check is a user's function, which only the main thread can call. */
+  /** The health check functions that are due to run. Only the main thread can call these functions. */
   readonly runs: readonly CheckRun[];
   readonly replies: readonly RegistrarAnswer[];
 }

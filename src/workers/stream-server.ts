@@ -78,8 +78,8 @@ export class StreamServer {
   }
 
   /**
-   * Sends the engine's reply, unless `message` is null. Without `tether`, the stream is then closed. With `tether`, the
-   * stream stays open to detect the peer's death.
+   * Sends the engine's reply, unless `message` is null. Then closes the stream. If `tether` is given, the stream stays
+   * open instead and becomes a tether: an idle connection that detects the peer's death.
    *
    * If the stream has already closed, nothing is sent. In that case, a requested tether is reported as lost.
    */

@@ -323,7 +323,7 @@ export class SupervisedRuntime implements Runtime {
       // Acknowledge the batch even if a listener throws, because the engine would otherwise wait forever.
       instance.taken(batch.number);
     }
-    // `close` never rejects. To wait for the shutdown, the user can call `close` again.
+    // The promise can be ignored here. `close` never rejects, and every later call returns the same promise.
     if (batch.nameLost !== undefined) void this.close();
   }
 

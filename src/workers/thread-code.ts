@@ -28,7 +28,7 @@ function fileBesideThis(): URL | undefined {
   // `import.meta.url` is undefined in programs that were bundled as CommonJS.
   const here = import.meta.url as string | undefined;
   if (!here?.startsWith('file:')) return undefined;
-  // Detect a webpack bundle. Webpack sets `import.meta.url` to the path that this file had during the build.
+  // Detect a webpack bundle. In such a bundle, `import.meta.url` is a path from build time and might be wrong.
   if (import.meta.dirname !== dirname(fileURLToPath(here))) return undefined;
   // Build the file name at run time, to hide the file from bundlers. A bundler would copy the file but not its imports.
   // The extension is `.cjs` in the published package, and `.ts` in the source tree.

@@ -18,7 +18,7 @@ export interface AccessOptions {
   readonly readToken?: string;
   /** The token for read and write access. Default: everyone with read access may also write. */
   readonly writeToken?: string;
-  /** The host names that are allowed in the `Host` header without a token, besides `localhost` and IP addresses. */
+  /** The host names that a request without a token may send as `Host`, besides `localhost` and IP addresses. */
   readonly hosts?: readonly string[];
   /** Whether clients may register checks that run a script on this machine. Default false. */
   readonly scriptChecks?: boolean;

@@ -52,7 +52,7 @@ export class EntryTexts {
 
   /**
    * Returns the JSON of all instances, from the cache where possible. The method pauses regularly to let the event loop
-   * run. Instances might change during a pause, so the method then makes a second pass without pauses.
+   * run. Instances might change during a pause. So if the first pass has paused, a second pass runs without pauses.
    */
   *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];

@@ -16,7 +16,7 @@ export type Target =
        * such a name, `_udp` can mean either the tag `udp` or the protocol UDP.
        */
       readonly isTagOptional?: boolean;
-      /** The DNS label that selects one zone, such as `eu`. The datacenter's name selects all zones. */
+      /** The DNS label that selects a zone, such as `eu`. If the label is the datacenter's name, all zones match. */
       readonly where: string | undefined;
     }
   /** A member. Its name may contain dots. */

@@ -28,8 +28,8 @@ export interface Hello {
   readonly process: string;
   readonly identity: NodeIdentity;
   /**
-   * The sender's current time. The clocks of two processes can differ if the system time was changed. Each process
-   * reads the system time only once, at its start, and then adds the elapsed time.
+   * The sender's current time. Each process reads the system time only at its start, and then adds the elapsed time. So
+   * the clocks of two processes can differ after a change of the system time.
    */
   readonly now: number;
   /** The sender's `tags` option. `undefined` if the sender is reconnecting because the previous engine has ended. */

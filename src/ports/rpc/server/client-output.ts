@@ -49,8 +49,8 @@ export class ClientOutput {
     this.#parts = [];
     this.#partBytes = 0;
     if (parts.length === 0 || socket.destroyed) return;
-    // Join the chunks only if the socket's queue is empty. All connections share the chunks, but the joined buffer is a
-    // copy. A copy that waits in the queue would cost extra memory for each slow connection.
+    // Join the chunks only if the socket's queue is empty. Joining makes a copy of chunks that all connections share.
+    // Each slow connection would keep its own copy in its queue, which would cost extra memory.
     if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
       socket.write(Buffer.concat(parts, bytes), this.#onSent);
       return;

@@ -22,7 +22,7 @@ export interface ConnectionOptions extends Omit<
   readonly held: HeldBytes;
   /** Called when the server drops a stream record because the client is not reading. */
   dropped(): void;
-  /** Called when the server disconnects the client. Causes are invalid or oversized data, timeouts, and memory use. */
+  /** Called when the server disconnects the client, for example because of invalid data or a timeout. */
   refused(reason: string): void;
 }
 
