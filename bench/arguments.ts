@@ -19,6 +19,7 @@ export interface BenchArguments {
 const allKinds: readonly Kind[] = [
   'go',
   'released',
+  'unflagged',
   'ours',
   'mixed',
   'embedded',

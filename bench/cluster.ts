@@ -1,5 +1,6 @@
 /** A cluster of real agents of one kind, or of both, and who watches each of them. */
 
+import { fileURLToPath } from 'node:url';
 import { builds } from './builds.ts';
 import type { AgentKind, Agent, Profile } from './agent.ts';
 import { launch } from './agent.ts';
@@ -23,6 +24,12 @@ const startsMax = 4;
 const knitDeadlineMs = 120_000;
 /** After this, who misses somebody is told to join again: that is no part of what is measured. */
 const knitPatienceMs = 3_000;
+
+/** The commands of the kinds that do not run the current build. */
+const scripts: Partial<Record<Kind, string>> = {
+  released: `${builds.released}/dist/agent/main.js`,
+  unflagged: fileURLToPath(new URL('unflagged-process.mjs', import.meta.url)),
+};
 
 export class Cluster {
   readonly watchers: readonly Watcher[];
@@ -84,7 +91,7 @@ export async function withCluster<T>(
   use: (cluster: Cluster) => Promise<T>,
 ): Promise<T> {
   const { kind, nodes, flagsAt = () => [] } = options;
-  const version = kind === 'released' && { script: `${builds.released}/dist/agent/main.js` };
+  const script = scripts[kind];
   const watchers: Watcher[] = [];
   try {
     for (let begun = 0; begun < nodes; begun += startsMax) {
@@ -97,7 +104,7 @@ export async function withCluster<T>(
         agents.push(
           await launch({
             ...options,
-            ...version,
+            ...(script !== undefined && { script }),
             kind: kindAt(kind, place),
             name: `n${place}`,
             flags,
@@ -119,6 +126,7 @@ function kindAt(kind: Kind, place: number): AgentKind {
     case 'ours':
       return kind;
     case 'released':
+    case 'unflagged':
       return 'ours';
     case 'mixed':
       return place % 2 === 0 ? 'go' : 'ours';

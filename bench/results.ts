@@ -34,7 +34,7 @@ export interface RunOptions {
 }
 
 /**
- * Runs the scenario: each case as often as is wanted, and each time with every kind in turn, because the
+ * Runs the scenario: each case as often as is wanted, and each time with every kind, because the
  * machine is a different one from minute to minute.
  */
 export async function runScenario(scenario: Scenario, options: RunOptions): Promise<Result> {
@@ -42,7 +42,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
   const loads: number[] = [];
   const failures: string[] = [];
   const startedAt = new Date().toISOString();
-  for (const plan of planned(scenario, options)) {
+  const run = async (plan: RunContext): Promise<void> => {
     loads.push(loadOf());
     const { kind, case: testCase } = plan;
     const label = `${scenario.name}, ${testCase.label}, ${kind}`;
@@ -58,6 +58,10 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
       failures.push(`${label}: ${text.split('\n', 1)[0]}`);
       options.say(`${label} broke off: ${text}`);
     }
+  };
+  for (const plans of rounds(scenario, options)) {
+    if (scenario.isConcurrent) await Promise.all(plans.map(run));
+    else for (const plan of plans) await run(plan);
   }
   const ordered = inOrder(scenario, [...rows.values()]);
   const { repeats } = options;
@@ -76,18 +80,19 @@ function filtersOf(
   return filters;
 }
 
-function* planned(
+/** Yields the runs of each repeat of each case: one run for each kind. */
+function* rounds(
   scenario: Scenario,
   { peer, repeats, isQuick, cases = /./, kinds }: RunOptions,
-): Generator<RunContext> {
+): Generator<readonly RunContext[]> {
   const wanted = (isQuick ? scenario.quickCases : scenario.cases).filter(({ label }) =>
     cases.test(label),
   );
   for (const testCase of wanted) {
     for (let repeat = 0; repeat < repeats; repeat++) {
-      for (const kind of scenario.kinds) {
-        if (kinds?.includes(kind) ?? true) yield { peer, kind, case: testCase, isQuick };
-      }
+      yield scenario.kinds
+        .filter((kind) => kinds?.includes(kind) ?? true)
+        .map((kind) => ({ peer, kind, case: testCase, isQuick }));
     }
   }
 }

@@ -6,9 +6,10 @@ import type { Profile } from './agent.ts';
 /**
  * Whose agents: Go's, ours, half of each; or processes that embed a node of ours. Whose client: a library's own
  * (`plain`), ours, or ours with hedging. `bare`: a Node.js process that does no work. `released`: the
- * build of version 0.2.0.
+ * build of version 0.2.0. `unflagged`: that build without the V8 flags that it sets.
  */
-export type Kind = 'go' | 'released' | 'ours' | 'mixed' | 'embedded' | 'plain' | 'hedged' | 'bare';
+export type Kind =
+  'go' | 'released' | 'unflagged' | 'ours' | 'mixed' | 'embedded' | 'plain' | 'hedged' | 'bare';
 
 export interface Figure {
   readonly unit: string;
@@ -46,6 +47,8 @@ export interface Scenario {
   /** What is measured, and how: for the document. */
   readonly about: string;
   readonly kinds: readonly Kind[];
+  /** Whether the kinds run at the same time instead of in turn. Only for runs that leave the machine mostly idle. */
+  readonly isConcurrent?: boolean;
   /** By name; those that no kind of one case has are left out. */
   readonly figures: Readonly<Record<string, Figure>>;
   readonly cases: readonly Case[];

@@ -10,7 +10,7 @@ import { codec } from './scenarios/codec.ts';
 import { detection } from './scenarios/detection.ts';
 import { eventRate, eventSize } from './scenarios/event-rate.ts';
 import { events } from './scenarios/events.ts';
-import { idle } from './scenarios/idle.ts';
+import { idle, idleVersions } from './scenarios/idle.ts';
 import { join } from './scenarios/join.ts';
 import { memoryUse } from './scenarios/memory.ts';
 import { price } from './scenarios/price.ts';
@@ -28,6 +28,7 @@ export const scenarios: readonly Scenario[] = [
   idle,
   memoryUse,
   price,
+  idleVersions,
   join,
   detection,
   changes,

@@ -11,17 +11,17 @@ import { cpuMs, memoryOf } from '../usage.ts';
 /** After this time, gossip about the joins has ended. V8 still optimises some functions for about a minute more. */
 const settleMs = 30_000;
 const measuredMs = 30_000;
+const minuteMs = 60_000;
 
 export const idle: Scenario = {
   name: 'idle',
   title: 'At rest: CPU and memory of an agent',
   about:
-    '"CPU per agent and minute" is measured over a period of 30 s, which begins 30 s after all agents have joined. Memory is measured at the end of that period. "The first minute" begins as soon as all agents have joined, and "the second minute" follows it. Proportional memory (PSS) divides each shared memory page among the processes that use it. For example, the processes share the binary of Node or Serf. "Bare Node" is one process with an idle thread and idle sockets.',
-  kinds: ['go', 'released', 'ours', 'bare'],
+    '"CPU per agent and minute" is measured over a period of 30 s, which begins 30 s after all agents have joined. Memory is measured at the end of that period. "The first minute" begins as soon as all agents have joined. Proportional memory (PSS) divides each shared memory page among the processes that use it. For example, the processes share the binary of Node or Serf. "Bare Node" is one process with an idle thread and idle sockets.',
+  kinds: ['go', 'ours', 'bare'],
   figures: {
     'CPU per agent and minute': { unit: 'ms', better: 'lower' },
     'CPU in the first minute': { unit: 'ms', better: 'lower' },
-    'CPU in the second minute': { unit: 'ms', better: 'lower' },
     'resident memory': { unit: 'MB', better: 'lower' },
     'proportional memory': { unit: 'MB', better: 'lower' },
   },
@@ -32,27 +32,60 @@ export const idle: Scenario = {
   run: (context) => (context.kind === 'bare' ? measureBare(context) : measureAgents(context)),
 };
 
+export const idleVersions: Scenario = {
+  name: 'idle-versions',
+  title: 'At rest, beside version 0.2.0',
+  about:
+    'The figures are the CPU time of one idle agent. The first minute begins when all agents have joined. The three clusters run at the same time, because the speed of a shared machine varies more from run to run than the versions differ. On Node.js 20, an agent of 0.2.0 sets two V8 flags. These flags make V8 optimise less code, and collect the garbage of the start once instead of three times. Later versions of Folkmoot set no V8 flags, so "0.2.0 without V8 flags" is their baseline.',
+  kinds: ['released', 'unflagged', 'ours'],
+  isConcurrent: true,
+  figures: {
+    'first minute': { unit: 'ms', better: 'lower' },
+    'second half of the first minute': { unit: 'ms', better: 'lower' },
+    'average of the next three minutes': { unit: 'ms', better: 'lower' },
+  },
+  cases: [sized(10, 'lan')],
+  quickCases: [sized(2, 'local')],
+  run: (context) =>
+    withIdleAgents(context, async (usedWithin) => {
+      const [firstMs, secondMs] = [await usedWithin(settleMs), await usedWithin(measuredMs)];
+      return {
+        'first minute': firstMs + secondMs,
+        'second half of the first minute': secondMs,
+        'average of the next three minutes': (await usedWithin(3 * minuteMs)) / 3,
+      };
+    }),
+};
+
 function measureAgents(context: RunContext): Promise<Samples> {
-  return withCluster({ ...context, ...context.case }, async (cluster) => {
-    await cluster.knit();
-    const pids = cluster.agents.map(({ child }) => child.process.pid ?? 0);
-    const atJoinMs = sum(pids.map(cpuMs));
-    await pause(context.isQuick ? 200 : settleMs);
-    const startedAtMs = performance.now();
-    const before = pids.map(cpuMs);
-    await pause(context.isQuick ? 500 : measuredMs);
-    const used = pids.map((pid, index) => cpuMs(pid) - (before[index] ?? 0));
-    const minutes = (performance.now() - startedAtMs) / 60_000;
+  return withIdleAgents(context, async (usedWithin, pids) => {
+    const [firstMs, secondMs] = [await usedWithin(settleMs), await usedWithin(measuredMs)];
     const memory = pids.map(memoryOf);
-    const afterMinuteMs = sum(before) + sum(used);
-    await pause(context.isQuick ? 200 : 60_000);
     return {
-      'CPU per agent and minute': sum(used) / pids.length / minutes,
-      'CPU in the first minute': (afterMinuteMs - atJoinMs) / pids.length,
-      'CPU in the second minute': (sum(pids.map(cpuMs)) - afterMinuteMs) / pids.length,
+      'CPU per agent and minute': (secondMs * minuteMs) / measuredMs,
+      'CPU in the first minute': firstMs + secondMs,
       'resident memory': median(memory.map(({ residentMb }) => residentMb)),
       'proportional memory': median(memory.map(({ proportionalMb }) => proportionalMb)),
     };
+  });
+}
+
+/** Waits for the given time. Returns the average CPU time that an agent has used meanwhile. */
+type UsedWithin = (forMs: number) => Promise<number>;
+
+/** Calls `measure` when all agents have joined. */
+function withIdleAgents(
+  context: RunContext,
+  measure: (usedWithin: UsedWithin, pids: readonly number[]) => Promise<Samples>,
+): Promise<Samples> {
+  return withCluster({ ...context, ...context.case }, async (cluster) => {
+    await cluster.knit();
+    const pids = cluster.agents.map(({ child }) => child.process.pid ?? 0);
+    return measure(async (forMs) => {
+      const beforeMs = sum(pids.map(cpuMs));
+      await pause(context.isQuick ? 200 : forMs);
+      return (sum(pids.map(cpuMs)) - beforeMs) / pids.length;
+    }, pids);
   });
 }
 

@@ -39,6 +39,7 @@ function scenarioLike(order: Kind[]): Scenario {
         go: [199, 200, 60_000],
         ours: 100,
         released: 0,
+        unflagged: 0,
         mixed: 150,
         embedded: 0,
         plain: 0,
@@ -49,6 +50,25 @@ function scenarioLike(order: Kind[]): Scenario {
     },
   };
 }
+
+it('runs the kinds of a concurrent scenario together, and its repeats in turn', async () => {
+  const steps: string[] = [];
+  const scenario: Scenario = {
+    ...scenarioLike([]),
+    kinds: ['go', 'ours'],
+    isConcurrent: true,
+    run: async ({ kind }) => {
+      steps.push(`start ${kind}`);
+      await Promise.resolve();
+      steps.push(`end ${kind}`);
+      return { delay: 1 };
+    },
+  };
+  const { rows } = await runScenario(scenario, { peer, repeats: 2, isQuick: false, say: () => {} });
+  const round = ['start go', 'start ours', 'end go', 'end ours'];
+  expect(steps).toEqual([...round, ...round]);
+  expect(rows[0]?.samples).toEqual({ go: [1, 1], ours: [1, 1] });
+});
 
 it('runs the kinds in turn, and tells medians, ranges, ratios and what broke off', async () => {
   const order: Kind[] = [];
