@@ -2,7 +2,6 @@
 
 import { Server } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Server as TlsServer } from 'node:tls';
 
 import { FolkmootError } from '../model/error.ts';
 import { optionError } from '../model/option-error.ts';
@@ -15,8 +14,7 @@ import { lifetimeOf, lifetimesOf } from './lifetime.ts';
 import { healthPathDefault, judgeServeOptions } from './serve-options.ts';
 import type { ServeOptions } from './serve-options.ts';
 import { ServedService } from './served-service.ts';
-import { addressInfo, anyAddress, serviceOptionsOf } from './server-service.ts';
-import type { OwnCheck } from './server-service.ts';
+import { addressInfo, anyAddress, ownCheckOf, serviceOptionsOf } from './server-service.ts';
 import { protocolOf, trafficOf } from './traffic.ts';
 import type { Interceptor } from './traffic.ts';
 
@@ -80,23 +78,6 @@ export async function serve(
     untie();
     throw error;
   }
-}
-
-/**
- * Chooses the built-in health check. The check is an HTTP request to the health route if that request is sure to reach
- * this process. Otherwise, the check calls the `health` function directly.
- */
-async function ownCheckOf(server: Server, options: ServeOptions): Promise<OwnCheck> {
-  const { healthPath: path = healthPathDefault, health } = options;
-  const protocol = protocolOf(server);
-  const isTls = server instanceof TlsServer;
-  const wantsCertificate = isTls && 'requestCert' in server && server.requestCert === true;
-  // Avoid the HTTP check in a `node:cluster` worker. Workers share ports, so another worker could get the request.
-  const { isWorker } = (await import('node:cluster')).default;
-  if (path === false || protocol === 'other' || wantsCertificate || isWorker) {
-    return { run: () => health?.() };
-  }
-  return { path, isTls, isHttp2: protocol === 'HTTP/2' };
 }
 
 function interceptorsOf(

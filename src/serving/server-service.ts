@@ -1,7 +1,8 @@
 /** Builds the service registration for a server: its address, its port and its checks. */
 
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { Server as TlsServer } from 'node:tls';
 
 import { addressOf } from '../clients/address-of.ts';
 import { FolkmootError } from '../model/error.ts';
@@ -10,7 +11,9 @@ import type { ServiceOptions } from '../registry/api.ts';
 import type { CheckInput } from '../registry/check-input.ts';
 import { ownCheckHeader } from './health.ts';
 import type { HealthFunction } from './health.ts';
+import { healthPathDefault } from './serve-options.ts';
 import type { ServeOptions } from './serve-options.ts';
+import { protocolOf } from './traffic.ts';
 
 /** How a server's health is checked: by an HTTP request to its health route, or by a function call. */
 export type OwnCheck =
@@ -19,6 +22,23 @@ export type OwnCheck =
 
 /** A dummy address, used to validate the options of a server that is not listening yet. */
 export const anyAddress: AddressInfo = { address: '127.0.0.1', family: 'IPv4', port: 1 };
+
+/**
+ * Chooses the built-in health check. The check is an HTTP request to the health route if that request is sure to reach
+ * this process. Otherwise, the check calls the `health` function directly.
+ */
+export async function ownCheckOf(server: Server, options: ServeOptions): Promise<OwnCheck> {
+  const { healthPath: path = healthPathDefault, health } = options;
+  const protocol = protocolOf(server);
+  const isTls = server instanceof TlsServer;
+  const wantsCertificate = isTls && 'requestCert' in server && server.requestCert === true;
+  // Avoid the HTTP check in a `node:cluster` worker. Workers share ports, so another worker could get the request.
+  const { isWorker } = (await import('node:cluster')).default;
+  if (path === false || protocol === 'other' || wantsCertificate || isWorker) {
+    return { run: () => health?.() };
+  }
+  return { path, isTls, isHttp2: protocol === 'HTTP/2' };
+}
 
 export function serviceOptionsOf(
   options: ServeOptions,

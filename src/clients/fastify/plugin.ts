@@ -11,8 +11,9 @@ import { healthAnswer, ownCheckHeader } from '../../serving/health.ts';
 import { lifetimesOf } from '../../serving/lifetime.ts';
 import { ServedService } from '../../serving/served-service.ts';
 import { addressInfo } from '../../serving/server-service.ts';
+import type { OwnCheck } from '../../serving/server-service.ts';
 import { trafficOf } from '../../serving/traffic.ts';
-import { healthRoute, judgeOptions, serviceInput } from './service-options.ts';
+import { healthCheckOf, healthRoute, judgeOptions, serviceInput } from './service-options.ts';
 import type { FolkmootFastifyOptions } from './service-options.ts';
 
 /** The state of one service that the plugin registers for a Fastify server. */
@@ -39,11 +40,12 @@ export async function folkmoot(
   options: FolkmootFastifyOptions,
 ): Promise<void> {
   demandRegistry(options.registry, 'register');
-  judgeOptions(server, options);
+  const ownCheck = await healthCheckOf(server, options);
+  judgeOptions(server, options, ownCheck);
   // The plugin may be registered in a nested Fastify instance, for example under a prefix. The services are always
   // stored on the root instance.
   const root = outermost(server);
-  const service = servedService(server, root, options);
+  const service = servedService(server, root, options, ownCheck);
   const services = new Map(root.hasDecorator('folkmoot') ? root.folkmoot : []);
   services.set(options.id ?? options.service, service);
   if (root.hasDecorator('folkmoot')) root.folkmoot = services;
@@ -70,6 +72,7 @@ function servedService(
   server: FastifyInstance,
   root: FastifyInstance,
   options: FolkmootFastifyOptions,
+  ownCheck: OwnCheck | undefined,
 ): ServedService {
   const { registry, service } = options;
   const traffic = trafficOf(root.server);
@@ -82,7 +85,7 @@ function servedService(
     traffic,
     log: server.log,
     register: () =>
-      registry.register(serviceInput(server, options, addressInfo(server.addresses()[0]))),
+      registry.register(serviceInput(options, ownCheck, addressInfo(server.addresses()[0]))),
     close: async (deadline) => {
       // Do not call `root.close` if the server is already closing. In that case a close hook may be waiting for this
       // function. `root.close` would wait for that hook, which would be a deadlock.

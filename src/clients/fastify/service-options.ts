@@ -1,7 +1,6 @@
 /** The options of the Fastify plugin, and the service that it registers. */
 
 import type { AddressInfo } from 'node:net';
-import { Server as TlsServer } from 'node:tls';
 
 import type { FastifyInstance, RegisterOptions } from 'fastify';
 
@@ -11,7 +10,8 @@ import { registryDefaults } from '../../registry/registry-options.ts';
 import { resolveService } from '../../registry/service-options.ts';
 import { healthPathDefault, judgeServeOptions } from '../../serving/serve-options.ts';
 import type { ServeOptions } from '../../serving/serve-options.ts';
-import { anyAddress, serviceOptionsOf } from '../../serving/server-service.ts';
+import { anyAddress, ownCheckOf, serviceOptionsOf } from '../../serving/server-service.ts';
+import type { OwnCheck } from '../../serving/server-service.ts';
 
 /**
  * The options of `registry.serve`, plus the registry and the service name. Fastify's standard plugin options (`prefix`,
@@ -31,17 +31,32 @@ export function healthRoute({
   return healthPath === false ? undefined : `${prefix}${healthPath}`;
 }
 
+/** Chooses the built-in health check. There is none if the server has neither a health route nor a `health` function. */
+export async function healthCheckOf(
+  server: FastifyInstance,
+  options: FolkmootFastifyOptions,
+): Promise<OwnCheck | undefined> {
+  const route = healthRoute(options);
+  if (route === undefined && options.health === undefined) return undefined;
+  const healthPath = route !== undefined && `${server.prefix}${route}`;
+  return ownCheckOf(server.server, { ...options, healthPath });
+}
+
 /**
  * Validates the options. Called while the server starts.
  *
  * @throws FolkmootError `ERR_OPTION`.
  */
-export function judgeOptions(server: FastifyInstance, options: FolkmootFastifyOptions): void {
+export function judgeOptions(
+  server: FastifyInstance,
+  options: FolkmootFastifyOptions,
+  ownCheck: OwnCheck | undefined,
+): void {
   const url = healthRoute(options);
-  judgeServeOptions(options, url !== undefined, () => {
+  judgeServeOptions(options, ownCheck !== undefined, () => {
     const { limits, zone } = registryDefaults;
     try {
-      const input = serviceInput(server, options, anyAddress);
+      const input = serviceInput(options, ownCheck, anyAddress);
       resolveService(input, { limits, zone, nodeAddress: anyAddress.address });
     } catch (error) {
       // This validation uses the default limits. The registry may have higher limits, so ignore a limit error.
@@ -56,8 +71,8 @@ export function judgeOptions(server: FastifyInstance, options: FolkmootFastifyOp
 
 /** Builds the service to register. `listening` is the address at which the server listens. */
 export function serviceInput(
-  server: FastifyInstance,
   options: FolkmootFastifyOptions,
+  ownCheck: OwnCheck | undefined,
   listening: AddressInfo,
 ): ServiceInput {
   const {
@@ -68,14 +83,5 @@ export function serviceInput(
     service,
     ...serveOptions
   } = options;
-  const path = healthRoute(options);
-  const ownCheck =
-    path === undefined
-      ? undefined
-      : {
-          path: `${server.prefix}${path}`,
-          isTls: server.server instanceof TlsServer,
-          isHttp2: server.initialConfig.http2 === true,
-        };
   return { service, ...serviceOptionsOf(serveOptions, ownCheck, listening) };
 }

@@ -1,5 +1,6 @@
 /** The Fastify plugin, with servers that really listen. */
 
+import cluster from 'node:cluster';
 import { get as getByHttp } from 'node:http';
 import { get as getByHttps } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -7,7 +8,7 @@ import { join } from 'node:path';
 
 import Fastify from 'fastify';
 import type { FastifyInstance, FastifyServerOptions } from 'fastify';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 
 import type { FolkmootError } from '../../../src/model/error.ts';
 import folkmoot from '../../../src/clients/fastify/index.ts';
@@ -112,6 +113,26 @@ describe('a Fastify server with the plugin', () => {
     const port = await listening(bare);
     expect(registry.inputs[1]?.checks).toEqual([]);
     expect(await statusOf(port, '/health')).toContain('404');
+  });
+
+  it.each([
+    { when: 'it has no health route', options: { healthPath: false as const } },
+    {
+      when: 'it asks clients for certificates',
+      serverOptions: { https: { key: testKey, cert: testCertificate, requestCert: true } },
+    },
+    { when: 'it shares its port with other workers', isWorker: true },
+  ])('calls `health` directly if $when', async ({ options, serverOptions, isWorker = false }) => {
+    Object.assign(cluster, { isWorker });
+    onTestFinished(() => void Object.assign(cluster, { isWorker: false }));
+    const registry = new FakeRegistry();
+    const health = (): boolean => false;
+    await listening(
+      serverOf(registry, { ...options, health }, serverOptions as FastifyServerOptions),
+    );
+    const [check] = registry.inputs[0]?.checks ?? [];
+    expect(check).toEqual({ name: 'health', run: expect.any(Function) as unknown });
+    expect(await (check as { run(): unknown }).run()).toBe(false);
   });
 
   it('is checked by https if that is what it speaks', async () => {
