@@ -112,9 +112,10 @@ export class OwnEntries {
 
   /** Deletes the entries that earlier processes wrote under this registry's name. If that fails, the entries expire. */
   async removeFormerLife(): Promise<void> {
-    const { session, node } = this.#options;
+    const { session, node, backend } = this.#options;
     const signal = session();
-    if (signal !== undefined) await this.#removeLeft((entry) => entry.node === node, signal);
+    if (signal === undefined || backend.isNameShared) return;
+    await this.#removeLeft((entry) => entry.node === node, signal);
   }
 
   /** Called when the server reports a change to entries whose `node` is this registry's name. */

@@ -1,9 +1,13 @@
 /** Folkmoot nodes and agents as clients in the gossip pool of a real Consul server. */
 
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
 import { createNode } from 'folkmoot';
 import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { connectConsul } from 'folkmoot/consul';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
 import { Child } from '../support/child.ts';
 import { consulPeer, ConsulServer } from '../support/consul-server.ts';
@@ -149,6 +153,27 @@ describe.skipIf(status !== 'ready')(`Consul's pool (${version ?? reason ?? 'not 
       expect(await instances()).toMatchObject([{ Node: { Node: 'api-2' } }]);
       return true;
     });
+  });
+
+  it('keeps the services of a shared node when another of its processes connects', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-pool-'));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    const bind = `127.0.0.1:${await freePort('127.0.0.1')}`;
+    const shared = { bind, sharedSocket: join(folder, 'node.sock') };
+    const options = { url: consul.url, token, logger: false } as const;
+    await using first = await member('host-1', shared);
+    await first.join([lan]);
+    await using offering = await connectConsul({ ...options, node: first });
+    await offering.register({ service: 'shop', port: 1 });
+    const stored = (): Promise<unknown> => consul.get('catalog/service/shop');
+    const before = await stored();
+    expect(before).toMatchObject([{ Node: 'host-1', CreateIndex: expect.any(Number) as number }]);
+
+    await using second = await member('host-1', shared);
+    await using reading = await connectConsul({ ...options, node: second });
+    // A service that was deregistered and written again would have another `CreateIndex`.
+    expect(await stored()).toEqual(before);
+    expect(reading.resolve('shop')).toMatchObject([{ node: 'host-1', port: 1 }]);
   });
 
   it('is not joined by mistake, and the error names the cause', async () => {

@@ -41,6 +41,7 @@ const arrivalMs = 3_000;
 export class CatalogBackend implements Backend {
   readonly product = 'Consul';
   readonly renewMs: number;
+  readonly isNameShared: boolean;
   readonly #client: ConsulClient;
   readonly #reader: ConsulBackend;
   readonly #owner: CatalogOwner;
@@ -55,6 +56,7 @@ export class CatalogBackend implements Backend {
     this.#reader = reader;
     this.#owner = owner;
     this.renewMs = reader.renewMs;
+    this.isNameShared = owner.ownedSince === 0;
   }
 
   ownAddress(): Promise<string> {
