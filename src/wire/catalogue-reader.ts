@@ -59,7 +59,7 @@ function readDigest(reader: MsgpackReader): CatalogueDigest {
 
 function readDeltasMessage(reader: MsgpackReader, fields: number): CatalogueDeltas {
   const message = { kind: 'catalogue-deltas', deltas: readDeltas(reader) } as const;
-  if (fields < 2) return message;
+  if (fields < 2 || reader.isNil()) return message;
   const length = reader.array(limits.catalogueOwnersMax);
   return { ...message, unsure: Array.from({ length }, () => readName(reader)) };
 }
@@ -83,10 +83,11 @@ function readDelta(reader: MsgpackReader, fields: number, entriesMax: number): O
   const from = reader.safeUint();
   const to = reader.safeUint();
   let entries = readEntries(reader, from, entriesMax);
-  if (fields > 5) entries = joinedEntries(entries, readEntries(reader, from, entriesMax));
+  const hasWide = fields > 5 && !reader.isNil();
+  if (hasWide) entries = joinedEntries(entries, readEntries(reader, from, entriesMax));
   const delta: OwnerDelta = { owner, epoch, from, to, entries };
   if (entries.length > entriesMax || !isSoundDelta(delta)) throw wireErrors.malformed;
-  return to >= wideVersion && fields === 5 ? { ...delta, isNarrowed: true } : delta;
+  return to >= wideVersion && !hasWide ? { ...delta, isNarrowed: true } : delta;
 }
 
 function readEntries(reader: MsgpackReader, from: number, entriesMax: number): CatalogueEntry[] {

@@ -104,6 +104,15 @@ describe('messages of the catalogue', () => {
     }
   });
 
+  it('reads nil in place of an optional item as an absent item', () => {
+    const delta = ['o', 7, 1, 3, [['a', 2, 0, Buffer.of(9)]]];
+    const absent = codec.decodeSerf(foreign(0, [[delta]]));
+    expect(absent).toMatchObject({ ok: true });
+    expect(codec.decodeSerf(foreign(0, [[[...delta, null, 'later']], null, 'later']))).toEqual(
+      absent,
+    );
+  });
+
   it('passes over what later versions append, at every level', () => {
     const hashes = new Uint8Array(128);
     const delta = [
