@@ -87,3 +87,8 @@ export function wanted(name: string, what: string): string {
   if (name !== '') return name;
   throw new ConsulError(400, `Missing ${what}`);
 }
+
+/** @throws ConsulError 500 if `?dc` names another datacenter. */
+export function demandDatacenter(query: URLSearchParams, own: string): void {
+  if ((query.get('dc') || own) !== own) throw new ConsulError(500, 'No path to datacenter');
+}

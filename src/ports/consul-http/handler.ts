@@ -8,7 +8,7 @@ import { Answer, json, ReadyBody, text, wrongMethod } from './answer.ts';
 import { catalogRoutes } from './catalog-routes.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
-import { consistencyOf, ConsulError, waitOf } from './consul-request.ts';
+import { consistencyOf, ConsulError, demandDatacenter, waitOf } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
 import { metricsAnswer } from './metrics-answer.ts';
 import { coordinateRoutes } from './coordinate-routes.ts';
@@ -145,8 +145,7 @@ async function read(
   url: string,
 ): Promise<Answer> {
   try {
-    const dc = request.query.get('dc') || cluster.datacenter;
-    if (dc !== cluster.datacenter) throw new ConsulError(500, 'No path to datacenter');
+    demandDatacenter(request.query, cluster.datacenter);
     return await readWhenNew(prepare(), request, cluster, url);
   } catch (error) {
     if (!(error instanceof ConsulError) || error.status !== 500) throw error;

@@ -152,6 +152,14 @@ describe('the index of event/list', () => {
     return Number(BigInt(`0x${digits.slice(0, 16)}`) ^ BigInt(`0x${digits.slice(16)}`));
   }
 
+  it('does not rise for an event that is meant for another datacenter', async () => {
+    const refused = await fire('abroad?dc=dc9');
+    expect([refused.status, await refused.text()]).toEqual([500, 'No path to datacenter']);
+    expect((await fire('home?dc=dc1')).status).toBe(200);
+    await ask('event/list?name=home&index=1');
+    expect(await ask('event/list?name=abroad')).toEqual({ index: 1, json: [] });
+  });
+
   it('names the last event, and rises with each', async () => {
     let { index } = await ask('event/list?name=deploy');
     expect(index).toBe(1);
