@@ -280,6 +280,16 @@ describe('a connection that was lost', () => {
 });
 
 describe('a client that is closed', () => {
+  it('rejects a request that waits for its response with ERR_STATE', async () => {
+    let isAsked = false;
+    await using agent = await FakeAgent.start(answering(() => void (isAsked = true)));
+    const client = await connectRpc({ address: agent.address });
+    const failure = client.stats().catch((error: unknown) => error);
+    await waitFor(() => isAsked, { describe: 'the request has arrived', everyMs: 1 });
+    await client.close();
+    expect(await failure).toMatchObject({ code: 'ERR_STATE' });
+  });
+
   it('refuses what comes later, gives up what is being dialled, and may be closed twice', async () => {
     await using agent = await FakeAgent.start(answering(ok));
     const client = await connectRpc({ address: agent.address });

@@ -54,7 +54,7 @@ export class Link {
       for (const follower of this.#followers) follower();
     }
     const connection = await this.#connection?.catch(() => undefined);
-    connection?.close();
+    connection?.close(this.#closing.signal.reason as FolkmootError);
   }
 
   #dial(signal: AbortSignal | undefined): Promise<RpcConnection> {

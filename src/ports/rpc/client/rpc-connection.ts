@@ -164,7 +164,9 @@ export class RpcConnection {
     this.#running.delete(seq);
   }
 
-  close(): void {
+  /** Rejects the waiting requests with `reason`, or else with `ERR_RPC_CONNECTION`. */
+  close(reason?: FolkmootError): void {
+    this.#loss ??= reason;
     this.#lose('it was closed from here');
     this.#socket.destroy();
   }
