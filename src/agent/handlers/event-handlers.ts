@@ -34,7 +34,7 @@ class ScriptHandlers implements EventHandlers {
   readonly #limits: HandlerLimits;
   #scripts: readonly HandlerScript[];
   /** The queue of events whose scripts have not run yet. It holds at most `handlersWaitingMax` events. */
-  readonly #events: AgentEvent[] = [];
+  #events: AgentEvent[] = [];
   /** The scripts that still have to run for the current event. Each runs at most once. */
   #jobs: Job[] = [];
   readonly #running = new Map<RunningScript, Job>();
@@ -68,14 +68,15 @@ class ScriptHandlers implements EventHandlers {
   }
 
   async close(): Promise<void> {
-    if (!this.#isClosed) {
-      this.#isClosed = true;
-      const left = this.#events.length;
-      if (left > 0) this.#log('warn', `${left} events were not handled before the end`);
-      this.#events.length = 0;
-      this.#jobs = [];
-    }
+    this.#isClosed = true;
+    // The agent's own leave is its last event, so the scripts for that event may still start.
+    const { name } = this.#options.self();
+    const isOwnLeave = (event: AgentEvent): boolean =>
+      event.kind === 'member-leave' && event.members.some((member) => member.name === name);
+    const skipped = this.#skipUnless(isOwnLeave);
     await within(this.#limits.handlerCloseMs, this.#allEnded());
+    const left = skipped + this.#skipUnless(() => false);
+    if (left > 0) this.#log('warn', `${left} events were not handled before the end`);
     for (const [running, { script }] of this.#running) {
       if (this.#options.timeoutMs > 0) {
         running.kill();
@@ -86,6 +87,14 @@ class ScriptHandlers implements EventHandlers {
       }
     }
     await this.#allEnded();
+  }
+
+  /** Removes the waiting scripts, except those whose event matches `isKept`. Returns the number of events affected. */
+  #skipUnless(isKept: (event: AgentEvent) => boolean): number {
+    const waiting = new Set([...this.#jobs.map(({ event }) => event), ...this.#events]);
+    this.#jobs = this.#jobs.filter(({ event }) => isKept(event));
+    this.#events = this.#events.filter(isKept);
+    return [...waiting].filter((event) => !isKept(event)).length;
   }
 
   #drop(event: AgentEvent): void {
@@ -102,7 +111,7 @@ class ScriptHandlers implements EventHandlers {
   }
 
   #startMore(): void {
-    while (!this.#isClosed && this.#running.size < Math.max(1, this.#options.concurrency)) {
+    while (this.#running.size < Math.max(1, this.#options.concurrency)) {
       const job = this.#nextJob();
       if (job === undefined) return;
       this.#start(job);
@@ -174,8 +183,9 @@ class ScriptHandlers implements EventHandlers {
     }
   }
 
-  #allEnded(): Promise<unknown> {
-    return Promise.all([...this.#running.keys()].map(({ ended }) => ended));
+  async #allEnded(): Promise<void> {
+    // The iterator also visits the scripts that start during the loop.
+    for (const { ended } of this.#running.keys()) await ended;
   }
 
   #log(level: 'debug' | 'warn' | 'error', text: string): void {

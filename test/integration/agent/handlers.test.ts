@@ -1,77 +1,16 @@
 /** Event handlers with real shells. */
 
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 
-import type { EventHandlers, EventHandlersOptions } from '../../../src/agent/agent-parts.ts';
-import { openEventHandlers } from '../../../src/agent/handlers/event-handlers.ts';
-import type { HandlerLimits } from '../../../src/agent/handlers/handler-limits.ts';
-import { handlerLimits } from '../../../src/agent/handlers/handler-limits.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { KeptLog, memberOf, queryOf, userEventOf } from '../../unit/agent/handlers/events.ts';
+import { memberOf, queryOf, userEventOf } from '../../unit/agent/handlers/events.ts';
 import { isGone } from '../checks/script-place.ts';
-
-/** Handlers, what they log and count, and a directory in which their scripts write. */
-class Stage implements AsyncDisposable {
-  readonly log = new KeptLog();
-  readonly counts = new Map<string, number>();
-  readonly samples: [string, number][] = [];
-  readonly path: string;
-  readonly handlers: EventHandlers;
-  tags = new Map([
-    ['role', 'ourrole'],
-    ['dc', 'east-aws'],
-    ['bad-tag', 'bad'],
-  ]);
-
-  constructor(
-    path: string,
-    specs: readonly string[],
-    options: Partial<EventHandlersOptions>,
-    limits: Partial<HandlerLimits>,
-  ) {
-    this.path = path;
-    const all: EventHandlersOptions = {
-      specs,
-      self: () => ({ name: 'ourname', tags: this.tags }),
-      environment: { ...process.env, os_env_var: 'os-env-foo', OUT: join(path, 'out') },
-      timeoutMs: 0,
-      concurrency: 1,
-      logger: this.log.logger,
-      metrics: {
-        isSent: false,
-        count: (name, value = 1) => this.counts.set(name, (this.counts.get(name) ?? 0) + value),
-        sample: (name, value) => this.samples.push([name, value]),
-        gauge: () => undefined,
-        dump: () => '',
-        close: () => Promise.resolve(),
-      },
-      ...options,
-    };
-    this.handlers = openEventHandlers(all, { ...handlerLimits, ...limits });
-  }
-
-  out(name = 'out'): Promise<string> {
-    return readFile(join(this.path, name), 'utf8').catch(() => '');
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.handlers.close();
-    await rm(this.path, { recursive: true, force: true });
-  }
-}
-
-async function stage(
-  specs: readonly string[],
-  options: Partial<EventHandlersOptions> = {},
-  limits: Partial<HandlerLimits> = {},
-): Promise<Stage> {
-  return new Stage(await mkdtemp(join(tmpdir(), 'folkmoot-handlers-')), specs, options, limits);
-}
+import { stage } from './handler-stage.ts';
+import type { Stage } from './handler-stage.ts';
 
 /** Waits until what the scripts have written is this. */
 async function expectWritten(on: Stage, text: string): Promise<void> {
@@ -401,6 +340,37 @@ describe('the end', () => {
     on.handlers.handle(userEventOf({ name: 'c', payload: 'c' }));
     await on.handlers.close();
     expect(await on.out()).toBe('a\nend\n');
+  });
+
+  const leaveOf = (name: string) =>
+    ({ kind: 'member-leave', members: [memberOf({ name })] }) as const;
+
+  it('still starts all scripts for the agent’s own leave', async () => {
+    const specs = [
+      'user=echo user >>$OUT',
+      'member-leave=cut -f1 >>$OUT',
+      'member-leave=echo second >>$OUT',
+    ];
+    await using on = await stage(specs, {}, { handlerCloseMs: 20_000 });
+    on.handlers.handle(userEventOf({ name: 'a' }));
+    on.handlers.handle(leaveOf('other'));
+    on.handlers.handle(leaveOf('ourname'));
+    await on.handlers.close();
+    expect(await on.out()).toBe('user\nourname\nsecond\n');
+    expect(on.log.lines).toContain('warn 1 events were not handled before the end');
+  });
+
+  it('reports scripts for its own leave that could not start in time', async () => {
+    const specs = ['member-leave=sleep 1000', 'member-leave=echo second >>$OUT'];
+    await using on = await stage(
+      specs,
+      { timeoutMs: 1_000_000 },
+      { handlerCloseMs: 50, handlerKillMs: 50 },
+    );
+    on.handlers.handle(leaveOf('ourname'));
+    await on.handlers.close();
+    expect(await on.out()).toBe('');
+    expect(on.log.lines).toContain('warn 1 events were not handled before the end');
   });
 
   it('leaves a long script running, as the end of Serf’s agent does', async () => {
