@@ -24,7 +24,7 @@ export const consulDifferences = {
   ],
   outputs: [
     '`Output` of a check',
-    'Only the agent that runs the [check](CHECKS.md) shows its output, and the wording differs from Consul’s. [`folkmoot resolve`](CLI.md) fetches the output from that agent.',
+    'Only the agent that runs the [check](CHECKS.md) shows its output, and the wording differs from Consul’s. In a program, [`registry.outputs`](CHECKS.md) fetches the output from that agent.',
     'Otherwise every run of a check would be gossiped to all members.',
   ],
   firstRun: [

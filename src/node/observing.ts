@@ -30,8 +30,7 @@ export interface ObservingApi {
   history(options?: HistoryOptions): readonly JournalEntry[];
   /**
    * Returns `members` as they were at a given time: a `Date`, or Unix milliseconds. The result includes every change
-   * that had happened by then, even if this node learnt of the change later. For a time before the node started, the
-   * map is empty.
+   * that this node knew of by then. For a time before the node started, the map is empty.
    *
    * @throws FolkmootError `ERR_OPTION` if the time is older than the journal. `details.reachesBackTo` is the earliest
    * time that the journal covers; raise `journalEntriesMax` to cover more.

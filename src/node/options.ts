@@ -142,7 +142,7 @@ export interface NodeOptions {
    */
   readonly labelVerify?: VerifyInput | undefined;
   /**
-   * With `true`, the node compresses a message whenever the result is smaller, as Serf does. With `false`, the node
+   * With `true`, the node compresses packets and TCP messages, as Serf does. With `false`, the node
    * compresses nothing. The node always accepts compressed messages. Default: only TCP messages of 64 KiB to 2 MiB are
    * compressed. More: docs/internals/adr/0014-packets-are-not-compressed.md.
    */

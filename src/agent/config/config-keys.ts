@@ -244,7 +244,7 @@ export const configKeys = {
     name: 'seed_interval',
     kind: 'duration',
     flag: 'seed-interval',
-    help: 'time between seed look-ups in a stable cluster; 0: never (default: twice retry_interval)',
+    help: 'time between seed look-ups in a stable cluster; 0: only while alone (default: twice retry_interval)',
     range: { min: 0, max: 2 ** 30 },
     isZeroValid: true,
     own: true,
