@@ -25,7 +25,7 @@ export class StandardStream {
   readonly write = (text: string | Uint8Array): void => {
     if (this.#isTerminalGone) return;
     // A Node.js file stream stays broken after one failed write, even when the disk has space again.
-    // So `#writeToFile` bypasses the stream if the process must survive write errors.
+    // So if the process must survive write errors, write directly to the file.
     if (this.#isAllThatCounts || this.#stream instanceof Socket) this.#stream.write(text);
     else this.#writeToFile(Buffer.from(text));
   };

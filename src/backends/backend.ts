@@ -85,7 +85,7 @@ export interface Backend {
    * waits this long between two calls of `audit`.
    */
   readonly renewMs: number;
-  /** Whether other live processes use the registry's name too. An older entry with that name might then be in use. */
+  /** Whether other live processes share this registry's name. If so, the registry must not delete their entries. */
   readonly isNameShared?: boolean;
   /** Returns this machine's address. Services that have no address of their own use this address. */
   ownAddress(signal: AbortSignal): Promise<string>;

@@ -149,8 +149,8 @@ export class EntryStore {
  */
 function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   if (!entry.isAlive) return true;
-  // A lower version means that the server was restored from a backup. `instead` is the entry from that backup.
-  // If `entry` and `instead` have different versions, `entry` was written after the restore, and is a real update.
+  // A lower version means that the server was restored from a backup. `instead` remembers the restored entry.
+  // If the version has changed again since the restore, `entry` is a real update.
   const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }

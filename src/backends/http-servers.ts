@@ -129,8 +129,8 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Close all streams to the previous server. Only a request can reveal that a server hangs, and the previous server
-    // gets no more requests.
+    // Close all streams to the previous server, because a hang of that server would go unnoticed.
+    // Only requests can detect a hang, and all further requests go to the next server.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 

@@ -144,7 +144,7 @@ export class ServerConnection {
   }
 }
 
-/** Creates the registrar, which runs health checks. A static import would double the amount of code to load. */
+/** Creates the registrar, which runs health checks. The import is lazy, because the registrar's code is large. */
 async function createRegistrar(options: RegistrarOptions): Promise<Registrar> {
   const { Registrar: Created } = await import('../checks/registrar.ts');
   return new Created(options);

@@ -145,8 +145,8 @@ export class ServerLink {
   }
 
   /**
-   * The interval between lease renewals. A late reply to a renewal shows that the server is paused. This registry must
-   * notice a pause before any entry expires, so a short TTL shortens the interval.
+   * The interval between lease renewals. Renewals also detect a paused server, because its replies are late.
+   * The interval depends on the shortest TTL, so that a pause is detected before any entry expires.
    */
   get #paceMs(): number {
     const { backend, view } = this.#options;

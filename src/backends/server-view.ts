@@ -41,8 +41,8 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly #changed = new Subject<ServiceChanges>();
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
   /**
-   * The current freeze state. A freeze means that the entries are stale after a lost connection. The `isStale`
-   * flags come from this separate field, so that they can be updated before `#freeze` notifies its subscribers.
+   * The current freeze state. A freeze means that the entries are stale after a lost connection.
+   * This field is set before `#freeze` emits, so that subscribers see the correct `isStale` flags.
    */
   #state: Freeze = steady;
   #freezes = 0;

@@ -165,9 +165,8 @@ export class Catalogue {
   }
 
   /**
-   * Detects a member that has rejoined with an outdated version. Returns the version that the member had before it
-   * left, or `undefined` if the member is not outdated. An outdated member's services are ignored until the member
-   * raises its epoch (run id).
+   * If a member has rejoined with a lower version, returns the version that the member had when it left.
+   * The services of such a member are ignored until the member raises its epoch (run id).
    */
   laterThan({ owner, epoch, version }: OwnerHead): OwnerHead | undefined {
     const gone = this.#gone.get(owner);
@@ -262,7 +261,7 @@ export class Catalogue {
       .map(({ head }) => head);
   }
 
-  /** Skips the next `versions` version numbers of this node. A crashed gossip thread might have used them. */
+  /** Raises the local version by `versions`. A crashed gossip thread might have used the skipped version numbers. */
   skip(versions: number): void {
     this.#edit(this.own, () => this.own.skipTo(this.own.head.version + versions));
   }

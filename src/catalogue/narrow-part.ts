@@ -28,8 +28,8 @@ export class NarrowPart {
   }
 
   /**
-   * Whether one more record of `addedBytes` bytes would fit the `limits` of releases before 0.3.0. If `version` is at
-   * least `wideVersion`, a one-byte dummy entry counts towards the limits too (see `catalogue-wide.ts`).
+   * Whether one more record of `addedBytes` bytes would fit the `limits` of releases before 0.3.0.
+   * If `version` has reached `wideVersion`, room is kept for a one-byte warning (`notice` in `catalogue-wide.ts`).
    */
   fits(limits: NarrowLimits, version: number, addedBytes?: number): boolean {
     const notice = Number(version >= wideVersion);

@@ -56,7 +56,7 @@ export class OwnerLog {
   /** The epoch (run id) that the member itself last announced in its tags. */
   announced: number;
   #head: OwnerHead;
-  /** The version up to which deletions might be unknown. A peer with a lower version gets the complete state. */
+  /** The oldest version that a delta can start from. The log might lack earlier deletions. */
   #floor = 0;
   /** The entries, sorted by version. A changed entry moves to the end. */
   #entries = noEntries;
@@ -65,7 +65,7 @@ export class OwnerLog {
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
-  /** The version up to which services might be missing. It is 0 unless the gossip thread has crashed. */
+  /** The log's version after a crash of the gossip thread, or 0. Services up to that version might be missing. */
   #incompleteUpTo = 0;
 
   constructor(owner: string, epoch: number) {
@@ -161,7 +161,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** Counts the services that were skipped because of a limit. Excludes the services that the delta changes. */
+  /** The number of services that were skipped because of a limit, minus those that the delta replaces or deletes. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -276,8 +276,8 @@ export class OwnerLog {
   }
 
   /**
-   * Decides again which services are sent to releases before 0.3.0. Those services are called _narrow_, and the others
-   * _wide_. The narrow services and one dummy entry (see `catalogue-wide.ts`) must together fit `limits`.
+   * Decides which services the old releases (before 0.3.0) receive. Such a service is _narrow_; all others are _wide_.
+   * The narrow services must fit `limits`, with room left for one warning entry (`notice` in `catalogue-wide.ts`).
    */
   #rebalance(limits: NarrowLimits): void {
     const fits = (bytes?: number): boolean => this.#narrow.fits(limits, wideVersion, bytes);

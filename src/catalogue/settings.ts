@@ -28,7 +28,7 @@ export interface CatalogueLimits {
   readonly catalogueBytesMax: number;
   /** Maximum number of deleted services that are remembered for each node. */
   readonly tombstonesMax: number;
-  /** How long a deletion is remembered; a node that stays out of date for longer fetches the complete state. */
+  /** How long a deletion is remembered; after that, a node that missed the deletion must fetch the complete state. */
   readonly tombstoneTimeoutMs: number;
 }
 

@@ -29,8 +29,8 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
   }
 
   /**
-   * Starts to track a connection. The option `minHealthy` allows a connection to an unhealthy instance. For such a
-   * connection, `onDeparture` is not called until the service changes.
+   * Starts to track a connection. The connection's instance is not checked until the service changes.
+   * This delay matters if the option `minHealthy` has allowed a connection to an unhealthy instance.
    */
   add(connection: Connection): void {
     const { service } = connection.instance;

@@ -93,7 +93,7 @@ export class DeathChecks {
     if (check.refusals >= refusalsWanted) this.#judge(ctx, check);
   }
 
-  /** Called when an ack arrives. Ends the check that sent the ping, because the process is alive. */
+  /** Called when an ack arrives. The ack proves that the process is alive, so the matching check ends. */
   acknowledged(sequence: number): void {
     for (const { name, sequence: asked } of this.#running.values()) {
       if (asked === sequence) this.#running.delete(name);
@@ -212,9 +212,8 @@ export class DeathChecks {
   }
 
   /**
-   * Returns the nodes to tell about a refused connection. They include the nodes that requested the check. If this node
-   * started the check, they also include every node with a tether (an idle TCP connection) to this node. Nodes that
-   * seem dead are left out.
+   * Returns the nodes to tell about a refused connection. Nodes that seem dead are left out.
+   * Only the node that started the check tells every node to which it has a tether (an idle TCP connection).
    */
   #others(check: Check): ReadonlySet<string> {
     const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...check.requesters]);

@@ -12,7 +12,7 @@ import { startPushPullByName } from './push-pull.ts';
 /** Maximum number of pending pings to failed members. Beyond this, the oldest ping is forgotten. */
 const greetingsMax = 64;
 
-/** Minimum size of the "recently failed" group of members. That group gets its own reconnect attempt. */
+/** Minimum size of the group of recently failed members. `reconnect` handles recent and older failures separately. */
 const recentMin = 3;
 
 export class FailedMembers {

@@ -41,8 +41,9 @@ export class FinalSync {
   /** Called after each push/pull. `revealed` is the number of membership changes that the push/pull found. */
   synced(ctx: Scope, revealed: number, isFirst: boolean): void {
     if (isFirst) this.#hasEntered = ctx.roster.size > smallClusterNodes;
-    // Many membership changes trigger an extra push/pull. Reset their count only after the first push/pull, or after a
-    // push/pull that found nothing new. In all other cases, nodes might still be joining or failing.
+    // A high count of membership changes triggers an extra push/pull. The first push/pull always resets the count.
+    // A later push/pull resets the count only if it found no changes.
+    // If it found changes, nodes might still be joining or failing.
     if (revealed === 0 || isFirst) this.#changesAtSync = ctx.liveChanges;
   }
 

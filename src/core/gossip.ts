@@ -177,7 +177,7 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   const { counts, copies } = filling;
   const { retransmitMult } = ctx.options;
   const firstBroadcast = parts.length;
-  // Whether to skip broadcasts that were never sent. first-gossip.ts sends those broadcasts in separate packets.
+  // Whether to take only broadcasts that were sent before. first-gossip.ts sends new broadcasts in separate packets.
   const isForSent = counts && hasFirstRounds(ctx);
   let { bytesFree } = filling;
   const take = (queue: BroadcastQueue, nodes: number): void => {

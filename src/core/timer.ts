@@ -63,7 +63,7 @@ export type Timer =
   | { readonly kind: 'address-check'; readonly sequence: number }
   /** Time to check the old address of a member that has a new address. The timer is stale if `token` has changed. */
   | { readonly kind: 'name-contest'; readonly name: string; readonly token: number }
-  /** Time to retry a join. Another member had this node's name, but that member did not answer a ping. */
+  /** Time to retry a join. In the last attempt, this node's name belonged to a member that seems to be dead. */
   | { readonly kind: 'join-again'; readonly command: number; readonly target: JoinTarget }
   /** No join target has answered for a while, so more targets are dialled concurrently. */
   | { readonly kind: 'join-more'; readonly command: number }

@@ -72,7 +72,7 @@ function draftOf(member: Member): Draft {
 
 /**
  * Whether a fact (a recorded change) alters the member's record. The record has no field for name conflicts or for
- * confirmations of a suspicion. `member-updated` changes nothing, because an earlier fact has already stored the tags.
+ * confirmations of a suspicion. `member-updated` only repeats the tags of an earlier fact.
  */
 function changesRecord({ kind }: Fact): boolean {
   return kind !== 'suspicion-confirmed' && kind !== 'name-conflicted' && kind !== 'member-updated';

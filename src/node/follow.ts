@@ -39,7 +39,7 @@ export interface Following<Peer> extends AsyncDisposable {
 
 const retries = { firstMs: 100, maxMs: 5_000 };
 
-/** Minimum run time that resets the back-off. It is measured from the call of the user's function to its failure. */
+/** How long the user's function must run to count as stable. A failure after a stable run resets the back-off. */
 const workedAfterMs = 10_000;
 
 /**

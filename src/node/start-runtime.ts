@@ -25,7 +25,7 @@ export function runtimeStarter(
       return async (options, listener) => {
         // Import lazily, because only the `inline` runtime needs the engine's code on the main thread.
         const { startInline } = await import('../workers/inline-host.ts');
-        // `threadCode` is called only for its side effect. In a single-file bundle, the call makes RE2 available.
+        // Only the side effect is needed: in a single-file bundle, `threadCode` loads the RE2 regex library.
         await threadCode();
         return startInline(options, listener, transport === undefined ? {} : { transport });
       };

@@ -100,7 +100,7 @@ export class LocalRegistration implements Registration {
   readonly #setting: RegistrationSetting;
   #input: ServiceInput;
   #resolved: ResolvedService;
-  /** The new options while an update is in progress. A new check might run before the update has finished. */
+  /** The new options while an update is in progress. The update's checks might need them before the update ends. */
   #next: ResolvedService | undefined;
   #mode: OwnMode;
   readonly #reports = new CheckReports();

@@ -29,7 +29,7 @@ export interface HealthAnswer {
 
 /**
  * Returns 503 if the server is unhealthy, draining or in maintenance, and 200 otherwise. Never rejects.
- * A request from the built-in health check gets 503 only if the server is unhealthy, and gets 429 for a warning.
+ * Exception: for the built-in health check, draining and maintenance are ignored, and a warning gives 429.
  */
 export async function healthAnswer(question: HealthQuestion): Promise<HealthAnswer> {
   const { health, mode, isOwnCheck } = question;

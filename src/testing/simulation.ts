@@ -465,10 +465,7 @@ function stateError(id: string, text: string): FolkmootError {
   return new FolkmootError('ERR_STATE', `${id} ${text}`, { id });
 }
 
-/**
- * Whether to encode every packet if the option `bytes` is not set. Packets are encoded if all checks are on. Packets
- * are also encoded for a custom engine, because such an engine might read the bytes.
- */
+/** Returns the default of the option `bytes` (encode every packet). A custom engine might need the encoded bytes. */
 function isCheckedFully({ checks = 'all', createEngine }: SimulationOptions): boolean {
   return checks === 'all' || createEngine !== undefined;
 }

@@ -16,7 +16,7 @@ export const limits = {
   packetDecompressedBytesMax: mebibyte,
   /** Maximum nesting depth of `compound` and `compress` messages. Serf itself uses at most two levels. */
   packetNestingMax: 8,
-  /** Maximum number of messages in a packet, including invalid ones. For scale, a Serf queue holds 1,024 messages. */
+  /** Maximum number of messages in a packet, including invalid ones. For comparison, a Serf queue holds 1,024. */
   packetPartsMax: 4096,
   compoundPartsMax,
   /** Maximum size of one part of a compound message. The part's length must fit into two bytes. */

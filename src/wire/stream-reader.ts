@@ -92,7 +92,8 @@ export class StreamReader {
       this.#append(chunk);
       const message = this.#read();
       if (message !== undefined) return { kind: 'message', message };
-      // The message is incomplete. After decryption or decompression, the buffer is final, so waiting would not help.
+      // The message is incomplete. Data is decrypted or decompressed only after all of that data has arrived.
+      // So if the buffer holds such data, waiting for more bytes would not help.
       if (this.#isWhole) throw wireErrors.truncated;
       return more;
     });

@@ -46,7 +46,7 @@ export class Alarm {
     this.#options = options;
   }
 
-  /** The longest delay of the timer or of an event loop tick so far. */
+  /** The longest delay so far of the timer or of an event loop tick, in ms. */
   get pausedMsMax(): number {
     return this.#pausedMsMax;
   }

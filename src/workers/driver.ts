@@ -163,7 +163,7 @@ export class Driver {
     return bound;
   }
 
-  /** Starts the engine; call it after {@link Driver.open}. */
+  /** Starts the engine. Call {@link Driver.open} before this method. */
   start(): void {
     this.#step({ kind: 'start' });
     this.#noteReceiveBuffer();
@@ -179,7 +179,7 @@ export class Driver {
     this.#step({ kind: 'verdict', consult: call, verdict });
   }
 
-  /** The engine's current state; call it after {@link Driver.open}. */
+  /** Returns the engine's current state. Call {@link Driver.open} before this method. */
   checkpoint(): Checkpoint {
     return this.#opened().checkpoint();
   }
@@ -297,7 +297,7 @@ export class Driver {
     };
   }
 
-  /** Handles the timeouts that are due. Called only after all received network data has been processed. */
+  /** Handles the timeouts that are due. The alarm waits for the sockets to drain before it calls this method. */
   #judge(pausedMs: number): number {
     if (pausedMs > 0) {
       this.#notePause(pausedMs);

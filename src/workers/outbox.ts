@@ -24,8 +24,8 @@ import { RegistryOutbox } from './registry-outbox.ts';
 export const notesPerBatchMax = 64;
 
 /**
- * The threshold for sending only full batches, counted in unacknowledged batches. Without the threshold, nearly empty
- * batches would quickly use up the limit `batchesUntakenMax`.
+ * A soft limit on unacknowledged batches. Once this limit is reached, the outbox sends only full batches.
+ * Without this rule, nearly empty batches would quickly use up the limit `batchesUntakenMax`.
  */
 const batchesUntakenEager = 2;
 

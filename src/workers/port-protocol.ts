@@ -33,9 +33,9 @@ export const messagesPerBatchMax = 256;
 export const batchesUntakenMax = 16;
 
 /**
- * The number of unacknowledged member changes that are allowed per cluster member. The engine applies this limit or
- * `batchesUntakenMax`, whichever allows more changes. Without this limit, an engine in a large cluster would often have
- * to drop a burst of changes and send the full state.
+ * The number of unacknowledged member changes that are allowed per cluster member.
+ * In a large cluster, these changes may fill more than `batchesUntakenMax` batches.
+ * A fixed limit would often force the engine to drop a burst of changes and send the full state.
  */
 export const factsUntakenPerMember = 4;
 

@@ -78,8 +78,8 @@ export class StreamServer {
   }
 
   /**
-   * Sends the engine's reply, unless `message` is null. Then closes the stream. If `tether` is given, the stream stays
-   * open instead and becomes a tether: an idle connection that detects the peer's death.
+   * Sends the engine's reply, if there is one. Normally the method then closes the stream.
+   * If `tether` is given, the stream stays open. A tether is an idle connection that detects the peer's death.
    *
    * If the stream has already closed, nothing is sent. In that case, a requested tether is reported as lost.
    */

@@ -69,7 +69,7 @@ class ScriptHandlers implements EventHandlers {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    // The agent's own leave is its last event, so the scripts for that event may still start.
+    // Skip the waiting scripts, except the scripts for the agent's own leave. That leave is the agent's last event.
     const { name } = this.#options.self();
     const isOwnLeave = (event: AgentEvent): boolean =>
       event.kind === 'member-leave' && event.members.some((member) => member.name === name);

@@ -85,8 +85,8 @@ export class CatalogQueries {
     const { client, datacenter: dc } = this.#options;
     const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
     // A blocking query may take `waitMs`, plus up to 1/16 more because Consul adds jitter.
-    // A non-blocking read gets a dummy wait time of 1 ms. The client sends requests with a wait time through a separate
-    // connection pool, so these reads cannot delay TTL renewals.
+    // Other reads get a dummy wait time of 1 ms, because a request with a wait time uses a separate connection pool.
+    // In that pool, the reads cannot delay TTL renewals.
     const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
     const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
     const answer = await client.send(request, signal);

@@ -57,7 +57,7 @@ export function wrongEntries(
   });
 }
 
-/** Returns the start time of the registry that wrote this service, or 0 if that registry is not named `node`. */
+/** Returns the start time of the registry named `node`, if that registry wrote the service. Otherwise returns 0. */
 function epochOf({ Meta }: Service, node: string): number {
   const { own } = readMeta(Meta ?? {});
   return own.get('node') === node ? Number(own.get('epoch')) : 0;

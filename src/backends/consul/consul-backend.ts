@@ -123,8 +123,8 @@ export class ConsulBackend implements Backend {
   /** Compares `wanted` with the services in the local Consul agent. That agent itself keeps the catalog up to date. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    // Filter by id to shrink the response. Each id starts with `wanted.node`. The filter uses only the last part of
-    // `wanted.node`, to avoid escaping. Services of other registries might match too, but the code below ignores them.
+    // Filter by id to shrink the response. This registry's ids contain `part`, which needs no escaping.
+    // Services of other registries might match too, but the code below ignores them.
     const part = /[\w-]+$/.exec(wanted.node)?.[0];
     const read = async (list: string, field: string): Promise<unknown> => {
       const query = { filter: part && `"${part}/" in ${field}` };

@@ -31,7 +31,7 @@ export function healthRoute({
   return healthPath === false ? undefined : `${prefix}${healthPath}`;
 }
 
-/** Chooses the built-in health check. There is none if the server has neither a health route nor a `health` function. */
+/** Returns the built-in health check, if the server has a health route or a `health` function. */
 export async function healthCheckOf(
   server: FastifyInstance,
   options: FolkmootFastifyOptions,

@@ -28,8 +28,8 @@ const faults: ReadonlySet<status> = new Set([
 ]);
 
 /**
- * Maximum number of bytes that a gRPC call may have sent before a retry on another instance. A retry needs the messages
- * that grpc-js has buffered, and grpc-js might stop buffering above this size.
+ * A size limit, in bytes. A gRPC call that has sent more bytes is not retried on another instance.
+ * A retry needs the messages that grpc-js has buffered, and grpc-js might stop buffering above this size.
  */
 const movedBytesMax = 65_536;
 

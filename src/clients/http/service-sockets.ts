@@ -159,7 +159,7 @@ export class ServiceSockets {
     });
   }
 
-  /** Returns an instance that has an idle connection, but only if the agent cannot open another connection. */
+  /** If the agent is at its connection limit, returns an instance that has an idle connection. */
   #idleIfFull(chooser: Chooser): ServiceInstance | undefined {
     if (!isFull(this.#agent)) return undefined;
     for (const { isIdle, instance, chooser: owner } of this.#connections.values()) {

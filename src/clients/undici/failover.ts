@@ -145,8 +145,8 @@ export class Failover implements AttemptOwner {
 
   ended(forward: () => void): void {
     this.#end();
-    // The caller's handler may throw. Undici's retry handler does so on purpose, to restart a request. `#fail` passes
-    // the error back to the handler only while `#isNotified` is false. So set `#isNotified` after the call.
+    // Set `#isNotified` only after the call. If the caller's handler throws, `#fail` must still notify that handler.
+    // Undici's retry handler throws on purpose, to restart a request.
     this.notify(forward);
     this.#isNotified = true;
   }

@@ -66,7 +66,7 @@ export class Narrator {
     return this.status === 'unknown' ? undefined : this.#since;
   }
 
-  /** Adds a journal entry to the history. A consequence extends the latest step; other entries start a new step. */
+  /** Adds a journal entry to the history. If the previous entry caused this entry, the two entries form one step. */
   narrate(entry: JournalEntry): { readonly narrated: NarratedFact; readonly isNew: boolean } {
     const { fact } = entry;
     const before = this.#members.get(this.#name);

@@ -51,8 +51,8 @@ export class EntryTexts {
   }
 
   /**
-   * Returns the JSON of all instances, from the cache where possible. The method pauses regularly to let the event loop
-   * run. Instances might change during a pause. So if the first pass has paused, a second pass runs without pauses.
+   * Returns the JSON of all instances, from the cache where possible. The loop pauses regularly to let other tasks run.
+   * If the loop has paused, the instances might have changed. The method then reads them again, without pauses.
    */
   *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];

@@ -185,8 +185,8 @@ function predecessorsOf({ process, successors }: Sharing): number {
  * Raises the version of the node's services before a takeover, so that no version number is reused. Up to
  * `predecessors` other processes might already have taken over the engine, unnoticed by this process.
  *
- * Each takeover adds `resumeVersionSkip` twice: in the main thread and in the engine. This function adds three such
- * skips per predecessor. The third skip is a margin for ordinary service changes.
+ * Each takeover adds `resumeVersionSkip` twice: in the main thread and in the engine.
+ * This function uses a factor of 3 instead of 2, to leave a margin for ordinary service changes.
  */
 function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
   const { catalogue, name } = runtime.engine;

@@ -1,7 +1,7 @@
 /**
- * Tracks the latest `setTags` call on a node that several processes share. A blocked process might miss another
- * process's call, and later take over the engine with outdated tags. To correct the tags, the other processes send the
- * latest tags when they reconnect.
+ * Tracks the latest `setTags` call on a node that several processes share. A blocked process might miss such a call.
+ * If that process later takes over the engine, the engine starts with outdated tags.
+ * So the other processes send the latest tags when they reconnect.
  */
 
 import { isDeepStrictEqual } from 'node:util';

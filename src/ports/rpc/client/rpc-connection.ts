@@ -164,7 +164,7 @@ export class RpcConnection {
     this.#running.delete(seq);
   }
 
-  /** Rejects the waiting requests with `reason`, or else with `ERR_RPC_CONNECTION`. */
+  /** Closes the connection. Waiting requests reject with `reason` (default: an `ERR_RPC_CONNECTION` error). */
   close(reason?: FolkmootError): void {
     this.#loss ??= reason;
     this.#lose('it was closed from here');
