@@ -19,7 +19,7 @@ export interface BenchArguments {
 const allKinds: readonly Kind[] = [
   'go',
   'released',
-  'unflagged',
+  'untuned',
   'ours',
   'mixed',
   'embedded',

@@ -28,7 +28,7 @@ const knitPatienceMs = 3_000;
 /** The commands of the kinds that do not run the current build. */
 const scripts: Partial<Record<Kind, string>> = {
   released: `${builds.released}/dist/agent/main.js`,
-  unflagged: fileURLToPath(new URL('unflagged-process.mjs', import.meta.url)),
+  untuned: fileURLToPath(new URL('untuned-process.mjs', import.meta.url)),
 };
 
 export class Cluster {
@@ -126,7 +126,7 @@ function kindAt(kind: Kind, place: number): AgentKind {
     case 'ours':
       return kind;
     case 'released':
-    case 'unflagged':
+    case 'untuned':
       return 'ours';
     case 'mixed':
       return place % 2 === 0 ? 'go' : 'ours';

@@ -9,7 +9,7 @@ import { figureText, kindNames } from './table.ts';
 const colours: Readonly<Record<Kind, string>> = {
   go: '#6b7280',
   released: '#6b7280',
-  unflagged: '#78716c',
+  untuned: '#78716c',
   ours: '#2563eb',
   mixed: '#9333ea',
   embedded: '#0d9488',

@@ -6,10 +6,10 @@ import type { Profile } from './agent.ts';
 /**
  * Whose agents: Go's, ours, half of each; or processes that embed a node of ours. Whose client: a library's own
  * (`plain`), ours, or ours with hedging. `bare`: a Node.js process that does no work. `released`: the
- * build of version 0.2.0. `unflagged`: that build without the V8 flags that it sets.
+ * build of version 0.2.0. `untuned`: that build without its V8 flags and its code cache.
  */
 export type Kind =
-  'go' | 'released' | 'unflagged' | 'ours' | 'mixed' | 'embedded' | 'plain' | 'hedged' | 'bare';
+  'go' | 'released' | 'untuned' | 'ours' | 'mixed' | 'embedded' | 'plain' | 'hedged' | 'bare';
 
 export interface Figure {
   readonly unit: string;

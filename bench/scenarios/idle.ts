@@ -36,8 +36,8 @@ export const idleVersions: Scenario = {
   name: 'idle-versions',
   title: 'At rest, beside version 0.2.0',
   about:
-    'The figures are the CPU time of one idle agent. The first minute begins when all agents have joined. The three clusters run at the same time, because the speed of a shared machine varies more from run to run than the versions differ. On Node.js 20, an agent of 0.2.0 sets two V8 flags. These flags make V8 optimise less code, and collect the garbage of the start once instead of three times. Later versions of Folkmoot set no V8 flags, so "0.2.0 without V8 flags" is their baseline.',
-  kinds: ['released', 'unflagged', 'ours'],
+    'The figures are the CPU time of one idle agent. The first minute begins when all agents have joined. The three clusters run at the same time, because the speed of a shared machine changes from minute to minute. On Node.js 20, version 0.2.0 tunes V8: it sets two V8 flags, and keeps a cache of compiled code. Later versions do neither. The column "0.2.0 without tuning" shows what 0.2.0 needs without the flags and the cache.',
+  kinds: ['released', 'untuned', 'ours'],
   isConcurrent: true,
   figures: {
     'first minute': { unit: 'ms', better: 'lower' },

@@ -39,7 +39,7 @@ function scenarioLike(order: Kind[]): Scenario {
         go: [199, 200, 60_000],
         ours: 100,
         released: 0,
-        unflagged: 0,
+        untuned: 0,
         mixed: 150,
         embedded: 0,
         plain: 0,
