@@ -45,11 +45,11 @@ export async function writeDocument(folder: string, run: readonly Documented[]):
 
 const introduction = `# Benchmarks
 
-This page compares Folkmoot with HashiCorp Serf's own agent. Less is better, except for figures with an arrow (↑).
+This page compares Folkmoot with HashiCorp Serf, which is written in Go. If a row has an arrow (↑), a higher figure is better. In all other rows, a lower figure is better.
 
 The Go agents are \`serf agent\` processes, and the Folkmoot agents are \`folkmoot agent\` processes. All agents run on loopback with the same flags, and the same client observes them over RPC. A "mixed" cluster has half Go agents and half Folkmoot agents. The runs alternate between the kinds of cluster (Go, Folkmoot, mixed, Go, …), because the speed of a shared machine changes from minute to minute.
 
-Figures are medians. The pictures show the ranges of the samples. If a benchmark includes Go agents, its picture shows ratios to the median of the Go agents. The paragraph below each picture says how and when the benchmark was run. That paragraph also gives the load average of the machine, which is read just before each run.
+Figures are medians. For each figure, the pictures show the range from the lowest sample to the highest sample. If a benchmark includes Go agents, its picture shows each figure divided by the median of the Go agents. The paragraph below each picture says how and when the benchmark was run. That paragraph also gives the load average of the machine, which is read just before each run.
 
 \`\`\`
 npm run bench # everything; takes hours
@@ -57,7 +57,7 @@ npm run bench -- detection --repeats 5 # one benchmark, whose section it replace
 npm run bench -- --quick # only checks that the benchmarks run; writes nothing here
 \`\`\`
 
-All samples are in \`.cache/bench/<benchmark>.json\`.`;
+When you run a benchmark, it writes all its samples to \`.cache/bench/<benchmark>.json\`.`;
 
 const settingHead = 'Measured, unless a section says otherwise, with ';
 

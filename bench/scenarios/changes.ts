@@ -17,7 +17,7 @@ export const changes: Scenario = {
   name: 'changes',
   title: 'Graceful leave, and a change of tags',
   about:
-    'Several members, one at a time, set a tag and then leave the cluster. The table shows two times: until half of the other members report the change, and until all of them do.',
+    'A member sets a tag and then leaves the cluster. Three members do this, one after another. For each of the two changes, the table shows the time until half of the other members have reported the change. It also shows the time until all other members have reported the change.',
   kinds: ['go', 'ours', 'mixed'],
   figures: {
     'new tag at half': delay,

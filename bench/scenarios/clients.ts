@@ -19,7 +19,7 @@ const time = { unit: 'ms', better: 'lower', ceiling: timeoutMs } as const;
 export const clients: Scenario = {
   name: 'clients',
   title: 'Clients: one bad instance of ten',
-  about: `A client sends ${perSecond} requests a second for ${seconds} s. A healthy instance answers in ${behaviours.well.afterMs} ms. In the column "slow", the bad instance answers in ${behaviours.slow.afterMs} ms. A request counts as lost if it fails or takes more than 1 s. "Plain" is undici's \`BalancedPool\` or grpc-js's \`round_robin\`. "Folkmoot" uses \`outlierDetection\`, which finds a slow instance after 10 s. "Hedged" also sends a second request after ${hedgingDelayMs} ms.`,
+  about: `A client sends ${perSecond} requests a second for ${seconds} s. A healthy instance answers in ${behaviours.well.afterMs} ms. In the column "slow", the bad instance answers in ${behaviours.slow.afterMs} ms. A request counts as lost if it fails or takes more than 1 s. Each cell shows the figures of three clients. The "plain" client uses undici's \`BalancedPool\` for HTTP, and the \`round_robin\` balancer of grpc-js for gRPC. The "Folkmoot" client uses \`outlierDetection\`, which finds a slow instance after 10 s. The "hedged" client uses \`outlierDetection\` too. In addition, it sends a copy of each request that is still unanswered after ${hedgingDelayMs} ms.`,
   kinds: ['plain', 'ours', 'hedged'],
   figures: { 'HTTP, lost': lost, 'HTTP, p99': time, 'gRPC, lost': lost, 'gRPC, p99': time },
   cases: [caseOf('slow'), caseOf('failing'), caseOf('silent')],

@@ -31,7 +31,7 @@ export const codec: Scenario = {
   name: 'codec',
   title: 'Codec: one message',
   about:
-    'The figures are CPU time, including garbage collection. The Go figures are for the library go-msgpack, in the version that is used to build the Debian package of Serf. The benchmark calls this library in the same way as memberlist does.',
+    'The figures are CPU time, including garbage collection. The column "Go agents" shows the figures of the Go library go-msgpack. The benchmark uses the same version of go-msgpack as the Debian package of Serf. The benchmark calls go-msgpack in the same way as HashiCorp memberlist does.',
   kinds: ['go', 'ours'],
   figures,
   cases: [onlyCase],

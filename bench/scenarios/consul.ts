@@ -24,7 +24,7 @@ const consul = serverProgram('consul');
 export const consulPorts: Scenario = {
   name: 'consul',
   title: "Consul's HTTP and DNS",
-  about: `In this benchmark, the Go agent is Consul (\`consul agent -dev\`). First, ${clients} clients send HTTP requests for the path \`health/service?passing\`. Then they send DNS queries for SRV records over UDP. Each of the two phases lasts 2 s after a warm-up. Each client sends its next request as soon as it has an answer. CPU time is the time that the agent process uses for one answer. The benchmark also changes the status of a check, and measures the time until the same agent answers a waiting blocking query. While the clients send requests, other processes ping the agent. The Folkmoot agent also probes five members during that time. A probe counts as late if its ack misses the timeout.`,
+  about: `In this benchmark, the Go agent is Consul (\`consul agent -dev\`). First, ${clients} clients send HTTP requests for the path \`health/service?passing\`. Then they send DNS queries for SRV records over UDP. Each of the two phases lasts 2 s after a warm-up. Each client sends its next request as soon as it has an answer. The CPU time is measured in the agent process, per answer. For the row "change at a waiting client", a client sends a blocking query to the agent. The benchmark then changes the status of a health check at the same agent, and measures the time until the client gets its answer. During the HTTP and DNS phases, the benchmark also pings the gossip port of the agent. The Folkmoot agent also probes five members during that time. A probe counts as late if it fails because no ack arrives in time.`,
   kinds: ['go', 'ours'],
   figures: {
     HTTP: rate,

@@ -17,7 +17,7 @@ export const detection: Scenario = {
   name: 'detection',
   title: 'Process death: `kill -9` until it is known',
   about:
-    'The members are killed one at a time. The table shows three times: until the first survivor reports the failure, until half of the survivors do, and until all do.',
+    'The benchmark kills three members, one at a time. "First" is the time from the kill until the first surviving member reports the failure. "Half" is the time until half of the surviving members have reported the failure. "All" is the time until all surviving members have reported it.',
   kinds: ['go', 'released', 'ours', 'mixed'],
   figures: { first: seconds, half: seconds, all: seconds },
   cases: [sized(10, 'lan'), sized(30, 'lan'), sized(10, 'local'), sized(30, 'local')],

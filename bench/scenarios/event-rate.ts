@@ -20,7 +20,7 @@ export const eventRate: Scenario = {
   name: 'event-rate',
   title: 'User events: how many a second',
   about:
-    'One member emits events of 64 bytes at a steady rate for 5 s, after a warm-up at 100 a second. "Refused" is the percentage of events that were rejected for overload. "Delivered" is the percentage of the accepted events that reached the members no later than 30 s after the last emit. "Last delivery" is the time from the last emit to the last arrival.',
+    'One member emits events of 64 bytes at a steady rate for 5 s. Before that, it emits 100 events a second as a warm-up. "Refused" is the percentage of events that this member rejected because it was overloaded. "Delivered" is the percentage of the accepted events that reached the members in time. The deadline is 30 s after the last event was emitted. "Last delivery" is the time between the emission of the last event and the last arrival of an event at any member.',
   kinds: ['go', 'ours', 'mixed'],
   figures: {
     refused: { unit: '%', better: 'lower' },
@@ -51,7 +51,7 @@ export const eventSize: Scenario = {
   name: 'event-size',
   title: 'User events: how many a second, by size',
   about:
-    'This benchmark repeats [User events: how many a second](#user-events-how-many-a-second) in two variants. One variant has a smaller cluster. The other has events that are nearly as large as Serf allows.',
+    'This benchmark repeats [User events: how many a second](#user-events-how-many-a-second) in two variants. The first variant uses a smaller cluster. The second variant uses events that are nearly as large as Serf allows.',
   kinds: ['go', 'ours'],
   cases: [
     ...[100, 400].map((perSecond) => atRate({ nodes: 10, perSecond })),

@@ -17,7 +17,7 @@ export const idle: Scenario = {
   name: 'idle',
   title: 'At rest: CPU and memory of an agent',
   about:
-    '"CPU per agent and minute" is measured over a period of 30 s, which begins 30 s after all agents have joined. Memory is measured at the end of that period. "The first minute" begins as soon as all agents have joined. Proportional memory (PSS) divides each shared memory page among the processes that use it. For example, the processes share the binary of Node or Serf. "Bare Node" is one process with an idle thread and idle sockets.',
+    '"CPU per agent and minute" is measured over a period of 30 s, which begins 30 s after all agents have joined. Memory is measured at the end of that period. "The first minute" begins as soon as all agents have joined. "Proportional memory" is the proportional set size (PSS). If several processes share a memory page, PSS counts an equal part of that page for each process. For example, the agents share the pages that hold the Node or Serf executable. "Bare Node" is one Node process without Folkmoot. It has an idle worker thread and idle sockets.',
   kinds: ['go', 'ours', 'bare'],
   figures: {
     'CPU per agent and minute': { unit: 'ms', better: 'lower' },
@@ -36,7 +36,7 @@ export const idleVersions: Scenario = {
   name: 'idle-versions',
   title: 'At rest, beside version 0.2.0',
   about:
-    'The figures are the CPU time of one idle agent. The first minute begins when all agents have joined. The three clusters run at the same time, because the speed of a shared machine changes from minute to minute. On Node.js 20, version 0.2.0 tunes V8: it sets two V8 flags, and keeps a cache of compiled code. Later versions do neither. The column "0.2.0 without tuning" shows what 0.2.0 needs without the flags and the cache.',
+    'The figures are the CPU time of one idle agent. The first minute begins when all agents have joined. The benchmark runs one cluster for each of the three columns. These clusters run at the same time, because the speed of a shared machine changes from minute to minute. On Node.js 20, version 0.2.0 tunes V8: it sets two V8 flags, and keeps a cache of compiled code. Later versions of Folkmoot set no V8 flags, and have no such cache on Node.js 20. The column "0.2.0 without tuning" shows the CPU time of version 0.2.0 when its flags and its cache are turned off.',
   kinds: ['released', 'untuned', 'ours'],
   isConcurrent: true,
   figures: {

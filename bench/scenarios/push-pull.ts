@@ -13,7 +13,7 @@ export const pushPull: Scenario = {
   name: 'push-pull',
   title: 'Push/pull',
   about:
-    'An agent that already knows all members receives their states again, and replies with its own list. "Exchange" is the time from when the benchmark connects to the agent until the agent closes the connection. CPU time is the time that the agent process uses for one exchange.',
+    'The benchmark sends the states of all members to an agent that already knows these members. The agent replies with its own member list. An exchange begins when the benchmark connects to the agent, and ends when the agent closes the connection. The CPU time is measured in the agent process, per exchange.',
   kinds: ['go', 'ours'],
   figures: {
     exchange: { unit: 'ms', better: 'lower' },

@@ -13,7 +13,7 @@ export const simulator: Scenario = {
   name: 'simulator',
   title: 'The simulator',
   about:
-    'One process simulates a cluster with the `lan` profile, without invariant checks and without a trace. All nodes start at once and join one seed. The cluster has converged when each node lists all others. When the gossip about these joins has ended, the benchmark measures how fast virtual time passes in the idle cluster. CPU time includes the threads of the garbage collector and the compiler.',
+    'One process simulates a cluster with the `lan` profile. The simulator does not check its [invariants](../SIMULATOR.md#what-is-checked), and does not record a [trace](../SIMULATOR.md#when-it-fails). All nodes start at once and join one seed. The cluster has converged when each node lists all other nodes as members. The rows "until all is told" cover the period from convergence until the nodes stop gossiping about the joins. After that period, the cluster is idle, and the benchmark measures how fast virtual time passes. CPU time includes the threads of the garbage collector and the compiler.',
   kinds: ['ours'],
   figures: {
     'boots and converges': { unit: 's', better: 'lower' },

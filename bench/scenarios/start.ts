@@ -19,7 +19,7 @@ export const start: Scenario = {
   name: 'start',
   title: 'Start',
   about:
-    'Times begin when the process starts. "RPC ready" ends when the agent answers on its RPC port. "Joined" ends when the seed, a Go agent, lists the new member.',
+    'Each time is measured from the start of the process, except in the last row. "RPC ready" is the time until the agent answers on its RPC port. "Joined" is the time until the seed lists the new member. The seed is a Go agent.',
   kinds: ['go', 'ours', 'embedded'],
   figures: {
     'RPC ready': { unit: 'ms', better: 'lower' },
