@@ -44,7 +44,7 @@ export const calls: Scenario = {
     "with undici's `Agent`, Node's `Agent`, or the `round_robin` balancer of grpc-js.",
     'Each of the other rows shows the CPU time of a variant, divided by the CPU time of the baseline. The baseline and its variants run in the same process, in alternating rounds.',
     'In the "floor" rows, the caller uses addresses as in the baseline, but it has one extra feature. For undici, this feature is an interceptor that does nothing. For `node:http`, this feature is an idle timeout for sockets. `RegistryAgent` sets the same timeout.',
-    'In the rows "shuffled", the caller uses the addresses in random order. CPU caches are less effective with a random order. In the rows "by name", the caller uses the service name, and Folkmoot picks the instances in random order. In the row "round-robin", the caller also uses the service name, but Folkmoot picks the instances in turn.',
+    'In the rows labelled "shuffled", the caller uses the addresses in random order. CPU caches are less effective with a random order. In the rows "by name", the caller uses the service name, and Folkmoot picks the instances in random order. In the row "round-robin", the caller also uses the service name, but Folkmoot picks the instances in turn.',
     'The "guarded" rows are calls by name with `outlierDetection`. With undici and `node:http`, the guarded calls also use `retryBudget`. The row "interceptor" uses `registryInterceptor`, while the other undici calls by name use `registryDispatcher`.',
   ].join(' '),
   kinds: ['ours'],
