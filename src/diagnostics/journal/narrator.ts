@@ -31,7 +31,7 @@ export class Narrator {
   readonly #observer: string;
   readonly #book: AddressBook;
   readonly #members: Members = new Map();
-  /** The latest step of the node's history. A step consists of one change and its consequences. */
+  /** The latest narrated fact. Later facts that are consequences of the same change are added to it. */
   #open: NarratedFact | undefined;
   #suspectedAt: number | undefined;
   #confirmations = 0;

@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 /** The kind of output: responses or stream records. Some clients fail if one socket write contains both kinds. */
 export type OutputKind = 'answers' | 'records';
 
-/** Maximum average size of chunks that are joined into one buffer. Above this average, each chunk is written alone. */
+/** The chunks of one write are joined into one buffer if their average size is at most this many bytes. */
 const joinedPartBytesMax = 1024;
 
 export class ClientOutput {

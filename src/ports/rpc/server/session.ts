@@ -127,7 +127,7 @@ export class Session {
       this.#overlapping.push(answered);
       return 'go-on';
     }
-    // The cast is safe: the command's handler expects this body type, although the compiler cannot infer that.
+    // The cast is safe, because `command` selects both this schema and the handler that gets the decoded value.
     const shape = commands[command].request as ValueShape<unknown> | undefined;
     return this.#run(command, seq, shape === undefined ? undefined : decodeValue(shape, value));
   }
