@@ -10,7 +10,7 @@ import type { AgentParts, Environment } from './agent-parts.ts';
 import type { HostNetwork } from './config/resolve-addresses.ts';
 import { systemNetwork } from './config/resolve-addresses.ts';
 
-/** The signals that an agent handles. Both `SIGUSR1` and `SIGUSR2` make it print its metrics. */
+/** The signals that an agent handles. On `SIGUSR1` or `SIGUSR2`, the agent prints its metrics. */
 export type AgentSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2';
 
 export interface AgentHost {
@@ -28,7 +28,7 @@ export interface AgentHost {
   readonly pause: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly network: HostNetwork;
   readonly parts: AgentParts;
-  /** The thread pool that supplies the gossip node's worker thread. Set only if that thread was started in advance. */
+  /** A pool with a worker thread that was started in advance for the gossip node. */
   readonly pool?: ThreadPool;
 }
 

@@ -49,8 +49,8 @@ export interface EventHandlers {
   /** Maps each event filter, such as `user:deploy`, to its script. The `stats` command shows this map. */
   byEvent(): ReadonlyMap<string, string>;
   /**
-   * Stops accepting events, and waits briefly for running scripts. Then it kills the remaining scripts, but only if a
-   * script timeout is configured. Never rejects.
+   * Stops accepting events, and waits briefly for running scripts. If a script timeout is configured, kills the scripts
+   * that are still running after this wait. Never rejects.
    */
   close(): Promise<void>;
 }

@@ -48,7 +48,7 @@ function switched(option: Option, name: string, value = 'true'): string {
   throw new FolkmootError('ERR_OPTION', text, { option: name, value });
 }
 
-/** Whether an option takes no value. Unlike commander's `isBoolean`, this is also true for `--no-…` options. */
+/** Whether an option takes no value. Also true for `--no-…` options, which commander's `isBoolean` excludes. */
 export function isSwitch({ required, optional }: Option): boolean {
   return !required && !optional;
 }

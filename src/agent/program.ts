@@ -4,7 +4,7 @@ import { FolkmootError } from '../model/error.ts';
 import { versionText } from './commands/version.ts';
 import type { ProgramHost } from './program-host.ts';
 
-/** Runs the subcommand in `args` (`process.argv.slice(2)`). Resolves to the exit code, also after a usage error. */
+/** Runs the subcommand in `args` (`process.argv.slice(2)`). Resolves to the exit code, even after a usage error. */
 export async function runProgram(args: readonly string[], host: ProgramHost): Promise<number> {
   try {
     return await dispatch(args, host);

@@ -205,8 +205,8 @@ class RunningAgent {
       () => 'late' as const,
       () => 'again' as const,
     );
-    // This message must come after the signal subscription above. A program that reads the message may send a second
-    // signal immediately.
+    // Print this message only after subscribing to signals. A program might react to the message by sending a second
+    // signal at once.
     console.announce('Gracefully shutting down agent...');
     stop.abort();
     componentLogger(agent.log.logger, 'agent').info({}, 'requesting graceful leave from Serf');

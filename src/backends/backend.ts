@@ -27,7 +27,7 @@ export interface Entry {
    * server deletes the entries of dead processes.
    */
   readonly isAlive: boolean;
-  /** How long the entry lasts without a renewal. Missing if the owner did not store its TTL. */
+  /** How long the entry lasts without a renewal; `undefined` if the writer of the entry stored no TTL. */
   readonly ttlMs?: number;
   /** The latest health check outputs that the server has for this instance. */
   readonly outputs: readonly CheckOutput[];
@@ -47,8 +47,8 @@ export interface Sink {
   /** Replaces one entry; `undefined` removes it. */
   entry(key: string, entry: Entry | undefined): void;
   /**
-   * Reports that the backend has read all entries. Each call of `Backend.follow` must call this method once. After a
-   * lost connection, the registry treats its cached entries as stale until this method is called.
+   * Reports that the backend has read all entries. Call this method once in each run of `Backend.follow`. After a lost
+   * connection, the registry treats its cached entries as stale until this method is called.
    */
   current(): void;
   /**

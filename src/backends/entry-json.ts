@@ -31,8 +31,8 @@ export interface StoredEntry extends Omit<
   readonly epoch: number;
   readonly ttlMs?: number;
   /**
-   * The port, or `null` if the service has no port. The format uses `null` instead of 0 because of Folkmoot versions
-   * before 0.3.0. Those versions skip an entry with port `null`, but would try to connect to port 0.
+   * The port, or `null` if the service has no port. Folkmoot versions before 0.3.0 skip an entry with port `null`. If
+   * the format used 0 instead, those versions would try to connect to port 0.
    */
   readonly port: number | null;
   readonly meta: Readonly<Record<string, string>>;
@@ -152,7 +152,7 @@ export function isUsableAddress(value: unknown): value is string {
   return isNamed(value) && isServiceAddress(value);
 }
 
-/** Reads metadata. Numbers and booleans become strings, and other values are dropped. */
+/** Reads metadata. Keeps strings, converts numbers and booleans to strings, and drops all other values. */
 export function metaOf(value: unknown): ReadonlyMap<string, string> {
   const isSimple = (one: unknown): boolean => ['string', 'number', 'boolean'].includes(typeof one);
   if (Array.isArray(value)) return new Map();

@@ -10,18 +10,18 @@ import type { Entries, Entry } from './backend.ts';
 export interface Stored {
   readonly key: string;
   readonly entry: Entry;
-  /** The service as the registry presents it to users. It stays the same object until the record changes. */
+  /** The view of `entry` that users of the registry get. The object is replaced only when `entry.record` changes. */
   readonly known: KnownService;
-  /** Whether this entry is kept although the server has lost it. It is kept until `release` is called. */
+  /** Whether the store is keeping an entry that the server has lost. `release` gives up such entries. */
   readonly isHeld: boolean;
-  /** The server's dead or outdated version of `entry`, if there is one. Set only while `isHeld` is true. */
+  /** The dead or outdated entry that the server has in place of `entry`. Set only while `isHeld` is true. */
   readonly instead?: Entry | undefined;
 }
 
 export class EntryStore {
   readonly #byKey = new Map<string, Stored>();
   readonly #byNode = new Map<string, Set<string>>();
-  /** Maps each service name to its entries' keys. {@link nameKey} normalizes the names, since Consul ignores case. */
+  /** Maps each service name to the keys of its entries. {@link nameKey} makes names case-insensitive, as in Consul. */
   readonly #byService = new Map<string, Set<string>>();
   /** Maps each TTL in milliseconds to the keys of the entries that have this TTL. */
   readonly #byTtl = new Map<number, Set<string>>();
@@ -87,7 +87,7 @@ export class EntryStore {
     return changed;
   }
 
-  /** Makes the store match the server again. Removes or replaces the entries that the server lost in an outage. */
+  /** Makes the store match the server again: drops each held entry, or replaces it with the server's entry. */
   release(): ReadonlySet<string> {
     const changed = new Set<string>();
     for (const { key, isHeld, instead } of this.#byKey.values()) {
@@ -144,13 +144,13 @@ export class EntryStore {
 }
 
 /**
- * Whether the new `entry` might come from an outage instead of a real change. Returns true if the server has marked the
- * entry as dead. Also returns true if an unhealthy entry from a backup has replaced a healthy entry.
+ * Whether the new `entry` might be the result of an outage. Two changes are suspicious: the server marks the entry as
+ * dead, or a restored backup makes a healthy entry unhealthy.
  */
 function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   if (!entry.isAlive) return true;
-  // A lower version means that the server was restored from a backup. `instead` remembers the restored entry.
-  // If the version has changed again since the restore, `entry` is a real update.
+  // A lower version means that the server was restored from a backup. The store saves the backup's entry as `instead`.
+  // If the version changes again after that, the change is a real update.
   const isOlder = entry.version < known.version && (instead ?? entry).version === entry.version;
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }
@@ -161,8 +161,8 @@ function isHealthy(record: ServiceRecord): boolean {
 
 function knownOf({ record, version, epoch }: Entry, before: Stored | undefined): KnownService {
   if (before !== undefined && isSameRecord(before.known.record, record)) return before.known;
-  // Always give a changed record a higher version than before. The server's version number is not enough, because it
-  // can decrease, for example when a check is removed in Consul.
+  // Within one epoch, give a changed record a higher version than before. The server's version is not enough, because
+  // it can decrease, for example when a check is removed in Consul.
   const isLater = before === undefined || before.entry.epoch !== epoch;
   const least = isLater ? version : before.known.version + 1;
   return { id: record.id, version: Math.max(version, least), time: 0, record };

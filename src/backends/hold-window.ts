@@ -1,7 +1,7 @@
 /**
- * Manages the "hold window": a grace period in which a registry keeps entries that have vanished from the server. A
- * server that was down or paused may expire the leases of processes that are still alive. The grace period gives those
- * processes time to write their entries again.
+ * Manages the "hold window": a grace period in which a registry keeps entries that have vanished from the server.
+ * During an outage of the server, the leases of live processes can expire. The grace period gives those processes time
+ * to write their entries again.
  */
 
 import type { Clock } from '../registry/clock.ts';
@@ -32,7 +32,7 @@ export class HoldWindow {
   /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
   heard(nextMs: number): void {
     if (this.#isAway) this.open();
-    // A lease can expire after just two renewal intervals. To notice an outage before that, wait only 1.5 intervals.
+    // Detect an outage after 1.5 renewal intervals, because a lease can expire after two intervals.
     this.#silentAt = this.#options.clock.now() + 1.5 * nextMs;
   }
 
@@ -64,8 +64,8 @@ export class HoldWindow {
   }
 
   /**
-   * Whether the server is unavailable. The getter reads the clock, because a timer could fire too late. When a paused
-   * server resumes, its reports of expired entries might arrive before the timer fires.
+   * Whether the server is unavailable. This getter compares times instead of using a timer. A paused server might
+   * resume and report expired entries before a timer fires.
    */
   get #isAway(): boolean {
     return this.#isLost || this.#options.clock.now() > this.#silentAt;

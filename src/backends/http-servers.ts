@@ -47,7 +47,7 @@ export interface ServerAnswer {
 
 export class HttpServers {
   readonly #options: HttpServersOptions;
-  /** The connection pools for blocking requests. To avoid delays, non-blocking requests use `#prompt` instead. */
+  /** The connection pools for blocking requests. Other requests use `#prompt`, so that they are not delayed. */
   readonly #waiting = agentsOf(Infinity);
   readonly #prompt: Agents;
   readonly #streams = new Set<IncomingMessage>();
@@ -129,8 +129,8 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Close all streams to the previous server, because a hang of that server would go unnoticed.
-    // Only requests can detect a hang, and all further requests go to the next server.
+    // Close the streams to the previous server. A stream cannot detect that its server hangs. Only a request can detect
+    // a hang, and the previous server gets no more requests.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 

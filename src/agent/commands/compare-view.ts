@@ -10,7 +10,7 @@ import { printable } from './printable.ts';
 /** Formats the differences between two registries. `names` holds the registries' names as the user typed them. */
 export function compareText(report: Report, names: Both<string>, now: number): string {
   const { differences, instances } = report;
-  // If neither registry has any instance, do not report that they agree. The user may have mistyped a service name.
+  // Two empty registries do not count as agreeing, because the user might have mistyped a service name.
   if (instances.from + instances.to === 0) {
     return `Neither ${names.from} nor ${names.to} has any of these services.`;
   }

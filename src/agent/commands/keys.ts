@@ -120,8 +120,7 @@ async function run(
   }
   context.out(`==> ${done}\n`);
   if (report.keys.size > 0) context.out(`\n${keyTable(report)}\n`);
-  // Print the members' messages even on success. A member may have truncated its key list, and its message is the only
-  // sign of that.
+  // Print the members' messages even on success. Only such a message reveals that a member truncated its key list.
   for (const [name, message] of sorted(report.messages)) {
     context.err(`${printable(name)}: ${printable(message)}\n`);
   }

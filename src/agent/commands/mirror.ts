@@ -15,8 +15,8 @@ import type { SubcommandSpec } from './subcommand.ts';
 import { interrupted } from './with-agent.ts';
 
 /**
- * Minimum value of `-ttl`. Each mirror process holds a lease, so that other mirrors can detect its failure. The lease
- * lasts a third of `-ttl`. A lease must last at least 1 s, so `-ttl` must be at least 3 s.
+ * Minimum value of `-ttl`. Mirrors detect each other's failures through leases. A lease lasts a third of `-ttl`, and
+ * must last at least 1 s.
  */
 const ttlMsMin = 3_000;
 

@@ -30,7 +30,7 @@ export interface SubcommandSpec<Flags> {
   readonly run: (context: CommandContext, given: Given<Flags>) => Promise<number>;
 }
 
-/** A subcommand with flags of any type. Only the subcommand's own definition checks the types of its flags. */
+/** Any subcommand, regardless of the type of its flags. */
 export type Subcommand = SubcommandSpec<never>;
 
 /** Reports a usage error with a pointer to `--help`, and returns the exit code. */

@@ -19,7 +19,7 @@ const stepsMax = 12;
 const stepLinesMax = 4;
 /** Maximum length of a name when the output goes to a terminal. The limit leaves room for the rest of the line. */
 const nameMax = 30;
-/** The fractions of the window's height for unhealthy members and for the event history. Services get the rest. */
+/** Fractions of the window's height: one for unhealthy members, one for the event history. Services get the rest. */
 const illShare = 0.2;
 const historyShare = 0.4;
 
@@ -148,7 +148,7 @@ function nameText(name: string, width: number): string {
   return clipped(printable(name), width === Infinity ? width : nameMax);
 }
 
-/** A function that styles a text. `kind` selects the style: it is a status name, or `title`. */
+/** A function that styles a text. `kind` is a status name or `title`, and selects the style. */
 type Paint = (text: string, kind: string) => string;
 
 const styles: Readonly<Record<string, 'bold' | 'green' | 'yellow' | 'red' | 'gray' | undefined>> = {

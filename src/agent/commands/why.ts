@@ -35,7 +35,7 @@ export const whySubcommand: SubcommandSpec<{ readonly format: string }> = {
   },
 };
 
-/** Makes the explanation safe to print. A line break inside a name or inside a step of `chain` becomes `?`. */
+/** Makes the explanation safe to print. Keeps line breaks, except inside names and inside the steps of `chain`. */
 function printableText(text: string, { name, observer, chain }: Omit<WhyAnswer, 'text'>): string {
   const parts = [...chain.map((step) => step.text), name, observer];
   const whole = parts.reduce((shown, part) => shown.replaceAll(part, printable), text);

@@ -29,7 +29,7 @@ interface ValueOfKind {
   readonly checks: readonly DeclaredCheck[];
 }
 
-/** The configuration from one file, variable or flag, or the result of merging them. Durations are in milliseconds. */
+/** The configuration from one source, or merged from several sources. Durations are in milliseconds. */
 export type AgentConfig = {
   readonly [Name in ConfigName]?: ValueOfKind[(typeof configKeys)[Name]['kind']];
 };

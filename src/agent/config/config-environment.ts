@@ -63,8 +63,7 @@ function parseVariable(name: ConfigName, text: string, where: string): unknown {
   const { kind } = configKeys[name];
   switch (kind) {
     case 'texts': {
-      // Text that starts with `["` or `[]` is a JSON array. Other text that starts with `[` may be an IPv6 address,
-      // such as `[::1]`.
+      // Recognise a JSON array by `["` or `[]`. A `[` alone is not enough, because `[::1]` is an IPv6 address.
       if (/^\[\s*(?:"|\])/.test(text)) return decodeKey(name, parseText(text, where, false), where);
       if (name === 'retryJoin') return partsOf(text, '\n').flatMap(seedsOf);
       // A handler can contain commas between its filters. So event handlers are separated only by line breaks.

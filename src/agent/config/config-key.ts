@@ -42,7 +42,7 @@ export interface ConfigKey {
   readonly range?: Range;
   /** Marks a value that must not appear in error messages. */
   readonly isSecret?: boolean;
-  /** Whether 0 is a valid setting for this key. Without this flag, 0 means "not set", as in Serf. */
+  /** Whether 0 is a valid setting for this key. By default, 0 means "not set", as in Serf. */
   readonly isZeroValid?: boolean;
   /** Marks a key that exists only in Folkmoot. Serf's Go agent rejects a file that contains such a key. */
   readonly own?: true;

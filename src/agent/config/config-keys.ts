@@ -9,7 +9,7 @@ import { consulKeys } from './consul-keys.ts';
 import { nodeLimitKeys, registryLimitKeys } from './limit-keys.ts';
 import { ownKeys } from './own-keys.ts';
 
-/** The range for a duration of at least one second. As in Serf, the agent raises a shorter value to one second. */
+/** Allows durations of one second or more. As in Serf, the agent raises a shorter duration to one second. */
 const secondOrMore: Range = { min: 1_000, max: timerMsMax };
 
 export const configKeys = {

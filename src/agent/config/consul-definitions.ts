@@ -11,10 +11,10 @@ import { configError } from './config-error.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Rules that allow script checks. Such checks add no risk, because a configuration file can already run scripts. */
+/** The parsing rules. Script checks are allowed, because a configuration file can run scripts anyway. */
 const rules = { scriptChecks: true };
 
-/** Reads a service in Folkmoot's format if it has a `service` field, and in Consul's format otherwise. */
+/** Parses a service. A definition with a `service` field is in Folkmoot's format. Any other is in Consul's format. */
 export function declaredService(fields: Fields, where: string): ServiceInput {
   // The service is validated later, when the whole configuration is known.
   if ('service' in fields) return fields as unknown as ServiceInput;
@@ -22,7 +22,7 @@ export function declaredService(fields: Fields, where: string): ServiceInput {
 }
 
 export function declaredCheck(fields: Fields, where: string): DeclaredCheck {
-  // If the check has no name, use its id. The name is optional in Consul's files, but `checkOfDefinition` needs one.
+  // Use the id as the default name. Consul's files may omit the name, but `checkOfDefinition` requires a name.
   const hasName = Object.keys(fields).some((key) => key.toLowerCase() === 'name');
   const named = hasName ? fields : { ...fields, name: fields['id'] ?? '' };
   return converted(named, where, (value) => checkOfDefinition(value, rules));
@@ -45,7 +45,7 @@ function converted<T>(fields: Fields, where: string, convert: (value: Fields) =>
   }
 }
 
-/** Replaces `[{…}]` by `{…}`. HCL-to-JSON converters wrap each block in an array, and Consul accepts that. */
+/** Replaces `[{…}]` with `{…}`. HCL-to-JSON converters wrap each block in an array, and Consul accepts both forms. */
 function withoutBlockLists(fields: Fields): Fields {
   const entries = Object.entries(fields).map(([name, value]) => {
     if (isObject(value)) return [name, withoutBlockLists(value)];

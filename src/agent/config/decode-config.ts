@@ -80,8 +80,8 @@ function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
     case 'duration':
       return decodeDuration(demand(where, 'a duration such as "30s"', value, isText), where);
     case 'texts':
-      // Do not show a value with `=` in the error message. Such a value might be a seed provider or a script,
-      // which can contain secrets.
+      // If the value contains `=`, omit the value from the error message. The value might be a seed provider or a
+      // script, and both can contain secrets.
       if (isTexts(value) || !JSON.stringify(value).includes('=')) {
         return demand(where, 'an array of strings', value, isTexts);
       }
@@ -107,7 +107,7 @@ export function decodeDuration(text: string, where: string): number | undefined 
   throw configError(where, `"${text}" is not a duration. Write it as 30s, 1m30s or 250ms.`);
 }
 
-/** Decodes one service or check, or an array of them. Error messages omit the value, which may hold credentials. */
+/** Decodes one service or check, or an array of them. Errors omit the value, because it might hold credentials. */
 function definitions(
   value: unknown,
   where: string,

@@ -101,7 +101,7 @@ async function addressOf({
   }
   if (literal !== undefined) return { ip: literal, port };
   const ips = await lookedUp(host, where, network);
-  // Prefer an address that belongs to this machine, except for `advertise`, which may be an external (NAT) address.
+  // Prefer an address of this machine. `advertise` is exempt, because it can be an external (NAT) address.
   const own = name === 'advertise' ? undefined : ownAddress(ips, interfacesOf(network, where));
   return { ip: own ?? (ips[0] as string), port };
 }

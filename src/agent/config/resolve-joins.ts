@@ -114,7 +114,7 @@ export function resolveDiscovery(
     const text = 'mDNS over IPv4 and IPv6 is both disabled. Leave one, or drop -discover.';
     throw configError(origin('discover'), text);
   }
-  // If no interface is configured, mDNS uses the interface that has this node's bind or advertised address.
+  // By default, mDNS uses the network interface of this node's bind address or advertised address.
   const name = mdnsInterface ?? config.interface ?? boundInterface();
   return { cluster: discover, interface: name, ipv4, ipv6 };
 }

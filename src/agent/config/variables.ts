@@ -2,7 +2,7 @@
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-/** Returns a variable's value, or `undefined` if it is empty. Removes trailing newlines, which secrets often have. */
+/** Returns a variable's value, or `undefined` for an empty value. Trims final newlines, which secrets often have. */
 export function valueOf(environment: Variables, name: string): string | undefined {
   const text = environment[name]?.replace(/[\r\n]+$/, '') ?? '';
   return text === '' ? undefined : text;

@@ -98,7 +98,7 @@ export class AgentServices {
     const first = await this.#resume(declared);
     const hasNodeRecord = first.some(({ service }) => service === nodeRecordService);
     this.declared.adopt({ ...plan, ...(!hasNodeRecord && { nodeChecks: [] }) });
-    // Register the configured services before the clients' services, which could otherwise fill the registry.
+    // Register the configured services first, so that the clients' services cannot use up the registry's capacity.
     await this.declared.follow(plan);
     const others = await this.#resume(registered);
     for (const registration of others) this.#restored.add(registration);
@@ -127,8 +127,8 @@ export class AgentServices {
     const { node, log, closers } = this.#setting;
     let kept = this.#kept();
     const write = (): void => {
-      // A node resets the statuses of its checks when it leaves, but the file must keep the earlier statuses.
-      // So a leaving node only removes deregistered services from the file, and changes nothing else.
+      // Once the node starts to leave, update the file only to remove deregistered services. Leaving resets the
+      // statuses of the checks, and the file must keep the earlier statuses.
       const present = this.#kept();
       const ids = new Set(present.map(({ input }) => input.id));
       kept = node.state === 'alive' ? present : kept.filter(({ input }) => ids.has(input.id));
@@ -139,8 +139,7 @@ export class AgentServices {
     const verdicts = this.registry.changed$
       .pipe(filter((changes) => hasNewVerdict(changes, node.name)))
       .subscribe(() => void saver.now()); // `now()` never rejects.
-    // Rewrite the file at start-up, to remove any services that the agent has not restored. Otherwise the next start
-    // could restore those services.
+    // Rewrite the file at start-up. Otherwise a service that was skipped at this start could return at the next start.
     if (file.exists || kept.length > 0) saver.soon();
     closers.add(() => {
       verdicts.unsubscribe();

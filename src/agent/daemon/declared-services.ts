@@ -49,8 +49,8 @@ export class DeclaredServices {
       ({ registration }) => registrations.get(registration.id) === registration,
     );
     const { services = [], nodeChecks = [] } = this.#next ?? {};
-    // Include the services that `follow` is still registering, because the agent may save the registrations meanwhile.
-    // A service that is missing from this result is saved as if a client had registered it.
+    // Include the services that `follow` is still registering. Otherwise a save during `follow` would store those
+    // services as if a client had registered them.
     const inputs = new Map([...byId(live.map(({ input }) => input)), ...byId(services)]);
     return {
       services: [...inputs.values()],
@@ -165,8 +165,8 @@ export class DeclaredServices {
 type Change = 'added' | 'changed' | undefined;
 
 /**
- * Registers a service. If a registration with the same id and service name exists, updates that registration instead. A
- * registration with the same id but another service name is deregistered before the new service is registered.
+ * Registers a service, or updates the registration that has the same id. If that registration has a different service
+ * name, this function deregisters it and creates a new registration.
  */
 export async function replace(
   registry: Pick<DeclaringRegistry, 'register' | 'registrations'>,

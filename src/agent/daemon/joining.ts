@@ -23,7 +23,7 @@ export interface JoinSetting {
 /**
  * Tries once to join. Resolves to the number of other members that answered, or to 0 if the agent reached only itself.
  *
- * @throws FolkmootError `ERR_JOIN` if the agent reached neither another member nor itself.
+ * @throws FolkmootError `ERR_JOIN` if no member answered, not even this agent.
  */
 export async function joinOnce(
   addresses: readonly string[],
@@ -110,8 +110,8 @@ export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> 
     stage = await Promise.race([met, pause(retryIntervalMs, signal).then(() => 'tried' as const)]);
   }
   if (stage === 'met') {
-    // Report at least 1 join, because the agent knows another member. `joins` can be 0 if the statistics are not
-    // updated yet, or if the other member started the join.
+    // The agent knows another member, so log a count of at least 1. `joins` can still be 0: the statistics might lag,
+    // or the other member might have started the join.
     const joins = seeder.stats.reduce((sum, source) => sum + source.joins, 0);
     log.info({}, `Join completed. Synced with ${Math.max(1, joins)} initial agents`);
   }

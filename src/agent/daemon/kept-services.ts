@@ -50,7 +50,7 @@ export interface RestoreRules {
 }
 
 export interface Restoration {
-  /** The configured services with their saved state. The node's own checks are listed as one more service. */
+  /** The configured services with their saved state. The list also has an entry for the node's own checks, if any. */
   readonly declared: readonly SavedService[];
   /** The services that clients had registered. */
   readonly registered: readonly SavedService[];
@@ -66,14 +66,14 @@ export function restorationOf(kept: readonly KeptService[], rules: RestoreRules)
   for (const { declaredMode, maintenance, statuses = [], ...one } of kept) {
     const { service, id, checks = [] } = one.input;
     const input = inputs.get(id);
-    // Skip a saved service in two cases. Either the service came from the configuration and is no longer listed there,
-    // or the configuration assigns the saved id to a service with another name.
+    // Skip a service that was removed from the configuration. Also skip a service if the configuration uses its id for
+    // a service with a different name.
     if (input === undefined ? declaredMode !== undefined : input.service !== service) continue;
     const refused: readonly CheckInput[] = rules.scriptChecks
       ? []
       : checks.filter((check) => 'script' in check);
     scripts.push(...refused.map(({ name = 'script' }) => name));
-    // Restore maintenance mode only if the configured `mode` is the same as when the service was saved.
+    // Restore maintenance mode only if `mode` in the configuration has not changed since the service was saved.
     const hasOtherMode = (input?.mode ?? 'serving') !== (declaredMode ?? 'serving');
     const saved = {
       ...one,

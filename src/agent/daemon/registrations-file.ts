@@ -106,7 +106,7 @@ export class RegistrationsFile {
     replaceFile(this.path, text);
   }
 
-  /** Backs up the file. Call this method if a service could not be restored: the next save drops that service. */
+  /** Backs up the file. The backup keeps the services that could not be restored, which the next save drops. */
   keepCopy(): void {
     const copy = `${this.path}.refused`;
     try {

@@ -46,7 +46,7 @@ export function parseTagsFile(text: string, path: string): Tags {
 }
 
 /**
- * Replaces the file with one that contains the tags, sorted by name.
+ * Writes the tags, sorted by name, and replaces the previous file.
  *
  * @throws FolkmootError `ERR_OPTION` if the file or its folder cannot be written.
  */

@@ -69,7 +69,7 @@ class ScriptHandlers implements EventHandlers {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    // Skip the waiting scripts, except the scripts for the agent's own leave. That leave is the agent's last event.
+    // Skip the waiting events, but keep this agent's own `member-leave` event, which is always the last event.
     const { name } = this.#options.self();
     const isOwnLeave = (event: AgentEvent): boolean =>
       event.kind === 'member-leave' && event.members.some((member) => member.name === name);
@@ -89,7 +89,7 @@ class ScriptHandlers implements EventHandlers {
     await this.#allEnded();
   }
 
-  /** Removes the waiting scripts, except those whose event matches `isKept`. Returns the number of events affected. */
+  /** Discards the waiting work for each event that fails the test `isKept`. Returns the number of such events. */
   #skipUnless(isKept: (event: AgentEvent) => boolean): number {
     const waiting = new Set([...this.#jobs.map(({ event }) => event), ...this.#events]);
     this.#jobs = this.#jobs.filter(({ event }) => isKept(event));

@@ -1,4 +1,4 @@
-/** Keeps the end of a script's output, and counts all of its bytes. */
+/** Keeps the last bytes of a script's output, and measures the size of the whole output. */
 
 import { Buffer } from 'node:buffer';
 

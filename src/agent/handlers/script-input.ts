@@ -40,7 +40,7 @@ export function scriptEnvironment(
 function variableName(tag: string): string {
   return Array.from(tag, (character) => {
     const upper = character.toUpperCase();
-    // Upper-casing can yield several characters (`ß` gives `SS`). Such a result also becomes `_`, to match Serf.
+    // One character can expand to several in upper case (`ß` to `SS`). As in Serf, such a character becomes one `_`.
     return /^[A-Z0-9_]$/.test(upper) ? upper : '_';
   }).join('');
 }

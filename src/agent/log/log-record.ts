@@ -103,7 +103,7 @@ function jsonOf(value: object): string {
   }
 }
 
-/** Escapes control characters. In a name or a script's output, they could start a new line or move the cursor. */
+/** Escapes control characters, so that a name or a script's output cannot start a new line or move the cursor. */
 function oneLine(text: string): string {
   return text.replaceAll(controls, (character) => {
     const named = escapes.get(character);

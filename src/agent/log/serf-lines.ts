@@ -1,4 +1,4 @@
-/** Logs when members join, leave or fail, with the same messages as Serf. */
+/** Logs the joins, departures and failures of members, with the same messages as Serf. */
 
 import type { Subscription } from 'rxjs';
 
@@ -8,7 +8,7 @@ import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { MemberEvent } from '../../streams/member-events.ts';
 
-/** Logs the alive members first. Then logs each membership change, until shutdown or until the caller unsubscribes. */
+/** Logs the members that are alive at the start, and then each change. Stops at shutdown or on unsubscribe. */
 export function logMembers(
   node: Pick<FolkmootNode, 'members' | 'member$' | 'suspicion$'>,
   logger: NodeLogger,

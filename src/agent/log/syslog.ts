@@ -132,8 +132,7 @@ export class Syslog {
       detached: true, // Ctrl-C must not kill `logger` before `logger` has sent the agent's last lines.
     });
     const started = once(child, 'spawn');
-    // Ignore write errors, because the `exit` event reports a dead `logger`.
-    // If the spawn failed, the child has no pid, and `stdin` might not exist.
+    // Ignore write errors, because the `exit` event reports the failure. After a failed spawn, `stdin` might not exist.
     if (child.pid !== undefined) child.stdin.on('error', () => undefined);
     await started;
     child.unref();

@@ -109,7 +109,7 @@ function aggregateText(one: Aggregate): string {
 
 function deviationOf({ count, sum, sumOfSquares }: Aggregate): number {
   if (count < 2) return 0;
-  // If all samples are equal, rounding errors can make the subtraction below slightly negative.
+  // Clamp to 0, because rounding errors can make the difference negative when all samples are equal.
   const spread = Math.max(0, count * sumOfSquares - sum * sum);
   return Math.sqrt(spread / (count * (count - 1)));
 }

@@ -6,7 +6,7 @@ import { metricLimits, metricTimes } from './metric-limits.ts';
 export interface MetricSinkOptions {
   readonly open: OpenConnection;
   readonly address: MetricAddress;
-  /** Called at the first failure. Called again only if a connection fails after it has lasted `complainAgainMs`. */
+  /** Called at the first failure. Later failures are reported only if the connection had lasted `complainAgainMs`. */
   readonly complain: (error: unknown) => void;
 }
 

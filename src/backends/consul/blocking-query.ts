@@ -5,14 +5,15 @@
 
 import type { ConsulAnswer } from './consul-client.ts';
 
-/** Maximum number of responses in a burst. After a burst, the client sends only one query every `pacedMs`. */
+/** Maximum number of responses in a burst, before the rate limit applies. */
 export const answersAtOnceMax = 10;
+/** The interval between two queries while the rate limit applies. */
 export const pacedMs = 1_000;
 
 export interface BlockingQuery {
   /** Blocks until the data is newer than `index`. With index 0, it returns the current data at once. */
   ask(this: void, index: number): Promise<ConsulAnswer>;
-  /** Called with each response that may have new data. `isBack` is true if Consul's index has decreased. */
+  /** Called with each response that might have new data. `isBack` is true if Consul's index has decreased. */
   take(this: void, answer: ConsulAnswer, isBack: boolean): void;
   now(this: void): number;
   pause(this: void, ms: number): Promise<void>;

@@ -21,8 +21,8 @@ export interface CatalogOwner {
   readonly name: string;
   readonly ip: string;
   /**
-   * The start time of this process. The backend removes this member's services if an earlier process registered them.
-   * The value 0 turns that removal off, and is used when several processes share this member.
+   * The start time of this process. The backend removes services that earlier processes registered for this member.
+   * If several processes share this member, the value is 0, and the backend keeps such services.
    */
   readonly ownedSince: number;
   /**

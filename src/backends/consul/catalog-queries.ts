@@ -84,9 +84,9 @@ export class CatalogQueries {
   async #ask({ path, query }: Query, index: number, signal: AbortSignal): Promise<ConsulAnswer> {
     const { client, datacenter: dc } = this.#options;
     const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
-    // A blocking query may take `waitMs`, plus up to 1/16 more because Consul adds jitter.
-    // Other reads get a dummy wait time of 1 ms, because a request with a wait time uses a separate connection pool.
-    // In that pool, the reads cannot delay TTL renewals.
+    // A blocking query can take `waitMs`, plus up to 1/16 more because Consul adds jitter.
+    // Any request with a wait time uses a separate connection pool, where it cannot delay TTL renewals.
+    // Non-blocking reads therefore get a dummy wait time of 1 ms.
     const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
     const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
     const answer = await client.send(request, signal);

@@ -20,9 +20,8 @@ export interface Found {
 }
 
 /**
- * Returns the Consul ids of leftover services: services that Consul still has, but this registry no longer offers.
- * The result includes the leftovers of an earlier registry with the same name, if that registry started before
- * `ownedSince`.
+ * Returns the Consul ids of the services that this registry wrote but no longer offers. Services from an earlier
+ * registry with the same name also count, if that registry started before `ownedSince`.
  */
 export function straysOf(
   { services }: Found,

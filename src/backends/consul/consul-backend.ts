@@ -120,10 +120,10 @@ export class ConsulBackend implements Backend {
     return gone.flat();
   }
 
-  /** Compares `wanted` with the services in the local Consul agent. That agent itself keeps the catalog up to date. */
+  /** Compares `wanted` with the services in the local Consul agent. Syncing the catalog is the Consul agent's job. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    // Filter by id to shrink the response. This registry's ids contain `part`, which needs no escaping.
+    // To shrink the response, filter ids by the end of the registry's name. That part of the name is never escaped.
     // Services of other registries might match too, but the code below ignores them.
     const part = /[\w-]+$/.exec(wanted.node)?.[0];
     const read = async (list: string, field: string): Promise<unknown> => {

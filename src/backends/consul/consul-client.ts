@@ -108,10 +108,7 @@ function isServed(answer: ServerAnswer): boolean {
   return answer.status !== 429 && (answer.status < 500 || isUnknown(answer));
 }
 
-/**
- * Whether the response says that the service or check is unknown. Consul 1.8 uses status 500 for this, and later
- * versions use 404.
- */
+/** Whether Consul answered "unknown service" or "unknown check". Consul 1.8 uses status 500 instead of 404. */
 function isUnknown({ status, text }: Pick<ConsulAnswer, 'status' | 'text'>): boolean {
   return status === 404 || (status === 500 && unknown.test(text));
 }

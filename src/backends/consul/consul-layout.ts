@@ -19,7 +19,7 @@ import { aliveCheckId, checkId, idIn, maintenanceCheckId, serviceId } from './co
 import { readMeta, writeMeta } from './consul-meta.ts';
 import { readNotes, writeNotes } from './consul-notes.ts';
 
-/** An instance as `/v1/health/service/:name` returns it, without the fields that Folkmoot does not use. */
+/** An instance as `/v1/health/service/:name` returns it. This type lists only the fields that Folkmoot uses. */
 export interface ConsulInstance {
   readonly Node: { readonly Node: string; readonly Address: string };
   readonly Service: {
@@ -129,7 +129,7 @@ export function isSameButForResults(a: ConsulRegistration, b: ConsulRegistration
   return isDeepStrictEqual(defined(a), defined(b));
 }
 
-/** Builds the same check as Consul's own maintenance mode, so that all Consul clients respect it. */
+/** Builds a maintenance check in Consul's own format, so that all Consul clients recognise the maintenance mode. */
 function maintenanceCheck(id: string, record: ServiceRecord): CheckDefinition {
   const { mode, maintenanceReason, nodeMaintenanceReason } = record;
   const hasReason = Boolean(maintenanceReason) || nodeMaintenanceReason !== undefined;

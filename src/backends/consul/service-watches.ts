@@ -38,8 +38,8 @@ export class ServiceWatches {
     const { services, connectionsMax, signal, failed } = this.#options;
     signal.addEventListener('abort', () => this.#stopBut(new Set()));
     if (services !== undefined && services.length <= connectionsMax) return this.#follow(services);
-    // Watch Consul's service list even if the user has named the services. This query returns after every registration
-    // in Consul, so it tells `SharedWatch` when to read the services again.
+    // Watch Consul's service list even if the user has named the services. Every registration in Consul wakes the watch
+    // on that list. `SharedWatch` needs this wake-up to know when to read the services again.
     const take = (all: unknown): void => this.#follow(services ?? Object.keys(all as object));
     this.#queries.follow({ path: ['catalog', 'services'] }, signal, take).catch(failed);
   }

@@ -52,11 +52,11 @@ export class SharedWatch {
   constructor(options: SharedWatchOptions) {
     this.#options = options;
     this.#followChecks().catch(options.failed);
-    // Also read all services periodically. Blocking queries do not report some changes, such as a node's new address.
+    // Also read all services periodically. Some changes, such as a node's new address, do not wake a blocking query.
     this.#sweepEvery(waitMs).catch(options.failed);
   }
 
-  /** Replaces the set of watched services, and reads them again. Call this method whenever the catalog changes. */
+  /** Sets the services to watch, and schedules a read of each. Call this method whenever the catalog changes. */
   follow(names: ReadonlySet<string>): void {
     const before = this.#nodes;
     this.#nodes = new Map(Array.from(names, (name) => [name, before.get(name)]));
@@ -132,8 +132,8 @@ export class SharedWatch {
       this.#waiting.delete(name);
       this.#due.add(name);
       this.#run();
-      // Add services to `#due` one at a time, so that `#due` stays short. A service whose check has just changed also
-      // enters `#due`, and must not wait behind all other services.
+      // Wait before adding the next service, so that `#due` stays short. `#due` also receives urgent reads, after a
+      // health check changes. Those reads must not wait behind a full refresh.
       do await pause(turnMs, signal);
       while (this.#due.has(name));
     }
@@ -142,8 +142,8 @@ export class SharedWatch {
 }
 
 /**
- * Builds a Consul filter that selects all node checks, and also the checks of `services`. Node checks have an empty
- * service name. Returns `undefined` (no filter) if `services` is missing or too long, or if a name would need escaping.
+ * Builds a Consul filter that selects the checks of `services` and all node checks. Node checks have an empty service
+ * name. Returns `undefined` (no filter) unless `services` is a short list of names that need no escaping.
  */
 function filterOf(services: readonly string[] | undefined): string | undefined {
   const names = services?.join('|') ?? '';

@@ -23,7 +23,7 @@ export interface EtcdBackendOptions extends EtcdReaderOptions {
 
 /** What this registry has written, or tried to write, to etcd for one service. */
 interface Written {
-  /** The service's etcd keys. Normally there is one key. After a rename, the old keys stay until they are deleted. */
+  /** The service's etcd keys, normally just one. If the service is renamed, its old key stays here until deleted. */
   readonly keys: ReadonlySet<string>;
   readonly lease: string;
 }

@@ -55,9 +55,9 @@ export class EtcdClient {
   readonly #servers: HttpServers;
   readonly #login: Login | undefined;
   /**
-   * The login token, shared by concurrent requests. The client drops the token when the connection is lost.
-   * The reason is that etcd may lose its data during an outage. Requests with the old token would then hang, because
-   * etcd waits until it reaches the revision that is stored in the token.
+   * The login token, shared by concurrent requests. The client drops the token after a lost connection, because etcd
+   * might have lost its data. The old token would then name a revision that etcd has not reached, and etcd would block
+   * requests until it reaches that revision.
    */
   #token: Promise<string> | undefined;
 
@@ -99,9 +99,8 @@ export class EtcdClient {
   }
 
   /**
-   * Yields the messages of a watch until the signal is aborted or the server loses its leader. Each watch needs its own
-   * HTTP request. A second watch cannot be added to a running request, because etcd's gateway stops reading the request
-   * body when the response begins.
+   * Yields the messages of a watch until the signal is aborted or the server loses its leader. Watches cannot share an
+   * HTTP request, because etcd's gateway stops reading the request body when the response begins.
    *
    * @throws the same errors as `ask`.
    */

@@ -6,8 +6,8 @@ export interface Range {
 }
 
 /**
- * Returns the key range that starts at the prefix `first` and includes all keys with the prefix `last`. The end of the
- * range is `last` with its final `/` replaced by `0`, which is the next ASCII character.
+ * Returns the key range from the first key with the prefix `first` to the last key with the prefix `last`.
+ * etcd excludes `range_end`, so the final `/` of `last` is replaced by the next ASCII character, `0`.
  */
 export function rangeOf(first: string, last = first): Range {
   return { key: base64(first), range_end: base64(`${last.slice(0, -1)}0`) };

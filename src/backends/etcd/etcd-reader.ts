@@ -45,8 +45,8 @@ export class EtcdReader {
     below.sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
     const layouts = [prefixes.services, prefixes.grpc];
     this.#followed = layouts.flatMap((prefix) => below.map((name) => prefix + name));
-    // Find the prefix whose key range ends last. It is not always the last in sort order. For example, `a/` sorts
-    // before `a/b/`, but the range of `a/` contains the range of `a/b/` and ends later.
+    // Find the prefix whose key range ends last. That prefix might not be the last in sort order. For example, `a/`
+    // sorts before `a/b/`, but the range of `a/` ends after the range of `a/b/`.
     const last = below.find((name) => below.at(-1)?.startsWith(name));
     this.#watched =
       this.#followed.length <= watchesMax
