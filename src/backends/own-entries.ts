@@ -18,7 +18,7 @@ export interface OwnEntriesOptions {
   readonly backend: Backend;
   readonly view: ServerView;
   readonly log: NodeLogger;
-  /** The name of this registry. */
+  /** The node name under which this registry writes its entries. */
   readonly node: string;
   readonly epoch: number;
   address(this: void): string;
@@ -40,7 +40,7 @@ interface Own {
   entry: Entry | undefined;
   /** Whether the entry was read back from the server since it was last written. */
   isSeen: boolean;
-  /** Whether the entry was overwritten by a newer process that uses this registry's name. */
+  /** Whether a newer process with the same node name has overwritten the entry. */
   isTaken: boolean;
   writing: Promise<void> | undefined;
 }
@@ -110,7 +110,7 @@ export class OwnEntries {
     }
   }
 
-  /** Deletes the entries that earlier processes wrote under this registry's name. If that fails, the entries expire. */
+  /** Deletes the entries of earlier processes with the same node name. If a deletion fails, the entry expires. */
   async removeFormerLife(): Promise<void> {
     const { session, node, backend } = this.#options;
     const signal = session();
@@ -118,7 +118,7 @@ export class OwnEntries {
     await this.#removeLeft((entry) => entry.node === node, signal);
   }
 
-  /** Called when the server reports a change to entries whose `node` is this registry's name. */
+  /** Called when the server reports a change to an entry that has this registry's node name. */
   seen(): void {
     const entries = this.#options.view.ownEntries();
     for (const own of this.#byId.values()) {
@@ -126,7 +126,6 @@ export class OwnEntries {
     }
   }
 
-  /** Selects the local services for which `isWritten` is true, and returns the last written entry of each. */
   #entries(isWritten: (own: Own) => boolean): readonly Entry[] {
     return [...this.#byId.values()]
       .filter((own) => own.record !== null && !own.isTaken && isWritten(own))
@@ -273,10 +272,7 @@ export class OwnEntries {
     }, signal);
   }
 
-  /**
-   * Deletes each entry that matches `isLeft` and comes from an earlier process. A failed deletion is only logged,
-   * because the entry will expire with its lease anyway.
-   */
+  /** Deletes the matching entries of earlier processes. If a deletion fails, the entry expires with its lease. */
   async #removeLeft(isLeft: (entry: Entry) => boolean, signal: AbortSignal): Promise<void> {
     const { backend, view, log } = this.#options;
     for (const { key, entry } of view.leftBy(isLeft)) {

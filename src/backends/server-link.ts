@@ -21,7 +21,7 @@ import type { ServerView } from './server-view.ts';
 const reconnectMsMin = 100;
 const reconnectMsMax = 10_000;
 
-/** Minimum interval between lease renewals. A very short TTL on the server cannot reduce the interval further. */
+/** Minimum interval between lease renewals, even if an entry on the server has a very short TTL. */
 const paceMsMin = 333;
 
 /** The time that a connection must last before the reconnect back-off is reset. */
@@ -106,7 +106,7 @@ export class ServerLink {
         const text = `The connection to ${backend.product} is lost: ${reason}. The last known services are kept until the connection is back.`;
         view.lost(text);
       }
-      // Log every failed attempt, because the reason can change, for example from a timeout to a wrong password.
+      // Log every failed reconnect, because the reason can change, for example from a timeout to a wrong password.
       if (isOpen) log.warn({ reason }, `the connection to ${backend.product} is lost`);
       if (now() - startedAt >= steadyMs) failures = 0;
       // Keep the delay short. A restarted server may have lost this registry's entries. Other registries drop those
@@ -145,7 +145,7 @@ export class ServerLink {
   }
 
   /**
-   * The interval between lease renewals. Renewals also detect a paused server, because its replies are late.
+   * The interval between lease renewals. A late reply to a renewal also reveals that the server is paused.
    * The interval depends on the shortest TTL, so that a pause is detected before any entry expires.
    */
   get #paceMs(): number {

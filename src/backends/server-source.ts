@@ -14,7 +14,7 @@ export interface ServerSourceOptions {
   readonly product: string;
   readonly view: ServerView;
   readonly ask: AskRegistrar;
-  /** The name of this registry. */
+  /** The node name under which this registry writes its entries. */
   readonly self: string;
 }
 

@@ -19,12 +19,12 @@ import { HoldWindow } from './hold-window.ts';
 import type { HoldWindowOptions } from './hold-window.ts';
 
 export interface ServerViewOptions extends Omit<HoldWindowOptions, 'closed'> {
-  /** The name of this registry. */
+  /** The node name under which this registry writes its entries. */
   readonly self: string;
   /** When this registry was opened, in milliseconds since the Unix epoch. */
   readonly epoch: number;
   readonly log: NodeLogger;
-  /** Called when the server reports a change to entries whose `node` is this registry's name. */
+  /** Called when the server reports a change to an entry that has this registry's node name. */
   ownChanged(this: void): void;
 }
 
@@ -41,8 +41,8 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly #changed = new Subject<ServiceChanges>();
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
   /**
-   * The current freeze state. A freeze means that the entries are stale after a lost connection.
-   * This field is set before `#freeze` emits, so that subscribers see the correct `isStale` flags.
+   * Tells whether the entries are stale because the connection is lost. `#freeze` emits the same value.
+   * This field is set first, so that subscribers of `#freeze` see the correct `isStale` flags.
    */
   #state: Freeze = steady;
   #freezes = 0;
@@ -136,7 +136,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     this.#enter(steady);
   }
 
-  /** Returns the server's entries whose `node` is this registry's name, keyed by service id. */
+  /** Returns the server's entries that have this registry's node name, keyed by service id. */
   ownEntries(): ReadonlyMap<string, Entry> {
     const entries = new Map<string, Entry>();
     for (const { entry, isHeld } of this.#store.of(this.#options.self)) {
@@ -148,7 +148,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     return entries;
   }
 
-  /** Returns the entries that match `isFormer`. Considers only entries from processes older than this process. */
+  /** Returns the entries that come from earlier processes and match `isFormer`. */
   leftBy(isFormer: (entry: Entry) => boolean): readonly Stored[] {
     const { epoch } = this.#options;
     return [...this.#store.all].filter(
@@ -211,8 +211,8 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
 
   /**
    * Returns a node's entries, keyed by service id. Two entries can have the same id, for example after a failover
-   * between Consul agents. If Folkmoot wrote both entries, only the newer entry is listed. Otherwise both are listed,
-   * and an entry from other software uses its key on the server as its id.
+   * between Consul agents. If Folkmoot wrote both entries, only the newer entry is listed. If other software wrote the
+   * duplicate, the duplicate is listed under its key on the server.
    */
   #listed(node: string): ReadonlyMap<string, Stored> {
     const { self, epoch } = this.#options;

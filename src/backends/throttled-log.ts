@@ -1,4 +1,4 @@
-/** Limits repeated log entries to one per minute. An entry's field `unsaid` is the number of suppressed repeats. */
+/** Logs a repeated message at most once per minute. The log field `unsaid` is the number of suppressed repeats. */
 
 import { LogThrottle } from '../core/log-throttle.ts';
 import type { NodeLogger } from '../node/logger.ts';

@@ -19,8 +19,8 @@ const refusedRetryMs = 60_000;
 export const epochJumpMax = 100 * 365 * 86_400_000;
 
 /**
- * Maximum number of records per member that this node skips because of local size limits. If more records would be
- * skipped, the whole update is refused. The `+ 1` is for the record that holds the member's own health.
+ * Maximum number of skipped records per member. This node skips a record that exceeds a local size limit. If too many
+ * records are skipped, the node refuses the whole update. The `+ 1` is for the member's own health record.
  */
 const leftOutMax = catalogueBounds.servicesMax + 1;
 
@@ -157,7 +157,7 @@ export class Catalogue {
     return wasKnown;
   }
 
-  /** Whether to fetch version `head` of a member's services. Only a version newer than the local one is fetched. */
+  /** Whether this node should fetch a member's services. `head` is the version that is available. */
   isWanted(head: OwnerHead, now: number): boolean {
     const log = this.#logs.get(head.owner);
     if (log === undefined || log === this.own || !isPlausible(head, log)) return false;
@@ -261,7 +261,7 @@ export class Catalogue {
       .map(({ head }) => head);
   }
 
-  /** Raises the local version by `versions`. A crashed gossip thread might have used the skipped version numbers. */
+  /** Raises this node's version after a crash of the gossip thread, so that no version number is used twice. */
   skip(versions: number): void {
     this.#edit(this.own, () => this.own.skipTo(this.own.head.version + versions));
   }

@@ -20,7 +20,7 @@ export class NarrowPart {
   #services = 0;
   #bytes = 0;
 
-  /** Adds an entry to the totals (`by` is 1) or subtracts it (`by` is -1). Ignores entries that fail `isNarrow`. */
+  /** Adds a narrow service to the totals (`by` is 1) or subtracts it (`by` is -1). Ignores all other entries. */
   count(entry: CatalogueEntry | undefined, by: 1 | -1): void {
     if (!isNarrow(entry)) return;
     this.#services += by;
@@ -28,8 +28,8 @@ export class NarrowPart {
   }
 
   /**
-   * Whether one more record of `addedBytes` bytes would fit the `limits` of releases before 0.3.0.
-   * If `version` has reached `wideVersion`, room is kept for a one-byte warning (`notice` in `catalogue-wide.ts`).
+   * Whether the narrow services fit `limits`. If `addedBytes` is given, a new record of that size must fit too.
+   * Once `version` reaches `wideVersion`, old releases also receive a one-byte warning entry, which needs room too.
    */
   fits(limits: NarrowLimits, version: number, addedBytes?: number): boolean {
     const notice = Number(version >= wideVersion);

@@ -1,7 +1,7 @@
 /**
  * Stores one member's services and their recent changes, for sending updates to peers. The member is called the
- * _owner_. A service that exceeds a local limit is not stored (it is _left out_). This node does not forward an update
- * from which a service was left out.
+ * _owner_. A service that exceeds a local limit is not stored (it is _left out_). If an update would lack such a
+ * service, this node does not forward the update.
  */
 
 import { sameBytes } from '../model/bytes.ts';
@@ -44,7 +44,7 @@ export interface ChangeContext {
   readonly narrow?: NarrowLimits | undefined;
 }
 
-/** Maximum number of entries in a delta. The `- 1` leaves room for a dummy entry (see `catalogue-wide.ts`). */
+/** Maximum number of entries in a delta. The `- 1` leaves room for a warning entry for releases before 0.3.0. */
 const deltaEntriesMax = catalogueBounds.servicesMax + catalogueBounds.tombstonesMax - 1;
 
 /** A map that all empty logs share, to save memory: most members offer no services. The map is never modified. */
@@ -56,7 +56,7 @@ export class OwnerLog {
   /** The epoch (run id) that the member itself last announced in its tags. */
   announced: number;
   #head: OwnerHead;
-  /** The oldest version that a delta can start from. The log might lack earlier deletions. */
+  /** The oldest version that a delta can start from. Deletions up to this version might be missing from the log. */
   #floor = 0;
   /** The entries, sorted by version. A changed entry moves to the end. */
   #entries = noEntries;
@@ -65,7 +65,7 @@ export class OwnerLog {
   #services = 0;
   #bytes = 0;
   #leftOut = 0;
-  /** The log's version after a crash of the gossip thread, or 0. Services up to that version might be missing. */
+  /** The version that was restored after the gossip thread crashed, or 0. The restored state might lack services. */
   #incompleteUpTo = 0;
 
   constructor(owner: string, epoch: number) {
@@ -161,7 +161,7 @@ export class OwnerLog {
     return surplus;
   }
 
-  /** The number of services that were skipped because of a limit, minus those that the delta replaces or deletes. */
+  /** Counts the left-out services that the delta does not replace or delete. */
   leftOutBeside({ from, entries }: OwnerDelta): number {
     if (from === 0 || this.#leftOut === 0) return 0;
     const replaced = entries.filter(({ id, version }) => {
@@ -276,8 +276,8 @@ export class OwnerLog {
   }
 
   /**
-   * Decides which services the old releases (before 0.3.0) receive. Such a service is _narrow_; all others are _wide_.
-   * The narrow services must fit `limits`, with room left for one warning entry (`notice` in `catalogue-wide.ts`).
+   * Chooses the _narrow_ services: the services that releases before 0.3.0 receive. All other services are _wide_.
+   * The narrow services must fit `limits`, with room left for a warning entry that the old releases also receive.
    */
   #rebalance(limits: NarrowLimits): void {
     const fits = (bytes?: number): boolean => this.#narrow.fits(limits, wideVersion, bytes);

@@ -15,7 +15,7 @@ interface Boundary {
   transmits: number;
 }
 
-/** The last encoded gossip message with one member's changes. The sender caches the message, to encode it only once. */
+/** A cached gossip message with one member's changes. The cache lets the sender encode the message only once. */
 export interface EncodedPush {
   readonly from: number;
   readonly epoch: number;

@@ -65,7 +65,7 @@ export class CheckHost {
   readonly #mainSlots = new Semaphore(checksRunningMax);
   readonly #mainRuns: MainRuns;
   readonly #beat: BeatWatch;
-  /** The earliest time for the next quick retry of any check. All quick retries share one rate limit. */
+  /** The earliest time for the next retry of any check that has never passed. Such retries share one rate limit. */
   #retryAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: CheckHostOptions) {

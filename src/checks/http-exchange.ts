@@ -17,7 +17,7 @@ import { unescaped } from './unescaped.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 
-/** How often to check whether a partly received body already decides the result of the health check. */
+/** The interval for examining a partly received body. The check ends early if its result is already certain. */
 const checkBodyWaitMs = 100;
 
 /** Sends the request, and resolves with the response after closing the connection. Rejects if `signal` aborts. */

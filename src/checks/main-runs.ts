@@ -10,7 +10,7 @@ import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 export class MainRuns {
   readonly #post: (run: CheckRun) => void;
   readonly #unanswered = new Map<number, (outcome: CheckOutcome) => void>();
-  /** The pending result of each check's latest run. The promise resolves when the main thread answers. */
+  /** Each check's unanswered run, as a promise that resolves when the main thread answers. */
   readonly #last = new Map<string, Promise<CheckOutcome>>();
   #runs = 0;
 

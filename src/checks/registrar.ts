@@ -134,7 +134,7 @@ export class Registrar {
     const { id } = registration.record;
     const before = this.#registered.get(id);
     const now = this.#prepare(registration, before);
-    // From here on, each reused check sends its results to the new registration.
+    // Unchanged checks keep running. From here on, they send their results to the new registration.
     this.#registered.set(id, now);
     if (before !== undefined) this.#replaced.add(before);
     const result = await this.#announce(now, false);
@@ -264,8 +264,8 @@ export class Registrar {
 
   #announce(registered: Registered, awaitSpread: boolean): Promise<CommandResult> {
     const { id, isOfNode, record, recordBytesMax } = registered;
-    // Each service record includes the node's health, which might have changed. Republish the services before writing
-    // the node's record, so that the services are up to date when the caller gets its reply.
+    // A change to the node's own checks affects every service record. Republish the services first, so that they are up
+    // to date when the caller gets its reply.
     if (isOfNode) this.#followNodeHealth();
     const nodeHealth = isOfNode ? 'passing' : this.#nodeHealth;
     let body: Bytes;

@@ -29,8 +29,8 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
   }
 
   /**
-   * Starts to track a connection. The connection's instance is not checked until the service changes.
-   * This delay matters if the option `minHealthy` has allowed a connection to an unhealthy instance.
+   * Starts to track a connection. The option `minHealthy` can allow a connection to an unhealthy instance.
+   * Such a connection is reported at the service's next change, not immediately.
    */
   add(connection: Connection): void {
     const { service } = connection.instance;

@@ -14,7 +14,7 @@ export abstract class InFlight implements Listed {
   /** The value that {@link quietTicks} must reach before this request triggers another ping. */
   pingAfterTicks = 0;
   /**
-   * The state that shows whether the request has stalled. It exists only while the instance's node counts as failed.
+   * The request's progress. It is tracked only while the instance's node counts as failed.
    * `progress` is `received + sent` at the last scan. `since` is the time when `progress` last changed.
    */
   silence: { readonly progress: number; readonly since: number } | undefined;

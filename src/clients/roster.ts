@@ -31,7 +31,7 @@ export class Roster<Entry extends Listed> {
     return true;
   }
 
-  /** You can add and delete entries while iterating. The iterator skips the added and the deleted entries. */
+  /** You can change the set during a loop. The loop skips any entry that was added or deleted in the meantime. */
   *[Symbol.iterator](): Generator<Entry, void, undefined> {
     for (const entry of this.#entries.slice()) {
       if (entry.position !== -1) yield entry;

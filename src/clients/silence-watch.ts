@@ -72,7 +72,7 @@ export class SilenceWatch {
       const { instance } = request;
       const present = known.get(instance.service) ?? this.#present(instance.service);
       known.set(instance.service, present);
-      // `hasFailed` returns `undefined` for an unlisted instance. In that case, keep the result of the previous scan.
+      // `hasFailed` returns `undefined` if the answer is unknown. In that case, keep the result of the previous scan.
       const isGone =
         hasFailed(instance, present.get(instance.node) ?? []) ?? request.silence !== undefined;
       if (isGone) this.#endIfSilent(request);

@@ -26,7 +26,7 @@ export const ranks = {
   warmingUp: 1,
   otherZone: 2,
   outlier: 3,
-  /** The node is suspected of failure. Used only for gRPC, because HTTP clients already get such instances last. */
+  /** The node is suspected of failure. Used only for gRPC. For HTTP, the registry already sorts such nodes last. */
   suspected: 4,
   /** A connection failed recently. Used only for HTTP, because gRPC picks only connected instances. */
   refusing: 5,

@@ -1,7 +1,6 @@
 /**
- * Elects the active mirror of a group: the mirror that has run longest. A mirror is a process that copies services to a
- * target registry. Each mirror registers itself as a service in the target registry, so that the other mirrors can see
- * it.
+ * Elects the active mirror of a group. A mirror is a process that copies services to a target registry. Each mirror
+ * registers itself in the target registry, so that the other mirrors can see it. The mirror that has run longest wins.
  */
 
 import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';

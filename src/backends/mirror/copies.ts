@@ -9,13 +9,13 @@ import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';
 import { byEndpoint, endpointKey, isCopy, mirrorMark } from '../../registry/comparison.ts';
 import { candidateNames } from './candidates.ts';
 
-/** The prefix of each copied service's id. In the id, the name of the mirror process comes after this prefix. */
+/** The prefix of each copied service's id. Such an id starts with `mirror-<name of the mirror>/`. */
 const idPrefix = 'mirror-';
 
 /**
- * Returns the copies of services that the target registry should have, keyed by id. An instance is not copied if it is
- * itself a copy, or if it is registered directly in the target registry. These rules let two mirrors run in opposite
- * directions.
+ * Returns the copies that the target registry should have, keyed by id. Skips any instance that is registered directly
+ * in the target registry. Also skips any instance that is itself a copy. Otherwise two mirrors that run in opposite
+ * directions would copy each other's copies.
  */
 export function wantedCopies(
   source: readonly ServiceInstance[],

@@ -10,7 +10,7 @@ import { AgentOffers } from './agent-offers.ts';
 import { holdMissing } from './hold-missing.ts';
 import type { Side } from './side.ts';
 
-/** Maximum time that the old instances stay listed after the agent restarts. The agent needs time to relearn them. */
+/** Maximum time that known instances stay listed after the agent restarts, while the agent learns them again. */
 const holdMs = 15_000;
 
 /** Opens a gossip cluster for mirroring or comparison. `connect` must return a client that reconnects automatically. */
@@ -31,7 +31,7 @@ export async function gossipSide(
 
 /**
  * Calls `ask` whenever `signal$` emits, with at most one call in flight. If `signal$` emits during a call, one more
- * call follows. A call fails silently if the agent is unreachable or not ready, because `signal$` will emit again.
+ * call follows. If the agent is unreachable or not ready, the error is ignored. The next signal causes a new call.
  */
 function askedAfter<T>(signal$: Observable<unknown>, ask: () => Promise<T>): Observable<T> {
   return new Observable((subscriber) => {

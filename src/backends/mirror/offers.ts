@@ -14,7 +14,7 @@ export interface OfferedCopy {
 export interface CopyTarget extends AsyncDisposable {
   /**
    * Registers a copy of a service. The copy's id must be unique in the whole registry. `orphan` is the id of an old
-   * copy from a dead mirror process. If the registry limits the number of services, the new copy replaces the old copy.
+   * copy from a dead mirror process. If the target is an agent, the old copy is removed to make room.
    */
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
 }

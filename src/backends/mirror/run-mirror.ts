@@ -38,8 +38,8 @@ export interface MirrorOptions extends MirrorCandidate {
 }
 
 /**
- * The TTL of a mirror's own registration, as a fraction of the TTL of its service copies. A dead mirror's registration
- * thus expires first, and a standby mirror has time to replace the copies.
+ * The TTL of a mirror's own registration, as a fraction of the TTL of its service copies. When a mirror dies, its
+ * registration expires before its copies do. A standby mirror then has time to replace the copies.
  */
 const candidateShare = 1 / 3;
 /** The number of times that failed writes are retried within one TTL. */

@@ -24,7 +24,7 @@ export interface ServerKind {
   readonly port: number;
   /** The query parameters that the URL may have, besides `tls`. */
   readonly settings: readonly string[];
-  /** Connects to the server. Secrets are read from the environment variables that the server's own CLI uses. */
+  /** Connects to the server. Reads secrets from environment variables, such as `CONSUL_HTTP_TOKEN`. */
   connect(
     place: ServerLocation,
     options: ServerRegistryOptions,
@@ -67,7 +67,7 @@ export const servers: Readonly<Record<string, ServerKind>> = {
   zookeeper: {
     port: 2181,
     settings: ['path', 'curatorPath'],
-    // ZooKeeper's command-line tool uses no environment variables for secrets, so Folkmoot defines its own names.
+    // Folkmoot defines the `ZOOKEEPER_*` variables itself. For Consul and etcd, it uses the variables of their CLIs.
     connect: ({ hosts, isTls, settings }, options, environment) => {
       const [path, curatorPath] = [settings.get('path'), settings.get('curatorPath')];
       return connectZooKeeper({

@@ -18,7 +18,7 @@ export interface ZooKeeperReaderOptions {
 
 const recursive = 1;
 
-/** Implements `Backend.follow`. */
+/** Implements `Backend.follow`: reports all entries to `sink`, and then reports changes until `signal` is aborted. */
 export async function followServices(
   connection: ZkConnection,
   { paths, services }: ZooKeeperReaderOptions,

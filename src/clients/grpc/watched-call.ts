@@ -28,7 +28,7 @@ const faults: ReadonlySet<status> = new Set([
 ]);
 
 /**
- * A size limit, in bytes. A gRPC call that has sent more bytes is not retried on another instance.
+ * Maximum number of bytes that a gRPC call can send and still be retried on another instance.
  * A retry needs the messages that grpc-js has buffered, and grpc-js might stop buffering above this size.
  */
 const movedBytesMax = 65_536;

@@ -52,7 +52,7 @@ export class Connection extends InFlight {
     }, timeoutMs);
     try {
       await new Promise((resolve, reject) => {
-        // This listener is never removed, because nothing else handles errors until a request gets the socket.
+        // Keep this listener after connecting. It is the only error handler until a request gets the socket.
         socket.on('error', reject);
         socket.once('encrypted' in socket ? 'secureConnect' : 'connect', resolve);
       });

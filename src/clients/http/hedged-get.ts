@@ -20,8 +20,8 @@ export interface HedgedGetOptions extends RequestOptions {
 
 /**
  * Works like `http.get`, but also sends the request to another instance if the response is late. Resolves with the
- * first response, and cancels the other requests. While another request is still in flight, the function ignores
- * errors, and also ignores responses with a status of 500 or above.
+ * first response, and cancels the remaining requests. If one request fails or gets a status of 500 or above, the
+ * function waits for any requests that are still in flight.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid option. If all requests fail, throws the error of the last one.
  */

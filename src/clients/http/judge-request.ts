@@ -40,8 +40,8 @@ export function judgeRequest(
     const trial = begin(socket);
     if (trial === undefined) return;
     trials.set(socket, trial);
-    // Record the failure as soon as the timeout fires. Most programs react to a timeout by destroying the request. The
-    // resulting error does not show that the instance was too slow.
+    // Record the failure as soon as the timeout fires. Most programs then destroy the request. The resulting error
+    // would look like a cancellation by the caller, and would not count as a failure.
     request.on('timeout', () => {
       trial.end('failure');
     });

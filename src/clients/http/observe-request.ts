@@ -29,8 +29,8 @@ export function observeRequest(
     error = reason;
   });
   request.once('close', () => {
-    // Read the response from Node's undeclared property `res`, instead of adding a `response` listener. Node discards
-    // an unread response only if the request has no `response` listener.
+    // Read the response from Node's undeclared property `res`. Do not add a `response` listener. With such a listener,
+    // Node would stop discarding a response that nobody reads.
     const { res } = request as ClientRequest & { readonly res?: IncomingMessage | null };
     operation.end(requestOutcome({ error, status: res?.statusCode, peer }));
   });

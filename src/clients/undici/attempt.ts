@@ -107,8 +107,8 @@ export abstract class Attempt extends InFlight {
   }
 
   #countStream(body: Readable): void {
-    // Report progress while undici is still connecting. Otherwise the attempt would look stalled and be aborted. An
-    // abort would not help, because a request with a stream body cannot be retried.
+    // Pretend to make progress while undici is still connecting, so that the attempt is not aborted as stalled.
+    // An abort would fail the whole request, because a request with a stream body cannot be retried.
     if (!this.isSent) this.#streamed += 1;
     else if (!this.#isCounting && body.readableFlowing !== null) {
       // A `data` listener is safe here. Undici is already reading the stream, so undici still gets every chunk.

@@ -145,8 +145,8 @@ export class Failover implements AttemptOwner {
 
   ended(forward: () => void): void {
     this.#end();
-    // Set `#isNotified` only after the call. If the caller's handler throws, `#fail` must still notify that handler.
-    // Undici's retry handler throws on purpose, to restart a request.
+    // Set `#isNotified` only after `forward` has run. If the caller's handler throws, `#fail` must still notify that
+    // handler. Undici's retry handler throws on purpose, to restart a request.
     this.notify(forward);
     this.#isNotified = true;
   }
