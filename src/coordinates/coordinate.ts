@@ -50,8 +50,8 @@ export function areCompatible(a: Coordinate, b: Coordinate): boolean {
 }
 
 /**
- * The estimated round trip between two coordinates in seconds, truncated to whole nanoseconds like
- * a duration in Go. The adjustments are ignored if they would make the distance zero or negative.
+ * Returns the estimated round-trip time between two coordinates. The result is in seconds, truncated to whole
+ * nanoseconds as in Go. The adjustments are ignored if they would make the result zero or negative.
  * Throws a `RangeError` when the dimensions differ.
  */
 export function distance(a: Coordinate, b: Coordinate): number {

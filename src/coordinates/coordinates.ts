@@ -14,7 +14,7 @@ export class Coordinates {
   readonly #byName = new Map<string, Coordinate>();
   #rejected = 0;
 
-  /** `peersMax` is the maximum number of stored peers. Beyond it, the least recently updated peer is removed. */
+  /** At most `peersMax` peers are stored. Above this limit, the least recently updated peer is removed. */
   constructor(options: {
     readonly ownName: string;
     readonly peersMax: number;

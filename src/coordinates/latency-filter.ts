@@ -6,7 +6,7 @@ export class LatencyFilter {
   /** The latest round-trip times, keyed by node name. The least recently updated node comes first. */
   readonly #samples = new Map<string, readonly number[]>();
 
-  /** @param nodesMax maximum number of nodes; beyond it, the least recently updated node is removed */
+  /** @param nodesMax maximum number of nodes. Above this limit, the least recently updated node is removed. */
   constructor(size: number, nodesMax: number) {
     this.#size = size;
     this.#nodesMax = nodesMax;

@@ -7,8 +7,8 @@ import { areCompatible, distance } from './coordinate.ts';
 export type CoordinateView = ReadonlyMap<string, Coordinate>;
 
 /**
- * The estimated round trip between two members in milliseconds, never negative; `undefined` while either coordinate is
- * unknown. The estimate also works for members that have never pinged each other.
+ * Returns the estimated round-trip time in ms between two members, or `undefined` if either coordinate is unknown.
+ * The estimate is never negative. It also works for members that have never pinged each other.
  */
 export function rttMs(view: CoordinateView, a: string, b: string): number | undefined {
   const [from, to] = [view.get(a), view.get(b)];

@@ -41,16 +41,16 @@ export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, 
 }
 
 /**
- * Whether the cluster is in its start-up phase: it is growing, and there is no sign of a partition. A cluster also
- * grows when a partition heals, but then the gossip about joins must not stop early. A partition makes nodes suspect
- * each other. So this node assumes a partition if it has ever refuted a message about itself.
+ * Whether the growth of the cluster is due to start-up. A cluster also grows when a partition heals, and the gossip
+ * about joins must then continue. A partition causes false suspicions. So this node assumes a partition if it has ever
+ * refuted a message about itself.
  */
 function isInStartingFleet(ctx: Context): boolean {
   return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);
 }
 
 function hasBacklog(ctx: Context, queue: BroadcastQueue): boolean {
-  // If push/pulls are turned off, only gossip spreads the joins. Even a long queue must then keep its retransmissions.
+  // If push/pulls are turned off, only gossip spreads the joins. So every retransmission is needed.
   if (ctx.options.pushPullIntervalMs === 0) return false;
   return ctx.roster.size > smallClusterNodes && queue.size > smallClusterNodes;
 }

@@ -1,7 +1,7 @@
 /**
  * A queue of messages to gossip, like memberlist's transmit-limited queue. Each message is sent a limited number of
- * times. Messages with fewer transmissions go first. For equal counts, the longest message that fits goes first. For
- * equal lengths, the newest message goes first.
+ * times. Messages with fewer transmissions go first. In a tie, the longest message that fits goes first. If the lengths
+ * are equal too, the newest message goes first.
  */
 
 interface Broadcast {
@@ -41,7 +41,7 @@ export class BroadcastQueue {
   #size = 0;
   #unsent = 0;
   #queued = 0;
-  /** A lower bound for the size of each queued message. A packet is full if its free space is below this bound. */
+  /** A lower bound for the message sizes in the queue. A packet with less free space than this bound is full. */
   #bytesMin = 0;
 
   /** `wrap` converts each added message into the form that packets carry. */

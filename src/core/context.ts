@@ -73,7 +73,7 @@ export class Context implements StepScope {
   /** The alive messages that give a different address for a known node name. Collected during one engine step. */
   readonly contested: ContestedAlive[] = [];
   readonly recentIntents = new RecentIntents();
-  /** The members whose removal was requested. Each is removed as soon as SWIM reports it as failed or left. */
+  /** The members whose removal was requested. The removal waits until SWIM reports the member as failed or left. */
   readonly pendingPrunes = new Set<string>();
   /** How long a failed or left member stays listed, in ms, keyed by member name. Overrides the general timeouts. */
   readonly keepGoneMs = new Map<string, number>();
@@ -188,7 +188,7 @@ export class Context implements StepScope {
     this.deadlines.arm(this.now + delayMs, timer);
   }
 
-  /** Applies a fact (a recorded change) to the member list, and adds it to the outputs. */
+  /** Applies a fact (a recorded change) to the member list, and adds the fact to the outputs. */
   emit(fact: Fact): void {
     const before = this.members.get(fact.name);
     evolve(this.members, fact);
@@ -207,7 +207,7 @@ export class Context implements StepScope {
     this.onFact?.(fact);
   }
 
-  /** Updates the member counters. `by` is 1 to add `member` to the counts, or -1 to remove it from them. */
+  /** Updates the member counters. `by` is 1 to add `member`, or -1 to subtract `member`. */
   count(member: Member | undefined, by: 1 | -1): void {
     if (member === undefined) return;
     if (isLive(member)) this.liveNodes += by;

@@ -1,8 +1,8 @@
 /** A queue of timers, in the order of their deadlines. */
 
 /**
- * A binary heap, ordered by deadline and then by insertion order. Timers are never cancelled. Instead, each timer
- * carries data that shows whether it is stale when it fires.
+ * A binary heap, ordered by deadline and then by insertion order. Timers are never cancelled. Instead, the handler of a
+ * timer checks whether the timer is stale.
  */
 export class DeadlineQueue<T> {
   // The heap uses three parallel arrays, to avoid allocating an object for each timer. The saving matters when many

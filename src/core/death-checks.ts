@@ -40,7 +40,7 @@ interface Check {
   readonly name: string;
   readonly startedAt: number;
   readonly token: number;
-  /** The other nodes that confirm the death. The checked node has refused two connections from each of them. */
+  /** The other nodes that confirm the death. Each of these nodes has reported two refused connections. */
   readonly witnesses: Set<string>;
   /** The other nodes that asked this node to run the check. */
   readonly requesters: Set<string>;
@@ -212,8 +212,8 @@ export class DeathChecks {
   }
 
   /**
-   * Returns the nodes to tell about a refused connection. Nodes that seem dead are left out.
-   * Only the node that started the check tells every node to which it has a tether (an idle TCP connection).
+   * Returns the recipients of a report: the nodes that requested the check. If this node started the check, the report
+   * also goes to each node that has a tether (an idle TCP connection) to this node. Nodes that seem dead are left out.
    */
   #others(check: Check): ReadonlySet<string> {
     const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...check.requesters]);
@@ -230,7 +230,7 @@ export class DeathChecks {
   #judge(ctx: Context, check: Check): void {
     const { name, incarnation, witnesses, token } = check;
     if (ctx.members.get(name)?.incarnation !== incarnation) {
-      // The checked node has sent an alive message since the last attempt. It may have restarted.
+      // The checked node has sent an alive message since the last attempt. The node might have restarted.
       return this.#again(ctx, check);
     }
     if (witnesses.size === 0 && (!check.hadTether || this.#others(check).size > 0)) {

@@ -13,7 +13,7 @@ export interface Candidate extends Address {
 
 /** A question for a delegate (a user's callback that accepts or refuses nodes). */
 export type DelegateRequest =
-  /** Asks whether to merge the member list of the node at `via`. Either side may have started the join. */
+  /** Asks whether to merge the member list of the node at `via`. Used for both incoming and outgoing joins. */
   | { readonly kind: 'merge'; readonly candidates: readonly Candidate[]; readonly via: string }
   /** Asks whether to accept a node that is new, has returned, has moved, or has changed its tags. */
   | { readonly kind: 'alive'; readonly candidate: Candidate; readonly via: string };

@@ -68,8 +68,8 @@ export class DemandProbes {
     if (probe === undefined) return;
     if (probe.isAcked) return this.#end(ctx, probe);
     if (probe.pings < pingsMax) return ping(ctx, probe);
-    // A member that has left is not reported as silent. Such a member ignores pings on purpose, but might still be
-    // finishing the client's requests.
+    // A member that has left ignores pings on purpose, but might still be serving requests.
+    // So only a live member is reported as silent.
     answer(ctx, probe.commands.splice(0), isLive(ctx.members.get(probe.target.name)));
     const { deadlineAt } = probe;
     if (ctx.now < deadlineAt)
@@ -78,7 +78,7 @@ export class DemandProbes {
     suspect(ctx, probe);
   }
 
-  /** Ends all probes without a result, because this process was suspended and may have missed acks. */
+  /** Cancels all probes, because this process was suspended and might have missed acks. */
   abandon(ctx: Context): void {
     for (const probe of this.#byName.values()) {
       answer(ctx, probe.commands, false);
@@ -122,7 +122,7 @@ function ping(ctx: Context, probe: DemandProbe): void {
 
 function suspect(ctx: Context, probe: DemandProbe): void {
   const nacks = probe.relays.filter(({ sendsNacks }) => sendsNacks);
-  // If no relay node sent a nack, this node itself is probably cut off. In that case the target is not suspected.
+  // If all relay nodes are silent, this node itself is probably cut off. So the target keeps its state.
   if (nacks.length > 0 && !nacks.some(({ nacked }) => nacked)) return;
   const { name: node, incarnation } = probe.target;
   applySuspect(

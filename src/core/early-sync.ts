@@ -1,17 +1,17 @@
 /**
  * Schedules extra push/pulls while a cluster grows fast. During fast growth, the nodes underestimate the cluster size.
- * So they retransmit each message too few times, and gossip misses some nodes. The next regular push/pull may be half a
- * minute away.
+ * So they retransmit each message too few times, and gossip misses some nodes. The next regular push/pull might be half
+ * a minute away.
  *
- * A node makes an extra push/pull when the cluster has grown by 2 % (at least two nodes) since its last push/pull. The
- * extra push/pulls continue as long as they reveal new nodes. A cluster that constantly replaces several per cent of
- * its nodes might also reach this threshold, and then make needless push/pulls.
+ * A node makes an extra push/pull when the cluster has grown by 2 % (at least two nodes) since the last push/pull. The
+ * extra push/pulls continue as long as they reveal new nodes. Constant replacement of nodes can look like growth, and
+ * can then cause needless push/pulls.
  */
 
 import { backOffMs } from '../model/back-off.ts';
 import type { StepScope } from './step-scope.ts';
 
-/** Minimum growth of the cluster since the last push/pull, as a fraction, that triggers an extra push/pull. */
+/** Growth of the cluster that triggers an extra push/pull, as a fraction of the size at the last push/pull. */
 const growthMin = 0.02;
 
 /** Delay before the first extra push/pull. The delay doubles after each push/pull, and resets after a quiet period. */
@@ -25,7 +25,7 @@ const delayMsPerNode = 2;
 
 export class EarlySync {
   #nodesAtSync = 1;
-  /** The number of extra push/pulls since the last quiet period. */
+  /** The number of recent extra push/pulls. A pause longer than `pushPullIntervalMs` resets this number. */
   #syncs = 0;
   #isArmed = false;
   #lastAt = 0;

@@ -335,7 +335,7 @@ export class Engine {
       }
       case 'push-pull': {
         if (this.#joinBatch.add(ctx, { stream, message, from })) return;
-        // Replies before merging, as memberlist does. So the reply cannot tell the sender that the merge was refused.
+        // Sends the reply before the merge, as memberlist does. So the reply cannot report a refused merge.
         reply(localState(ctx, message.join));
         return mergeQuietly(ctx, message, from);
       }

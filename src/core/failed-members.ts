@@ -1,6 +1,6 @@
 /**
- * Reconnects to failed members, in order to heal partitions. A node of another cluster may have taken over a failed
- * member's address. So this node first pings the member by name, and sends data only if it gets an ack.
+ * Reconnects to failed members, in order to heal partitions. A node of another cluster might have taken over a failed
+ * member's address. So this node first pings the member by name, and sends data only after an ack.
  */
 
 import type { Member } from '../model/member.ts';
@@ -9,17 +9,17 @@ import { gossipTo, sendParts } from './gossip.ts';
 import { addressOf, pingFor } from './prober.ts';
 import { startPushPullByName } from './push-pull.ts';
 
-/** Maximum number of pending pings to failed members. Beyond this, the oldest ping is forgotten. */
+/** Maximum number of pending pings to failed members. Above this limit, the oldest ping is forgotten. */
 const greetingsMax = 64;
 
-/** Minimum size of the group of recently failed members. `reconnect` handles recent and older failures separately. */
+/** Minimum number of failed members that `reconnect` treats as recently failed. */
 const recentMin = 3;
 
 export class FailedMembers {
   /** The names of the failed members that were pinged, keyed by the ping's sequence number. */
   readonly #greeted = new Map<number, string>();
 
-  /** Pings a recently failed member instead of sending it gossip. */
+  /** Pings a recently failed member. The member gets gossip only if it answers. */
   greet(ctx: Context, member: Member): void {
     const sequence = ctx.nextSequence();
     const [oldest] = this.#greeted.keys();
@@ -38,8 +38,8 @@ export class FailedMembers {
   }
 
   /**
-   * Tries to reconnect to failed members by a push/pull. Recently failed members are the most likely to be alive, so
-   * they get a separate attempt. Otherwise most attempts would go to the many dead members of earlier deployments.
+   * Tries to reconnect to failed members by a push/pull. Recently failed members form a separate group, because they
+   * are the most likely to be alive. Otherwise most attempts would go to the dead members of earlier deployments.
    */
   reconnect(ctx: Context): void {
     ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });

@@ -11,7 +11,7 @@ import type { StepScope } from './step-scope.ts';
  */
 export const smallClusterNodes = 64;
 
-/** Minimum fraction of the nodes that must come up or go down to trigger an extra push/pull. */
+/** How many membership changes trigger an extra push/pull, as a fraction of the cluster size. */
 const massShare = 0.05;
 
 /** Maximum random delay of the extra push/pull, per node in the cluster. The random delay spreads the load. */
@@ -41,9 +41,8 @@ export class FinalSync {
   /** Called after each push/pull. `revealed` is the number of membership changes that the push/pull found. */
   synced(ctx: Scope, revealed: number, isFirst: boolean): void {
     if (isFirst) this.#hasEntered = ctx.roster.size > smallClusterNodes;
-    // A high count of membership changes triggers an extra push/pull. The first push/pull always resets the count.
-    // A later push/pull resets the count only if it found no changes.
-    // If it found changes, nodes might still be joining or failing.
+    // If the push/pull found changes, nodes might still be joining or failing. So the count of changes is not reset.
+    // The first push/pull is the exception, and always resets the count.
     if (revealed === 0 || isFirst) this.#changesAtSync = ctx.liveChanges;
   }
 

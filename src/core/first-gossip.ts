@@ -22,8 +22,8 @@ const burstRoundsMax = 4;
 const roundsPerInterval = 4;
 
 /**
- * Cluster size at which new broadcasts are limited to one gossip round per gossip interval. A smaller cluster allows
- * more rounds, because each node has fewer broadcasts to forward.
+ * Cluster size at which the rate limit falls to its minimum: one gossip round per gossip interval. A smaller cluster
+ * allows more rounds, because each node has fewer broadcasts to forward.
  */
 const largeClusterNodes = 320;
 
@@ -31,7 +31,7 @@ export class FirstGossip {
   /** The time at which the rate limit will allow a full burst of gossip rounds again. */
   #restedAt = 0;
   #isArmed = false;
-  /** The end of the pause in sending. A pause begins when no queued broadcast fits into a packet. */
+  /** The time until which sending is paused. The pause starts if a gossip round could not send any broadcast. */
   #quietUntil = -Infinity;
 
   /** Called after each engine step. Sends new broadcasts, or sets a timer to send them later. */

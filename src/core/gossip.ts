@@ -79,7 +79,7 @@ export function sendUnsentBroadcasts(ctx: Context, targets: readonly Member[]): 
   return true;
 }
 
-/** Sends a message of the failure detector, with as many broadcasts as fit into the packet. */
+/** Sends `message`, and fills the rest of the packet with broadcasts. Used by the failure detector. */
 export function sendWithBroadcasts(ctx: Context, to: Address, message: Uint8Array): void {
   const parts = [message];
   if (hasBroadcasts(ctx)) {
@@ -161,17 +161,14 @@ interface Filling {
   readonly bytesFree: number;
   /** Whether sending this packet counts towards the retransmission limit of the broadcasts in it. */
   readonly counts: boolean;
-  /**
-   * If set, the packet takes only broadcasts that were never sent, and goes to this many receivers. If unset, the
-   * packet takes any broadcasts, and goes to one receiver.
-   */
+  /** The number of receivers. Default 1. If this field is set, the packet takes only unsent broadcasts. */
   readonly copies?: number;
 }
 
 /**
- * Fills a packet. Membership broadcasts are chosen first, then Serf's intents, queries and events. The intents are then
- * moved in front of the other broadcasts. The reason is that a Go agent marks a member as failed instead of left if the
- * agent reads the dead message before the leave intent.
+ * Fills a packet with broadcasts. Membership messages have the highest priority, then intents, queries and events.
+ * Within the packet, the intents are placed before the other broadcasts. A Go agent must read a leave intent before the
+ * dead message. Otherwise the agent marks the member as failed instead of left.
  */
 function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling): void {
   const { counts, copies } = filling;

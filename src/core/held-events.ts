@@ -33,7 +33,7 @@ export class HeldEvents {
     this.#joins += 1;
   }
 
-  /** Ends a join that has `ignoreOld`. When the last such join ends, returns the delayed events, oldest first. */
+  /** Called when a join with `ignoreOld` ends. Returns the delayed events, unless another such join is running. */
   joinEnded(): readonly HeldEvent[] {
     this.#joins -= 1;
     if (this.#joins > 0) return [];

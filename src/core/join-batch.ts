@@ -13,13 +13,13 @@ import { sendInPackets } from './gossip.ts';
 import { aliveOf } from './nodes.ts';
 import { localState, mergeQuietly } from './push-pull.ts';
 
-/** Maximum time between two joins that count as part of the same burst. */
+/** Maximum time between two consecutive joins of the same burst. */
 const gapMs = 50;
 
-/** In a small cluster, how long a batch of joins waits for the next join before the batch is answered. */
+/** How long a batch waits for one more join in a small cluster. A large cluster uses `gapMs`. */
 const smallGapMs = 20;
 
-/** Number of joins at the start of a burst that are answered immediately. Only the later joins are batched. */
+/** How many joins are answered immediately at the start of a burst. Only the later joins are batched. */
 const promptJoins = 4;
 
 /** Maximum time that a join request waits for a batched reply: a quarter of Serf's shortest TCP timeout. */
@@ -28,7 +28,7 @@ const waitMsMax = 250;
 /** Maximum number of joins in a batch. It is half the number of concurrent streams that a node accepts. */
 const batchJoinsMax = 128;
 
-/** Maximum size of the Serf state in a join request that is batched. A larger request is answered at once. */
+/** Maximum size of the Serf state in a batched join request. A request with a larger state is answered at once. */
 const stateBytesMax = 4_096;
 
 /** How long a new node delays its join intent if the node was part of a burst of joins. */
@@ -42,7 +42,7 @@ interface JoinRequest {
 
 export class JoinBatch {
   readonly #waiting: JoinRequest[] = [];
-  /** The new nodes that got an immediate reply in this burst. The next batch announces them to the cluster. */
+  /** The new nodes whose joins were answered immediately. The next batch announces these nodes to the cluster. */
   #prompt: string[] = [];
   #joinsInBurst = 0;
   #lastJoinAt = -Infinity;
@@ -129,11 +129,11 @@ function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boo
 }
 
 /**
- * Whether this node's join was answered as part of a batch, in a small cluster. A batched reply lists the joining node.
- * A normal reply does not, because the sender builds a normal reply before it merges the join.
+ * Whether a join reply is a batched reply from a small cluster. Only a batched reply lists the joining node, because a
+ * normal reply is built before the join is merged.
  *
- * The result is also true if this process has restarted at its old address, and the cluster still lists the old process
- * as alive. This false positive is harmless, because the cluster already knows all nodes in the reply.
+ * A false positive occurs if this node has restarted at its old address and is still listed as alive. This case is
+ * harmless, because the cluster already knows all nodes in the reply.
  */
 export function isBatchReply(ctx: Context, { nodes }: PushPull): boolean {
   if (ctx.hasMerged || nodes.length > smallClusterNodes) return false;

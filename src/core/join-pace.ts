@@ -1,4 +1,4 @@
-/** Limits for how many addresses a joining node dials at once, and for how soon it dials more addresses. */
+/** The limits on how fast a joining node dials addresses. */
 
 import type { ProtocolTiming } from './options.ts';
 

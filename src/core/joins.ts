@@ -64,7 +64,7 @@ export class Joins {
     if (join.waiting.length > 0) ctx.arm(widenAfterMs(ctx.options), { kind: 'join-more', command });
   }
 
-  /** Doubles the number of join targets that are dialled at once, so that unreachable targets do not delay the join. */
+  /** Doubles the number of targets that are dialled concurrently, so that unreachable targets do not delay the join. */
   widen(ctx: Context, command: number): void {
     const join = this.#running.get(command);
     if (join === undefined || join.joined.length > 0 || join.waiting.length === 0) return;
@@ -213,9 +213,9 @@ export function unexpectedReply(message: StreamMessage): ExchangeFailure {
 }
 
 /**
- * Returns the address of another live member that has this node's name, if the remote state lists such a member. This
- * node must not merge that state, because the name conflict would spread. The members normally resolve a conflict by a
- * vote, but a two-node cluster has no voters.
+ * Returns the address of another live member that has this node's name, if the remote state lists such a member.
+ * This node must not merge that state, because the name conflict would spread. A later vote might not resolve the
+ * conflict: in a two-node cluster, nobody can vote.
  */
 function nameHolder(ctx: Context, remote: PushPull): Address | undefined {
   const entry = remote.nodes.find(({ name }) => ctx.isSelf(name));

@@ -1,4 +1,4 @@
-/** Access to this node's keyring, and the result of key operations on all members. */
+/** The types for managing encryption keys, on this node and across the cluster. */
 
 /**
  * The engine's access to this node's keyring. The driver (the I/O layer) implements this interface, and also writes the
@@ -17,7 +17,7 @@ export interface KeyringAccess {
 
 export type KeyOperation = 'install' | 'use' | 'remove' | 'list';
 
-/** The result of a key operation on all members. */
+/** The combined result of a key operation that was sent to all members. */
 export interface KeyReport {
   readonly kind: 'keys';
   readonly operation: KeyOperation;
@@ -35,6 +35,6 @@ export interface KeyReport {
   readonly primaryKeys: ReadonlyMap<string, number>;
   /** Live members that did not answer. */
   readonly silent: readonly string[];
-  /** The members whose key list was truncated to fit the response. If there are any, the key counts may be too low. */
+  /** The members whose key list was truncated to fit the response. The key counts might then be too low. */
   readonly truncated: readonly string[];
 }

@@ -15,13 +15,13 @@ import { pingFor } from './prober.ts';
 /** Maximum cluster size at which a leaving node notifies every live node directly, in addition to gossip. */
 const farewellsMax = 64;
 
-/** Time allowed for a leave message to reach every node. The message travels directly or in the first gossip round. */
+/** How long a leaving node waits for its message to reach every node, directly or in the first gossip round. */
 const farewellMs = 40;
 
-/** In a quick leave, how many times the node resends its leave messages to each node, in case of packet loss. */
+/** How many times `stop` resends the leave messages to each node. The repeats compensate for packet loss. */
 const farewellRepeats = 2;
 
-/** Maximum time that `stop` waits for acks. This value keeps a leave from a small cluster within 200 ms. */
+/** Maximum time that `stop` waits for acks. In a small cluster, the whole leave then takes at most 200 ms. */
 const quickAcksMs = 80;
 
 /**

@@ -85,8 +85,8 @@ export function handleLeaveIntent(
   const member = knownMember(ctx, node);
   if (member === undefined) return buffer(ctx, node, 'leave', time);
   if (ctx.isSelf(node) && ctx.localState === 'alive') {
-    // Refutes the leave intent even if it has the same Lamport time as this node's last join intent. With equal times,
-    // other nodes keep the intent that they received first. Only a newer join intent corrects those nodes.
+    // The leave intent might have the same Lamport time as this node's last join intent. Other members might
+    // keep the leave intent in such a tie. So a tie also needs a newer join intent.
     if (time >= member.statusTime) broadcastJoinIntent(ctx);
     return false;
   }
@@ -119,8 +119,8 @@ export function reapMember(
 }
 
 /**
- * Removes a member on request. If the member is still running, the removal waits until the member is gone. SWIM reports
- * each join only once, so a running member would never return to the list after a removal.
+ * Removes a member on request. If the member is still running, the removal waits until the member is gone.
+ * After an immediate removal, a running member would never be listed again, because SWIM reports each join only once.
  */
 function pruneMember(ctx: Context, name: string): void {
   if (isLive(ctx.members.get(name))) ctx.pendingPrunes.add(name);

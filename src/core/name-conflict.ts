@@ -51,7 +51,7 @@ function isForThisNode(ctx: Context, payload: Uint8Array): boolean {
 }
 
 function judge(ctx: Context, matching: number, responses: number): void {
-  // If nobody voted, this node keeps running. Serf shuts down instead, and so loses both nodes of a two-node cluster.
+  // If nobody voted, this node keeps running. In Serf, both nodes of a two-node cluster shut down in this case.
   const isMajority = responses === 0 || matching >= Math.floor(responses / 2) + 1;
   ctx.note(isMajority ? 'info' : 'error', 'name conflict settled', {
     member: ctx.options.name,

@@ -15,8 +15,8 @@ import { applySuspect, disputeName, moveNode } from './nodes.ts';
 import type { ContestedAlive } from './held-alive.ts';
 
 /**
- * Maximum number of name conflicts that are checked at the same time, by pinging the member's old address. At this
- * limit, a new conflict with an alive member is reported without a check.
+ * Maximum number of contests that run at the same time. At this limit, a new conflict with an alive member is reported
+ * without a check of the old address.
  */
 export const contestsMax = 64;
 
@@ -26,10 +26,10 @@ export const contestsMax = 64;
  */
 const deadMessageDelayMs = 100;
 
-/** How long this node waits before it repeats an address check that the member has answered. */
+/** Minimum time between two checks of an old address, if the member has answered the first check. */
 const answeredMs = 5_000;
 
-/** How long this node waits for a member's old process to be declared dead, before it discards the new address. */
+/** How long this node waits for the death of a member's old process. After this time, the new address is discarded. */
 const contestMsMax = 60_000;
 
 /**
@@ -67,7 +67,7 @@ export class NameContests {
     this.#deathChecks = deathChecks;
   }
 
-  /** Called after each engine step. Starts and advances the checks of members that appear at a new address. */
+  /** Called after each engine step. Starts new contests, and ends the contests that are decided. */
   consider(ctx: Context): void {
     if (ctx.contested.length > 0) {
       for (const contested of ctx.contested.splice(0)) this.#contest(ctx, contested);
@@ -92,7 +92,7 @@ export class NameContests {
   #contest(ctx: Context, contested: ContestedAlive): void {
     const { node: name } = contested.alive;
     const member = ctx.members.get(name);
-    // Another message in the same engine step may have changed the member's address already.
+    // Another message in the same engine step might have changed the member's address already.
     if (member === undefined || sameAddress(member, contested.address)) return;
     const hasAnswered = ctx.now - (this.#answeredAt.get(name) ?? -Infinity) < answeredMs;
     if (!hasAnswered && !isLive(member) && this.#isMassMove(ctx)) {

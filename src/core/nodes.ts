@@ -183,7 +183,7 @@ export function expireSuspicion(ctx: Context, suspicion: Suspicion): void {
   broadcastMessage(ctx, { kind: 'dead', incarnation, node: name, from });
 }
 
-/** Removes a node from SWIM's list when the node has been gone for a long time. Serf might still list the member. */
+/** Removes a node from SWIM's list, because the node has been gone for a long time. Serf might still list the node. */
 export function forgetNode(ctx: Context, name: string): void {
   const cause: Cause = { kind: 'expiry', afterMs: ctx.options.gossipToTheDeadMs };
   stepNode(ctx, name, { type: 'forget' }, { cause });

@@ -36,7 +36,7 @@ export interface ProtocolTiming {
   readonly streamTimeoutMs: number;
 }
 
-/** The sizes, timeouts and features that the option `limits` sets. `defaultLimits` has the default of each field. */
+/** The sizes, timeouts and features that can be set with the option `limits`. The defaults are in `defaultLimits`. */
 export interface ProtocolLimits {
   /** The largest factor by which an unhealthy node lengthens its probe interval (Lifeguard). */
   readonly awarenessMax: number;

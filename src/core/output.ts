@@ -29,7 +29,7 @@ export type CommandValue =
   | { readonly kind: 'force-leave'; readonly known: boolean }
   | { readonly kind: 'set-tags' }
   | { readonly kind: 'open-catalogue'; readonly epoch: number }
-  /** The result of `put-services`. `complete` is false if `awaitSpread` timed out before the change was fully sent. */
+  /** The result of `put-services`. `complete` is false if the wait for gossip (`awaitSpread`) has timed out. */
   | { readonly kind: 'put-services'; readonly version: number; readonly complete: boolean }
   /** The result of `fetch-outputs`: the encoded output of the health checks, or `null` if the service is unknown. */
   | { readonly kind: 'fetch-outputs'; readonly body: Uint8Array | null }

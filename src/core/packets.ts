@@ -57,7 +57,7 @@ export function receivePacket(
   from: Address,
 ): void {
   const origin: Origin = { kind: 'gossip', from };
-  // Handles dead messages last, so that leave intents come first. A leaving node is then marked as left, not failed.
+  // Handles dead messages after all leave intents. A leaving node is then marked as left instead of failed.
   for (const message of messages) {
     if (message.kind !== 'dead') receive(ctx, receivers, message, origin);
   }
@@ -210,8 +210,8 @@ export function isPingForUs(ctx: Context, ping: Ping): boolean {
 }
 
 function answerPing(ctx: Context, ping: Ping, from: Address): void {
-  // Ignores a ping that names another node. That node may have used this address earlier, and an ack would make that
-  // node seem alive.
+  // Ignores a ping that is meant for another node, such as an earlier owner of this address. An ack would make the
+  // other node seem alive.
   if (!isPingForUs(ctx, ping)) return ctx.drop('bad-name');
   const ack = { kind: 'ack', sequence: ping.sequence, payload: ackPayload(ctx) } as const;
   sendWithBroadcasts(ctx, replyAddress(ping, from), ctx.codec.encode(ack));

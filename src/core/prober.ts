@@ -44,7 +44,7 @@ export interface Probe {
 /** The state of the failure detector. At most one probe runs at a time. */
 export class Prober {
   #probe: Probe | undefined;
-  /** Whether the next probe became due during the running probe. An overdue probe starts after the running probe. */
+  /** Whether the next probe is overdue. An overdue probe starts as soon as the running probe ends. */
   #isOverdue = false;
 
   /** Starts the next probe, or postpones it until the running one has ended. */
@@ -111,7 +111,7 @@ export class Prober {
     );
   }
 
-  /** Ends the running probe without a result, because this process was suspended and may have missed the ack. */
+  /** Cancels the running probe, because this process was suspended and might have missed the ack. */
   abandon(ctx: Context): void {
     if (this.#probe !== undefined) this.#finish(ctx);
   }

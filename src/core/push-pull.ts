@@ -90,8 +90,8 @@ export function localState(ctx: Context, join: boolean): PushPull {
   const nodes: NodeEntry[] = [];
   for (const member of ctx.members.values()) {
     const { name, nodeState } = member;
-    // A provisional suspicion comes from an on-demand probe, and must not time out. The receiver of a `suspect` entry
-    // would start a timeout. So the entry for such a member says `alive`.
+    // A suspicion from an on-demand probe is provisional: it has no timeout. The receiver of a `suspect` entry would
+    // start a timeout. So the member is listed as `alive`.
     const isProvisional = nodeState === 'suspect' && ctx.suspicions.get(name)?.isProvisional;
     const state = isProvisional === true ? 'alive' : nodeState;
     if (state !== 'unknown') nodes.push(entryOf(ctx, member, state));

@@ -9,7 +9,7 @@ import type { Query, QueryResponse } from '../model/serf-message.ts';
 import type { Context } from './context.ts';
 import { sendParts, wrapUserMessage } from './gossip.ts';
 
-/** Maximum number of queries that wait for the user's response. Beyond this, the oldest query is closed. */
+/** Maximum number of queries that wait for the user's response. Above this limit, the oldest query is closed. */
 export const openQueriesMax = 4096;
 
 /** Minimum memberlist protocol version of a node that can relay responses. */

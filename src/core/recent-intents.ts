@@ -1,9 +1,9 @@
-/** Stores join and leave intents about unknown members, because an intent may arrive before the alive message. */
+/** Stores join and leave intents about unknown members, because an intent can arrive before the alive message. */
 
 import { isLatestIntent } from '../machines/order.ts';
 import type { LamportTime } from '../model/lamport.ts';
 
-/** Maximum number of unknown members whose intent is stored. Beyond this, the oldest intent is dropped. */
+/** Maximum number of stored intents, one per unknown member. Above this limit, the oldest intent is dropped. */
 export const recentIntentsMax = 4096;
 
 export interface RecentIntent {

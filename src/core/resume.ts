@@ -1,4 +1,4 @@
-/** Restarts from a checkpoint (the saved members and clocks) of an engine that has crashed. */
+/** Restarts a crashed engine from a checkpoint. The checkpoint holds the members and the clocks. */
 
 import type { Member } from '../model/member.ts';
 import type { Context } from './context.ts';
@@ -21,7 +21,7 @@ export function resume(ctx: Context): boolean {
   ctx.tags = self.tags;
   ctx.meta = self.meta;
   restore(ctx, { ...self, nodeState: 'alive', memberState: 'alive', status: 'alive' });
-  // Count the restart as a membership change. Only such a change makes the engine open tethers (idle TCP connections).
+  // Counts the restart as a membership change, so that the engine opens its tethers (idle TCP connections).
   ctx.liveChanges += 1;
   ctx.hasMerged = members.length > 1;
   if (ctx.options.resume?.isCurrent === true) ctx.earlySync.synced(ctx, 0);

@@ -4,16 +4,15 @@
  */
 
 /**
- * Maximum cluster size at which the ring (the sorted list of live nodes) is rebuilt after every membership change. Each
- * node rebuilds its ring before it forwards the news of a join or failure. So all nodes route that news along the same
- * ring, and no node is missed.
+ * Maximum size of a small cluster. In a small cluster, each node rebuilds its ring after every membership change.
+ * So all nodes forward the news of that change along the same ring, and no node is missed.
  */
 export const rebuiltAtOnceMax = 64;
 
-/** Fraction of changed nodes (joined or gone) above which the sorted node list of a large cluster is rebuilt. */
+/** Fraction of the nodes that can join or go before the ring of a large cluster needs to be rebuilt. */
 const changedShareMax = 0.05;
 
-/** How long the membership of a large cluster must be stable before its sorted node list is rebuilt. */
+/** How long a large cluster must be free of membership changes before the ring is rebuilt. */
 const settledMs = 500;
 
 export class Ring {
@@ -29,7 +28,7 @@ export class Ring {
 
   /**
    * Returns the sorted names of the live nodes, or `undefined` while a large cluster changes quickly. In a large
-   * cluster, the list may be slightly out of date.
+   * cluster, the list might be slightly out of date.
    */
   names(
     now: number,

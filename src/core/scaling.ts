@@ -12,8 +12,8 @@ export function suspicionTimeoutMs(mult: number, nodes: number, intervalMs: numb
 }
 
 /**
- * Returns the timeout of a suspicion, given that `confirmations` nodes out of `wanted` have confirmed it (Lifeguard).
- * The timeout falls logarithmically from `maxMs` to `minMs`, so the first confirmations shorten it most.
+ * Returns the timeout of a suspicion (Lifeguard). The timeout falls from `maxMs` to `minMs` as `confirmations` rises to
+ * `wanted`. The curve is logarithmic, so the first confirmations have the largest effect.
  */
 export function suspicionLengthMs(
   confirmations: number,

@@ -90,8 +90,8 @@ function mergeIntents(
   retireKnownJoins(ctx, statusTimes);
   const left = new Set(state.leftMembers);
   for (const node of left) {
-    // Skips a member that has rejoined. Each push/pull adds 1 to the Lamport time of a leave (see below). Without the
-    // skip, an old leave could get a higher time than the rejoin. The member would then be marked as left again.
+    // Skips a member that has rejoined. Each push/pull raises the Lamport time of a leave by 1 (see below).
+    // So the old leave could become newer than the rejoin, and would then mark the member as left again.
     if (returned.has(node)) continue;
     const time = statusTimes.get(node) ?? 0;
     if (typeof time !== 'number') ctx.drop('bad-time');
@@ -104,7 +104,7 @@ function mergeIntents(
   }
 }
 
-/** Advances a local Lamport clock to a remote clock's `time`. Subtracts 1, because `witness` adds 1. */
+/** Advances a local Lamport clock to a remote `time`. `witness` adds 1, so this function passes `time - 1`. */
 function witnessClock(
   ctx: Context,
   clock: LamportClock,

@@ -55,9 +55,8 @@ export class Suspicions {
   }
 
   /**
-   * Decides whether to send the suspect message directly to the suspected member. If so, returns the suspicion. The
-   * message is due when the minimum timeout has passed with too few confirmations. A partition might have kept the
-   * gossip from the member. The member cannot refute a suspicion that it has not heard of.
+   * Called after the minimum timeout. Returns the suspicion if confirmations are still missing. The caller then sends
+   * the suspect message directly to the member, because the member might have missed the gossip during a partition.
    */
   dueToAccuse(
     ctx: StepScope,

@@ -40,7 +40,7 @@ export interface EngineMeasures {
   readonly coordinateMovedMs: Samples;
 }
 
-/** The histogram buckets for probe durations, in ms. They range from a loopback ping to the longest deadline. */
+/** The upper limits of the histogram buckets for probe durations, in ms. */
 const probeLimitsMs = [0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000];
 
 export class Tally {

@@ -29,9 +29,9 @@ export const tethersDialled = 2;
 export const tethersAcceptedMax = 16;
 
 /**
- * Delay before a new node opens its first tethers (idle TCP connections), if many nodes are joining at the same time.
- * Without the delay, the tethers would slow down the other joins. A node that joins alone has no delay: processes often
- * die during startup, and a tether reveals such a death at once.
+ * Delay before a new node opens its first tethers (idle TCP connections). The delay applies only during a burst of
+ * joins, because tethers would slow down the other joins. A node that joins alone opens its tethers immediately,
+ * because processes often die during startup.
  */
 const burstDelayMs = 25;
 
@@ -162,7 +162,7 @@ export class Tethers {
     if (!hasRoom || ctx.localState !== 'alive' || !isLive(ctx.members.get(name))) {
       return { ack: { ...ack, tethers: 0 }, tether: undefined };
     }
-    // Close any older tether from the same node. The node has dialled again, so it has lost the older tether.
+    // A node dials again only if it has lost its tether. So close any older tether from the same node.
     for (const [tether, other] of accepted) if (other.name === name) this.#release(ctx, tether);
     this.#last += 1;
     this.#held.set(this.#last, { name, isDialled: false });
@@ -214,7 +214,7 @@ export class Tethers {
 
   #passedOverUntil({ name, incarnation }: Member): number {
     const passed = this.#passedOver.get(name);
-    // A node with a newer incarnation may have restarted, so it is tried again at once.
+    // A node with a newer incarnation might have restarted, so its back-off ends.
     return passed === undefined || passed.incarnation !== incarnation ? 0 : passed.until;
   }
 

@@ -25,7 +25,7 @@ export class Ticker {
     if (this.#nextAt <= ctx.now) {
       const missed = Math.floor((ctx.now - this.#nextAt) / gossipIntervalMs);
       this.#nextAt += missed * gossipIntervalMs;
-      // Corrects rounding errors of the line above.
+      // Advances to the first tick in the future. A rounding error can make a second iteration necessary.
       while (this.#nextAt <= ctx.now) this.#nextAt += gossipIntervalMs;
     }
     this.#isArmed = true;

@@ -35,7 +35,7 @@ export type Timer =
   | { readonly kind: 'ping-timeout'; readonly sequence: number }
   /** A suspicion has timed out. The timer is stale if `token` does not match the current suspicion. */
   | { readonly kind: 'suspicion'; readonly name: string; readonly token: number }
-  /** Time to tell a member directly that it is suspected. Ignored if that suspicion has ended. */
+  /** Time to send the suspect message directly to the suspected member. Ignored if the suspicion has ended. */
   | { readonly kind: 'accusation'; readonly name: string; readonly incarnation: number }
   | { readonly kind: 'gossip' }
   /** Time to send the new broadcasts that the rate limit has delayed. */
@@ -63,7 +63,7 @@ export type Timer =
   | { readonly kind: 'address-check'; readonly sequence: number }
   /** Time to check the old address of a member that has a new address. The timer is stale if `token` has changed. */
   | { readonly kind: 'name-contest'; readonly name: string; readonly token: number }
-  /** Time to retry a join. In the last attempt, this node's name belonged to a member that seems to be dead. */
+  /** Time to retry a join. The last attempt found another member with this node's name, but that member seems dead. */
   | { readonly kind: 'join-again'; readonly command: number; readonly target: JoinTarget }
   /** No join target has answered for a while, so more targets are dialled concurrently. */
   | { readonly kind: 'join-more'; readonly command: number }

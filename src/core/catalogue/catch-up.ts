@@ -13,13 +13,13 @@ import type { CatalogueState } from './state.ts';
 const failuresMax = 3;
 
 /**
- * Number of answers that this node needs from peers older than 0.3.0 before a member's services count as known. A
- * single answer is not enough: such a peer may send an incomplete answer without saying so.
+ * Number of answers that this node needs from old peers (releases before 0.3.0). An old peer might omit a member's
+ * services without saying so. So one answer is not enough to treat those services as known.
  */
 const olderAnswersWanted = 2;
 
 /**
- * How long this node waits for a peer's services. The wait is extended to `streamTimeoutMs` if that option is longer.
+ * How long this node waits for a peer's services. If `streamTimeoutMs` is longer, that timeout applies instead.
  * The services of a working peer arrive within this time, by gossip or by a catalogue comparison.
  */
 const settleMsMin = 10_000;
@@ -31,11 +31,11 @@ interface Unknown {
   olderAnswers: number;
 }
 
-/** Says which members are included in a peer's answer. Used only if this node requested the whole catalogue. */
+/** Describes how complete a peer's answer is. Used only if this node has requested the whole catalogue. */
 export interface Coverage {
   /** The members named in the request. Each entry has the catalogue version that this node sent for that member. */
   readonly asked: readonly OwnerHead[];
-  /** The members whose services may be missing from the answer. Releases before 0.3.0 do not send this list. */
+  /** The members whose services might be missing from the answer. Releases before 0.3.0 do not send this list. */
   readonly unsure: readonly string[] | undefined;
   /** The members whose services arrived only in part, because a peer older than 0.3.0 has lower size limits. */
   readonly narrowed: readonly string[];
@@ -96,7 +96,7 @@ export class CatalogueCatchUp {
     if (unknown !== undefined) unknown.failures += 1;
   }
 
-  /** Called by the timer. Repeats the request with another peer if the first peer is too slow. */
+  /** Called by the timer. Asks another peer for the whole catalogue if the first peer is too slow. */
   due(): void {
     this.#isArmed = false;
     this.proceed();

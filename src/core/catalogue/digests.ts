@@ -85,7 +85,7 @@ export class CatalogueDigests {
     if (heads.length === 0) return;
     const packets = this.#noticePackets(heads, false);
     const peer = peers.at(from);
-    // An unknown sender gets at most one packet, because the source address may be forged.
+    // An unknown sender gets at most one packet, because the source address might be forged.
     const packetsMax = peer === undefined ? 1 : answerPacketsMax;
     if (packets.length <= packetsMax) return this.#send(from, packets);
     if (peer !== undefined) return this.#pulls.compare(peer, heads);

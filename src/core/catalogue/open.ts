@@ -135,7 +135,7 @@ export class OpenCatalogue implements CatalogueView {
     }
   }
 
-  /** Answers a request for catalogue data. If the requesting node knows newer versions, this node then fetches them. */
+  /** Answers a request for catalogue data. Also fetches any newer versions that the request mentions. */
   answer(stream: number, pull: Extract<CatalogueMessage, { kind: 'catalogue-pull' }>): void {
     const state = this.#state;
     const payload = state.encode(answerToPull(state, pull, (name) => this.catchUp.isKnown(name)));
@@ -239,7 +239,7 @@ export class OpenCatalogue implements CatalogueView {
 
   /**
    * Warns that a peer older than 0.3.0 lacks some of this node's services, because the peer has lower size limits. The
-   * peer does not log this warning itself.
+   * peer itself logs no warning.
    */
   #warnOfOlderPeer(name: string | undefined): void {
     const text =

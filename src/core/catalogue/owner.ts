@@ -132,7 +132,7 @@ export class CatalogueOwner {
     return passed === undefined ? undefined : limitError(passed);
   }
 
-  /** Applies changes to this node's own services, and returns their new version number. */
+  /** Applies changes to this node's own services. Returns the new version number of the services. */
   #change(changes: readonly OwnChange[]): number {
     const { ctx, catalogue } = this.#state;
     const from = catalogue.own.head.version;

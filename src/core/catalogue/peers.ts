@@ -18,7 +18,7 @@ export class CataloguePeers {
   /** The names of the peers and of this node, sorted into a ring. Catalogue changes are forwarded along this ring. */
   readonly #ring = new Ring();
   readonly #names: string[] = [];
-  /** The peers, keyed by name. The map has at most one entry per member. */
+  /** The peers, keyed by name. */
   readonly #peers = new Map<string, Peer>();
   /** The peers' names, keyed by port and then by IP address. With nested maps, a lookup needs no address string. */
   readonly #byAddress = new Map<number, Map<string, string>>();

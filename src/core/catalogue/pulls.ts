@@ -12,7 +12,7 @@ import type { CatalogueState } from './state.ts';
 /** Maximum number of concurrent pulls (requests for catalogue data). Each pull goes to a different peer. */
 const pullsMax = 4;
 
-/** Minimum and maximum of the random delay before missing catalogue data is requested. */
+/** Bounds of the random delay before this node requests missing catalogue data. */
 const pullDelayMsMin = 10;
 const pullDelayMsMax = 50;
 
@@ -180,7 +180,7 @@ export class CataloguePulls {
     }
     const isNew = (name: string): boolean => !this.#askedForAll.has(name);
     const [peer] = peers.sample(1, ctx.random, isNew);
-    // Stops if every current peer has been asked. Periodic comparisons fetch the data of peers that join later.
+    // The startup fetch ends if every current peer has been asked. Periodic comparisons cover peers that join later.
     if (peer === undefined && this.#askedForAll.size > 0) this.#completeLeft = 0;
     if (peer !== undefined) this.askForAll(peer);
   }

@@ -16,8 +16,8 @@ import type { CatalogueState } from './state.ts';
 const firstPushMsMax = 15;
 
 /**
- * Maximum number of other members' full service lists in the send queue. Above this limit, the lists with the most
- * transmissions are dropped. For equal counts, the oldest list is dropped first.
+ * Maximum number of queued pushes that carry the initial service list of another member. Above this limit, the pushes
+ * that were sent most often are dropped. In a tie, the older push is dropped.
  */
 const bulkMax = 64;
 
@@ -26,8 +26,8 @@ export class CataloguePush {
   readonly #rounds = new Ticker({ kind: 'catalogue', task: 'push' });
   #isFirstPushArmed = false;
   /**
-   * Whether the changes of other members come first in the packet. If this node's own changes need more than half a
-   * packet, this node and the other members take turns to come first.
+   * Whether the changes of other members come first in the packet. The value alternates while this node's own changes
+   * need more than half a packet.
    */
   #areOthersFirst = false;
 

@@ -53,8 +53,8 @@ export class CatalogueState {
   }
 
   /**
-   * Whether the bandwidth budget allows forwarding other members' full service lists now. These lists may use only half
-   * of `burstBytesMax`. The other half is reserved for later changes.
+   * Whether there is enough bandwidth budget to forward the full service lists of other members. These lists can use
+   * only half of `burstBytesMax`. The other half is reserved for later changes.
    */
   get hasBudgetForBulk(): boolean {
     return this.budget.available(this.ctx.now) > this.catalogue.limits.burstBytesMax / 2;

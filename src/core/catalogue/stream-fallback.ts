@@ -8,9 +8,9 @@ import type { CataloguePulls } from './pulls.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * Maximum number of digest intervals in a row without a UDP packet. After that, UDP counts as blocked. On average, one
- * digest (a peer's catalogue hashes) arrives per interval. If UDP works, the chance of ten empty intervals in a row is
- * 1 in 22,000.
+ * Maximum number of consecutive digest intervals without a UDP packet. Above this limit, UDP is considered blocked.
+ * If UDP works, about one digest (a peer's catalogue hashes) arrives per interval.
+ * The chance of ten silent intervals in a row is then only 1 in 22,000.
  */
 const silentTicksMax = 10;
 
@@ -35,8 +35,7 @@ export class StreamFallback {
 
   /**
    * Called once per digest interval. Compares the catalogue over TCP with a peer that has sent no UDP packet lately.
-   * The comparison normally runs once per push/pull interval. It runs at every call while UDP seems to be blocked for
-   * all peers (see `silentTicksMax`).
+   * Normally there is one comparison per push/pull interval. While UDP seems blocked, there is one comparison per call.
    */
   tick(): void {
     const { ctx, peers, catalogue } = this.#state;

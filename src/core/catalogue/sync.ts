@@ -1,6 +1,6 @@
 /**
- * Connects the catalogue to the engine (docs/internals/REGISTRY-PROTOCOL.md, and adr/0008 for the reasons). Until the
- * catalogue is opened, its messages are dropped like messages of an unknown type.
+ * Connects the catalogue to the engine. Catalogue messages are dropped as `unknown-type` until the catalogue is open.
+ * See docs/internals/REGISTRY-PROTOCOL.md for the protocol, and adr/0008 for the reasons.
  */
 
 import type { CatalogueStart } from '../../catalogue/settings.ts';
@@ -74,7 +74,7 @@ export class CatalogueSync {
     else this.#open.receive(message, from);
   }
 
-  /** Handles a request that arrived over TCP. The reply may be sent later. */
+  /** Handles a request that arrived over TCP. The reply might be sent in a later engine step. */
   request(stream: number, message: CatalogueRequest): void {
     if (this.#open === undefined) {
       this.#ctx.drop('unknown-type');
