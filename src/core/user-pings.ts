@@ -1,6 +1,6 @@
 /**
- * Sends pings that the user requests. They test whether UDP packets and TCP messages of a given size reach a member,
- * and whether the member's acks come back.
+ * Sends pings at the user's request. The pings test whether UDP packets and TCP messages of a given size reach a
+ * member, and whether the member's acks come back.
  */
 
 import type { ErrorRecord } from '../model/error.ts';
@@ -14,7 +14,7 @@ import { addressOf, pingFor } from './prober.ts';
 /** Maximum number of user pings that may be in progress at the same time. Further pings are refused. */
 export const userPingsMax = 256;
 
-/** Size of the header (name and length) of a ping's padding field. The size is valid for up to 64 KiB of padding. */
+/** Size of the header of a ping's padding field. The header holds the field's name and a 16-bit length. */
 const paddingHeadBytes = 7;
 
 type Request = Extract<Command, { kind: 'ping' }>;
@@ -30,7 +30,7 @@ export class UserPings {
   /** The running pings, by sequence number. */
   readonly #open = new Map<number, Open>();
 
-  /** Starts a ping to a member. `command` is the id of the waiting command. Returns an error if no ping was sent. */
+  /** Starts a ping to a member. `command` is the id of the command to answer. Returns an error if no ping was sent. */
   start(ctx: Context, command: number, request: Request): ErrorRecord | undefined {
     const { name, over, bytes, timeoutMs } = request;
     const member = ctx.members.get(name);

@@ -12,7 +12,7 @@ import type { NodeEntry } from '../model/message.ts';
 import { ownVersions, versionsFromBytes } from '../model/versions.ts';
 import type { Context } from './context.ts';
 
-/** Minimum length of a node's version field. If the field is shorter, the node's version ranges are ignored. */
+/** Number of version bytes needed to read a node's version ranges. With fewer bytes, the ranges are ignored. */
 const rangeBytesMin = 5;
 
 interface Speaker {
@@ -27,8 +27,7 @@ interface Speaker {
  * @returns why the nodes are incompatible, or `undefined` if they are compatible
  */
 export function versionConflict(ctx: Context, remote: readonly NodeEntry[]): string | undefined {
-  // `speakers` and `ranges` start with an entry for this node. A second entry with the same versions would not change
-  // the result, so the loops skip such entries.
+  // Both arrays already contain this node's versions. So the loops can skip other nodes with the same versions.
   const speakers: Speaker[] = [{ name: ctx.options.name, versions: ownVersions }];
   const ranges: Versions[] = [ownVersions];
   for (const { name, state, versions: bytes } of remote) {

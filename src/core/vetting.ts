@@ -55,7 +55,7 @@ export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | und
   return foreignPool(consulPool, found);
 }
 
-/** Estimated size in bytes of one member, including tags. Used to limit the memory of pending delegate calls. */
+/** Estimated size of one member, including tags. The estimate helps to limit the memory of pending delegate calls. */
 const nodeBytes = 1024;
 
 /**

@@ -57,11 +57,11 @@ export interface CheckMachineInput {
   readonly ttlMs: number | undefined;
   /** How long to wait for the first report: the part of the TTL that remains at the start. Default `ttlMs`. */
   readonly ttlLeftMs?: number | undefined;
-  /** Maximum timer delay that the clock of the XState actor system supports. Default {@link checkDelayMsMax}. */
+  /** Maximum timer delay. The value must not exceed the limit of the XState clock. Default {@link checkDelayMsMax}. */
   readonly delayMsMax?: number | undefined;
   /**
-   * Set this field to resume an earlier check. The value is that check's last status. `rise` and `fall` then apply even
-   * to the first result.
+   * The last status of an earlier check. Set this field to resume that check. In a resumed check, `rise` and `fall`
+   * also apply to the first result.
    */
   readonly resumed: CheckStatus | undefined;
   /** The seed of the jitter; the same seed gives the same intervals. */

@@ -6,7 +6,7 @@
 import { and, not, or } from 'xstate';
 import type { AnyStateMachine, ContextFrom, EventFrom, StateMachine, StateValueFrom } from 'xstate';
 
-/** A transition in the lookup table. The table reuses these objects, so its method `step` allocates no memory. */
+/** A transition in the lookup table. These objects are reused, so that `StepTable.step` allocates no memory. */
 export interface Step<S extends string, F extends string> {
   readonly target: S;
   /** The names of the transition's actions, in order. Each name is also the `kind` of a `Fact` to emit. */

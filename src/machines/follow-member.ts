@@ -65,10 +65,7 @@ const configured = setup({
     tell: enqueueActions(({ event, enqueue }) => {
       if (event.type === 'changed') enqueue.emit({ type: event.change.to, ...event.change });
     }),
-    /**
-     * Runs `onNone` only if the member does not exist. The condition is needed because the machine always starts in
-     * `none`, even for a member that exists.
-     */
+    /** Runs `onNone` only if the member does not exist. The machine starts in `none` even for an existing member. */
     enterNone: enqueueActions(({ context, enqueue }) => {
       if (context.member === undefined) enqueue('onNone');
     }),

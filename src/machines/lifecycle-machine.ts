@@ -53,7 +53,7 @@ export const lifecycleMachine = setup({
     ...effects,
     /** Updates the context from an accepted SWIM message, in the same way as `nodeMachine`. */
     believe: assign(({ context, event }) => believed(context, event)),
-    /** When the member joins, applies the join or leave intent that had arrived earlier, if any. */
+    /** Runs when the member joins. Applies any join or leave intent that arrived earlier. */
     join: assign(({ context }) => memberTable.remember(context, joinedWith(context))),
     advance: assign(({ context, event }) => (isIntent(event) ? advanced(context, event) : {})),
     keep: assign(({ event }) => (isIntent(event) ? { intent: keptOf(event) } : {})),

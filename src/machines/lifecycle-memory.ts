@@ -21,7 +21,7 @@ export interface LifecycleContext {
   readonly statusTime: LamportTime;
   /** The latest join or leave intent that arrived before the node was a member. It is applied when the node joins. */
   readonly intent: { readonly kind: 'join' | 'leave'; readonly time: LamportTime } | undefined;
-  /** Whether a leave intent asked to remove (prune) the member once it is gone, instead of listing it as `left`. */
+  /** Whether a leave intent had `prune` set. Such a member is removed when it is gone, and is not listed as `left`. */
   readonly isPruned: boolean;
 }
 
@@ -47,7 +47,7 @@ export type LifecycleEvent =
     }
   /** The suspicion timed out: the member did not refute it. `incarnation` is the suspected incarnation. */
   | { readonly type: 'suspicion-expired'; readonly incarnation: number }
-  /** The member announces that it joins, or that it stays in the cluster. */
+  /** The member announces that it is joining the cluster, or that it is staying. */
   | { readonly type: 'join-intent'; readonly time: LamportTime }
   /**
    * The member leaves, or a force-leave declares that the member will not return. With `prune`, the member is removed
@@ -65,7 +65,7 @@ export type LifecycleEvent =
   /** A stored join or leave intent has expired, because its node did not become a member in time. */
   | { readonly type: 'intent-expired' };
 
-/** A join or leave intent: a member's announcement that it joins or leaves. Intents are ordered by Lamport time. */
+/** A member's announcement that it is joining or leaving. Intents are ordered by Lamport time. */
 export type Intent = Extract<LifecycleEvent, { readonly time: LamportTime }>;
 
 export function isIntent(event: LifecycleEvent): event is Intent {

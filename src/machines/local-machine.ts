@@ -24,7 +24,7 @@ export interface LocalNodeContext {
 }
 
 export type LocalNodeEvent =
-  /** The sockets are open and the node is announced. */
+  /** The sockets are open, and the node has announced itself. */
   | { readonly type: 'started' }
   /** The node could not start; `detail` says why. */
   | { readonly type: 'start-failed'; readonly detail: string }

@@ -10,7 +10,7 @@ export interface MemberMachineContext {
   readonly statusTime: LamportTime;
 }
 
-/** The events of a member: SWIM's reports, join intents, leave intents, and the removal of the member's record. */
+/** The events of `memberMachine`: join and leave intents, reports from SWIM, and the removal of the member. */
 export type MemberMachineEvent =
   /**
    * SWIM reports that the node is up. If a join or leave intent of the node arrived earlier, `intent` is the kind of

@@ -13,8 +13,8 @@ export interface MemberPair {
 
 /**
  * The combinations of SWIM state and Serf state that can occur. If a node has failed or left in SWIM, the node is also
- * gone in Serf. If a node is alive or suspect in SWIM, Serf lists the node as a member. There is one exception: a
- * forced leave with `prune` removes a running node from Serf, so that its Serf state is `none`.
+ * gone in Serf. If a node is alive or suspect in SWIM, Serf normally lists the node as a member. The exception is a
+ * forced leave with `prune`, which changes the Serf state of a running node to `none`.
  */
 export const reachablePairs: readonly MemberPair[] = [
   { node: 'unknown', member: 'none' },
@@ -50,8 +50,8 @@ export function statusOf(pair: MemberPair): MemberStatus | undefined {
  * Translates a change in `nodeMachine` (SWIM) into an event type for `memberMachine` (Serf). Returns `undefined` if
  * Serf needs no event.
  *
- * The caller must add the node's stored join or leave intent, if any, to the event `node-joined`. The caller must also
- * send `node-updated` when the node's tags change.
+ * If a join or leave intent is stored for the node, the caller must add that intent to the event `node-joined`. The
+ * caller must also send `node-updated` when the node's tags change.
  */
 export function heardBySerf(fact: NodeFactKind): MemberMachineEvent['type'] | undefined {
   switch (fact) {

@@ -110,7 +110,7 @@ export const nodeMachine = setup({
           { guard: 'isConflict', actions: 'name-conflicted' },
           { guard: 'isNewer', target: 'alive', actions: ['node-refuted', 'remember'] },
         ],
-        // A further suspect message confirms the suspicion. As in memberlist, the stored incarnation does not change.
+        // Another node confirms the suspicion. As in memberlist, the stored incarnation does not change.
         suspect: { guard: and(['isCurrent', 'isNewAccuser']), actions: 'suspicion-confirmed' },
         dead: [
           {

@@ -19,9 +19,9 @@ export interface SupervisionOptions {
 export interface SupervisionContext extends SupervisionOptions {
   /** Total number of restarts so far. */
   readonly restarts: number;
-  /** The crash times in the latest period of `windowMs`, oldest first. Has at most `restartsMax + 1` entries. */
+  /** The times of the crashes within the last `windowMs`, oldest first. Has at most `restartsMax + 1` entries. */
   readonly lostAt: readonly number[];
-  /** Delay to wait in the state `backing-off`. */
+  /** How long the caller must wait in the state `backing-off`. */
   readonly backoffMs: number;
   /** The reason for the last crash. Empty before the first crash. */
   readonly reason: string;
@@ -46,8 +46,8 @@ const types = {} as {
 
 /**
  * Decides when to restart the worker thread. The machine normally goes from `starting` to `running`. After a crash, it
- * goes to `backing-off`, and then to `starting` again. If the very first start fails, the machine does not retry. The
- * user must see that error, for example that the port is in use.
+ * goes to `backing-off`, and then to `starting` again. If the very first start fails, the machine does not retry,
+ * because the user must see the error. For example, the port might be in use.
  *
  * The machine has no timer. In `backing-off`, the caller must wait `context.backoffMs`, and then send
  * `backoff-elapsed`.

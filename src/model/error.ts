@@ -33,7 +33,8 @@ export type ErrorCode =
   /** The service has no usable instance. `details`: `{ service, known }`. */
   | 'ERR_NO_INSTANCE'
   /**
-   * During a request, an instance stopped answering and its node failed. `details`: `{ service, id, node, address }`.
+   * An instance stopped answering during a request, and the instance's node has failed.
+   * `details`: `{ service, id, node, address }`.
    */
   | 'ERR_INSTANCE_LOST'
   /** An agent answered an RPC command with an error. `details`: `{ command, error }`. */

@@ -71,8 +71,8 @@ function draftOf(member: Member): Draft {
 }
 
 /**
- * Whether a fact (a recorded change) alters the member's record. The record has no field for name conflicts or for
- * confirmations of a suspicion. `member-updated` only repeats the tags of an earlier fact.
+ * Whether a fact (a recorded change) alters the member's record. The record stores neither name conflicts nor
+ * confirmations of a suspicion. `member-updated` alters nothing, because an earlier fact has already set the new tags.
  */
 function changesRecord({ kind }: Fact): boolean {
   return kind !== 'suspicion-confirmed' && kind !== 'name-conflicted' && kind !== 'member-updated';
@@ -108,8 +108,8 @@ function change(member: Draft, fact: Fact): void {
     case 'member-time-advanced':
       return enterMemberState(member, member.memberState, fact.statusTime);
     case 'member-left':
-      // The timeout for removing the member starts at `goneSince`. If `forced` is set, the member has already failed.
-      // Keep `goneSince` in that case, so that the timeout does not restart.
+      // The timeout for removing the member starts at `goneSince`. If `forced` is set, the member had failed earlier,
+      // and the timeout is already running. Keep `goneSince` in that case.
       if (!fact.forced) member.goneSince = fact.at;
       return enterMemberState(member, 'left', fact.statusTime);
     case 'member-failed':

@@ -49,7 +49,8 @@ export interface Ack {
   readonly sequence: number;
   readonly payload: Bytes | null;
   /**
-   * The answer to `Ping.tethers`. The value is the version of the tether feature, or 0 if the node refuses a tether.
+   * The answer to `Ping.tethers`, which asks the receiver to keep the TCP connection open. The value 0 refuses the
+   * request. A higher value accepts the request, and is the version of the feature.
    */
   readonly tethers?: number;
 }
@@ -67,9 +68,8 @@ export interface Suspect {
   readonly node: string;
   readonly from: string;
   /**
-   * Set if the suspicion comes from an on-demand probe, which is a probe that a client has requested. Folkmoot starts
-   * no suspicion timer for this message. The message alone therefore cannot mark `node` as failed. Serf ignores the
-   * field.
+   * Set if the suspicion comes from a probe that a client has requested. Folkmoot starts no suspicion timer for such a
+   * message, so this message alone cannot mark `node` as failed. Serf ignores the field.
    */
   readonly isProvisional?: true;
 }

@@ -8,7 +8,7 @@ export function optionError(option: string, value: unknown, remedy: string): Fol
   return new FolkmootError('ERR_OPTION', message, { option, value });
 }
 
-/** Maximum number of characters of a value in an error message. */
+/** Maximum number of characters that an error message quotes from a string. */
 const shownMax = 200;
 
 function clipped(text: string): string {

@@ -26,7 +26,7 @@ export function isOfNode({ kind }: Pick<CheckSummary, 'kind'>): boolean {
   return kind === nodeCheck;
 }
 
-/** Sets `nodeHealth` in a decoded record, and removes the extra health check that encoded this field. */
+/** Decodes the field `nodeHealth` from the extra health check. Returns the record without that check. */
 export function withNodeHealth(read: ServiceRecord): ServiceRecord {
   const ofNode = read.checks.find(isOfNode);
   if (ofNode === undefined || ofNode.status === 'passing') return read;

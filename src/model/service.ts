@@ -131,7 +131,7 @@ export const serviceNameLengthMax = 255;
 const serviceName = new RegExp(String.raw`^[^\p{Cc}\p{Cs}]{1,${serviceNameLengthMax}}$`, 'u');
 /** Maximum weight of an instance. It is the largest weight that a DNS SRV record can carry. */
 export const weightMax = 65_535;
-/** Maximum length of a host name in DNS. */
+/** Maximum length of an instance's address. The value is the limit for a host name in DNS. */
 export const serviceAddressBytesMax = 253;
 const serviceAddress = new RegExp(String.raw`^[\w.:%-]{0,${serviceAddressBytesMax}}$`);
 

@@ -179,8 +179,8 @@ export function isJoinable(text: string): boolean {
 }
 
 /**
- * Removes invalid addresses, as Serf's agent does. One bad entry then does not prevent a join. If all addresses are
- * invalid, returns the list unchanged, so that `join` reports the error.
+ * Removes invalid addresses, so that one bad entry cannot prevent a join. Serf's agent does the same. If all addresses
+ * are invalid, the function returns the list unchanged, and `join` reports the error.
  */
 export function joinable(texts: readonly string[]): readonly string[] {
   // Do not parse an oversized array, because that would block the process. `join` refuses the array anyway.

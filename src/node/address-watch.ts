@@ -11,7 +11,7 @@ export class AddressWatch {
   #isGone = false;
   readonly #timer: NodeJS.Timeout | undefined;
 
-  /** Starts the periodic check if a local interface has the advertised IP. Behind a NAT, the check stays off. */
+  /** Starts the periodic check only if a local interface has the advertised IP. A NAT address is not checked. */
   constructor(advertised: string, interfaces: () => Interfaces, log: NodeLogger) {
     const ip = unmapIp(advertised);
     if (isLoopback(ip) || !ipsOf(interfaces).has(ip)) return;

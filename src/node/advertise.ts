@@ -19,8 +19,8 @@ const privateRanges: readonly string[] = ['private', 'carrierGradeNat', 'uniqueL
 
 /**
  * Reserved IP ranges that the internet does not route (RFC 6890), such as 198.18.0.0/15 and 240.0.0.0/4. Some pod
- * networks use these ranges. VPNs and proxies use them too, and other members may be unable to reach such an address.
- * Folkmoot therefore advertises a reserved address only if the machine has no private address.
+ * networks use these ranges. However, a reserved address might belong to a VPN or proxy that other members cannot
+ * reach. Folkmoot therefore advertises a reserved address only if the machine has no private address.
  */
 const reservedRanges: readonly string[] = ['reserved', 'benchmarking', 'deprecatedSiteLocal'];
 
@@ -76,7 +76,7 @@ function remedyFor(publicIps: readonly string[]): string {
   );
 }
 
-/** Lists the network interfaces, starting with the default route's interface. Other interfaces are often virtual. */
+/** Lists the network interfaces. The default route's interface comes first, because the others are often virtual. */
 function systemInterfaces(): Interfaces {
   const interfaces = networkInterfaces();
   const name = defaultInterface();

@@ -27,7 +27,7 @@ export interface ConsulMembership {
 }
 
 /**
- * Validates the option.
+ * Validates the option `consul`.
  *
  * @throws FolkmootError `ERR_OPTION`
  */

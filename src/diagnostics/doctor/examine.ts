@@ -1,4 +1,4 @@
-/** Runs all checks of `folkmoot doctor` on a node: its connections to other members, and its own statistics. */
+/** Runs all checks of `folkmoot doctor`. The checks cover the node's statistics and its connections to members. */
 
 import { networkInterfaces } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';

@@ -10,7 +10,7 @@ export interface Numbers {
   readonly after: NodeStats;
 }
 
-/** Shortest process pause that causes a warning. Such a pause can make this node's ack to a LAN probe arrive late. */
+/** Shortest process pause that causes a warning. On a LAN, such a pause can make this node answer a probe too late. */
 const pauseMsBad = 500;
 /**
  * Lowest Lifeguard health score that gets the verdict `fail`. The scale is 0 (best) to 8 (worst). At this score, a node

@@ -97,8 +97,8 @@ function udpOut(tests: readonly PeerTest[]): readonly Finding[] {
 
 function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   const check = 'udp-in';
-  // An ack proves that inbound UDP works. A missing ack alone proves nothing, because the ping may have been lost. So a
-  // missing ack counts as a fault only if the member reports that this node's packets reach it.
+  // An ack proves that inbound UDP works. Without an ack, either the ping or the ack was lost. So a missing ack counts
+  // as an inbound fault only if the member confirms that it receives this node's packets.
   const known = tests.filter(({ out, report }) => out.udp > 0 || report?.hears === true);
   if (known.length === 0) return [];
   const unheard = known.filter(({ out }) => out.udp === 0);
@@ -113,7 +113,7 @@ function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check, verdict: 'fail', text, remedy: openUdp }];
 }
 
-/** Describes the packet size. The text is built on demand, because `toLocaleString` would add 20 ms to the import. */
+/** Describes the packet size. The text is not a constant, because `toLocaleString` would delay start-up by 20 ms. */
 function sizeText(): string {
   return `, with packets of ${fullBytes.toLocaleString('en')} bytes`;
 }
@@ -149,7 +149,7 @@ function silent(tests: readonly PeerTest[]): readonly Finding[] {
   return [{ check: 'udp', verdict: 'fail', text, remedy }];
 }
 
-/** Lists the members that answer pings but did not test the opposite direction. The verdict is still `ok`. */
+/** Lists the members that answer pings but did not test the opposite direction. The finding is only a note. */
 function unable(tests: readonly PeerTest[]): readonly Finding[] {
   const heard = tests.filter(({ out, report }) => out.udp > 0 && !isAble(report));
   if (heard.length === 0) return [];

@@ -13,9 +13,9 @@ import { sameDescription, sameTags } from './same-member.ts';
  * Returns the shortest sequence of facts (change records) that turns `known` into `members`. All these facts have the
  * cause `checkpoint`.
  *
- * Changes that left no trace in the records, such as a refuted suspicion, are not reconstructed. A new member that is
- * already gone gets a join fact, and then a leave or failure. Times come from the member records where possible, and
- * otherwise from `at`. The names of suspecting nodes are unknown, so those fields are empty.
+ * Changes that left no trace in the records, such as a refuted suspicion, are not reconstructed. If a new member has
+ * already left or failed, the result includes both the join and the departure. Times come from the member records where
+ * possible, and otherwise from `at`. The names of suspecting nodes are unknown, so those fields are empty.
  */
 export function factsBetween(
   known: ReadonlyMap<string, Member>,
@@ -95,8 +95,8 @@ function addChange(facts: NodeFacts, before: Member | undefined, now: Member, at
 }
 
 /**
- * Whether the member joined or rejoined between the records `before` and `now`. If both records say failed or left, but
- * `goneSince` differs, the member rejoined and went away again.
+ * Whether the member joined or rejoined between the records `before` and `now`. The member might be gone (failed or
+ * left) in both records. In that case, a different `goneSince` shows that the member rejoined in between.
  */
 function hasMemberJoined(before: Member | undefined, now: Member): boolean {
   if (!isListed(now)) return false;
@@ -116,8 +116,7 @@ function hasNodeJoined(before: Member | undefined, now: Member): boolean {
     return before.nodeState === 'alive' && now.nodeState === 'alive' && !isSame;
   }
   if (isUp(now.nodeState)) return true;
-  // SWIM has forgotten the node, so the SWIM state cannot show a rejoin. `hasMemberJoined` checks the Serf state
-  // instead.
+  // SWIM has forgotten the node. Only the Serf state can reveal a rejoin (see `hasMemberJoined`).
   if (now.nodeState === 'unknown') return false;
   const isSame = before.nodeState === now.nodeState && before.nodeStateSince === now.nodeStateSince;
   return !isSame || !sameDescription(before, now);

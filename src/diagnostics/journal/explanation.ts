@@ -9,7 +9,7 @@ import type { KnownStatus, NarratedFact } from './narrator.ts';
 /** Maximum number of steps in an explanation. A longer explanation keeps its first step and its newest steps. */
 export const stepsMax = 64;
 
-/** Maximum number of name conflicts in an explanation. Refutations by the local node have the same limit. */
+/** Maximum number of name conflicts in an explanation. Also the maximum number of refutations by the local node. */
 export const asidesMax = 3;
 
 /** One step in the explanation of a member's status. */
@@ -28,7 +28,7 @@ export interface Reasons {
   /** The name of the node that observed the member and gives this explanation. */
   readonly observer: string;
   readonly status: KnownStatus;
-  /** When the member got this status, by the observer's clock; `undefined` if that is unknown. */
+  /** When the member got its current status, by the observer's clock; `undefined` if the time is unknown. */
   readonly since: number | undefined;
   /** The steps from the member's last join to its current status, oldest first. */
   readonly chain: readonly Step[];

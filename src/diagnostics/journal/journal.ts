@@ -46,10 +46,7 @@ export class Journal {
     return this.#entriesMax;
   }
 
-  /**
-   * The earliest time that you may pass to {@link Journal.at}. Until the journal drops an entry, there is no such limit
-   * and the value is `undefined`.
-   */
+  /** The earliest time that you may pass to {@link Journal.at}; `undefined` if the journal has dropped no entries. */
   get baseAt(): number | undefined {
     return this.#baseAt;
   }
@@ -79,7 +76,7 @@ export class Journal {
     return entry;
   }
 
-  /** Returns the entries after `index` that the journal still has, oldest first. */
+  /** Returns the entries after `index`, oldest first. Entries that the journal has dropped are missing. */
   since(index: number): readonly JournalEntry[] {
     const wanted = Math.min(this.#ring.length, Math.max(0, this.#lastIndex - index));
     const from = this.#oldest - wanted;

@@ -19,7 +19,7 @@ export interface NarratedFact {
 }
 
 export interface NarratorOptions {
-  /** The record of the member whose history is told, as it was before the first journal entry. */
+  /** The member's record as it was before the first journal entry. */
   readonly before: Member | undefined;
   /** The name of the local node, whose journal is being described. */
   readonly observer: string;
@@ -61,7 +61,7 @@ export class Narrator {
     return this.#wasListed ? 'reaped' : 'unknown';
   }
 
-  /** When the node got its current status; `undefined` if that is unknown. */
+  /** When the node got its current status; `undefined` if the time is unknown. */
   get since(): number | undefined {
     return this.status === 'unknown' ? undefined : this.#since;
   }
@@ -171,7 +171,7 @@ function isConsequence(fact: Fact, { kind }: Fact): boolean {
   }
 }
 
-/** Whether this change was not observed directly, but inferred later by comparing two member lists. */
+/** Whether this change was inferred afterwards, by comparing two member lists. */
 export function isMissed(fact: Fact | undefined): boolean {
   return fact?.cause.kind === 'checkpoint';
 }

@@ -9,7 +9,7 @@ const dayMs = 24 * hourMs;
 export function durationText(ms: number): string {
   const rounded = Math.max(0, Math.round(ms));
   if (rounded < secondMs) return `${rounded} ms`;
-  // Each threshold is slightly below the next unit. Otherwise rounding could give `60 s` or `60 min`.
+  // Switch to the larger unit slightly early. Otherwise rounding could give `60 s` or `60 min`.
   if (rounded < minuteMs - 50) return `${trimmed(rounded / secondMs)} s`;
   if (rounded < hourMs - secondMs / 2) return pair(rounded, [minuteMs, 'min'], [secondMs, 's']);
   if (rounded < dayMs - minuteMs / 2) return pair(rounded, [hourMs, 'h'], [minuteMs, 'min']);

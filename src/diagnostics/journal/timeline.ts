@@ -20,7 +20,7 @@ export interface TimelineStep {
   readonly text: string;
 }
 
-/** Reads a journal incrementally, starting at its beginning. */
+/** Converts journal entries to timeline steps. Each call of `read` continues where the previous call stopped. */
 export class Timeline {
   readonly #journal: Pick<Journal, 'base' | 'since'>;
   readonly #observer: string;

@@ -2,7 +2,7 @@
 
 import type { TextFormat } from './text-format.ts';
 
-/** Chooses OpenMetrics if `accept` ranks OpenMetrics at least as high as plain text. Prometheus sends such a header. */
+/** Chooses OpenMetrics if `accept` ranks that format at least as high as plain text, as Prometheus's header does. */
 export function acceptedFormat(accept = ''): TextFormat {
   const ranges = accept.split(',').map(rangeOf);
   const qualityOf = (wanted: RegExp): number =>

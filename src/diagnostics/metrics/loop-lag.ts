@@ -6,7 +6,7 @@ import type { HistogramCounts } from '../../model/histogram.ts';
 export const lagTimes = {
   /** Time between two measurements of the event loop lag. */
   intervalMs: 100,
-  /** How long the timer keeps running after the last call of `read`. The next scrape usually comes sooner. */
+  /** How long measuring continues after the last call of `read`. The value exceeds the usual scrape interval. */
   idleMs: 300_000,
 } as const;
 

@@ -37,14 +37,14 @@ class Collector {
   }
 
   async get(): Promise<object> {
-    // prom-client calls `get` on all metrics at once. Concurrent calls of `read` share one result.
+    // prom-client calls `get` on all metrics at once. All these calls share one read of the node's statistics.
     const values = await this.#source.read();
     const own = values.find(({ name }) => name === this.#own);
     const { name, help, type, aggregator } = this;
     return { name, help, type, aggregator, values: own === undefined ? [] : this.#valuesOf(own) };
   }
 
-  /** Does nothing. `register.resetMetrics()` calls this method, but must not reset the node's counters. */
+  /** Does nothing, so that `register.resetMetrics()` leaves the node's counters unchanged. */
   reset(): void {
     // There is no state to reset.
   }

@@ -26,13 +26,13 @@ interface Change {
   /** The number of the step. The engine's first step has the number 1. */
   readonly number: number;
   readonly facts: readonly Fact[];
-  /** All members after the step. Set only for a start from saved state, which restores members without `facts`. */
+  /** All members after the step. Set only for a start from saved state. The restored members are not in `facts`. */
   readonly members: readonly Member[] | undefined;
 }
 
 export interface StepOutcome {
   readonly outputs: readonly Output[];
-  /** All known members. It is set only when the engine starts from a checkpoint (saved state). */
+  /** All known members. Set only when the engine starts from saved state. */
   readonly members: readonly Member[] | undefined;
   readonly error: string | undefined;
 }
@@ -75,7 +75,7 @@ export class Recorder {
     };
   }
 
-  /** Begins a step. Call it before the engine gets `input`. Pass the return value to {@link Recorder.record}. */
+  /** Begins a step. Call `begin` before the engine gets `input`. Pass the result to {@link Recorder.record}. */
   begin(input: Input): Input {
     this.#replies = [];
     return this.#guard.inspect(input);
@@ -107,8 +107,8 @@ export class Recorder {
     const start = { options, seed, at: now, hasKeyring: dependencies.keyring !== undefined };
     const { length, pieces } = this.#tape;
     const parts = { start, dropped: this.#dropped, base: [...this.#base.values()], steps: length };
-    // `record` hid only the encryption keys that the guard knew at that time. The guard might have learned more keys
-    // since then, so it scans the whole recording again.
+    // Scan the whole recording for encryption keys again. An old step might contain a key that the guard did not know
+    // when the step was recorded.
     return new Uint8Array(this.#guard.bytes(this.#encoder.recording(parts, pieces)));
   }
 

@@ -22,12 +22,12 @@ export class Tape {
     return this.#length;
   }
 
-  /** The total size, including the length fields. */
+  /** The total size, including the length prefixes. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** The buffers with all byte strings and their length prefixes. The buffers are views, not copies. */
+  /** The stored data, including the length prefixes. The pieces are views, not copies. */
   get pieces(): readonly Uint8Array[] {
     return this.#blocks.map(({ bytes, begin, end }) => bytes.subarray(begin, end));
   }
