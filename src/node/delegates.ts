@@ -21,7 +21,7 @@ import { defaultLimits } from './profiles.ts';
  */
 export type DelegateVerdict = boolean | Verdict;
 
-/** The source of the candidates that are passed to the delegate `merge` or `alive`. */
+/** Tells the delegate `merge` or `alive` how this node learned about the candidate members. */
 export interface CandidateOrigin {
   /** The `ip:port` of the sender: the node that told this node about the candidate members. */
   readonly via: string;
@@ -63,7 +63,7 @@ export interface Delegates {
     | undefined;
   /** How long to wait for the result of the delegate `merge` or `alive`, in milliseconds. Default 5,000. */
   readonly timeoutMs?: number | undefined;
-  /** The decision if `merge` or `alive` times out. Default `'refuse'`; the refused node will try again later. */
+  /** What to do if `merge` or `alive` times out. Default `'refuse'`. A refused node will try again later. */
   readonly onTimeout?: 'accept' | 'refuse' | undefined;
   /**
    * Returns how long to keep a member that has failed or left, in milliseconds. It is called when the member fails or
@@ -166,7 +166,7 @@ function ask(
   }
 }
 
-/** Normalises a delegate's result, which may be any value. Only `true` and `{ accept: true }` mean acceptance. */
+/** Normalises whatever a delegate has returned. Only `true` and `{ accept: true }` mean acceptance. */
 function verdictOf(said: unknown): Verdict {
   if (said === true) return { accept: true };
   if (typeof said !== 'object' || said === null || !('accept' in said)) return refusal;

@@ -42,8 +42,8 @@ export function keepGoneMembers(parts: NodeParts): void {
 }
 
 /**
- * Asks the delegate `reconnectTimeoutMs` how long to keep a member that has failed or left. Returns the duration even
- * if it equals `defaultMs`, because the engine might still hold an older duration for this member.
+ * Asks the delegate `reconnectTimeoutMs` how long to keep a member that has failed or left. Returns the answer even if
+ * it equals `defaultMs`: the new answer must replace any earlier answer that the engine has stored.
  */
 function keepMs({ options }: NodeParts, member: Member | undefined): number | undefined {
   if (member?.memberState !== 'failed' && member?.memberState !== 'left') return undefined;

@@ -61,9 +61,9 @@ export interface NodeInternals {
   readonly log: NodeLogger;
   readonly commands: Commander;
   /**
-   * The runtime's methods that the registry may call. Calls of `openCatalogue` and `registrar` keep the process alive,
-   * and reject if the node shuts down. `runtime.ref()` keeps the process alive until `runtime.unref()` is called, even
-   * if the user has called `node.unref()`.
+   * The runtime's methods that the registry may call. A pending call of `openCatalogue` or `registrar` keeps the
+   * process alive, and rejects if the node shuts down. Between `runtime.ref()` and `runtime.unref()`, the process stays
+   * alive even if the user has called `node.unref()`.
    */
   readonly runtime: Pick<
     Runtime,
@@ -97,8 +97,8 @@ export interface NodeInternals {
 const here = import.meta.url as string | undefined;
 
 /**
- * The folder in which this package is installed. A program can contain several installations, so the folder serves as
- * an id. A random id would not work, because each entry point of one installation loads this module separately.
+ * The folder in which Folkmoot is installed. A program can contain several installations, and the folder identifies
+ * this installation. A random id would not work, because each entry point would generate its own id.
  */
 const home = here?.replace(/\/(?:dist|src)\/.*$/, '') ?? '';
 

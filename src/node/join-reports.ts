@@ -26,7 +26,7 @@ export interface SeedStats {
   readonly source: string;
   readonly lookUps: number;
   readonly lookUpFailures: number;
-  /** The number of successful joins through this source. Seeds that are already live members are not dialled. */
+  /** The number of successful joins through this source. The node skips seeds that are already live members. */
   readonly joins: number;
   readonly joinFailures: number;
   /** The number of seed addresses that the last look-up of this source returned. */
@@ -35,6 +35,6 @@ export interface SeedStats {
   readonly addresses: readonly string[];
   /** Why the last look-up failed, if it did. */
   readonly error?: string;
-  /** Up to 16 seeds that could not be resolved or joined. Only seeds that the source still returns are listed. */
+  /** Up to 16 seeds that could not be resolved or joined. The list omits seeds that the source no longer returns. */
   readonly failures: readonly FailedAddress[];
 }

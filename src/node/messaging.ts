@@ -20,7 +20,7 @@ import type { QueryApi } from './queries.ts';
 
 /** The methods and streams of a node for communicating with other members. */
 export interface Messaging extends EventApi, QueryApi, AnswerApi, PingApi, CoordinateApi {
-  /** Emits a report whenever two nodes use the same name, even if one of them is this node. Completes at shutdown. */
+  /** Emits a report whenever two nodes use the same name. This node might be one of them. Completes at shutdown. */
   readonly conflict$: Observable<NameConflict>;
   /** The operations on the encryption keys of the whole cluster. */
   readonly keys: NodeKeys;

@@ -25,7 +25,7 @@ const { labelBytesMax } = limits;
 /** Maximum length of a node name. Serf has the same limit if its name validation is on. */
 const nameBytesMax = 128;
 
-/** Maximum number of encryption keys. The limit saves CPU time, because a node might try every key on a packet. */
+/** Maximum number of encryption keys. A node might have to try every key on a packet, which costs CPU time. */
 const keysMax = 64;
 
 const keySizes: readonly number[] = [16, 24, 32];

@@ -169,8 +169,8 @@ export interface NodeOptions {
    */
   readonly runtime?: 'worker' | 'inline' | undefined;
   /**
-   * A function that creates the transport, for tests without sockets. It needs `runtime: 'inline'`, because a function
-   * cannot be passed to a thread. Default: UDP and TCP.
+   * A function that creates the transport, for tests without sockets. This option needs `runtime: 'inline'`, because a
+   * function cannot be passed to a thread. Default: UDP and TCP.
    */
   readonly transport?: (() => Transport) | undefined;
   /**
@@ -201,7 +201,7 @@ export interface ResolvedOptions {
   readonly journalEntriesMax: number;
   readonly logger: NodeLogger;
   readonly delegates: Delegates;
-  /** The settings for being a member of a Consul cluster. `undefined` without the option `consul`. */
+  /** The settings for joining a Consul cluster. `undefined` if the option `consul` is not set. */
   readonly consul: ConsulMembership | undefined;
   readonly seeding: SeedPlan;
   /** The main thread's functions for DNS and for listing network interfaces. The simulator replaces both functions. */

@@ -11,8 +11,8 @@ import { optionError, parseTagTexts, refuseUnknown } from './option-values.ts';
 /** The options of `node.query`. */
 export interface QueryOptions extends WaitOptions {
   /**
-   * How long to accept answers, in milliseconds, up to one hour. The default grows with the cluster: it is 3.2 s in a
-   * small LAN (see `limits.queryTimeoutMult`).
+   * How long to accept answers, in milliseconds, up to one hour. The default is 3.2 s in a small LAN, and is longer in
+   * a larger cluster (see `limits.queryTimeoutMult`).
    */
   readonly timeoutMs?: number | undefined;
   /** The names of the members that should answer. The array must not be empty. Default: all members. */
@@ -24,7 +24,7 @@ export interface QueryOptions extends WaitOptions {
   readonly tags?: TagsInput | undefined;
   /** Whether members send an ack as soon as they receive the query. Default `false`. */
   readonly requestAck?: boolean | undefined;
-  /** How many other members relay a copy of each answer, from 0 to 255. This helps in lossy networks. Default 0. */
+  /** How many other members relay a copy of each answer, from 0 to 255. Relays help in lossy networks. Default 0. */
   readonly relayFactor?: number | undefined;
 }
 

@@ -8,7 +8,7 @@ import { optionError, refuseUnknown } from './option-values.ts';
 /** The type of the option `recorder`. With `true`, the recorder keeps up to 100,000 protocol inputs or 16 MiB. */
 export type RecorderInput = boolean | Partial<RecorderBounds>;
 
-/** Minimum value of `bytesMax`. The recording of a single push/pull sync may need this many bytes. */
+/** Minimum value of `bytesMax`. The recording of a single push/pull sync can be this large. */
 const bytesMin = 64 * 1024;
 
 /** Parses the option `recorder`. Returns `undefined` if the recorder is off. */

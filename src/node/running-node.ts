@@ -57,7 +57,7 @@ import { stopTimeoutMsDefault, stopTimeoutOf, windDown } from './stopping.ts';
 
 type LeaveCommand = Extract<Command, { kind: 'leave' }>;
 
-/** How long a new node may take to appear in its own member list. Normally this takes a few milliseconds. */
+/** Maximum time for a new node to appear in its own member list. The usual time is a few milliseconds. */
 const arrivalTimeoutMs = 10_000;
 
 /** A safety margin that `await using` adds to its time limit for leaving the cluster. */

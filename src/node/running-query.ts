@@ -91,11 +91,11 @@ export class AskedQuery<T> implements RunningQuery<T> {
     if (this.#id !== undefined) this.#options.endQuery(this.#id);
   }
 
-  /** Stores the id that the engine has given to this query. */
+  /** Stores the id that the runtime has assigned to this query. */
   numbered(id: number): void {
     this.#id = id;
-    // If the query has already ended, the engine must end it too. But the engine does not have the query yet: the
-    // runtime sends it after this method returns. So delay `endQuery` with a microtask.
+    // If the query has already ended, tell the engine. The runtime sends the query only after this method returns, so
+    // wait for a microtask. Otherwise `endQuery` would reach the engine before the query.
     if (this.#hasEnded) queueMicrotask(() => this.#options.endQuery(id));
   }
 

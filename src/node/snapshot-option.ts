@@ -17,8 +17,8 @@ export interface SnapshotInput {
    */
   readonly rejoinAfterLeave?: boolean | undefined;
   /**
-   * Maximum delay before the node writes a change to the file, in milliseconds, from 10 ms to one hour. A `kill -9`
-   * loses only the changes that are still unwritten. Default 500, as in Serf.
+   * Maximum delay before the node writes a change to the file, from 10 to 3,600,000 milliseconds (one hour).
+   * A `kill -9` loses only the changes that are still unwritten. Default 500, as in Serf.
    */
   readonly flushIntervalMs?: number | undefined;
 }

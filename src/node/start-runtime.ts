@@ -25,7 +25,7 @@ export function runtimeStarter(
       return async (options, listener) => {
         // Import lazily, because only the `inline` runtime needs the engine's code on the main thread.
         const { startInline } = await import('../workers/inline-host.ts');
-        // Only the side effect is needed: in a single-file bundle, `threadCode` loads the RE2 regex library.
+        // In a single-file bundle, this call loads the RE2 regex library. The call's result is not needed.
         await threadCode();
         return startInline(options, listener, transport === undefined ? {} : { transport });
       };

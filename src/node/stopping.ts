@@ -35,7 +35,7 @@ export async function windDown(steps: StopSteps, timeoutMs: number): Promise<voi
   const [work, grace, all] = [new AbortController(), new AbortController(), new AbortController()];
   const timers = [
     setTimeout(() => work.abort(timeUp()), timeoutMs - reserveMs),
-    // `grace` gives the aborted `beforeLeave` tasks a little more time to close connections and deregister.
+    // When `work` is aborted, the `beforeLeave` tasks have until `grace` to close connections and deregister.
     setTimeout(() => grace.abort(timeUp()), timeoutMs - reserveMs / 2),
     setTimeout(() => all.abort(timeUp()), timeoutMs),
   ];

@@ -1,4 +1,4 @@
-/** The result of `node.why(name)`: the reasons for a member's status. They are available as data and as text. */
+/** The result of `node.why(name)`: the reasons for a member's status, both as data and as text. */
 
 import { processNow } from '../system/process-now.ts';
 import { reasonsFor } from '../diagnostics/journal/explanation.ts';

@@ -33,8 +33,8 @@ export class LiveMembers {
       this.#addresses = undefined;
       if (isLive(from) === isLive(to)) return;
       this.#count += isLive(to) ? 1 : -1;
-      // When a member joins, decrease `#failed` by 1. Otherwise the failures during a rolling deployment would
-      // accumulate, and would look like a network partition.
+      // Each join cancels one earlier failure. Otherwise the failures of a rolling deployment would add up, and would
+      // look like a network partition.
       if (to === 'failed') this.#failed += 1;
       else if (isLive(to)) this.#failed = Math.max(0, this.#failed - 1);
       const isMany = this.#failed >= lostShare * (this.#count + this.#failed);

@@ -92,7 +92,7 @@ export function snapshotFinder(
   };
 }
 
-/** Shortens and escapes an invalid seed for the log. The seed may be long or contain control characters. */
+/** Shortens and escapes an invalid seed for the log. The seed might be long or contain control characters. */
 function clipped(text: string): string {
   return JSON.stringify(text.slice(0, 80));
 }

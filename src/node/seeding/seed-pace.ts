@@ -12,7 +12,7 @@ export interface Situation {
   readonly intervalMs: number;
 }
 
-/** The back-off between look-ups of the seeds while the node knows no other live member. */
+/** The back-off between seed look-ups while the node knows no other live member. */
 const alone = { firstMs: 20, maxMs: 10_000 };
 
 /**

@@ -6,7 +6,7 @@ import type { FailedAddress, SeedStats } from '../api.ts';
 import { describeFailure, unknownAddress } from '../join.ts';
 import type { NodeLogger } from '../logger.ts';
 
-/** Maximum number of addresses, and also of failures, that `stats()` and the log show per seed source. */
+/** Maximum length of the address list and of the failure list that `stats()` and the log show per seed source. */
 export const seedsShownMax = 16;
 
 type Reason = FailedAddress['reason'];
@@ -61,7 +61,7 @@ export class SeedRecord {
     return this.#reasons.some((reason) => refusals.has(reason));
   }
 
-  /** Whether a look-up or a dial had an inconclusive failure. If so, the node cannot know if a cluster exists. */
+  /** Whether the node is unsure that a cluster exists, because a look-up or a dial had an inconclusive failure. */
   get isInDoubt(): boolean {
     return this.#isAnswerInDoubt || this.#reasons.some((reason) => doubts.has(reason));
   }

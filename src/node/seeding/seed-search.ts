@@ -62,8 +62,8 @@ export class SeedSearch {
 
   /** Whether a cluster at one of these seed addresses has refused to let this node join. */
   get isRefused(): boolean {
-    // For addresses from the snapshot (`isByName`), only the refusal `name-taken` counts. Other refusals prove nothing,
-    // because such an old address might belong to an unrelated cluster.
+    // An address from the snapshot (`isByName`) is old, and might belong to an unrelated cluster. So ignore a refusal
+    // from such an address, unless the reason is `name-taken`.
     return this.#finder.isByName ? this.record.hasFailed('name-taken') : this.record.isRefused;
   }
 

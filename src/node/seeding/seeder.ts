@@ -31,10 +31,10 @@ export class Seeder implements NodeSeeder {
   readonly #joined = new Subject<string>();
   #searches: readonly SeedSearch[] = [];
   #setting: SearchSetting | undefined;
-  /** The function that marks the node as ready. The field becomes `undefined` once the function has been called. */
+  /** Marks the node as ready. This field is set to `undefined` after the call. */
   #release: (() => void) | undefined;
   #startedAt = 0;
-  /** The time of the last progress. Progress is a dial to a new seed, or the first successful join. */
+  /** The time of the most recent progress: either a dial to a new seed, or the first successful join. */
   #progressedAt = 0;
   #hasJoined = false;
   #timer: NodeJS.Timeout | undefined;
@@ -190,8 +190,7 @@ export class Seeder implements NodeSeeder {
     const { runtime, consul, logger } = this.#parts.options;
     const dynamic = sources.filter(({ isDynamic }) => isDynamic).map(({ name }) => name);
     if (dynamic.length === 0 || runtime.label !== '' || runtime.keys.length > 0) return;
-    // The warning is about an accidental merge with another cluster. A node in a Consul cluster needs no warning,
-    // because it refuses nodes of other datacenters.
+    // A node in a Consul cluster refuses nodes of other datacenters, so it needs no warning about merges.
     if (consul !== undefined) return;
     logger.warn(
       { sources: dynamic },

@@ -61,8 +61,8 @@ export function refusalOf(request: Asking, access: Access): Refusal | undefined 
   const { readToken, writeToken } = access;
   const given = tokenOf(request);
   // Check the host name to prevent DNS rebinding. In that attack, a web page points its host name at this machine, and
-  // sends requests from a visitor's browser. An attacker's page has no valid token. So a request with a valid token
-  // may use any host name.
+  // sends requests from a visitor's browser. A request with a valid token may use any host name, because the attacker
+  // has no token.
   const { host = '' } = headers;
   if (!isKnownHost(host, access) && !isAmong(given, [readToken, writeToken])) {
     const text = `The host name ${hostOf(host)} is not among those that may be used here without a token (http_hosts)`;

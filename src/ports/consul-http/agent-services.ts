@@ -47,7 +47,7 @@ export function ownInstances({ node, registry }: ConsulCluster): readonly Servic
   );
 }
 
-/** Returns one service. With `?hash=`, waits until the service's hash differs from the given one. */
+/** Returns one service. With `?hash=`, the request waits until the service has a different hash. */
 async function serviceById(
   { query, signal }: ApiRequest,
   cluster: ConsulCluster,

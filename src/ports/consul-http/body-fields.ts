@@ -11,8 +11,8 @@ import { ConsulError } from './consul-request.ts';
 export type Fields = ReadonlyMap<string, unknown>;
 
 /**
- * Parses a JSON body in any Unicode encoding. Users often send a file, as with `curl --data-binary @web.json`, and
- * their editor may have saved that file in an encoding other than UTF-8.
+ * Parses a JSON body in any Unicode encoding. Users often send a file, as with `curl --data-binary @web.json`, and some
+ * editors do not save files as UTF-8.
  *
  * @throws ConsulError 400
  */
@@ -31,8 +31,8 @@ export function fieldName(key: string): string {
 }
 
 /**
- * Returns the fields of an object, and refuses fields that are not in `known`. Empty fields are ignored, even if they
- * are unknown. The reason is that many client libraries send every field of their Consul version, even the unset ones.
+ * Returns the fields of an object, and refuses fields that are not in `known`. An empty field is always ignored,
+ * because many client libraries send every field of their Consul version, set or not.
  */
 export function fieldsOf(value: unknown, known: readonly string[]): Fields {
   if (!isObject(value)) {

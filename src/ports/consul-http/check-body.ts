@@ -153,7 +153,7 @@ function converted(
   };
 }
 
-/** Reads the action of a health check, such as an HTTP request. Also reads how often the check runs. */
+/** Reads what a health check does, such as sending an HTTP request. Also reads how often the check runs. */
 function behaviourOf(fields: Fields, rules: CheckRules): CheckInput {
   const [intervalMs, ttlMs] = [timeAt(fields, 'Interval'), timeAt(fields, 'TTL')];
   const alias = { node: textAt(fields, 'AliasNode'), service: textAt(fields, 'AliasService') };

@@ -129,7 +129,7 @@ export class ConsulCluster {
     return [...this.registry.services.keys()].flatMap((service) => this.instances(service));
   }
 
-  /** The services that a member offers. */
+  /** The service instances that a member offers. */
   instancesOf(node: string): readonly ServiceInstance[] {
     return this.registry.offeredBy(node);
   }
@@ -140,7 +140,7 @@ export class ConsulCluster {
   }
 
   /**
-   * Waits for a change, like {@link Indexes.passes}.
+   * Waits until the index of `key` is higher than `wait.after`. See {@link Indexes.passes} for the details.
    *
    * @throws ConsulError 429 if too many requests are already waiting.
    */

@@ -35,7 +35,7 @@ export const agentCoordinateRoutes: Routes<AgentRoute> = {
   },
 };
 
-/** Returns a list that holds a member's coordinate, if known. Consul lists one coordinate per network segment. */
+/** Returns a list with the member's entry for `coordinate/…`. The list is empty if the coordinate is unknown. */
 function placesOf(view: CoordinateView, name: string): readonly object[] {
   const coordinate = view.get(name);
   return coordinate === undefined

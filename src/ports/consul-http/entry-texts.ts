@@ -29,7 +29,7 @@ interface NodeBasis {
   readonly node: string;
   readonly member: unknown;
   readonly index: number;
-  /** A number that increases when the output of a node-level check may have changed. */
+  /** A number that increases when the output of a node-level check might have changed. */
   readonly revision: number;
 }
 
@@ -51,8 +51,8 @@ export class EntryTexts {
   }
 
   /**
-   * Returns the JSON of all instances, from the cache where possible. The loop pauses regularly to let other tasks run.
-   * If the loop has paused, the instances might have changed. The method then reads them again, without pauses.
+   * Returns the JSON of all instances. The loop pauses regularly to let other tasks run. Instances can change during a
+   * pause, so the method then reads all instances again without pausing.
    */
   *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];

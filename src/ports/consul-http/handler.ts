@@ -194,8 +194,8 @@ function unknown([group = '', kind = '']: readonly string[]): Answer {
 }
 
 /**
- * Reads the request body, and rejects as soon as it is too long. The rest of a long body is discarded. The connection
- * stays open, so that the client can still read the error response.
+ * Reads the request body. If the body exceeds the size limit, the promise rejects at once, and the remaining bytes are
+ * discarded. The connection stays open, so that the client can still read the error response.
  *
  * @throws ConsulError 413
  */
@@ -217,7 +217,7 @@ function bodyOf(request: IncomingMessage): Promise<Uint8Array | undefined> {
     request.once('end', finish);
     request.once('error', reject);
     if (Number(request.headers['content-length'] ?? 0) > bodyBytesMax) refuse();
-    // A framework may have read the body already.
+    // If a web framework has already read the body, no `end` event will follow.
     if (request.readableEnded) finish();
   });
 }

@@ -48,14 +48,14 @@ export class Indexes {
   touch(keys: Iterable<string>): void {
     this.#last = this.#next();
     for (const key of Array.from(keys, nameKey)) {
-      // Do not call `delete` before `set` here. Frequent deletions would slow down `Map` look-ups in V8.
+      // Overwrite the entry in place. Deleting and re-adding it this often would slow down `Map` look-ups in V8.
       this.#byKey.set(key, this.#last);
       for (const wake of this.#waiters.get(key) ?? []) wake();
     }
     if (this.#byKey.size > keysMax) this.#forget();
   }
 
-  /** Drops the older half of the keys. `#others` becomes the highest dropped index, so no key's index decreases. */
+  /** Drops the older half of the keys. Also raises `#others`, so that the index of a dropped key never decreases. */
   #forget(): void {
     for (const [key, index] of [...this.#byKey].sort(([, a], [, b]) => a - b)) {
       if (this.#byKey.size <= keysMax / 2) return;

@@ -41,7 +41,7 @@ export function consulHandler(
   actions?: AgentActions,
 ): ConsulHandler {
   const { openRegistry, requests } = internalsOf(node);
-  const registry = openRegistry as ServiceRegistry; // Safe cast: `createRegistry` sets this field.
+  const registry = openRegistry as ServiceRegistry; // Safe cast: `createRegistry` sets `openRegistry`.
   const cluster = new ConsulCluster(node, registry, {
     datacenter: options.datacenter,
     now: () => Date.now(),

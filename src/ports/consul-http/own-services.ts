@@ -14,17 +14,17 @@ type InstanceName = Pick<ServiceInstance, 'node' | 'id'>;
 
 /** The health check outputs that were fetched for one service. */
 interface Reported {
-  /** The service instance at the time when its check outputs were fetched. */
+  /** The service instance as it was when the outputs were fetched. */
   readonly instance: ServiceInstance | undefined;
   readonly outputs: readonly CheckOutput[];
 }
 
-/** The age at which the cached outputs of checks are refreshed. A new check status causes a refresh at once. */
+/** The age at which cached check outputs are refreshed. If a check's status changes, the refresh happens sooner. */
 const outputsAgeMsMax = 1_000;
 
 /**
- * Maximum number of services in one periodic refresh. Services that have changed do not count towards the limit.
- * Without the limit, fetching the check outputs could delay gossip, which runs on the same thread.
+ * Maximum number of services in one periodic refresh. Services that have changed do not count towards the limit. The
+ * engine's thread supplies the check outputs, so a large refresh could delay gossip.
  */
 const outputsTurnMax = 64;
 
@@ -37,11 +37,11 @@ export class OwnServices {
   readonly #reported = new Map<string, Reported>();
   /** The time of the last periodic refresh of the check outputs. */
   #askedAt = Number.NEGATIVE_INFINITY;
-  /** The ids of the services that have changed since the last refresh. Their cached outputs may be stale. */
+  /** The ids of the services that have changed since the last refresh. Their cached outputs might be stale. */
   readonly #changed: Set<string>;
   #asking: Promise<void> | undefined;
   #revision = 0;
-  /** For each service id, the value that `#revision` had after the latest change of the service's outputs. */
+  /** For each service id, the `#revision` at which the service's check outputs last changed. */
   readonly #revisions = new Map<string, number>();
 
   constructor(node: string, registry: ServiceRegistry) {
@@ -79,7 +79,7 @@ export class OwnServices {
     return this.#revision;
   }
 
-  /** Returns a number that increases whenever the check outputs of this service may have changed. */
+  /** Returns a number that increases whenever the check outputs of this service might have changed. */
   revisionOf(id: string): number {
     return this.#revisions.get(id) ?? 0;
   }
@@ -96,7 +96,7 @@ export class OwnServices {
     return true;
   }
 
-  /** Fetches the check outputs if the cached ones may be stale. Never rejects, and takes at most 100 ms. */
+  /** Fetches the check outputs that might be stale. Never rejects, and takes at most 100 ms. */
   async refresh(): Promise<void> {
     const ids = this.#toAsk();
     if (ids.length > 0) {

@@ -33,11 +33,11 @@ interface Asked {
   readonly mayKeep: boolean;
 }
 
-/** Maximum number of cached responses, and their maximum total size. The oldest are dropped first. */
+/** Maximum number of cached responses, and their maximum total size. The oldest response is dropped first. */
 const answersMax = 256;
 const bytesMax = 32 * 1024 * 1024;
 
-/** Matches the keys of cacheable responses. The index of such a key increases whenever its data changes. */
+/** Matches the keys of cacheable responses. Such a key gets a new index whenever the response's data changes. */
 const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
 export class ReadyAnswers {
@@ -146,7 +146,7 @@ export function sharedUrl(url: string): string {
     .slice(start + 1)
     .split('&')
     .filter((parameter) => {
-      // Decode the parameter's name, because it may be percent-encoded.
+      // Decode the parameter's name, because it might be percent-encoded.
       const [name = ''] = new URLSearchParams(parameter).keys();
       return !['index', 'wait', 'token'].includes(name);
     });

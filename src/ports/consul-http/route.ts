@@ -23,8 +23,8 @@ export interface Readable {
   /** The key that identifies the response's data, such as `nodes`. A blocking query wakes when that data changes. */
   readonly key: string;
   /**
-   * Returns a blocking-query index to use instead of the index of `key`. A request waits for a change only if its
-   * `?index=` equals the returned value.
+   * Returns the response's index, for an endpoint that computes its own index. A request to such an endpoint waits for
+   * a change only if its `?index=` equals the current index.
    */
   readonly index?: () => string;
   /** Returns the current answer, or a promise of it. */

@@ -25,7 +25,7 @@ export class ServiceList {
     }
   }
 
-  /** Records the changes of one service. Returns whether the response to `catalog/services` may have changed. */
+  /** Records the changes of one service. Returns whether the response to `catalog/services` might have changed. */
   isChangedBy(key: string, changes: readonly InstanceChange[]): boolean {
     const before = this.#shown.get(key);
     const tags = this.#registry.tagsOf(key);

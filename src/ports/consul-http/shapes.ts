@@ -38,8 +38,8 @@ const statusNumbers: Readonly<Record<MemberStatus, number>> = {
 };
 
 /**
- * A member in the format of `agent/members`. Consul's clients read certain tags to learn whether a member is a server.
- * If the member lacks these tags, this function adds the values that a Consul client agent would have.
+ * A member in the format of `agent/members`. Consul's clients expect tags such as `role` and `dc`. If the member lacks
+ * such a tag, the result shows the value that a Consul client agent would have.
  */
 export function memberShape(member: Member, datacenter: string): object {
   const { name, ip, port, tags, status, versions } = member;
@@ -94,7 +94,7 @@ export function metaOf(tags: Tags): Readonly<Record<string, string>> {
   return { 'consul-network-segment': '', ...ownTags(tags) };
 }
 
-/** The tags of a member, without the service registry's internal tag. That tag changes with each restart. */
+/** The tags of a member, without the registry's internal tag. The internal tag changes with each restart. */
 function ownTags(tags: Tags): Readonly<Record<string, string>> {
   return Object.fromEntries([...tags].filter(([key]) => key !== registryTag));
 }

@@ -19,7 +19,7 @@ export type Target =
       /** The DNS label that selects a zone, such as `eu`. If the label is the datacenter's name, all zones match. */
       readonly where: string | undefined;
     }
-  /** A member. Its name may contain dots. */
+  /** The DNS name of a member. The field `name` can contain dots. */
   | { readonly kind: 'node'; readonly name: string; readonly where: string | undefined }
   /**
    * A name that encodes an IP address in hex, such as `0a000005.addr`. An SRV record points to such a name if the

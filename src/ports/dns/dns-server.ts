@@ -20,7 +20,7 @@ const plainUdpBytes = 512;
 const tcpBytes = 65_535;
 /** Maximum number of attempts to bind port 0. An attempt fails if the port chosen for UDP is already in use for TCP. */
 const portTriesMax = 16;
-/** How long the server may work on the pipelined queries of one connection before it serves other clients. */
+/** Maximum time that the server spends on one connection's pipelined queries before it serves other clients. */
 const sliceMs = 5;
 
 /** Statistics of a DNS server. Counters never decrease. */
@@ -105,7 +105,7 @@ export class DnsServer implements AsyncDisposable {
     const isIpv6 = address.ip.includes(':');
     const socket = createSocket({
       type: isIpv6 ? 'udp6' : 'udp4',
-      // Skip the DNS look-up that Node.js does before each send. It adds delay, and the client's IP is already known.
+      // Node.js normally does a DNS look-up before each send. Skip that delay, because the client's IP is known.
       lookup: (ip, _, found) => found(null, ip, isIpv6 ? 6 : 4),
     });
     socket.on('message', (bytes, from) => this.#hear(socket, bytes, from));
@@ -132,7 +132,7 @@ export class DnsServer implements AsyncDisposable {
     const { udpBytesMax = plainUdpBytes } = query.edns ?? {};
     const bytesMax = Math.min(this.#limits.udpBytesMax, Math.max(plainUdpBytes, udpBytesMax));
     this.#respond(query, bytesMax, (response) => {
-      // The server may have been closed while the query waited.
+      // The server might have been closed while the query waited.
       if (socket === this.#udp) socket.send(response, port, address, () => undefined);
     });
   }

@@ -24,7 +24,7 @@ export async function openDns(
   const internals = internalsOf(node);
   // Fetch the registry again on every query, because a program might close its registry and open a new registry.
   const registry = (): ServiceRegistry | undefined =>
-    internals.openRegistry as ServiceRegistry | undefined; // Safe cast: `createRegistry` sets this field.
+    internals.openRegistry as ServiceRegistry | undefined; // Safe cast: `createRegistry` sets `openRegistry`.
   const resolve = ((service: string) => registry()?.resolve(service) ?? []) as Registry['resolve'];
   const listed = (service: string): readonly ServiceInstance[] =>
     registry()?.listed(service) ?? none;

@@ -58,11 +58,11 @@ export class ReadyAnswer implements ReadyRecords {
     this.bytes = bytes;
   }
 
-  /** Writes records between the offsets `start` and `bytesMax`, in random order within each group. */
+  /** Writes records between the offsets `start` and `bytesMax`. Records of equal rank are written in random order. */
   fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled {
     let at = start;
     let answers = 0;
-    /** Maps the address records of each SRV target to the offset of that target's name in `buffer`. */
+    /** For each SRV target: its address records, and the offset of its name in `buffer`. */
     const targets = new Map<readonly Uint8Array[], number>();
     for (const group of this.#groups) {
       for (let index = 0; index < group.length; index += 1) {

@@ -1,4 +1,4 @@
-/** The records of a service: the addresses of its instances, or their ports as SRV records. */
+/** Builds the A, AAAA, CNAME and SRV records for the instances of a service. */
 
 import { ipToBytes, parseIp, unmapIp } from '../../model/address.ts';
 import { weightMax, weightOf } from '../../model/service.ts';
@@ -83,7 +83,7 @@ function ipsOf(instance: ServiceInstance, setting: RecordSetting): readonly stri
 
 /**
  * Returns the instance's tagged addresses `lan_ipv4` and `lan_ipv6`. As in Consul, these addresses override the main
- * address. An SRV record uses the last address in the result, so `lan_ipv6` wins if the instance has both.
+ * address. The order matters: if the instance has both addresses, its SRV record uses the last one, `lan_ipv6`.
  */
 function taggedIps({ taggedAddresses = {} }: ServiceInstance): readonly string[] {
   return ['lan_ipv4', 'lan_ipv6'].flatMap((tag) => {

@@ -5,7 +5,7 @@ import { readyMsMax, unreadyQueriesMax } from './dns-limits.ts';
 import { refusal } from './message.ts';
 import type { DnsAnswer, DnsQuestion } from './message.ts';
 
-/** Delays DNS questions briefly until `source` is ready. A question that waits too long gets SERVFAIL. */
+/** Makes each DNS question wait until `source` is ready. A question that waits too long gets SERVFAIL. */
 export function whenReady(
   source: () => Pick<FolkmootNode, 'isReady' | 'ready'>,
   answer: (question: DnsQuestion) => DnsAnswer,

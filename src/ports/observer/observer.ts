@@ -53,8 +53,8 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
   });
   await link.open();
   const { members, members$, member$, status$, suspicion$, changed$ } = view;
-  // Create the service view only after the first response, which lists all past failures at once. If the view already
-  // existed, it would mistake that list for a mass failure, and would keep the failed members' services.
+  // The first response reports all past failures at once, so create the service view only after that response.
+  // Otherwise the view would see a mass failure, and would keep the services of the failed members.
   const services = new ServiceView({
     ...resolved.registry,
     self: '',
@@ -84,8 +84,8 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
 }
 
 /**
- * Returns `states` plus an empty service list for each member that is in `store` but not in `states`. When the store
- * applies such an empty list, the store removes the services of that member.
+ * Returns `states` plus an empty service list for each member that is in `store` but missing from `states`. The empty
+ * list makes the store remove that member's services.
  */
 function withRemovals(states: readonly OwnerDelta[], store: CatalogueStore): readonly OwnerDelta[] {
   const present = new Set(states.map(({ owner }) => owner));

@@ -1,6 +1,6 @@
 /** Parses Consul's filter expressions, such as `Service.Meta.version == "1" and v1 in Service.Tags`. */
 
-/** The operators, named as in Consul because the names appear in error messages. */
+/** The operators of a filter. They have Consul's names, because the names appear in error messages. */
 export type MatchOperator =
   'Equal' | 'Not Equal' | 'In' | 'Not In' | 'Matches' | 'Not Matches' | 'Is Empty' | 'Is Not Empty';
 

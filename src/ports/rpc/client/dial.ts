@@ -57,7 +57,7 @@ function reasonOf(error: Error & { readonly errno?: number }): string {
   if (error instanceof AggregateError && error.errors[0] instanceof Error) {
     return reasonOf(error.errors[0]);
   }
-  // Deno and Bun may lack `getSystemErrorMap`.
+  // Deno and Bun might lack `getSystemErrorMap`.
   const [, words] = util.getSystemErrorMap?.().get(error.errno ?? 0) ?? [];
   return words === undefined ? error.message : `${error.message} (${words})`;
 }

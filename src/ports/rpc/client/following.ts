@@ -59,8 +59,8 @@ export class Following<T> {
       const connection = await this.#link.connected();
       if (this.#hasEnded) return;
       const lost = (error: FolkmootError): void => this.#lost(error);
-      // This listener may get records before the `await` below returns, because the first records can arrive in the
-      // same TCP segment as the agent's response.
+      // The first records can arrive in the same TCP segment as the agent's response. The listener then gets these
+      // records before the `await` below returns.
       const listener = { shape, record: (value: T) => this.#record(value), lost };
       const seq = await connection.open(call(), listener);
       this.#agree();

@@ -32,7 +32,7 @@ import type { Call } from './rpc-connection.ts';
 import { streamEvent } from './stream-event.ts';
 import type { StreamEvent } from './stream-event.ts';
 
-/** Selects members by RE2 regular expressions. Each is anchored as `^expression$`, as in Serf. */
+/** Selects members by RE2 regular expressions. As in Serf, each expression is anchored as `^expression$`. */
 export interface MemberFilter {
   readonly name?: string;
   readonly status?: string;
@@ -169,8 +169,8 @@ export class RpcClient implements AsyncDisposable {
     const { nodes, tags, requestAck = false, relayFactor = 0, timeoutMs = 0 } = options;
     const { dispatched } = options;
     const body = {
-      // Send `null` for absent values, because Go agents treat absent and empty values differently. For example, they
-      // refuse `_serf_ping` with an empty payload.
+      // Send `null` for absent values, because Go agents treat absent and empty values differently. For example, a Go
+      // agent refuses `_serf_ping` with an empty payload.
       FilterNodes: nodes ?? null,
       FilterTags: tags === undefined ? null : new Map(Object.entries(tags)),
       RequestAck: requestAck,
