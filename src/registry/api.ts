@@ -17,7 +17,7 @@ import type { Strategy } from './strategy.ts';
 
 export type { ServiceInput, ServiceMeta };
 
-/** The options of `register` if the service's name is passed separately. */
+/** The options of the call `register(name, options)`. */
 export type ServiceOptions = Omit<ServiceInput, 'service'>;
 
 /** The options of `register` with a service definition. `meta` is required if the schema has required keys. */
@@ -43,7 +43,7 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   readonly givenAddress?: string;
   /** Additional addresses by name. */
   readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
-  /** The instance's metadata. If the lookup used a service definition, `meta` is the output of the schema. */
+  /** The instance's metadata. If the lookup used a service definition, the definition's schema has parsed `meta`. */
   readonly meta: Meta;
   /** The worst status among the checks of the instance and of its node. */
   readonly status: CheckStatus;
@@ -104,7 +104,7 @@ export interface ChangeSet<Meta = ServiceMeta> {
   readonly service: string;
   /** A counter that rises with each change in this registry. Do not compare it between nodes. */
   readonly revision: number;
-  /** All instances that match now, ordered by node and id. */
+  /** All instances that currently match the watch's filters, ordered by node and id. */
   readonly instances: readonly ServiceInstance<Meta>[];
   /** The instances that are new, or that match the watch's filters again. */
   readonly added: readonly ServiceInstance<Meta>[];
@@ -133,11 +133,11 @@ export interface WaitForOptions extends ResolveOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The instance counts and tags of one service, as `services` and `services$` list them. */
+/** The summary of one service in `services` and `services$`: the numbers of instances, and the tags. */
 export interface ServiceSummary {
   /** The name of the service. If the letter case differs between instances, the first instance's name is used. */
   readonly service: string;
-  /** The number of all known instances. */
+  /** The number of known instances, healthy or not. */
   readonly instances: number;
   /** The number of instances that `resolve` returns by default. */
   readonly healthy: number;
@@ -217,7 +217,7 @@ export interface Served extends AsyncDisposable {
   readonly registration: Registration | undefined;
   /** A signal that is aborted when the drain is over. Use it to end event streams, WebSockets and long polls. */
   readonly signal: AbortSignal;
-  /** Drains the service, waits for running requests, closes the server and deregisters. Safe to call twice. */
+  /** Drains the service, waits for in-flight requests, closes the server and deregisters. Safe to call twice. */
   stop(options?: StopOptions): Promise<void>;
 }
 
@@ -304,7 +304,7 @@ export interface Registry extends AsyncDisposable {
     options: Omit<ServeOptions, 'meta'> & Pick<DefinedServiceOptions<MetaIn>, 'meta'>,
   ): Promise<Served>;
   /**
-   * Calls `follower` once for each current or future instance of the service. Instances of this process are skipped.
+   * Calls `follower` once for each current or future instance of the service, except those that this process offers.
    * `follower` gets a signal that aborts when the instance is deregistered, its member fails or leaves, or this
    * registry stops. `follower` is called again if the instance changes its address or restarts. If `follower` throws,
    * it is retried with back-off.
@@ -319,7 +319,7 @@ export interface Registry extends AsyncDisposable {
     follower: Follower<ServiceInstance<Meta>>,
     options?: FollowServiceOptions,
   ): Following<ServiceInstance<Meta>>;
-  /** The services of this node by id. */
+  /** The services that this node has registered, keyed by service id. */
   readonly registrations: ReadonlyMap<string, Registration>;
   /**
    * Returns the usable instances of a service, in the order of the strategy. The array is empty if there are none.

@@ -36,7 +36,7 @@ export class CatalogueStore {
   readonly #parts = new Map<string, MutablePart>();
   #recordsUnreadable = 0;
 
-  /** `onUnreadable` is called when a member has a record that cannot be decoded, and had no such record before. */
+  /** `onUnreadable` is called when a member's number of unreadable records rises above 0. */
   constructor(decode: DecodeRecord, onUnreadable?: (owner: string, id: string) => void) {
     this.#onUnreadable = onUnreadable;
     this.#decode = decode;

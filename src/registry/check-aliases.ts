@@ -33,8 +33,8 @@ export function followAliases(
   targets: AliasTargets,
 ): void {
   /**
-   * The last outcome that was sent to each alias check. An update of a service creates new `Alias` objects, which are
-   * not in this map. So after an update, each alias check of that service gets its outcome again.
+   * The last outcome that was sent to each alias check. An update of a service creates new `Alias` objects,
+   * so the service's alias checks get their outcomes again.
    */
   const told = new WeakMap<Alias, string>();
   merge(aliased$, targets.changed$).subscribe(() => {

@@ -98,7 +98,7 @@ export type CheckInput = CheckOptions &
      * `signal` is aborted at the timeout.
      */
     | { readonly run: (signal: AbortSignal) => CheckResult | Promise<CheckResult> }
-    /** Measures the main thread's event-loop delay. With `true`, `warningMs` is 500 and `criticalMs` is 2,000. */
+    /** Measures the main thread's event-loop delay. `true` means `{ warningMs: 500, criticalMs: 2_000 }`. */
     | { readonly eventLoop: true | { readonly warningMs?: number; readonly criticalMs?: number } }
   );
 

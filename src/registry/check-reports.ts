@@ -38,7 +38,7 @@ export class CheckReports {
     }
   }
 
-  /** Stores a report. Returns whether its output is the same as the previous output. */
+  /** Stores a report. Returns `true` if the check's previous report had the same output. */
   reported(check: string, said: string, now: number): boolean {
     this.revision += 1;
     const known = this.#byCheck.get(check);
@@ -47,7 +47,7 @@ export class CheckReports {
     return known?.output === output;
   }
 
-  /** Returns the state of the checks, to be saved for a restart. `verdicts` has each check's current status. */
+  /** Returns the state of the checks, to be saved for a restart. `verdicts` lists the current status of each check. */
   saved(verdicts: readonly CheckSummary[]): Pick<SavedService, 'reports' | 'statuses'> {
     const all = verdicts.map(({ name: check, status }) => ({ check, status }));
     return {

@@ -21,7 +21,7 @@ export class CheckRuns {
   async run({ run, id, check, timeoutMs }: CheckRun): Promise<CheckRunResult> {
     const probe = this.#find(id, check);
     if (probe === undefined) return { run, ...critical('there is no such check function') };
-    // If the previous call still hangs, do not start another one.
+    // Do not call the function again while its previous call is still running.
     const key = JSON.stringify([id, check]);
     if (this.#running.get(key) === probe) {
       return { run, ...critical('its last run has not ended yet') };

@@ -49,11 +49,11 @@ export interface RegistrationSetting {
   instance(id: string): ServiceInstance | undefined;
   readonly checkIds: CheckIds;
   readonly recordBytesMax?: number;
-  /** The default of a service's `restartGraceMs`. */
+  /** The default value for the service option `restartGraceMs`. */
   readonly restartGraceMs: number | undefined;
   /** Milliseconds since the Unix epoch. */
   now(): number;
-  /** Why the whole node is in maintenance; `undefined` if it is not. */
+  /** Returns the node's maintenance reason, or `undefined` if the node is not in maintenance. */
   nodeMaintenance(): string | undefined;
   /** Called and awaited when the saved state of a service changes. `isRenewal` is true if only a TTL was renewed. */
   changed(isRenewal: boolean): Promise<void>;
@@ -100,7 +100,7 @@ export class LocalRegistration implements Registration {
   readonly #setting: RegistrationSetting;
   #input: ServiceInput;
   #resolved: ResolvedService;
-  /** The new options while an update is in progress. The update's checks might need them before the update ends. */
+  /** The new options during an update. A new check function might be called before the update has finished. */
   #next: ResolvedService | undefined;
   #mode: OwnMode;
   readonly #reports = new CheckReports();

@@ -10,7 +10,7 @@ export interface MemberSources {
   readonly self: string;
   readonly members: ReadonlyMap<string, Member>;
   part(this: void, owner: string): OwnerPart | undefined;
-  /** Whether the member `owner` has failed, but its services are kept because the registry is frozen. */
+  /** Whether `owner` is a failed member whose services the frozen registry keeps. */
   isHeld(this: void, owner: string): boolean;
 }
 

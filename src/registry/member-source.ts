@@ -1,4 +1,4 @@
-/** Fetches the outputs of health checks, and the statistics, for a registry that runs on gossip. */
+/** Fetches check outputs and statistics for a registry that runs on gossip. */
 
 import { FolkmootError } from '../model/error.ts';
 import type { FolkmootNode } from '../node/api.ts';

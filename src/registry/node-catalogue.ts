@@ -24,7 +24,7 @@ export class NodeCatalogue {
   /** Disconnects the most recent registry from this catalogue. Called by `take` when the next registry opens. */
   #release: () => void = () => undefined;
 
-  /** Subscribes to the engine's service changes immediately, so that `store` is updated even without a registry. */
+  /** Subscribes to the engine's service changes, so that `store` stays up to date even while no registry is open. */
   constructor(node: NodeInternals) {
     this.#internals = node;
     node.feed.catalogue$.subscribe({
@@ -36,7 +36,7 @@ export class NodeCatalogue {
     });
   }
 
-  /** Emits the names of the members whose services have changed, right after `store` is updated. */
+  /** Emits the names of the members whose services have changed. `store` already contains those changes. */
   get owners$(): Observable<ReadonlySet<string>> {
     return this.#owners.asObservable();
   }

@@ -7,7 +7,7 @@ import { optionError } from '../node/option-values.ts';
 
 export interface OwnMode {
   readonly isDraining: boolean;
-  /** Why this service is in maintenance; `undefined` if it is not. Maintenance of the whole node does not count. */
+  /** The reason for this service's own maintenance, if any. Maintenance of the whole node does not set this field. */
   readonly maintenance: string | undefined;
 }
 
@@ -19,7 +19,7 @@ export function ownModeOf(mode: ServiceMode, before?: OwnMode): OwnMode {
   };
 }
 
-/** The mode and the maintenance reasons to publish in the service's record. */
+/** Returns the fields of the service's record that hold the mode and the maintenance reasons. */
 export function modeStateOf(
   { isDraining, maintenance: maintenanceReason }: OwnMode,
   nodeMaintenanceReason: string | undefined,

@@ -60,7 +60,7 @@ export class OwnRegistrations {
     this.#parts.registrations.restartGraceMs = graceMs;
   }
 
-  /** Why the whole node is in maintenance; `undefined` if it is not. */
+  /** The node's maintenance reason, or `undefined` if the node is not in maintenance. */
   get maintenanceReason(): string | undefined {
     return this.#parts.registrations.maintenanceReason;
   }
@@ -70,7 +70,7 @@ export class OwnRegistrations {
     return this.#parts.registrations.all;
   }
 
-  /** Finds a registration by its id. Also finds the registration for the node's own checks and maintenance. */
+  /** Finds a registration by its id. The search includes the registration for the node's own checks. */
   get(id: string): LocalRegistration | undefined {
     return this.#parts.registrations.get(id);
   }
@@ -126,7 +126,7 @@ export class OwnRegistrations {
       const added = service.checks.map(({ name }) => name);
       if (known?.service === service.service) {
         await known.edit({
-          // Keep the old zone across updates. Consul's API has no field for the zone, so its clients never send one.
+          // Keep the old zone. A client of Consul's API cannot send a zone, because that API has no such field.
           input: ({ zone, checks }) => ({ ...(zone !== undefined && { zone }), ...merged(checks) }),
           starts,
           added,
@@ -172,7 +172,7 @@ export class OwnRegistrations {
     if (found !== undefined) await this.#remove(found);
   }
 
-  /** Turns the node's maintenance on or off. Other nodes see the maintenance even if this node has no services. */
+  /** Turns the node's maintenance on or off. Other nodes see the node's mode even if this node has no services. */
   async maintenance(isOn: boolean, reason: string): Promise<void> {
     const { registrations, resolveNodeRecord } = this.#parts;
     await this.#order.run('', async () => {
@@ -229,10 +229,7 @@ export class OwnRegistrations {
 
 const nodeInput: NamedService = { service: nodeRecordService, id: nodeRecordId, checks: [] };
 
-/**
- * Merges `checks` into `before`. A new check replaces the old check with the same id or name.
- * A new check that matches no old check is appended.
- */
+/** Merges two lists of checks. A new check replaces the old check with the same id or name. */
 function withChecks(
   before: readonly NamedCheck[],
   checks: readonly NamedCheck[],

@@ -33,7 +33,7 @@ type Input<K extends CheckKind> = {
 type ValueOf<T, Key> = Key extends keyof T ? T[Key] : never;
 type Probe<K extends CheckKind> = Extract<CheckProbe, { kind: K }>;
 
-/** Maximum number of items in a check's option `script` (the command and its arguments) or `statuses`. */
+/** Maximum length of the arrays in the check options `script` (the command and its arguments) and `statuses`. */
 export const checkItemsMax = 256;
 
 const parsers: {

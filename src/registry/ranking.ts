@@ -4,7 +4,7 @@ import type { ServiceInstance } from './api.ts';
 import { doubt, isFit, isMeant, mayFillUp } from './selection.ts';
 import type { Selection } from './selection.ts';
 
-/** Groups of instances, the most reliable group first. No group is empty. */
+/** A list of levels, the most reliable level first. Each level is a non-empty group of instances. */
 type Levels<T> = readonly (readonly T[])[];
 
 export interface Ranking<T> {

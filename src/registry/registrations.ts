@@ -1,4 +1,4 @@
-/** Manages this node's services, and what they share: node maintenance and the heartbeat for event-loop checks. */
+/** Manages this node's services. Also manages node maintenance, and the heartbeat for event-loop checks. */
 
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -47,7 +47,7 @@ export class Registrations {
   readonly #expired = new Subject<Expired>();
   /** The heartbeat of the main thread. It exists only while at least one event-loop check is registered. */
   #beat: MainBeat | undefined;
-  /** The heartbeat that the registrar (the scheduler of checks) has received. A registrar restart clears this field. */
+  /** The heartbeat object last sent to the registrar (the scheduler of checks). Cleared if the registrar restarts. */
   #beatKnown: MainBeat | undefined;
   #maintenanceReason: string | undefined;
   #isClosed = false;
@@ -75,12 +75,12 @@ export class Registrations {
     return [...(this.#node === undefined ? [] : [this.#node]), ...this.#byId.values()];
   }
 
-  /** Why the whole node is in maintenance; `undefined` if it is not. */
+  /** The node's maintenance reason, or `undefined` if the node is not in maintenance. */
   get maintenanceReason(): string | undefined {
     return this.#maintenanceReason;
   }
 
-  /** Finds a registration by its id. Also finds the registration for the node's own checks and maintenance. */
+  /** Finds a registration by its id. The search includes the registration for the node's own checks. */
   get(id: string): LocalRegistration | undefined {
     return id === this.#node?.id ? this.#node : this.#byId.get(id);
   }

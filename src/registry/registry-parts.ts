@@ -20,7 +20,7 @@ import type { TypedInstances } from './typed-instances.ts';
 /** The cluster state that the registry reads: all known instances, and whether the registry is frozen. */
 export interface RegistryView {
   readonly index: ServiceIndex;
-  /** Emits the changed instances by service name, right after the index was updated. */
+  /** Emits the changed instances, grouped by service name. At that point, `index` already contains the changes. */
   readonly changed$: Observable<ServiceChanges>;
   readonly guard: {
     readonly freeze: Freeze;

@@ -9,7 +9,7 @@ export interface SavedService {
   readonly input: ServiceInput & { readonly id: string };
   /** The names of the checks that the agent's clients added. Checks from the agent's configuration are not listed. */
   readonly added: readonly string[];
-  /** Why the service is in maintenance. Absent if it is not. */
+  /** The maintenance reason. It is present only while the service is in maintenance. */
   readonly maintenance?: string;
   /** The last report of each TTL check. */
   readonly reports: readonly SavedReport[];
@@ -45,7 +45,7 @@ export function startsOf(
   });
 }
 
-/** Merges two lists of initial check states. An entry in `starts` has priority, and restarts the TTL of its check. */
+/** Merges two lists of initial check states. `starts` overrides `resumed`. Each check in `starts` gets a full TTL. */
 export function overridden(
   resumed: readonly CheckStart[],
   starts: readonly CheckStart[],

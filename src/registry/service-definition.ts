@@ -15,7 +15,7 @@ export interface ServiceDefinition<
   readonly minHealthy: number;
   /** Parses metadata with the definition's schema. Throws if the metadata is invalid. */
   readonly parseMeta: (meta: ServiceMeta) => MetaOut;
-  /** Never set; it only carries the type `MetaIn` for the compiler. */
+  /** This field does not exist at run time. It only carries the type `MetaIn` for the compiler. */
   readonly metaIn?: (meta: MetaIn) => void;
 }
 

@@ -68,7 +68,7 @@ export class ServiceIndex {
     return this.#services.get(nameKey(service))?.instances ?? none;
   }
 
-  /** The instance counts and the tags of a service, or `undefined` if the service has no instances. */
+  /** The summary of a service, or `undefined` if the service has no instances. */
   summaryOf(service: string): ServiceSummary | undefined {
     const list = this.#services.get(nameKey(service));
     if (list === undefined || service === nodeRecordService) return undefined;
@@ -83,7 +83,7 @@ export class ServiceIndex {
       .sort(byNodeAndId);
   }
 
-  /** Returns a node's name in the node's own letter case. If the node offers no services, returns `node` unchanged. */
+  /** Corrects the letter case of a node's name. If the node offers no services, the name is returned unchanged. */
   spellingOf(node: string): string {
     return spellingIn(this.#byOwner, node);
   }

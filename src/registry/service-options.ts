@@ -74,7 +74,7 @@ export interface ServiceInput {
   readonly enableTagOverride?: boolean;
 }
 
-/** The options for the node itself, rather than for a service: its checks, and its maintenance mode. */
+/** The options for the node itself: the node's own checks and its maintenance mode. */
 export type NodeRecordInput = Pick<ServiceInput, 'checks' | 'mode'>;
 
 /** A validated service: the record that other nodes get, and the checks that run on this node. */
@@ -94,7 +94,7 @@ export interface ServiceSetting {
 
 export const serviceModes: readonly ServiceMode[] = ['serving', 'draining', 'maintenance'];
 
-/** The defaults of a service's options. The `Required` type makes the compiler report a missing default. */
+/** The defaults of a service's options. Because of `Required`, the code compiles only if each option has a default. */
 export const serviceDefaults: Required<Omit<ServiceInput, 'service' | 'id' | 'warningWeight'>> =
   Object.freeze({
     address: '',

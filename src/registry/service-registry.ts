@@ -263,8 +263,8 @@ export class ServiceRegistry implements Registry {
         changed$: this.#reader
           .watch(target, selection, 0)
           .pipe(filter(({ instances }) => instances.length >= min)),
-        // Count the matches with `selected`, not with `resolve`. To reach `minHealthy`, `resolve` can add unhealthy
-        // instances, and those must not count towards `min`.
+        // Count the matches with `selected`. The result of `resolve` would give a wrong count,
+        // because `resolve` can add unhealthy instances to reach `minHealthy`.
         attempt: () =>
           selected(target.read(), selection).length >= min
             ? this.#reader.resolve(target, options)

@@ -5,7 +5,7 @@ import { isObject } from '../model/is-object.ts';
 import { isServiceName, serviceNameLengthMax } from '../model/service.ts';
 import { optionError } from '../node/option-values.ts';
 
-/** Maximum length of a zone's name. The name must fit into a DNS label. */
+/** Maximum size of a zone's name, in bytes. The name must fit into a DNS label. */
 export const zoneBytesMax = 63;
 /** Maximum value of the options `minHealthy` and `min`. */
 export const instancesMax = 1_000_000;

@@ -25,7 +25,7 @@ export interface ServiceViewOptions extends FreezeOptions {
   readonly members: ReadonlyMap<string, Member>;
   /** Emits the name of each member whose record changed. The view ends when this stream completes. */
   readonly members$: Observable<string>;
-  /** Returns the cause of the change that `members$` is emitting. The view uses the cause to detect a dead process. */
+  /** Returns the cause of the current change on `members$`. The cause can show that the member's process is dead. */
   readonly cause?: (() => Cause) | undefined;
   /** Emits the names of the members whose services have changed in `store`. */
   readonly owners$: Observable<ReadonlySet<string>>;
@@ -105,7 +105,7 @@ export class ServiceView {
     );
   }
 
-  /** Emits right after the index was updated. */
+  /** Emits the changed instances. At that point, `index` already contains the changes. */
   get changed$(): Observable<ServiceChanges> {
     return this.#changed.asObservable();
   }

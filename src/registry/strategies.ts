@@ -128,7 +128,7 @@ function byWeight<T extends ServiceInstance<unknown>>(
 }
 
 /**
- * Orders instances by round-trip time. Ties and instances of unknown distance are shuffled, so that no single instance
+ * Orders instances by round-trip time. Instances with equal or unknown times are shuffled, so that no single instance
  * gets all requests.
  */
 function byRoundTrip<T extends ServiceInstance<unknown>>(

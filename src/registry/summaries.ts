@@ -17,8 +17,8 @@ export class ServiceSummaries {
   readonly services$: Observable<Summaries>;
 
   /**
-   * Subscribes to `changed$` to keep `services` up to date. Create this object before anything else subscribes to
-   * `changed$`. An earlier subscriber would be notified before `services` is updated.
+   * Subscribes to `changed$` to keep `services` up to date. This object must be the first subscriber of `changed$`. An
+   * earlier subscriber would read an outdated `services`.
    */
   constructor(index: ServiceIndex, changed$: Observable<ServiceChanges>) {
     this.#index = index;

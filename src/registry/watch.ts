@@ -19,7 +19,7 @@ export interface WatchSource<Meta> {
   /** How long to wait for further changes before emitting. With 0, each change is emitted at once. */
   readonly settleMs: number;
   revision(): number;
-  /** All instances that match now, ordered by node and id. */
+  /** Returns all instances that currently match the watch's filters, ordered by node and id. */
   read(): readonly ServiceInstance<Meta>[];
   readonly find: FindInstance<Meta>;
 }

@@ -10,7 +10,7 @@ const memberKinds = [
 
 export type MemberEventKind = (typeof memberKinds)[number];
 
-/** The properties of an event that filters compare. */
+/** The parts of an event that a filter tests: the kind and the name. */
 export type FilteredEvent =
   | { readonly kind: MemberEventKind }
   | { readonly kind: 'user'; readonly name: string }

@@ -21,7 +21,7 @@ export const rpcLimits = {
   connectionsMax: 4096,
   /** Maximum number of open streams and running queries per connection. A log stream (`monitor`) does not count. */
   streamsPerConnectionMax: 128,
-  /** Maximum number of bytes buffered for one client that does not read. Beyond this, records are dropped. */
+  /** Maximum number of bytes buffered for one slow client. While the buffer is full, stream records are dropped. */
   unsentBytesMax: 1024 * 1024,
   /** Maximum size of a state snapshot, such as a service's instance list, that is sent without a rate limit. */
   promptStateBytesMax: 32 * 1024,
@@ -31,15 +31,15 @@ export const rpcLimits = {
    */
   stateBytesPerSecondMax: 8 * 1024 * 1024,
   /**
-   * Maximum number of bytes buffered on all connections, in both directions. Beyond this, the connection with the
-   * largest buffers is closed.
+   * Maximum total size of the input and output buffers of all connections. If the total exceeds this size, the server
+   * closes the connection with the largest buffers.
    */
   heldBytesMax: 256 * 1024 * 1024,
   /** Maximum number of incoming queries that one client has not yet answered. A further query evicts the oldest. */
   pendingQueriesMax: 1024,
   /**
    * Delay between a query's last answer and its `done` record. When Serf's Go client reads `done`, it drops all answers
-   * that it has not yet passed to the application. The delay gives the Go client time to pass those answers on.
+   * that are still in its queue. The delay gives the client time to deliver those answers to the application.
    */
   queryQuietMs: 1_000,
   /** How long a registry command waits for the node to become ready. After that, the command is refused. */

@@ -20,7 +20,7 @@ import { demandBase64, eventWords, inSerfsWords, sizeWords } from './serf-words.
 export interface NodeBackendOptions {
   /** Called with the new tags before they take effect. If this hook throws, the tags stay unchanged. */
   beforeTags?(tags: ReadonlyMap<string, string>): Promise<void> | void;
-  /** Emits the latest lines of the log, then new ones. Default: there is no log. */
+  /** Emits the latest lines of the log, and then each new line. Default: there is no log. */
   monitor?(level: LogLevel): Observable<string>;
   /** Called after a client has made the node leave. Default: shuts the node down. */
   shutdown?(this: void): void;

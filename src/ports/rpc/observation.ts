@@ -1,4 +1,4 @@
-/** The request and response of `folkmoot-observe`. To stay compatible, only add fields. Never change a field. */
+/** The request and response of `folkmoot-observe`. For compatibility, never change or remove an existing field. */
 
 import { Packr } from 'msgpackr/pack';
 

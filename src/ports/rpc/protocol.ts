@@ -113,7 +113,7 @@ export type CommandName = keyof typeof commands;
 
 /** The body of a request, or `undefined` for a command that has none. */
 export type RequestOf<C extends CommandName> = BodyOf<(typeof commands)[C]['request']>;
-/** The body of a response, or `undefined` for a command whose response has none. */
+/** The body of a response, or `undefined` if the command responds without a body. */
 export type ResponseOf<C extends CommandName> = BodyOf<(typeof commands)[C]['response']>;
 
 type BodyOf<S> = S extends ValueShape<unknown> ? ValueOf<S> : undefined;
@@ -122,7 +122,7 @@ export function isCommandName(name: string): name is CommandName {
   return Object.hasOwn(commands, name);
 }
 
-/** The schemas of the records in an event stream. The field `Event` says which kind a record is. */
+/** The schemas of the three kinds of records in an event stream. The field `Event` holds the kind of event. */
 export const memberEventRecord = struct({ Event: text, Members: list(memberShape) });
 export const userEventRecord = struct({
   Event: text,
@@ -139,7 +139,7 @@ export const queryEventRecord = struct({
   Payload: bytes,
 });
 
-/** Decodes any kind of stream record. Fields that the record lacks get their zero value. */
+/** The schema that decodes any record of an event stream. Missing fields get their zero value. */
 export const streamRecord = struct({
   Event: text,
   ID: uint64,

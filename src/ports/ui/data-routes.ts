@@ -41,7 +41,7 @@ function reasonsFor(name: string, { node }: UiSources): ShownReasons {
   return { steps: chain.map(({ at, text }) => ({ at, text })), remark: remarks.join(' ') };
 }
 
-/** The latest history entries, oldest first. Two URL parameters select entries: `before` (an index) and `node`. */
+/** The latest history entries, oldest first. The URL parameters `before` (an index) and `node` filter the entries. */
 function stepsBefore(query: URLSearchParams, { node }: UiSources): readonly ShownStep[] {
   const before = Number(query.get('before') ?? Infinity);
   const name = query.get('node');

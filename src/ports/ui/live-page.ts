@@ -11,12 +11,12 @@ export class LivePage {
   readonly #sink: Writable;
   readonly #flush: () => void;
   readonly #all: () => string;
-  /** The number of bytes written since the output buffer filled up. The `drain` event resets it. */
+  /** The number of bytes written since the output buffer became full. The `drain` event resets this count. */
   #unreadBytes = 0;
   /** Whether this page has missed changes. If so, it needs the full state again. */
   #isBehind = false;
 
-  /** `all` returns the full state. That state is sent at the start, and again if the client has missed changes. */
+  /** The callback `all` returns the full state. The client gets that state at the start and after missed changes. */
   constructor(response: ServerResponse, isCompressed: boolean, all: () => string) {
     this.#response = response;
     this.#all = all;

@@ -5,5 +5,5 @@ export interface PageFile {
   readonly text: string;
 }
 
-/** The files by name. */
+/** The files of the web page, keyed by file name. */
 export const pageFiles: Readonly<Record<string, PageFile>> = {};

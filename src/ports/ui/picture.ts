@@ -90,7 +90,7 @@ export class Picture {
     return freeze.isFrozen ? freeze.text : '';
   }
 
-  /** The lower-case names of all services. Includes `nodeRecordService`, which stands for the nodes' own checks. */
+  /** The lower-case names of all services, plus `nodeRecordService`: the service name for the nodes' own checks. */
   get #services(): readonly string[] {
     return [nodeRecordService, ...Array.from(this.#sources.registry.services.keys(), nameKey)];
   }

@@ -64,13 +64,13 @@ export interface AllMessage {
   readonly instances: readonly ShownInstance[];
   /** The latest history entries, oldest first. */
   readonly steps: readonly ShownStep[];
-  /** Why the registry is frozen; empty if it is not. A frozen registry keeps the services of failed nodes. */
+  /** The reason for the registry's freeze, or `''`. A frozen registry keeps the services of failed nodes. */
   readonly freeze: string;
 }
 
 /**
- * The changes since the last message. Applying them twice is harmless. The agent sends this message at least every
- * {@link beatMs}, even if nothing changed. If the messages stop, the page knows that the agent is gone.
+ * The changes since the last message. It is harmless to apply a change twice. The agent sends this message at least
+ * every {@link beatMs}, even if nothing changed. If the messages stop, the page knows that the agent is gone.
  */
 export interface ChangesMessage {
   readonly kind: 'changes';

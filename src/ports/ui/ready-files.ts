@@ -12,7 +12,7 @@ export interface ReadyFile {
   readonly gzip: Buffer;
 }
 
-/** The files by name. */
+/** The files of the web page, keyed by file name. */
 export const readyFiles: ReadonlyMap<string, ReadyFile> = new Map(
   Object.entries(pageFiles).map(([name, { type, text }]) => {
     const plain = Buffer.from(text);

@@ -54,7 +54,7 @@ interface Waiting {
   reject(this: void, error: FolkmootError): void;
 }
 
-/** The errors that an agent sends without a response body, even if the command normally has one. */
+/** The errors for which an agent sends only the response header. No body follows, whatever the command is. */
 const bareErrors: ReadonlySet<string> = new Set([
   rpcErrors.authRequired,
   rpcErrors.handshakeRequired,
@@ -145,7 +145,7 @@ export class RpcConnection {
     return this.#send(++this.#lastSeq, call);
   }
 
-  /** Starts a stream. Resolves when the agent accepts it. The result is the sequence number to pass to `stop`. */
+  /** Starts a stream, and waits until the agent accepts it. Returns the sequence number that identifies the stream. */
   async open<T>(call: Call<unknown>, listener: StreamListener<T>): Promise<number> {
     const seq = ++this.#lastSeq;
     // Register the listener first, because records may arrive in the same TCP segment as the response.
@@ -164,7 +164,7 @@ export class RpcConnection {
     this.#running.delete(seq);
   }
 
-  /** Closes the connection. Waiting requests reject with `reason` (default: an `ERR_RPC_CONNECTION` error). */
+  /** Closes the connection. Each unanswered request fails with `reason` (default: an `ERR_RPC_CONNECTION` error). */
   close(reason?: FolkmootError): void {
     this.#loss ??= reason;
     this.#lose('it was closed from here');
@@ -253,7 +253,7 @@ export class RpcConnection {
     else reject(new FolkmootError('ERR_RPC', error, { command: call.command, error, body }));
   }
 
-  /** Passes the next MessagePack value to `take`. The value after that is treated as a header again. */
+  /** Passes only the next MessagePack value to `take`. Then the connection expects a header again. */
   #expect(take: (value: Uint8Array) => void): void {
     this.#take = (value) => {
       this.#take = (next) => this.#takeHeader(next);

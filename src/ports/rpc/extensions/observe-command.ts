@@ -20,7 +20,7 @@ import { demandReady } from './readiness.ts';
 import type { Readiness } from './readiness.ts';
 import { bodyError, fieldsOf } from './request-body.ts';
 
-/** Maximum number of remembered service changes. A client that has missed older changes gets the full state. */
+/** Maximum number of service changes in the log. A client that falls further behind gets the full state. */
 const changesMax = 20_000;
 
 /** How long to collect changes before they are sent to a client in one response. */

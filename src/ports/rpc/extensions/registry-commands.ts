@@ -28,7 +28,7 @@ export interface WatchRecord {
   readonly instances: readonly ServiceInstance[];
 }
 
-/** A response with all instances of several services, healthy or not. `folkmoot compare` and `mirror` use it. */
+/** The instances (healthy or not) of several services. `folkmoot compare` and `folkmoot mirror` request them. */
 export interface InstancesAnswer {
   readonly instances: readonly ServiceInstance[];
   /** Why the instances may be outdated, for example a mass failure. It is `''` if the registry is not frozen. */

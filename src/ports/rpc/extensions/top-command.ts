@@ -47,11 +47,11 @@ interface TopMembers {
 }
 
 interface TopServices {
-  /** How many services have each health level; missing if this agent has no registry. */
+  /** The number of services at each health level. The field is absent if this agent has no registry. */
   readonly services?: Readonly<Record<ServiceLevel, number>>;
   /** The services, the least healthy first. */
   readonly worst: readonly ServiceCondition[];
-  /** Why the registry is frozen; empty if it is not. A frozen registry keeps the services of failed members. */
+  /** The reason for the registry's freeze, or `''`. A frozen registry keeps the services of failed members. */
   readonly freeze: string;
 }
 

@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 /** The kind of output: responses or stream records. Some clients fail if one socket write contains both kinds. */
 export type OutputKind = 'answers' | 'records';
 
-/** The chunks of one write are joined into one buffer if their average size is at most this many bytes. */
+/** Maximum average size of chunks that are joined into one buffer. Larger chunks are written without a copy. */
 const joinedPartBytesMax = 1024;
 
 export class ClientOutput {
@@ -49,8 +49,8 @@ export class ClientOutput {
     this.#parts = [];
     this.#partBytes = 0;
     if (parts.length === 0 || socket.destroyed) return;
-    // Join the chunks only if the socket's queue is empty. Joining makes a copy of chunks that all connections share.
-    // Each slow connection would keep its own copy in its queue, which would cost extra memory.
+    // Join the chunks only if the socket's queue is empty. All connections share the original chunks, but joining
+    // makes a copy. If the copy had to wait in the queue, each slow connection would cost extra memory.
     if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
       socket.write(Buffer.concat(parts, bytes), this.#onSent);
       return;

@@ -182,7 +182,7 @@ export class ClientConnection implements Holder {
 
   /** Adds the change in this connection's buffer sizes (input and output) to the server's total. */
   #account(): void {
-    // When the socket is destroyed, `#letGo` subtracts its bytes from the total. Do not add them back here.
+    // `#letGo` subtracts all bytes of a destroyed socket from the total. Do not add those bytes again.
     if (this.#socket.destroyed) return;
     const heldBytes = this.#values.capacity + this.#output.unsentBytes;
     const more = heldBytes - this.#heldBytes;

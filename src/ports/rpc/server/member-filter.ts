@@ -52,7 +52,7 @@ const literal = /^[\w-]+$/;
 
 /**
  * Compiles `^expression$`. An empty expression matches everything.
- * Like Serf, this adds no parentheses. So `a|b` becomes `^a|b$`, which matches "begins with a" or "ends with b".
+ * As in Serf, no parentheses are added. So `a|b` becomes `^a|b$`, which matches "begins with a" or "ends with b".
  */
 function anchored(expression: string): Matches {
   if (expression === '') return () => true;

@@ -31,7 +31,7 @@ export interface RpcServerOptions {
   readonly connectionsMax?: number;
   /** Maximum total size of the input and output buffers of all connections. Default `rpcLimits.heldBytesMax`. */
   readonly heldBytesMax?: number;
-  /** Commands that Serf does not have, by name. */
+  /** Additional commands that are not in Serf's protocol, keyed by command name. */
   readonly extensions?: RpcExtensions;
   /**
    * Rewrites a command's error message before it is sent. The agent uses this hook to replace the names of library
@@ -40,7 +40,7 @@ export interface RpcServerOptions {
   readonly reword?: (error: string) => string;
 }
 
-/** The statistics of an RPC server. Only `connections` and `heldBytes` can decrease. */
+/** The statistics of an RPC server. `connections` and `heldBytes` are gauges. The other fields are counters. */
 export interface RpcServerStats {
   readonly connections: number;
   readonly accepted: number;

@@ -78,7 +78,7 @@ export class Session {
   #wrongKeys = 0;
   #lastSeq: Uint64 = 0;
   #lastCommand = '';
-  /** The responses to the requests that run concurrently (see `mayOverlap`), oldest first. */
+  /** The responses to the requests that run concurrently, oldest first. */
   readonly #overlapping: Promise<AfterRequest>[] = [];
 
   constructor(options: SessionOptions) {
