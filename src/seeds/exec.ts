@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 
 import { killGroup, ownGroup } from '../system/process-group.ts';
 
-/** Maximum size of the command's output. That is enough for 40,000 addresses. */
+/** Maximum size of the command's output. The limit leaves room for 40,000 addresses. */
 export const execOutputBytesMax = 1024 * 1024;
 
 /** Maximum number of characters of the command's stderr to show in an error message. The end of stderr is shown. */

@@ -1,4 +1,4 @@
-/** The seed source `provider=k8s`, which finds pods by a selector. It has the syntax of HashiCorp's go-discover. */
+/** The seed source `provider=k8s`, which finds pods by a selector. The syntax follows HashiCorp's go-discover. */
 
 import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';

@@ -1,6 +1,6 @@
 /**
- * Resolves host names and SRV names with look-ups that can be aborted. The system's `getaddrinfo` cannot be aborted. If
- * a DNS server hangs, one stuck `getaddrinfo` call keeps the process alive, and two stuck calls block all look-ups.
+ * Resolves host names and SRV names. The look-ups can be aborted, unlike calls of the system's `getaddrinfo`. If a DNS
+ * server hangs, one stuck `getaddrinfo` call keeps the process alive. Two stuck calls block all look-ups.
  */
 
 import type { SrvRecord } from 'node:dns';
@@ -36,7 +36,7 @@ export const systemResolver: NameResolver = {
   srv: () => Promise.resolve([]),
 };
 
-/** Whether a look-up failed because the name or record does not exist, as opposed to a timeout or other error. */
+/** Whether a look-up failed because the name or record does not exist. */
 export function isAbsence(error: unknown): boolean {
   return ['ENOTFOUND', 'ENODATA'].includes(errorCode(error) ?? '');
 }
@@ -51,7 +51,7 @@ export const openResolver: OpenResolver = (signal) => {
   let hosts: Promise<string> | undefined;
   let conf: Promise<string> | undefined;
 
-  /** Tries the name in each search domain. Returns `[]` if the name does not exist. Throws if the look-up fails. */
+  /** Looks up `name`, using the search domains. Returns `[]` if the name does not exist. Throws on other errors. */
   const search = async <T>(
     name: string,
     query: (resolver: Resolver, fullName: string) => Promise<readonly T[]>,
@@ -80,8 +80,8 @@ export const openResolver: OpenResolver = (signal) => {
       const listed = hostsEntries(host, await (hosts ??= textOf('/etc/hosts')));
       if (listed.length > 0) return listed;
       const found = await search(host, bothFamilies).catch((error: unknown) => {
-        // If the DNS server replied with an error, fall back to the system's resolver.
-        // Do not fall back after a timeout: the system's resolver would hang on a server that does not reply.
+        // Fall back to the system's resolver, except after an abort or a timeout. After a timeout, the system's
+        // resolver would hang on the same DNS server. `search` reports a timeout as an error without a code.
         if (errorCode(error) === undefined || signal?.aborted === true) throw error;
         return [];
       });

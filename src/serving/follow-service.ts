@@ -50,8 +50,8 @@ export function followService<Meta>(
 }
 
 /**
- * Whether `follow` should treat the instance as failed. A stale instance does not count as failed, because the registry
- * has decided to keep that instance available, for example after a mass failure.
+ * Whether `follow` should treat the instance as failed. `isStale` means that the registry keeps the instance available
+ * on purpose, for example after a mass failure. `follow` keeps such an instance too.
  */
 function hasFailed({ nodeStatus, isStale }: ServiceInstance<unknown>): boolean {
   return nodeStatus === 'failed' && !isStale;

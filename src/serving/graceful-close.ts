@@ -10,7 +10,7 @@ type Close = Server['close'];
 
 const closer = Symbol.for('folkmoot.closer');
 
-/** Returns the {@link GracefulClose} of a server, and creates it on first use. All services of the server share it. */
+/** Returns the {@link GracefulClose} object that all services of a server share. Creates the object on first use. */
 export function gracefulCloseOf(server: Server & { [closer]?: GracefulClose }): GracefulClose {
   return (server[closer] ??= new GracefulClose(server));
 }

@@ -30,10 +30,10 @@ export interface LifetimeParts {
   close(this: void): Promise<void>;
 }
 
-/** The key under which a registry stores its `Lifetime` objects: one for each backend that it uses. */
+/** The key of the registry property that holds one `Lifetime` for each backend. */
 export const lifetimes: unique symbol = Symbol.for('folkmoot.lifetimes');
 
-/** Returns a registry's `Lifetime` objects. Only a real registry has them: for a mock, the array is empty. */
+/** Returns a registry's `Lifetime` objects. Returns an empty array for any other value, such as a mock registry. */
 export function lifetimesOf(registry: unknown): readonly Lifetime[] {
   const isOurs = typeof registry === 'object' && registry !== null && lifetimes in registry;
   return isOurs ? (registry[lifetimes] as readonly Lifetime[]) : [];
@@ -111,7 +111,7 @@ export class Lifetime {
     await Promise.all(Array.from(this.#followers, (follower) => follower.stop()));
   }
 
-  /** Adds a server or a follower to `set`. The node will stop `item` before the node leaves the cluster. */
+  /** Adds `item` to `set`, and makes the node stop `item` before leaving the cluster. Returns an undo function. */
   #add<T>(set: Set<T>, item: T): () => void {
     const { node } = this.#parts;
     const beforeLeave = node === undefined ? undefined : internalsOf(node).beforeLeave;

@@ -15,8 +15,8 @@ export interface ReadinessAnswer {
 }
 
 /**
- * Tells a readiness probe whether this process should get requests. The process is ready if it is not stopping,
- * `target.isReady` is true, and all servers from `serve` are registered and healthy.
+ * Tells a readiness probe whether this process should get requests. For the process to be ready, `target.isReady` must
+ * be true, and all servers from `serve` must be registered and healthy. A stopping process is never ready.
  *
  * @throws FolkmootError `ERR_OPTION` if `target` is neither a node nor a registry.
  */

@@ -39,9 +39,8 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
 export const healthPathDefault = '/health';
 
 /**
- * Validates the options as soon as `serve` is called, so that the caller gets the error. The registration may happen
- * after `serve` has returned, and an error at that point can only be logged.
- * `judge` is a function that throws if the registry would refuse the service.
+ * Validates the options while the caller of `serve` can still receive an error. An error in a later registration could
+ * only be logged. `judge` must throw if the registry would refuse the service.
  *
  * @throws FolkmootError `ERR_OPTION`, or the error from `judge`.
  */
@@ -90,8 +89,8 @@ function demandForms(options: ServeOptions): void {
 }
 
 /**
- * Corrects `checks[N]` in an error message, so that N is the index in the user's own `checks` option. Internally, the
- * built-in checks come first and shift the indexes.
+ * Corrects `checks[N]` in an error message, so that the message names the option that the user wrote.
+ * The registry's index N also counts the built-in checks, which come before the user's checks.
  */
 function inOwnWords(
   error: FolkmootError,

@@ -152,7 +152,7 @@ export class ServedService implements Served, RunningServer {
   }
 
   async #announce(graceMs: number | undefined): Promise<void> {
-    // Let a pending registration finish first. Otherwise it could register the service after the drain.
+    // Wait for a pending registration. Otherwise the service could be registered after the drain.
     await this.#registering?.catch(() => undefined);
     const { signal } = this.#deadline;
     await this.#registration?.drain({ ...(graceMs !== undefined && { graceMs }), signal });

@@ -23,8 +23,8 @@ export interface StopOnSignalsOptions extends StopOptions {
 }
 
 /**
- * The key under which `process` stores the unfinished calls of `stopOnSignals`. They are tracked so that a process with
- * several nodes exits only after every node has stopped.
+ * The key of a set on `process` that tracks the unfinished `stopOnSignals` calls.
+ * A process with several nodes exits only when the set is empty, that is, when every node has stopped.
  */
 const unfinished = Symbol.for('folkmoot.stopOnSignals');
 
@@ -54,7 +54,7 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
       console.error(error);
       process.exitCode = 1;
     }
-    // Do not remove the signal handlers here. Otherwise another signal would kill the process while it exits.
+    // Keep the signal handlers installed. Without them, a second signal would kill the process during its exit.
     calls.delete(stop);
     if (exit && calls.size === 0) process.exit();
   };

@@ -28,7 +28,7 @@ export function protocolOf(server: Server): 'HTTP/1' | 'HTTP/2' | 'other' {
 
 const traffic = Symbol.for('folkmoot.traffic');
 
-/** Returns the {@link Traffic} of a server, and creates it on first use. All services of the server share it. */
+/** Returns the {@link Traffic} object that all services of a server share. Creates the object on first use. */
 export function trafficOf(server: Server & { [traffic]?: Traffic }): Traffic {
   return (server[traffic] ??= new Traffic(server));
 }

@@ -3,7 +3,7 @@
  * blocked disk.
  */
 
-/** An open file. This handle stays usable even after a rename has replaced the file at its path. */
+/** An open file. The handle stays usable even if another file is renamed to the same path. */
 export interface DiskFile {
   /** Reads at `position`, and returns the number of bytes read. Returns 0 only at the end of the file. */
   read(buffer: Uint8Array, position: number): Promise<number>;

@@ -56,7 +56,7 @@ export class LogFile {
     }
   }
 
-  /** The size of all complete lines. */
+  /** The total size of the complete lines in the file. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -146,7 +146,7 @@ export class LogFile {
   }
 }
 
-/** Ignores the error of a cleanup step, so that this error does not hide an earlier error. */
+/** Ignores the error of a cleanup step, so that the caller can report the original error. */
 async function quietly(attempt: Promise<unknown>): Promise<void> {
   try {
     await attempt;

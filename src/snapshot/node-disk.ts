@@ -45,7 +45,7 @@ export const nodeDisk: Disk = {
       throw error;
     }
   },
-  // The bundle loads `node:fs/promises` lazily. A direct reference to `rename` would load that module at start-up.
+  // Keep the arrow function. A direct reference would make the bundled build load `node:fs/promises` at start-up.
   rename: (from, to) => rename(from, to),
   remove: (path) => rm(path, { force: true }),
   async syncFolderOf(path) {

@@ -36,7 +36,7 @@ export const recoveryIntervalMs = 30_000;
 /** Maximum size of a snapshot. A larger file is refused, and nothing is appended beyond this size. */
 export const snapshotBytesMax = 1024 * 1024 * 1024;
 
-/** The permissions of a new file, as in Serf. Unlike Serf, Folkmoot keeps a file's permissions when compacting it. */
+/** The permissions of a new file, as in Serf. Folkmoot keeps the permissions on compaction, but Serf does not. */
 const fileMode = 0o644;
 
 export interface SnapshotFileOptions extends FoldOptions {
@@ -218,7 +218,7 @@ export class SnapshotFile {
     return now >= this.#checkAt ? () => this.#check() : undefined;
   }
 
-  /** Runs `first`. Then runs further file operations one at a time, for as long as an operation is due. */
+  /** Runs the file operation `first`, and then every other operation that is due, one at a time. */
   async #run(first: () => Promise<unknown>): Promise<void> {
     for (let due: typeof first | undefined = first; due !== undefined;) {
       await due();
@@ -349,7 +349,7 @@ export class SnapshotFile {
 /** The number of bytes to read before deciding that a file is not a snapshot. */
 const sniffedBytes = 1024 * 1024;
 
-/** Reads the file. If a read error occurs, the part that was already read is still used, as in Serf. */
+/** Reads the file into `replay`, and returns the read error, if any. As in Serf, lines before an error are kept. */
 async function read(log: LogFile, replay: SnapshotReplay): Promise<unknown> {
   try {
     await log.read((chunk, position) => {

@@ -39,7 +39,7 @@ export class SnapshotFold implements SnapshotClocks {
     this.#nodesMax = options.nodesMax;
   }
 
-  /** Initialises this state from the state that was read from a file. */
+  /** Copies the members and Lamport times that were read from a snapshot file. */
   adopt(
     state: SnapshotClocks &
       Pick<SnapshotFold, 'left'> &
@@ -53,7 +53,7 @@ export class SnapshotFold implements SnapshotClocks {
     this.left = state.left;
   }
 
-  /** Applies a record. Returns `false` if the record would add a member beyond the limit. */
+  /** Applies a record. Returns `false` if the number of live members would exceed `nodesMax`. */
   apply(record: SnapshotRecord): boolean {
     switch (record.kind) {
       case 'alive':
@@ -94,12 +94,12 @@ export class SnapshotFold implements SnapshotClocks {
     switch (record.kind) {
       case 'alive':
       case 'failed':
-        // The port may be truncated: 794 could be the start of 7946. A port is certainly complete only if one more
-        // digit would make it exceed 65535.
+        // The port might be truncated: 794 could be the start of 7946.
+        // Accept only a port that is too high to be the start of another valid port.
         return record.address.port * 10 > portMax;
       case 'not-alive': {
-        // The name may be truncated: `web-1` could be the start of `web-10`. Accept the record only if this name is
-        // known and no other known name starts with it.
+        // The name might be truncated: `web-1` could be the start of `web-10`.
+        // Accept only a known name that is not a prefix of another known name.
         const known = [...this.nodes.keys(), ...this.failed.keys()];
         const meant = known.filter((name) => name.startsWith(record.name));
         return meant.length === 1 && meant[0] === record.name;

@@ -19,7 +19,7 @@ export type SnapshotRecord =
   | { readonly kind: 'not-alive'; readonly name: string }
   /** The member at this address has failed. The line starts with `#`, so Serf and older Folkmoot releases skip it. */
   | { readonly kind: 'failed'; readonly name: string; readonly address: Address }
-  /** The latest time of one of Serf's three Lamport clocks: membership, user events or queries. */
+  /** The latest value of a Lamport clock. Serf has one clock each for membership, user events and queries. */
   | { readonly kind: ClockKind; readonly time: LamportTime }
   /** This node left gracefully. All earlier lines are ignored, unless `rejoinAfterLeave` is set. */
   | { readonly kind: 'leave' };
@@ -110,8 +110,8 @@ export function parseAddress(text: string): Address | undefined {
 }
 
 /**
- * Whether a member name is safe to write to the snapshot. A name that contains `alive: ` is refused. Such a name is the
- * result of two merged lines. Lines merge when Serf appends a new line to an incomplete line.
+ * Whether a member name is safe to write to the snapshot. A name that contains `alive: ` is refused as corrupt.
+ * Such a name appears when Serf appends a new line directly after an incomplete line.
  */
 export function isRecordable(name: string): boolean {
   return (

@@ -159,7 +159,7 @@ export class SnapshotWriter {
     this.#append(later);
   }
 
-  /** Starts a compaction. The new file holds only the current state. That state includes the pending changes. */
+  /** Starts a compaction. The new file holds only the current state, including the pending changes. */
   compact(): Compaction {
     const covered = this.take();
     const wasIncomplete = this.#isIncomplete;
@@ -232,8 +232,7 @@ export class SnapshotWriter {
   #wholeFile(): readonly SnapshotRecord[] {
     const { nodes, failed, memberTime, eventTime, queryTime, left } = this.#file;
     const leave: readonly SnapshotRecord[] = left ? [{ kind: 'leave' }] : [];
-    // Without `rejoinAfterLeave`, a `leave` line cancels all lines before it.
-    // In that case, write the `leave` line first, so that the other lines stay valid.
+    // Without `rejoinAfterLeave`, a `leave` line cancels all earlier lines and must therefore come first.
     const { rejoinAfterLeave } = this.#options;
     return [
       ...(rejoinAfterLeave ? [] : leave),

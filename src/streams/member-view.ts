@@ -95,7 +95,7 @@ export class MemberView {
     this.#journal = options.journal;
   }
 
-  /** All known nodes, including non-members. After an engine restart, the new engine starts from this map. */
+  /** All known nodes, including those that only the SWIM layer knows. A restarted engine starts from this map. */
   get known(): ReadonlyMap<string, Member> {
     return this.#known;
   }
@@ -178,7 +178,7 @@ export class MemberView {
     for (const fact of factsBetween(this.#known, records, at)) this.#takeFact(fact);
     this.#cause = checkpointCause;
     for (const member of records) {
-      // The stored record should equal the checkpoint's record at this point. If it still differs, overwrite it.
+      // Normally, the stored record matches the checkpoint at this point. Overwrite any record that still differs.
       if (this.#knownAs(member) !== undefined) continue;
       this.#known.set(member.name, shownRecord(member));
       this.#list(member.name, member);

@@ -1,4 +1,4 @@
-/** Derives the changes of a member's status from the changes that SWIM and Serf record. */
+/** Derives a member's status changes from what the SWIM and Serf layers record. */
 
 import type { Fact } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';

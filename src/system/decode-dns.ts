@@ -10,8 +10,8 @@ const countOffsets = [4, 6, 8, 10];
 
 /**
  * Decodes a DNS message. Returns `undefined` if the message is malformed or exceeds a limit.
- * The record counts in the header are checked against `recordsMax` before decoding, because dns-packet trusts them.
- * With forged counts, decoding a 100-byte message could take 0.3 s.
+ * The header states the number of records. That number is checked before decoding, because dns-packet trusts it.
+ * With a forged number, decoding a 100-byte message could take 0.3 s.
  */
 export function decodeDns(
   bytes: Uint8Array,

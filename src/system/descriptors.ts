@@ -13,8 +13,8 @@ export const descriptorsKept = 16;
 let openMax: number | undefined;
 
 /**
- * Whether an accepted connection uses one of the reserved file descriptors. The system always assigns the lowest free
- * descriptor. So if a socket's descriptor is close to the limit, few descriptors are left.
+ * Whether a socket uses one of the last `descriptorsKept` file descriptors that the process may open.
+ * The system always assigns the lowest free descriptor, so a high descriptor means that few are left.
  */
 export function isAmongLast(socket: Socket): boolean {
   openMax ??= readOpenMax();

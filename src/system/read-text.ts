@@ -28,7 +28,7 @@ export const pipeMsMax = 60_000;
 /**
  * Reads a file, a pipe or a device to its end.
  *
- * @throws TextFault if the data exceeds `bytesMax` or does not end in time. File system errors are passed on.
+ * @throws TextFault if the data exceeds `bytesMax`, or if reading times out. File system errors are passed on.
  */
 export function readBytes(path: string, bytesMax: number): Buffer {
   // Without `O_NONBLOCK`, a pipe that nobody writes to would block the process for ever.

@@ -18,7 +18,7 @@ import {
 } from './catalogue-history.ts';
 import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
-/** Maximum number of members in a small catalogue. A small catalogue is fully checked after every engine step. */
+/** Maximum number of members for which the whole catalogue is checked after every engine step. */
 const ownersSwept = 16;
 /**
  * Number of engine steps between two full checks of a catalogue that has more than `ownersSwept` members. In between,
@@ -26,7 +26,7 @@ const ownersSwept = 16;
  */
 const stepsPerSweep = 64;
 
-/** The tag of members that have a registry. The tag's value ends with `:` and the registry's epoch in base 36. */
+/** The member tag that announces a registry. The tag's value ends with `:` and the registry's epoch in base 36. */
 const capabilityTag = 'rg';
 
 /** Changes to a node's own services. Each entry adds or replaces a service, or deletes it if `body` is `null`. */
@@ -56,14 +56,14 @@ export class CatalogueChecker {
   #own: ReadonlyMap<string, Uint8Array>;
   #ownHead: OwnerHead | undefined;
   #puts: Put[] = [];
-  /** A cache for `#epochOf`. It maps a value of the `rg` tag to the epoch (run id) in that value. */
+  /** The cached results of `#epochOf`, keyed by the value of the `rg` tag. */
   readonly #epochs = new Map<string, number>();
   #steps = 0;
   #problem: string | undefined;
 
   /**
-   * `known` holds the services from before an engine restart. `isFull` selects whether to check the services of all
-   * members, or only this node's own services.
+   * If `isFull` is true, the services of all members are checked. Otherwise only this node's own services are checked.
+   * `known` holds the services that this node knew before its engine restarted.
    */
   constructor(
     node: CheckedNode,
@@ -90,7 +90,7 @@ export class CatalogueChecker {
     this.#puts.push({ command, changes });
   }
 
-  /** Records that the engine has refused the service changes that this command requested. */
+  /** Forgets the service changes of a command that the engine has refused. */
   refused(command: number): void {
     this.#puts = this.#puts.filter((put) => put.command !== command);
   }
@@ -118,8 +118,8 @@ export class CatalogueChecker {
   }
 
   /**
-   * Checks all members in the catalogue. Fails if a member's services changed without a report from the engine, or if
-   * the catalogue holds services that it should have dropped.
+   * Checks all members in the catalogue. The engine must have reported every change to a member's services.
+   * The catalogue must not hold services that should have been dropped.
    */
   #sweep(catalogue: CatalogueView): void {
     let count = 0;
@@ -161,8 +161,8 @@ export class CatalogueChecker {
     if (seen !== undefined && isBefore(head, seen)) {
       this.#fail(`went back from ${describeHead(seen)} to ${describeHead(head)}`);
     }
-    // The version of a member's services must not go back when the member leaves and rejoins.
-    // A rejoined member appears with version 0 (no services) at first. Skip the comparison for version 0.
+    // The version of a member's services must not decrease, even if the member leaves and rejoins.
+    // Version 0 is an exception, because a member that rejoins has version 0 until its services arrive.
     const gone = this.#gone.get(owner);
     if (gone !== undefined && head.version > 0) {
       this.#gone.delete(owner);
@@ -220,8 +220,8 @@ export class CatalogueChecker {
   }
 
   /**
-   * Checks that the node's own services are the result of applying the user's requests in order. The check allows the
-   * most recent requests to be still pending.
+   * Checks that the node's own services match the changes that the user has requested. The engine must apply the
+   * requests in order. The newest requests might still be pending.
    */
   #checkOwn(catalogue: CatalogueView): void {
     const head = catalogue.self;

@@ -61,7 +61,7 @@ function differenceOfHeads(holder: Holder, owners: readonly Holder[]): string | 
     const own = owner.catalogue.self;
     const seen = holder.catalogue.head(own.owner);
     if (seen?.epoch === own.epoch && seen.version === own.version) continue;
-    // If a member has no services (version 0), the two nodes do not have to agree on that member's epoch (run id).
+    // Version 0 means that the member has no services. In that case, the epochs are allowed to differ.
     if (own.version === 0 && (seen?.version ?? 0) === 0) continue;
     return `${holder.node.id} knows ${describeHead(seen)} of ${describeHead(own)}`;
   }

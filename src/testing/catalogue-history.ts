@@ -1,4 +1,4 @@
-/** Records every state of each member's services. The checks compare the copies on other nodes with these records. */
+/** Records every state of each member's services, so that the copies on other nodes can be verified. */
 
 import type { CatalogueEntry, OwnerHead } from '../model/catalogue-message.ts';
 import type { Bytes } from '../model/message.ts';

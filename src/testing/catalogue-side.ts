@@ -15,8 +15,8 @@ import { describeHead, describeState, nothing, sameState, stateOf } from './cata
 import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
 
 /**
- * The probability that the main thread reads the catalogue changes after an engine step. The value is low, so that
- * unread changes are common when a test crashes an engine.
+ * The probability that the main thread updates its copy of the catalogue after an engine step.
+ * The value is low, so that the copy is often outdated when a test crashes an engine.
  */
 const readRate = 0.05;
 
@@ -75,8 +75,8 @@ export class CatalogueSide {
   }
 
   /**
-   * Returns the settings with which a new process opens its catalogue. `epoch` identifies this run of the process. The
-   * epoch is normally `wallMs`, rounded down. If that value equals the previous epoch, this method adds 1.
+   * Returns the settings with which a new process opens its catalogue. `epoch` identifies this run of the process, and
+   * always differs from the previous epoch.
    */
   opening(limits: CatalogueLimits, wallMs: number): CatalogueStart {
     this.#limits = limits;
@@ -149,7 +149,7 @@ export class CatalogueSide {
     if (this.#unreadMarks.size > 0 && this.#random() < readRate) this.#readChanges(catalogue);
   }
 
-  /** Reads all unread catalogue changes from the engine, and runs all invariant checks now. */
+  /** Updates the main thread's copy of the catalogue, and runs all invariant checks. */
   complete(): void {
     const { catalogue } = this.#node;
     if (catalogue === undefined) return;
@@ -213,8 +213,7 @@ export class CatalogueSide {
     const reported = this.#known.get(owner);
     const head = catalogue.head(owner);
     const state = stateOf(catalogue, owner);
-    // If a member has no services (version 0), ignore its epoch (run id). The engine does not have to report a new
-    // epoch for such a member.
+    // Version 0 means that the member has no services. In that case, the epochs are allowed to differ.
     const isNothing = (reported?.head.version ?? 0) === 0 && (head?.version ?? 0) === 0;
     const isSame = reported?.head.epoch === head?.epoch && reported?.head.version === head?.version;
     if ((isSame || isNothing) && sameState(reported?.state ?? nothing, state)) return;
@@ -225,9 +224,8 @@ export class CatalogueSide {
   }
 
   /**
-   * Updates the main thread's copy for each member whose epoch has changed. Such a member is new, or is gone, or has
-   * restarted its registry. The main thread of a real node receives these changes without delay, together with the
-   * membership changes.
+   * Updates the main thread's copy for each member that has appeared, disappeared or restarted its registry.
+   * On a real node, the main thread learns of these changes at once, together with the membership changes.
    */
   #agreeOnEpochs(catalogue: CatalogueView): void {
     for (const owner of this.#unreadMarks) {

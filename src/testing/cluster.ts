@@ -22,7 +22,7 @@ import { Trace } from './trace.ts';
 import type { TraceMode } from './trace.ts';
 import type { CheckMode, DriverStyle, EngineFactory, World } from './world.ts';
 
-/** Maximum number of pending packets, streams and timers. A cluster of 10,000 nodes has about 100,000 pending. */
+/** Maximum number of pending packets, streams and timers. A cluster of 10,000 nodes needs about 100,000. */
 export const occurrencesMax = 4_000_000;
 
 const never = (): boolean => false;

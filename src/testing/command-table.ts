@@ -23,7 +23,7 @@ export class CommandTable {
   readonly #open = new Map<number, OpenCommand>();
   #last = 0;
 
-  /** Reserves the ids up to `first` for callers. After this call, all generated ids are greater than `first`. */
+  /** Reserves all ids up to and including `first`. `add` generates only higher ids. */
   keepBelow(first: number): void {
     this.#last = Math.max(this.#last, first);
   }

@@ -54,7 +54,7 @@ interface Truth {
   readonly live: ReadonlyMap<string, SimulatedNode>;
   /** For each live node, the member record that the node keeps about itself. */
   readonly own: ReadonlyMap<string, Member>;
-  /** The names of nodes whose status is undecided because they are paused. Other nodes may report any status. */
+  /** The names of the paused nodes. The check accepts any status for a paused node. */
   readonly open: ReadonlySet<string>;
 }
 
@@ -85,8 +85,7 @@ function differenceOf(node: SimulatedNode, truth: Truth): string | undefined {
     const said = describeDifference(seen, self);
     if (said !== undefined) return `${node.id} sees ${name} ${said}`;
   }
-  // At this point, the node lists all live nodes correctly. Next, check the other members in its list. Each of them
-  // must be paused, or be listed as left or failed.
+  // All live nodes are listed correctly. Every other member must be paused, or be listed as left or failed.
   if (members.size === truth.own.size) return undefined;
   for (const [name, seen] of members) {
     if (seen.memberState === 'none' || truth.own.has(name) || truth.open.has(name)) continue;

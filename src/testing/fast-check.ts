@@ -1,6 +1,6 @@
 /**
- * The exports of `folkmoot/testing/fast-check`: generators for clusters and for their faults. When fast-check shrinks
- * (simplifies) a failed test case, it tries fewer servers, fewer faults, and shorter waits.
+ * The exports of `folkmoot/testing/fast-check`: generators for clusters and for their faults. When a test fails,
+ * fast-check looks for a simpler failing case with fewer servers, fewer faults and shorter waits.
  */
 
 import * as fc from 'fast-check';

@@ -13,7 +13,7 @@ export interface CutOptions {
   readonly isOneWay?: boolean;
 }
 
-/** Injects network faults, pauses and clock errors. Available as `faults` on a simulation or a test cluster. */
+/** Injects network faults, process pauses and clock errors. Available as `faults` on a simulation or test cluster. */
 export class Faults {
   readonly #cluster: Cluster;
   readonly #node: (id: string) => SimulatedNode;
@@ -83,8 +83,8 @@ export class Faults {
   }
 
   /**
-   * Moves a machine's clock by `byMs`, which may be negative. After a backward jump, the process sees a constant time
-   * until the clock is back at the value that it had before the jump.
+   * Moves a machine's clock by `byMs`, which may be negative. After a backward jump, the process reads a constant time
+   * until the machine's clock has caught up.
    */
   jumpClock(id: string, byMs: number): void {
     const node = this.#node(id);

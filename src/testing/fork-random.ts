@@ -7,7 +7,7 @@ import { fnv1a32 } from './fnv1a.ts';
 /** Derives a random generator from a seed. `purpose` is a label, such as `engine/n3/0` or `network/n3`. */
 export function forkRandom(seed: number, purpose: string): Random {
   const random = seededRandom(fnv1a32(`${seed}/${purpose}`));
-  // Discard the first few numbers, because similar seeds give similar first numbers.
+  // Discard a few numbers, because generators with similar seeds start with similar numbers.
   for (let draw = 0; draw < 4; draw += 1) random();
   return random;
 }

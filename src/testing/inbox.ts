@@ -19,17 +19,17 @@ interface TetherEnd {
 export class KernelBuffer<Node> {
   readonly #datagrams: ReceiveBuffer<Datagram>;
   #connections: SimulatedStream<Node>[] = [];
-  // The results of finished TCP requests. The engine limits how many there can be.
+  // The results of finished TCP requests. The array needs no limit, because the engine limits its open requests.
   #outcomes: EndedExchange[] = [];
   #timeouts: number[] = [];
-  // The tethers (idle connections to peers) that have closed. The engine limits the number of tethers.
+  // The tethers (idle connections to peers) that have closed. The engine's tether limit keeps this array small.
   #tetherEnds: TetherEnd[] = [];
 
   constructor(receiveBufferBytes: number) {
     this.#datagrams = new ReceiveBuffer(receiveBufferBytes);
   }
 
-  /** The number of datagrams, incoming streams and results of TCP requests that are waiting to be read. */
+  /** The number of unread inputs: datagrams, incoming streams, and results of TCP requests. */
   get size(): number {
     return this.#datagrams.size + this.#connections.length + this.#outcomes.length;
   }

@@ -13,7 +13,7 @@ const retransmissionTimeoutMs = 200;
 /** Maximum number of retransmissions of one TCP segment. More are not needed, because the stream times out first. */
 const retransmissionsMax = 8;
 
-/** A direction of traffic, given as the indexes of the sending and the receiving node. */
+/** The sender and the receiver of some traffic, as node indexes. */
 export interface Route {
   readonly from: number;
   readonly to: number;

@@ -16,7 +16,7 @@ import { readStream } from './stream-bytes.ts';
 import type { World } from './world.ts';
 
 const plain: Security = { keyring: undefined, label: '' };
-/** The sampling interval for the option `checks: 'sampled'`: every Nth node gets all invariant checks. */
+/** With the option `checks: 'sampled'`, one in this many nodes gets all invariant checks. */
 const sampleEvery = 32;
 
 export abstract class NetworkedNode extends ObservedNode {
@@ -39,8 +39,8 @@ export abstract class NetworkedNode extends ObservedNode {
   }
 
   /**
-   * The shared cache that lets nodes skip encoding and decoding. `undefined` if this node needs real bytes, because it
-   * uses full invariant checks, compression, encryption or a cluster label.
+   * The shared cache that lets nodes skip encoding and decoding. `undefined` if this node needs real bytes.
+   * A node needs real bytes for full invariant checks, compression, encryption or a cluster label.
    */
   get sharedWire(): SharedWire | undefined {
     const isShared = !this.isFullyChecked && !this.world.compression && isPlain(this.security);

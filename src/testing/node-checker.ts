@@ -16,7 +16,7 @@ import type { SimulatedEngine } from './world.ts';
 const stepsPerFullCheck = 512;
 /** Number of engine steps between two invariant checks of the broadcast queues. */
 const stepsPerQueueCheck = 64;
-/** The size of a packet's checksum. As in memberlist, it does not count towards the packet size limit. */
+/** The size of a packet's checksum. As in memberlist, the packet size limit excludes the checksum. */
 const checksumBytes = 5;
 
 export class NodeChecker {

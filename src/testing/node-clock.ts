@@ -8,7 +8,7 @@ export function quantise(ms: number): number {
   return Math.ceil(ms / timeQuantumMs) * timeQuantumMs;
 }
 
-/** The start time of all clocks: 1 January 2026. With a real date, the code under test gets realistic timestamps. */
+/** The start time of all clocks: 1 January 2026. This date gives the code under test realistic timestamps. */
 export const epochMs = Date.UTC(2026, 0, 1);
 
 export class NodeClock {
@@ -42,7 +42,7 @@ export class NodeClock {
     return this.#base + (time - this.#since) * this.#rate;
   }
 
-  /** Returns the virtual time at which this clock reaches `reading`, or `now` if that time has passed. */
+  /** Returns the virtual time at which this clock reaches `reading`. The result is `now` or later. */
   timeOf(reading: number, now: number): number {
     if (reading === Infinity) return Infinity;
     let time = Math.max(now, quantise(this.#since + (reading - this.#base) / this.#rate));

@@ -32,8 +32,8 @@ export interface NodeView {
   readonly downReason: DownReason | undefined;
   readonly localState: LocalState;
   /**
-   * All nodes that this node knows, including non-members (`memberState: 'none'`). If this node is down, the map shows
-   * what it knew when it stopped.
+   * All nodes that this node knows. Nodes that only the SWIM layer knows have `memberState: 'none'`.
+   * If this node is down, the map keeps its last contents.
    */
   readonly members: ReadonlyMap<string, Member>;
   /** The services of all members, as this node knows them. `undefined` until the node's registry is open. */
@@ -47,10 +47,7 @@ export interface NodeView {
   eventCount(kind: SimulatedEventKind): number;
   /** Calls `listener` with each future member event. Returns a function that unsubscribes. */
   onEvent(listener: SimulatedEventListener): () => void;
-  /**
-   * Calls `listener` with each future user event, query, query response and change of services. Returns a function that
-   * unsubscribes.
-   */
+  /** Subscribes to user events, queries, query responses and service changes. Returns a function that unsubscribes. */
   onOutput(listener: UserOutputListener): () => void;
   /** @deprecated The earlier name of {@link NodeView.onOutput}. */
   onTold(listener: UserOutputListener): () => void;

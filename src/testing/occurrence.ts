@@ -29,7 +29,7 @@ export interface SimulatedStream<Node = unknown> {
   readonly from: Address;
   readonly request: Uint8Array;
   readonly expectsReply: boolean;
-  /** The id of the tether (an idle TCP connection) that `dialler` requests. `undefined` for a normal stream. */
+  /** The id of the tether (an idle TCP connection) that `dialler` wants to open. `undefined` for a normal stream. */
   readonly tether: number | undefined;
 }
 

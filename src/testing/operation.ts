@@ -25,7 +25,7 @@ export type Expectation =
       readonly event: SimulatedEventKind;
       readonly at?: readonly string[];
     }
-  /** Every live node with a registry knows exactly the services that the others offer. */
+  /** Every live node that has a registry holds an exact copy of the other nodes' services. */
   | { readonly kind: 'catalogues' }
   /** In each node's view, the member `owner` offers exactly the services in `ids`. */
   | {
@@ -34,7 +34,7 @@ export type Expectation =
       readonly ids: readonly string[];
       readonly at?: readonly string[];
     }
-  /** This node is no longer running. */
+  /** The given node is not running. */
   | { readonly kind: 'down'; readonly node: string };
 
 /** One step of a scenario. Nodes are identified by id; times are in virtual ms. */

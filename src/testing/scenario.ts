@@ -9,7 +9,7 @@ import { createSimulation } from './simulation.ts';
 import type { Simulation } from './simulation.ts';
 import type { SimulationOptions } from './simulation-options.ts';
 
-/** The results of a scenario run. They include no wall-clock time, because the simulator never reads a real clock. */
+/** The results of a scenario run. All times are virtual, because the simulator never reads a real clock. */
 export interface ScenarioReport {
   readonly seed: number;
   readonly traceHash: string;

@@ -18,7 +18,7 @@ import type { OpenedPacket } from '../wire/packet.ts';
 /** Maximum number of cached messages. When the cache is full, it is cleared. */
 export const sharedMessagesMax = 262_144;
 
-/** The size of a buffer of zeros. To skip encoding a compound message, the codec returns a slice of this buffer. */
+/** The size of the shared dummy buffer. The codec returns a slice of it instead of encoding a compound message. */
 const blankBytes = 65_536;
 
 const checksumBytes = 5;
@@ -32,7 +32,7 @@ export function plainPacketBytes(message: Uint8Array, checksum: boolean): number
 const compoundHeaderBytes = 2;
 const compoundLengthBytes = 2;
 
-/** The message types that are cached, because many nodes forward such messages unchanged. */
+/** The message types to cache. Caching them helps, because many nodes forward such messages unchanged. */
 const nodeMessageTypes: ReadonlySet<number | undefined> = new Set([
   messageTypes.alive,
   messageTypes.suspect,
@@ -92,7 +92,7 @@ export class SharedWire {
     return parts;
   }
 
-  /** Decodes the parts of a compound message. Throws if a part is invalid, because that means a bug in the engine. */
+  /** Decodes the parts of a compound message. Throws on an invalid part, which only an engine bug can produce. */
   open(parts: readonly Uint8Array[]): OpenedPacket {
     return { messages: parts.map((part) => this.#read(part)), drops: [] };
   }

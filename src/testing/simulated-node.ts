@@ -326,7 +326,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#streams.set(stream, connection);
     if (read.kind === 'message') {
       this.#trace('stream', `<- ${dialler.id} ${read.message.kind} (${request.length} B)`);
-      // Deliver the request even if the sender has stopped in the meantime. A real socket does the same.
+      // Deliver the request even if the sender has already stopped. A real socket would deliver the request too.
       this.#step({ kind: 'stream-request', stream, from, message: read.message });
       return;
     }

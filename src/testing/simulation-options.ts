@@ -40,7 +40,7 @@ export interface SimulationOptions {
    * faster and gives the same result. Default: true if `checks` is `all` or `createEngine` is set, otherwise false.
    */
   readonly bytes?: boolean;
-  /** How much of the trace is kept. Default `hash`, which keeps the hash and only the last lines. */
+  /** How much of the trace is kept. Default `hash`, which keeps only the hash and the last lines. */
   readonly trace?: TraceMode;
   /** Size of each machine's UDP receive buffer. Default 4 MiB, the same size that a real node requests. */
   readonly receiveBufferBytes?: number;

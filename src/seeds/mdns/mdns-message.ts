@@ -19,7 +19,7 @@ export interface MdnsService {
 /** How long other hosts may cache an answer, in seconds. Serf's agents use the same value. */
 const timeToLive = 120;
 
-/** Maximum number of questions that a response repeats from the query. A legacy client sends only one. */
+/** Maximum number of questions that a response repeats from the query. Legacy DNS clients ask only one question. */
 const questionsRepeatedMax = 4;
 
 /** Whether two DNS names are equal, ignoring case. */
@@ -72,11 +72,11 @@ function answersToOne({ name, type }: Question, service: MdnsService): readonly 
     return [{ type: 'PTR', name: all, ttl, data: instance }, ...instanceRecords(service)];
   }
   if (!sameName(name, instance)) return [];
-  // Answer a PTR question with all records. A Serf agent asks this question when it lacks a record of the instance.
+  // A PTR question gets all records. Serf's agents send a PTR question if they lack any record of an instance.
   return instanceRecords(service).filter((record) => isAny || record.type === type);
 }
 
-/** Returns an instance's DNS records. Keep their order: Serf's agents depend on it when they read a response. */
+/** Returns an instance's DNS records. Do not reorder the records, because Serf's agents rely on this order. */
 function instanceRecords(service: MdnsService): readonly Answer[] {
   const { cluster, address } = service;
   const name = instanceName(service);

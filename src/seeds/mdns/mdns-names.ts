@@ -7,7 +7,7 @@ import { FolkmootError } from '../../model/error.ts';
 /** Maximum length of a DNS label. */
 export const labelBytesMax = 63;
 
-/** The name under which all members of a cluster are found, without the final dot. */
+/** The DNS name under which all members of a cluster are found. The name has no trailing dot. */
 export function serviceName(cluster: string): string {
   return `_serf_${cluster}._tcp.local`;
 }

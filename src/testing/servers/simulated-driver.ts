@@ -109,8 +109,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   }
 
   farewell(): void {
-    // A real driver tells its peers here that its worker thread is ending. A simulation has no threads, so this method
-    // does nothing.
+    // Nothing to do. A real driver announces the end of its worker thread here, but a simulation has no threads.
   }
 
   /** Simulates closing the node's sockets. */
@@ -130,8 +129,8 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   heard(output: Output): boolean {
     if (isCarried(output)) return false;
     const emit = (): boolean => this.#emit(output);
-    // An `answered` output resolves a promise that the user's code awaits, so that code runs next. Virtual time must
-    // not advance meanwhile. `run` makes virtual time wait for the user's code, but `enter` does not.
+    // An `answered` output resumes user code that awaits the answer.
+    // Use `run` for such an output, so that the user code runs before virtual time advances.
     return output.kind === 'answered' ? this.#process.run(emit) : this.#process.enter(emit);
   }
 

@@ -63,7 +63,7 @@ export interface SettleOptions {
 /**
  * Starts the servers, and lets time pass until they know each other. Each server has its own node and runs `code`.
  *
- * @throws FolkmootError `ERR_OPTION`; SimulationError if `code` throws, or does not return in time.
+ * @throws FolkmootError `ERR_OPTION` for an invalid option. SimulationError if `code` throws or takes too long.
  */
 export async function startCluster<App>(
   options: TestClusterOptions,

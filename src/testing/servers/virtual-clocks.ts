@@ -22,8 +22,8 @@ export function virtualDateNow(before: () => number): () => number {
 }
 
 /**
- * Simulates `performance.now`. The result is the time since the simulated process started. The sum
- * `performance.timeOrigin + performance.now()` is the current time of that process, without any rounding error.
+ * Simulates `performance.now`. The result is the time since the simulated process started.
+ * Adding `performance.timeOrigin` to the result gives the exact current time of that process.
  */
 export function virtualPerformanceNow(before: () => number): () => number {
   return () => {

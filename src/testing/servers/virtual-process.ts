@@ -66,8 +66,8 @@ export class VirtualProcess {
   }
 
   /**
-   * Calls `work` in this process. Unlike {@link run}, this method does not make virtual time wait for the code that
-   * `work` triggers. Use this method if `work` only schedules something.
+   * Calls `work` in this process. Unlike {@link run}, this method does not make virtual time wait.
+   * Use this method if `work` only schedules code for later.
    */
   enter<T>(work: () => T): T {
     return processes.run(this, work);

@@ -26,7 +26,7 @@ export class VirtualTimer implements Disposable {
   readonly #id = ++lastId;
   #isOpen = true;
   #isReferenced = true;
-  /** Counts the starts and refreshes of this timer. `ring` ignores a call that was scheduled with an older count. */
+  /** A counter that increases whenever the timer is scheduled. `ring` uses the counter to detect outdated calls. */
   arming = 0;
 
   constructor(call: () => void, setup: TimerSetup) {

@@ -55,7 +55,7 @@ function clearing(before: (timer: never) => void) {
   return (timer: unknown): void => {
     const own = virtualTimer(timer);
     if (own === undefined)
-      before(timer as never); // Node.js accepts any value here.
+      before(timer as never); // The real function accepts any value.
     else own.close();
   };
 }
