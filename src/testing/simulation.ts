@@ -245,7 +245,7 @@ export class Simulation {
     );
   }
 
-  /** Sends a raw engine command to the node `id`. The result has a command id, which later commands can refer to. */
+  /** Sends a raw engine command to the node `id`. The result contains the command's id, for use in later commands. */
   command(id: string, command: Command): PendingCommand {
     return this.#running(id).command(command);
   }
@@ -351,7 +351,7 @@ export class Simulation {
     return this.#cluster.trace.lines();
   }
 
-  /** Fails the test with an error that includes the seed, the time and the trace. Use it for your own checks. */
+  /** Fails the test with an error that includes the seed, the time and the trace. Useful for custom assertions. */
   fail(summary: string): never {
     return this.#cluster.fail(summary);
   }
@@ -395,8 +395,8 @@ export class Simulation {
   }
 
   /**
-   * Returns a node's keys and label. All nodes that have no keys and use the default label get the same `Security`
-   * object. Nodes with the same object can share decoded packets.
+   * Returns a node's keys and label. All nodes without keys and with the default label share one `Security` object. The
+   * shared object lets those nodes share decoded packets.
    */
   #securityFor({ keys, label }: StartOptions): Security {
     if (keys === undefined && label === undefined && this.#security.keyring === undefined) {
@@ -465,7 +465,7 @@ function stateError(id: string, text: string): FolkmootError {
   return new FolkmootError('ERR_STATE', `${id} ${text}`, { id });
 }
 
-/** Returns the default of the option `bytes` (encode every packet). A custom engine might need the encoded bytes. */
+/** Whether to encode every packet when the option `bytes` is unset. A custom engine might need the encoded bytes. */
 function isCheckedFully({ checks = 'all', createEngine }: SimulationOptions): boolean {
   return checks === 'all' || createEngine !== undefined;
 }

@@ -17,7 +17,7 @@ import type { World } from './world.ts';
 type DialOutput = Extract<Output, { kind: 'exchange' }>;
 type StreamReply = Omit<Extract<Output, { kind: 'stream-reply' }>, 'kind'>;
 
-/** The range of source ports for outgoing streams, as on Linux. */
+/** The lowest source port of an outgoing stream. The port range is the same as on Linux. */
 const ephemeralPortMin = 32_768;
 const ephemeralPortCount = 28_232;
 
@@ -175,8 +175,8 @@ export class SimulatedStreams {
 
   #roundTrip(node: SimulatedNode, host: SimulatedNode): number | undefined {
     const there = this.#flight(node, host);
-    // Use the connecting node's random generator for both directions. With the listening node's generator, each
-    // incoming connection would change the random numbers that the listening node gets later.
+    // Use the connecting node's random generator for both directions. An incoming connection then has no effect on the
+    // listening node's sequence of random numbers.
     const route = { from: host.index, to: node.index };
     const back = this.#network.flight(route, node.networkRandom);
     return there === undefined || back === undefined ? undefined : there + back;

@@ -47,7 +47,7 @@ export class TetherLinks {
     }
   }
 
-  /** Closes the tethers (idle TCP connections) of a dead process. If its machine is down too, peers are not told. */
+  /** Closes the tethers (idle TCP connections) of a dead process. Peers are told only if the machine is still up. */
   sever(node: SimulatedNode, isHostDown: boolean): void {
     for (const link of this.#of(node)) {
       const own = link.ends.find((end) => end.node === node);

@@ -8,7 +8,7 @@
 import { Fnv1a64 } from './fnv1a.ts';
 import { failureTraceLines } from './simulation-error.ts';
 
-/** How much of a simulation's trace is recorded. `off` records nothing, not even the hash, so it costs no time. */
+/** How much of a simulation's trace is recorded. `off` is the fastest mode: it records no lines and no hash. */
 export type TraceMode = 'off' | 'hash' | 'full';
 
 /** Maximum number of trace lines kept in `full` mode. Older lines are dropped, but still count in the trace's hash. */

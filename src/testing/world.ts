@@ -50,7 +50,7 @@ export interface World<Node = unknown> {
   readonly checks: CheckMode;
   readonly compression: boolean;
   readonly createEngine: EngineFactory;
-  /** The cache that lets nodes pass packets without encoding them. If it is `undefined`, all packets are encoded. */
+  /** A cache that lets nodes skip the encoding of packets. Without this cache, every packet is encoded. */
   readonly sharedWire: SharedWire | undefined;
   /** The history of each member's services. The simulator checks every node's catalogue against this history. */
   readonly catalogues: CatalogueHistory;

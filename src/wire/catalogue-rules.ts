@@ -1,4 +1,4 @@
-/** Validity rules for service catalogue messages. They are checked both before sending and after receiving. */
+/** Validity rules for service catalogue messages. Both the sender and the receiver check these rules. */
 
 import { wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
@@ -20,7 +20,7 @@ export function isSoundDelta({ from, to, entries }: OwnerDelta): boolean {
   return before <= to && haveUniqueIds(entries);
 }
 
-/** Whether a number is a non-negative safe integer. This rule applies to every epoch, version and time. */
+/** Whether a number is a non-negative safe integer. Every epoch, version and time must pass this test. */
 export function isCount(value: number): boolean {
   return Number.isSafeInteger(value) && value >= 0;
 }

@@ -31,7 +31,7 @@ export function headBytes({ owner, epoch, version }: OwnerHead): number {
   return 1 + nameBytes(owner) + countBytes(epoch) + countBytes(version);
 }
 
-/** The encoded size of a catalogue message, not counting the items in its list. `items` is the number of items. */
+/** The encoded size of a catalogue message without the contents of its list. `items` is the length of the list. */
 export function catalogueFrameBytes(
   kind: 'catalogue-deltas' | 'catalogue-notice' | 'catalogue-pull',
   items: number,

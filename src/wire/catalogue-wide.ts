@@ -9,8 +9,8 @@ import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 import { reservedIdPrefix } from '../model/service.ts';
 
 /**
- * A deliberately invalid entry that acts as a warning. A node older than 0.3.0 does not see "wide" (very large)
- * entries. The invalid entry makes such a node report an unreadable service record, so that users notice the problem.
+ * A deliberately invalid entry that acts as a warning. Folkmoot versions before 0.3.0 do not see "wide" (very large)
+ * entries. Those versions report the invalid entry as an unreadable service record, so users notice the problem.
  */
 const notice: CatalogueEntry = {
   id: `${reservedIdPrefix}wide`,
@@ -21,8 +21,7 @@ const notice: CatalogueEntry = {
 
 /**
  * Splits a member's service changes into two lists: normal entries and "wide" entries. A wide entry is too large for
- * Folkmoot versions before 0.3.0.
- * The second list is omitted if the member has never had a wide entry, or if `delta.isNarrowed` is set.
+ * Folkmoot before 0.3.0. Returns only one list if the member has never had a wide entry, or if `isNarrowed` is set.
  */
 export function entryLists(delta: OwnerDelta): readonly (readonly CatalogueEntry[])[] {
   const { from, to, entries, isNarrowed = false } = delta;

@@ -99,8 +99,8 @@ function cutText(text: string, bytesMax: number): string {
 }
 
 /**
- * Converts a time or duration to a non-negative integer. Fractions are rounded. A negative value becomes 0. A duration
- * can be negative if the clock was set back.
+ * Rounds a time or duration to an integer. A negative value becomes 0.
+ * A duration can be negative if the clock was set back.
  */
 function wholeCount(value: number): number {
   const whole = Math.round(value);

@@ -5,7 +5,7 @@ const ignoresCase = /\(\?[A-Za-z-]*i/;
 const rangeEnd = /-(?=\\x\{(?<digits>[\da-f]+)\}|(?<character>[^]))/giu;
 const unicodeClass = /\\p/gi;
 
-/** The cost of compiling a Unicode class such as `\pL`. It is high because RE2 copies and sorts the class's tables. */
+/** The cost of compiling a Unicode class such as `\pL`. The cost is high, because RE2 copies and sorts tables. */
 const unicodeClassSteps = 5_000;
 /** The highest code point that has an upper-case or lower-case counterpart. */
 const foldedMax = 0x1_e9_43;

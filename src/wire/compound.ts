@@ -40,8 +40,8 @@ export function encodeCompound(parts: readonly Uint8Array[]): Uint8Array {
 }
 
 /**
- * Reads the compound message in `bytes[start, end)`, starting with its type byte. Calls `part` for each complete part.
- * Returns how many parts were cut off by the end of the packet. Throws a `WireError` if the header is incomplete.
+ * Reads the compound message in `bytes[start, end)`. The range begins with the type byte. Calls `part` for each
+ * complete part, and returns the number of incomplete parts. Throws a `WireError` if the header is incomplete.
  */
 export function readCompound(
   bytes: Uint8Array,

@@ -25,9 +25,9 @@ const scratch = new MsgpackWriter();
 
 /** Compresses a message for a stream, even if the result is longer than the original. */
 export function compress(message: Uint8Array): Uint8Array {
-  // An empty `compress` message crashes Serf agents.
+  // Refuse an empty message, because an empty `compress` message would crash a Serf agent.
   assertSendable(message.length > 0, 'an empty message to compress');
-  // LZW needs at most 12 bits per input byte, so the result never reaches the size limit given below.
+  // LZW needs at most 12 bits per input byte, so twice the input size is always enough.
   const packed = pack(message, 2 * message.length + 16);
   assertSendable(packed !== undefined, 'LZW took more room than it can');
   return packed;

@@ -13,14 +13,14 @@ const tagBytes = 16;
 const blockBytes = 16;
 const headerBytes = 1 + nonceBytes;
 
-/** The number of bytes that encryption version 1 adds to a plaintext: version, nonce and authentication tag. */
+/** The number of bytes that encryption (version 1) adds: a version byte, the nonce and the authentication tag. */
 export const envelopeBytes = headerBytes + tagBytes;
 
 export interface EnvelopeOptions {
   readonly version: EncryptionVersion;
   /** The 12-byte nonce. Never use the same nonce twice with one key. */
   readonly nonce: Uint8Array;
-  /** Additional data that AES-GCM authenticates. It is not sent, because the receiver already knows it. */
+  /** Additional data that AES-GCM authenticates. This data is not sent, because the receiver already has it. */
   readonly associated: Uint8Array;
 }
 
@@ -71,7 +71,6 @@ export function open(
   associated: Uint8Array,
 ): Uint8Array {
   const { start, end } = range;
-  // Check for an empty range first. If the range is empty, `bytes[start]` is outside the range.
   if (start >= end) throw wireErrors.undecryptable;
   const version = bytes[start];
   if (version !== 0 && version !== 1) throw wireErrors.undecryptable;

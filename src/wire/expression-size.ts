@@ -9,8 +9,8 @@ const counted = /\{(\d+)(?:,(\d*))?\}/y;
 const quantified = /[*+?]/;
 
 /**
- * Estimates the number of instructions in a compiled regular expression, without running the compiler. RE2 expands
- * `a{1000}` to a thousand instructions. In the worst case, RE2 runs every instruction for each input character.
+ * Estimates the number of instructions in a compiled regular expression, without running the compiler. More
+ * instructions make matching slower. For example, `a{1000}` compiles to a thousand instructions.
  */
 export function expressionSize(expression: string): number {
   if (compilingSteps(expression) > compilingStepsMax) return Infinity;
@@ -51,14 +51,14 @@ function append(group: Group, size: number): void {
 }
 
 function repeat(group: Group, least: string | undefined, most: string | undefined): void {
-  // `x{n,m}` expands to `m` copies of `x`. An optional copy needs one extra instruction. Assume that all are optional.
+  // `x{n,m}` expands to `m` copies of `x`. Count one extra instruction per copy, because the copy might be optional.
   const times = Math.max(Number(least), Number(most ?? 0));
   const size = (group.atom + 1) * times;
   group.total += size - group.atom;
   group.atom = size;
 }
 
-/** Returns the end index of the atom that starts at `at`: one character, an escape, or a class such as `[a-z]`. */
+/** Returns the index after the atom that starts at `at`. An atom is a character, an escape or a class (`[a-z]`). */
 function endOfAtom(expression: string, at: number): number {
   if (expression[at] === '\\') return at + 2;
   if (expression[at] !== '[') return at + 1;

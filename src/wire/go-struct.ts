@@ -1,6 +1,6 @@
 /**
- * Builds a reader for a Go struct from a table of its fields. Such a reader needs less code than a `switch`, but is
- * slower. Use it only for rare messages.
+ * Builds a reader for a Go struct from a table of its fields. A table needs less code than a `switch`, but is slower.
+ * So use a table only for rare messages.
  */
 
 import { fieldCount, StructFields } from './fields.ts';
@@ -11,7 +11,7 @@ type Read<T> = (reader: MsgpackReader) => T;
 /** Describes a struct field: the field's name in Go, a function that reads the value, and the default value. */
 type Field<T> = readonly [name: string, read: Read<T>, zero: T];
 
-/** Builds a struct reader. List the fields in Go's order of declaration, because Go may send a struct as an array. */
+/** Builds a struct reader. `table` must follow Go's field order, because Go may send the values without names. */
 export function goStruct<T extends object>(table: {
   readonly [Key in keyof T]: Field<T[Key]>;
 }): Read<T> {

@@ -8,8 +8,8 @@ import { FolkmootError } from '../model/error.ts';
 const keySizes: ReadonlySet<number> = new Set([16, 24, 32]);
 export const nonceBytes = 12;
 /**
- * The number of nonces that one call to the random generator produces. Large batches are faster, because each call has
- * a fixed overhead. That overhead takes as long as generating 100 nonces.
+ * The number of nonces to generate in one call to the random generator. Generating many at once is faster, because the
+ * overhead of one call equals the cost of 100 nonces.
  */
 const noncesDrawn = 256;
 
@@ -25,8 +25,8 @@ export class Keyring {
   #nonceAt = 0;
 
   /**
-   * Takes keys of 16, 24 or 32 bytes. The first key is the primary key. Duplicates are dropped.
-   * @throws FolkmootError `ERR_OPTION` if `keys` is empty, or a key has another size.
+   * The first key is the primary key. Duplicates are dropped.
+   * @throws FolkmootError `ERR_OPTION` if `keys` is empty, or if a key is not 16, 24 or 32 bytes long.
    */
   constructor(keys: readonly Uint8Array[]) {
     if (keys.length === 0) throw badKeys('a keyring needs at least one key', 0);
@@ -72,7 +72,7 @@ export class Keyring {
     return { ok: true, changed: true };
   }
 
-  /** Returns a random nonce of 12 bytes. Use it immediately and only once, because its memory is reused. */
+  /** Returns a random 12-byte nonce, for one message only. Do not keep the array, because its memory is reused. */
   nonce(): Uint8Array {
     if (this.#nonceAt === 0) randomFillSync(this.#nonces);
     const start = this.#nonceAt;

@@ -1,4 +1,4 @@
-/** All limits of the codec. They bound the memory and CPU time that an untrusted sender can make a node use. */
+/** All limits of the codec. They cap the memory and CPU time that a node spends on untrusted messages. */
 
 import { catalogueBounds } from '../model/catalogue-message.ts';
 import { compoundPartsMax, metaBytesMax } from '../model/message-bounds.ts';
@@ -32,13 +32,13 @@ export const limits = {
   /** Maximum number of nodes in one push/pull message. */
   streamNodesMax: 262_144,
   /**
-   * Minimum number of compressed bytes per node in a push/pull message. A message with fewer is rejected as a
+   * Minimum number of compressed bytes per node in a push/pull message. A message below this minimum is rejected as a
    * decompression bomb. Real messages have at least 7 bytes per node.
    */
   packedNodeBytesMin: 2,
   /**
-   * Maximum total number of list and map items in one message. A map entry counts as two items. The limit is sized for
-   * Serf's push/pull state, which has the most items.
+   * Maximum total number of list and map items in one message. A map entry counts as two items. The limit is high
+   * enough for Serf's push/pull state, which is the message with the most items.
    */
   messageItemsMax: 524_288,
   /** Maximum length of a regular expression in a query filter. Serf sends queries of at most 1,024 bytes. */

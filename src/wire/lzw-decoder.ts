@@ -16,8 +16,8 @@ const lengthsScratch = new Uint16Array(lzw.codesMax);
 
 /**
  * Decompresses `packed[start, end)` to at most `bytesMax` bytes. Throws a `WireError` for an invalid code or a missing
- * end code, as Go does. Bytes after the end code are ignored. The caller may pass the result to `leaveSpace`, so that
- * its memory is reused.
+ * end code, as Go does. Bytes after the end code are ignored. To let the next call reuse the result's memory, pass the
+ * result to `leaveSpace`.
  */
 export function decodeLzw(
   packed: Uint8Array,
@@ -64,7 +64,7 @@ class LzwDecoder {
   readonly #lengths = lengthsScratch;
   #bytes: Uint8Array;
   #used = 0;
-  /** The highest value that the next LZW code may have. Right after a table reset, this is `lzw.end`. */
+  /** The highest value that the next LZW code may have. A table reset sets this field to `lzw.end`. */
   #high: number = lzw.end;
   /**
    * The position and length of the previous code's string in the output.
@@ -126,7 +126,7 @@ class LzwDecoder {
       from += length - 1;
       to = end - 1;
     }
-    // Copy forwards, byte by byte, because the last source byte may be the first byte that this copy writes.
+    // Copy forwards, byte by byte, because the source range can overlap the target range by one byte.
     while (to < end) bytes[to++] = bytes[from++] as number;
     this.#used = end;
     return length;

@@ -12,7 +12,7 @@ import { portMax } from '../model/default-ports.ts';
 const uint8Max = 0xff;
 const uint32Max = 0xffffffff;
 
-// The constant parts of each message, encoded once, so that writing a message is mostly copying.
+// The constant parts of the messages. They are encoded only once, and then copied into each message.
 const incarnationKey = encodeKey('Incarnation');
 const nackKey = encodeKey('Nack');
 const metaKey = encodeKey('Meta');

@@ -1,4 +1,4 @@
-/** Functions that read msgpack lists and maps. This module also has the callbacks that read single items. */
+/** Reads msgpack lists and maps, and the items in them. */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';

@@ -66,7 +66,7 @@ export class MsgpackReader {
   }
 
   /**
-   * Reads the name of a struct's next field. For an unknown field, returns `undefined`, and the caller must
+   * Reads the name of a struct's next field. Returns `undefined` for an unknown field. In that case, the caller must
    * {@link skip} the value. `shape` is the result of {@link struct}. `index` is the number of fields read so far.
    */
   field<Name extends string>(
@@ -114,7 +114,7 @@ export class MsgpackReader {
     return this.bytesOrNull() ?? new Uint8Array(0);
   }
 
-  /** Reads a byte string without copying it. The result shares the input's memory, so use it immediately. */
+  /** Reads a byte string without copying it. The result shares the input's memory, so do not keep the result. */
   bytesView(): Bytes {
     if (isList(this.#peek())) return this.byteString();
     const length = this.#rawLength(this.#take());
@@ -193,7 +193,7 @@ export class MsgpackReader {
     return decodeText(this.#bytes, start, this.#advance(length));
   }
 
-  /** Reads a byte string of at most `max` bytes, or `null` for nil. Rejects a longer string before copying it. */
+  /** Reads a byte string of at most `max` bytes. Returns `null` for nil. Checks the length before copying. */
   bytesAtMost(max: number): Bytes | null {
     const length = this.#rawLength(this.#take());
     if (length > max) throw wireErrors.malformed;

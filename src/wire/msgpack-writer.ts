@@ -1,4 +1,4 @@
-/** Writes msgpack with exactly the same bytes as Go, in the old msgpack format that every Serf version reads. */
+/** Writes msgpack in the old format that every Serf version reads. The bytes are identical to those that Go writes. */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
 import { limits } from './limits.ts';
@@ -30,7 +30,7 @@ export class MsgpackWriter {
   #block = new ArrayBuffer(0);
   #taken = blockBytes;
 
-  /** The dialect `rpc` is for Serf's RPC port. That dialect also uses the newer msgpack types `str 8` and `bin`. */
+  /** The dialect `rpc` is for Serf's RPC port. Only that dialect uses the newer msgpack types `str 8` and `bin`. */
   constructor(dialect: Dialect | 'rpc' = 'old') {
     this.#isOld = dialect !== 'new';
     this.#isRpc = dialect === 'rpc';
@@ -50,8 +50,9 @@ export class MsgpackWriter {
   }
 
   /**
-   * Like {@link finish}, but faster, because several messages can share one memory block. Keeping one message keeps its
-   * whole block in memory. So use this method only for messages that are sent soon or wait in a bounded queue.
+   * Like {@link finish}, but faster, because several messages can share one memory block. The whole block stays in
+   * memory while any of those messages is in use. So use this method only for messages that are sent soon or wait in a
+   * bounded queue.
    */
   finishMessage(): Bytes {
     const length = this.#position;
@@ -160,7 +161,7 @@ export class MsgpackWriter {
     this.byte(value ? 0xc3 : 0xc2);
   }
 
-  /** Writes a 64-bit floating-point number, even for an integer. */
+  /** Writes a number as a 64-bit float, even if the number is an integer. */
   float(value: number): void {
     this.#reserve(numberBytesMax);
     floatView.setFloat64(0, value);

@@ -23,9 +23,9 @@ import { assertSendable, dropReasonOf, WireError, wireErrors } from './wire-erro
 
 export interface SealPacketOptions {
   readonly security: Security;
-  /** Whether to compress the message. It stays uncompressed if compression would not make it shorter. */
+  /** Whether to compress the message. The compressed form is used only if it is shorter. */
   readonly compression: boolean;
-  /** Whether to add a CRC-32 checksum. Set it only for peers that are known to support memberlist's protocol 5. */
+  /** Whether to add a CRC-32 checksum. Add a checksum only for peers known to support memberlist's protocol 5. */
   readonly checksum: boolean;
   /** A fixed nonce of 12 bytes, for tests. By default, the nonce is random. */
   readonly nonce?: Uint8Array;
@@ -103,7 +103,7 @@ function readEnvelope(bytes: Uint8Array, security: Security): Text {
   const start = readLabel(bytes, bytes.length, label);
   if (security.keyring === undefined) return { bytes, start };
   try {
-    // An encrypted packet starts with the encryption version, 0 or 1. Any higher first byte means a plaintext packet.
+    // An encrypted packet starts with the encryption version, 0 or 1. A first byte above 1 indicates plaintext.
     if ((bytes[start] ?? 0) > 1) throw wireErrors.notEncrypted;
     const range = { start, end: bytes.length };
     return { bytes: open(security.keyring, bytes, range, encodeText(label)), start: 0 };

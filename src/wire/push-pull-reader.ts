@@ -12,7 +12,7 @@ import { portMax } from '../model/default-ports.ts';
 const uint32Max = 0xffffffff;
 const none: Bytes = new Uint8Array(0);
 
-// Fields are listed in Go's order of declaration, because Go may send a struct as an array.
+// Fields are listed in Go's order of declaration. The order matters if a struct arrives as an array.
 const nodeFields = new StructFields('Name', 'Addr', 'Port', 'Meta', 'Incarnation', 'State', 'Vsn');
 const readHeaderFields = goStruct<PushPullHeader>({
   nodeCount: ['Nodes', readInt, 0],

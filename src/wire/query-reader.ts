@@ -28,7 +28,7 @@ const uint8Max = 0xff;
 const uint32Max = 0xffffffff;
 const none: Bytes = new Uint8Array(0);
 
-// Fields are listed in Go's order of declaration, because Go may send a struct as an array.
+// Fields are listed in Go's order of declaration. The order matters if a struct arrives as an array.
 const queryFields = new StructFields(
   'LTime',
   'ID',
@@ -90,7 +90,7 @@ export function readQuery(reader: MsgpackReader): Query {
   for (let index = 0; index < fieldCount(shape); index += 1) {
     readQueryField(reader, shape, index, query);
   }
-  // Two kinds of query crash Serf agents: a query with an empty filter, and a keyring query without a payload.
+  // Reject the queries that crash Serf agents: a query with an empty filter, and a keyring query without a payload.
   if (query.filters?.some((filter) => filter.length === 0) === true) throw wireErrors.malformed;
   if (isKeyQuery(query.name) && (query.payload?.length ?? 0) === 0) throw wireErrors.malformed;
   return query;

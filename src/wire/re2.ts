@@ -13,7 +13,7 @@ export interface Re2Library {
 /** Loads the RE2 module. Repeated calls are cheap, because Node.js caches the module. */
 let load = (): Re2Library => createRequire(import.meta.url)('re2js') as Re2Library;
 
-/** Replaces the function that loads RE2. Bundled programs need this, because RE2 is not an installed package there. */
+/** Replaces the function that loads RE2. A bundled program needs this, because it has no installed RE2 package. */
 export function loadRe2By(other: () => Re2Library): void {
   load = other;
 }

@@ -31,7 +31,7 @@ import { wireErrors } from './wire-error.ts';
  */
 const relayNestingMax = 2;
 
-// Fields are listed in Go's order of declaration, because Go may send a struct as an array.
+// Fields are listed in Go's order of declaration. The order matters if a struct arrives as an array.
 const leaveFields = new StructFields('LTime', 'Node', 'Prune');
 const joinFields = new StructFields('LTime', 'Node');
 const eventFields = new StructFields('LTime', 'Name', 'Payload', 'CC');
@@ -164,7 +164,7 @@ function readRelay(reader: MsgpackReader, bytes: Uint8Array, nesting: number): R
 
 /**
  * Throws a `WireError` if a relayed message could crash the Serf agent that receives it. Only queries and relay
- * messages can cause a crash, so other messages are not decoded.
+ * messages are dangerous, so the function checks only those two types.
  */
 function refuseDangerousCargo(message: Bytes, nesting: number): void {
   if (message.length === 0) throw wireErrors.empty;

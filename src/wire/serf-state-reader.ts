@@ -6,7 +6,7 @@ import { fieldCount, StructFields } from './fields.ts';
 import { readList, readMap, readText, readTime } from './msgpack-containers.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 
-// Fields are listed in Go's order of declaration, because Go may send a struct as an array.
+// Fields are listed in Go's order of declaration. The order matters if a struct arrives as an array.
 const stateFields = new StructFields(
   'LTime',
   'StatusLTimes',

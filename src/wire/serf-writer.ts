@@ -66,8 +66,8 @@ const zoneKey = encodeKey('Zone');
 const scratch = { old: new MsgpackWriter('old'), new: new MsgpackWriter('new') };
 
 /**
- * Encodes a Serf message, starting with its type byte. Throws a `RangeError` if a value does not fit its field, or if
- * the message would crash a Serf agent: a query with an empty filter, or a keyring query without a payload.
+ * Encodes a Serf message, including its type byte. Throws a `RangeError` if a value does not fit its field. Also throws
+ * for two messages that crash Serf agents: a query with an empty filter, and a keyring query without a payload.
  */
 export function encodeSerfMessage(message: SerfMessage, dialect: Dialect = 'old'): Uint8Array {
   const writer = scratch[dialect];

@@ -58,8 +58,8 @@ function mapOf<T>(value: Shape<T>): Shape<ReadonlyMap<string, T>> {
 }
 
 /**
- * The number that encodes "no port". The number 0 is not used, because Folkmoot versions before 0.3.0 would try to
- * connect to port 0. Those versions see 65,536 as an invalid port, so they skip the service record.
+ * The number that encodes "no port". Folkmoot versions before 0.3.0 see 65,536 as an invalid port, and skip the service
+ * record. The number 0 would not work, because those versions would try to connect to port 0.
  */
 const noPort = portMax + 1;
 
@@ -101,10 +101,11 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
   /** `text`: 1 to 255 characters, without control characters. Empty if the record describes the node, not a service. */
   service: textThat((name) => name === nodeRecordService || isServiceName(name), 'a service name'),
   /**
-   * `text`: an IP address or host name of up to 253 characters from `A-Za-z0-9_.:%-`. Empty means the member's address.
+   * `text`: an IP address or host name of up to 253 characters from `A-Za-z0-9_.:%-`. If the text is empty, the service
+   * uses the member's address.
    */
   address: textThat(isServiceAddress, 'an address'),
-  /** `count` from 1 to 65,535. The value 65,536 means that the service has no port. */
+  /** `count`: a port from 1 to 65,535, or the special value 65,536 if the service has no port. */
   port,
   /** `[text]`. */
   tags: list(text, bodyBytesMax, 'tags'),
@@ -137,10 +138,10 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
 const writer = new MsgpackWriter();
 
 /**
- * Encodes a service record. If the record would exceed `bytesMax`, the maintenance reasons are left out. So a long
- * reason cannot stop a service from entering maintenance.
+ * Encodes a service record. If the record would exceed `bytesMax`, the maintenance reasons are left out. A service can
+ * therefore enter maintenance even if the reason is too long.
  *
- * Throws a `RangeError` for a record that no reader would accept.
+ * Throws a `RangeError` for a record that readers would reject.
  */
 export function encodeServiceRecord(
   service: ServiceRecord,
@@ -154,7 +155,7 @@ export function encodeServiceRecord(
   return bytes;
 }
 
-/** The encoded size of a service record. This function also accepts a record that is too large to send. */
+/** Returns the encoded size of a service record, even if the record exceeds the size limit. */
 export function serviceRecordBytes(service: ServiceRecord): number {
   return written(service).length;
 }

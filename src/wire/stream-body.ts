@@ -22,7 +22,7 @@ export class StreamBody {
   #scanner: MsgpackScanner;
   #header: PushPullHeader | undefined;
   #userBytes: number | undefined;
-  /** Where the node entries of a push/pull message start, and how many of them have arrived. */
+  /** The index of the first node entry in a push/pull message. */
   #nodesAt = 0;
   #nodesSeen = 0;
 
@@ -37,7 +37,7 @@ export class StreamBody {
     this.#scanner = new MsgpackScanner(this.#at);
   }
 
-  /** Returns the message once `bytes[0, end)` holds all of it. Throws a `WireError` if the bytes are invalid. */
+  /** Returns the message, or `undefined` if `bytes[0, end)` is incomplete. Throws a `WireError` for invalid bytes. */
   read(bytes: Uint8Array, end: number): StreamMessage | undefined {
     if (this.#start >= end) return undefined;
     switch (bytes[this.#start]) {
@@ -115,8 +115,8 @@ export class StreamBody {
   }
 
   /**
-   * Returns the last `length` bytes of the message, or `undefined` if they have not all arrived. The result can be many
-   * megabytes long, so it is a view and not a copy. The caller must use the view immediately.
+   * Returns the last `length` bytes of the message, or `undefined` if some are still missing. The result is a view and
+   * not a copy, because it can be many megabytes long. Do not keep the view, because its memory is reused.
    */
   #rest(bytes: Uint8Array, end: number, length: number): Uint8Array | undefined {
     if (this.#at + length > end) return undefined;

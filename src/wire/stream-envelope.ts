@@ -1,4 +1,4 @@
-/** Writes the header of an encrypted stream message: a type byte and the length of the rest. */
+/** Writes the header of an encrypted stream message: a type byte and the length of the encrypted data. */
 
 import { messageTypes } from './message-types.ts';
 import { labelBytes } from './label.ts';

@@ -28,7 +28,7 @@ export type StreamRead =
       readonly kind: 'failed';
       readonly reason: DropReason;
       readonly text: string;
-      /** Whether to send the peer an error message before closing the stream, as Serf does for incoming streams. */
+      /** Whether to reply with an error message before closing the stream, as Serf does for incoming streams. */
       readonly answer: boolean;
     };
 
@@ -76,7 +76,7 @@ export class StreamReader {
     this.#stage = { kind: options.isDialer ? 'type' : 'label' };
   }
 
-  /** The keyring and cluster label for replying to the request that this reader has read. */
+  /** The keyring and cluster label to use for the reply. */
   get replySecurity(): Security {
     const security = this.#security;
     if (security.labelStage === undefined) return security;
@@ -84,22 +84,21 @@ export class StreamReader {
   }
 
   /**
-   * Adds a chunk of bytes. Returns `more` until a whole message has arrived, and ignores any bytes after the message.
-   * Never throws. The returned payload or user state is a view of the reader's buffer, not a copy.
+   * Adds a chunk of bytes. While the message is incomplete, the result has the kind `more`. Bytes after the message are
+   * ignored. Never throws. The message's payload or user state is a view of the reader's buffer, not a copy.
    */
   push(chunk: Uint8Array): StreamRead {
     return this.#attempt(() => {
       this.#append(chunk);
       const message = this.#read();
       if (message !== undefined) return { kind: 'message', message };
-      // The message is incomplete. Data is decrypted or decompressed only after all of that data has arrived.
-      // So if the buffer holds such data, waiting for more bytes would not help.
+      // The message is incomplete. If the buffer is already decrypted or decompressed, no more bytes can follow.
       if (this.#isWhole) throw wireErrors.truncated;
       return more;
     });
   }
 
-  /** Call this when the peer stops sending. Returns the complete message, or else a failure. Never throws. */
+  /** Call this when the peer stops sending. Returns a failure if the message is still incomplete. Never throws. */
   end(): StreamRead {
     return this.#attempt(() => {
       throw this.#used === 0 ? wireErrors.empty : wireErrors.truncated;

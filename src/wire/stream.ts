@@ -20,8 +20,8 @@ export interface SealStreamOptions {
   /** Whether to compress the message. Unlike a packet, a stream message is compressed even if that makes it longer. */
   readonly compression: boolean;
   /**
-   * Whether this node opened the connection. Only the node that opened it writes the label header. With encryption, the
-   * label is part of the authenticated data in both directions.
+   * Whether this node opened the connection. If so, this node writes the label header. The other node writes no label
+   * header. With encryption, both nodes include the label in the authenticated data.
    */
   readonly isDialer: boolean;
   /** A fixed nonce of 12 bytes, for tests. By default, the nonce is random. */
@@ -30,7 +30,7 @@ export interface SealStreamOptions {
   readonly encryptionVersion?: EncryptionVersion;
 }
 
-/** Encodes a message for a stream. Throws a `RangeError` if no peer would accept it. */
+/** Encodes a message for a stream. Throws a `RangeError` for a message that peers would reject. */
 export function sealStream(message: StreamMessage, options: SealStreamOptions): Uint8Array {
   return sealStreamBytes(encodeStreamMessage(message), options);
 }

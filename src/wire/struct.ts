@@ -36,8 +36,8 @@ export interface Shape<T> {
 }
 
 /**
- * Marks a field that may be absent. Every field added after the first release must be optional. An absent field is
- * written as nil, or is left out if no other field follows.
+ * Marks a field that may be absent. Every field added after the first release must be optional. Absent fields at the
+ * end of a struct are left out. Any other absent field is written as nil.
  */
 export function optional<T>(shape: Shape<T>): Shape<T | undefined> & { readonly isOptional: true } {
   return {

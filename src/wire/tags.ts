@@ -25,7 +25,7 @@ export function encodeTags(tags: Tags): Uint8Array {
 
 /**
  * Decodes node metadata into tags. Metadata that does not start with the magic byte is read as one tag, `role`. If the
- * tag map is cut off, the function returns the tags that come before the cut, as Serf does.
+ * metadata is truncated, the function returns the tags that it has read so far, as Serf does.
  */
 export function decodeTags(meta: Uint8Array | null): Tags {
   const tags = new Map<string, string>();

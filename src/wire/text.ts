@@ -75,8 +75,8 @@ export function writeText(text: string, bytes: Uint8Array, start: number): numbe
 }
 
 /**
- * Replaces each lone surrogate with U+FFFD. In decoded text, a lone surrogate represents a byte of invalid UTF-8. Go's
- * regular expressions treat such a byte as U+FFFD.
+ * Replaces each lone surrogate with U+FFFD, so that regular expressions match as in Go. A lone surrogate stands for a
+ * byte of invalid UTF-8, and Go treats such a byte as U+FFFD.
  */
 export function replaceInvalid(text: string): string {
   // The regex matches valid surrogate pairs too, so that their halves are not mistaken for lone surrogates.

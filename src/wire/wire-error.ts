@@ -14,8 +14,8 @@ export class WireError extends Error {
 }
 
 /**
- * Preallocated errors. Invalid packets can arrive at a high rate, and capturing a stack trace for a new error takes
- * longer than reading a valid packet.
+ * Errors that are created once and reused, because invalid packets can arrive at a high rate. Creating an error
+ * captures a stack trace, which takes longer than reading a valid packet.
  */
 export const wireErrors = {
   empty: new WireError('empty', 'nothing inside'),

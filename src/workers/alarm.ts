@@ -46,7 +46,7 @@ export class Alarm {
     this.#options = options;
   }
 
-  /** The longest delay so far of the timer or of an event loop tick, in ms. */
+  /** The longest time for which the timer or an event loop tick was delayed, in ms. */
   get pausedMsMax(): number {
     return this.#pausedMsMax;
   }
@@ -102,7 +102,7 @@ export class Alarm {
     this.#drain(pausedMs, 1);
   };
 
-  /** Returns the time since `expectedAt` if it is long enough to count as a pause. Otherwise returns 0. */
+  /** Returns the delay since `expectedAt`, or 0 if the delay is too short to count as a pause. */
   #pauseSince(expectedAt: number, now = this.#options.now()): number {
     const lateMs = Math.max(0, now - expectedAt);
     this.#pausedMsMax = Math.max(this.#pausedMsMax, lateMs);

@@ -1,10 +1,10 @@
-/** Wraps a keyring and reports each change of its keys, so that a restarted engine can be given the current keys. */
+/** Wraps a keyring and reports each change of its keys. A restarted engine needs the current keys. */
 
 import type { KeyringAccess } from '../core/keyring.ts';
 
 /**
- * Calls `changed` after each attempt to change the keys, even if the attempt fails. An attempt can change the keys in
- * memory and then fail to save the keyring file.
+ * Calls `changed` after each attempt to change the keys, even after a failure. If the keyring file could not be saved,
+ * the keys in memory have still changed.
  */
 export function announcedKeyring(access: KeyringAccess, changed: () => void): KeyringAccess {
   const announced = (change: (key: Uint8Array) => string | undefined) => (key: Uint8Array) => {

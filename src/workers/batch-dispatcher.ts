@@ -29,9 +29,8 @@ export interface DispatcherParts {
 }
 
 /**
- * Delivers batches of engine outputs to the listener. The result of a health check or user callback goes back only to
- * the engine that made the request. The reason is that a restarted engine reuses the request ids. If the restarted
- * engine got an old result, it would mistake that result for the answer to one of its own requests.
+ * Delivers batches of engine outputs to the listener. The result of a health check or user callback goes only to the
+ * engine that asked for it. A restarted engine must not get old results, because it reuses the request ids.
  */
 export class BatchDispatcher {
   readonly #listener: RuntimeListener;

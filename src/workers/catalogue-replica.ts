@@ -30,9 +30,9 @@ export class CatalogueReplica {
   }
 
   /**
-   * Like {@link states}, but for a restarted engine. Also adds `resumeVersionSkip` to the catalogue version of the
-   * local node, `own`, so that no version number is reused. The crashed engine might have sent a newer version to
-   * peers, but not to the main thread.
+   * Like {@link states}, but for a restarted engine. Also raises the catalogue version of the local node (`own`) by
+   * `resumeVersionSkip`. This avoids reusing a version number: the crashed engine might have sent peers a version that
+   * the main thread never received.
    */
   statesForNextInstance(own: Pick<OwnerDelta, 'owner' | 'epoch'>): readonly OwnerDelta[] {
     const known = this.#owners.get(own.owner);

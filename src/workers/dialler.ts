@@ -90,7 +90,7 @@ export class Dialler {
     if (!output.expectsReply) exchange.connection.end();
   }
 
-  /** Fails the exchanges whose timeout has passed. */
+  /** Reports a failure for each exchange that has timed out. */
   expire(now: number): void {
     for (const exchange of this.#exchanges.values()) {
       if (exchange.deadline > now) continue;
@@ -217,7 +217,7 @@ const closedEarly: ExchangeFailure = {
   text: 'the peer closed the connection without an answer',
 };
 
-/** The failure to report for a dropped reply, by `DropReason`. The default is `unreadable`. */
+/** Maps the reason for dropping a reply to the failure that is reported. Unlisted reasons map to `unreadable`. */
 const failureReasons: ReadonlyMap<DropReason, ExchangeFailure['reason']> = new Map([
   ['undecryptable', 'undecryptable'],
   ['not-encrypted', 'undecryptable'],

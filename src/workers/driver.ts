@@ -60,7 +60,7 @@ export interface DriverListener {
 export interface DriverOptions {
   readonly transport: Transport;
   readonly security: Security;
-  /** Messages shorter than this are not compressed. */
+  /** Minimum message size for compression. Shorter messages are sent uncompressed. */
   readonly compressedBytesMin: number;
   readonly receiveBufferBytes: number;
   readonly streamTimeoutMs: number;
@@ -194,7 +194,7 @@ export class Driver {
     return this.#engine?.catalogue;
   }
 
-  /** The engine's Lamport clocks after the last input that it fully processed. Still available after a crash. */
+  /** The engine's Lamport clocks after the last fully processed input. They are still available after a crash. */
   clocks(): Clocks {
     return this.#clocks;
   }

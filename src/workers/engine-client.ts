@@ -15,7 +15,7 @@ import type { Receipts } from './receipts.ts';
 import { RegistrarHost } from './registrar-host.ts';
 import type { CreateRegistrar } from './registrar-host.ts';
 
-/** All messages from a main thread, except those that start or stop the engine. */
+/** Any message from a main thread, except `port-free` and `close`. */
 export type ClientRequest = Exclude<ToEngine, { readonly kind: 'port-free' | 'close' }>;
 
 /**

@@ -11,7 +11,7 @@ import type { RuntimeOptions } from './runtime.ts';
 /** Why an engine instance ended unexpectedly. */
 export interface Loss {
   readonly reason: string;
-  /** The error to report to the user's code. It is set only for problems that the user can fix. */
+  /** The error to report to the user's code. Set only if the user can fix the problem. */
   readonly error: FolkmootError | undefined;
 }
 
@@ -32,7 +32,7 @@ export interface InstanceListener {
 
 export interface EngineInstance {
   post(message: ToEngine): void;
-  /** Tells the engine that the main thread has processed all output batches up to the number `batch`. */
+  /** Tells the engine that the main thread has processed batch number `batch` and all earlier batches. */
   taken(batch: number): void;
   /** Closes the sockets and ends the engine. Idempotent; never rejects. */
   close(): Promise<void>;

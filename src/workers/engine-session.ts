@@ -131,8 +131,8 @@ export class EngineSession {
     // When processes share a node, only the process that has bound the port may open the snapshot file.
     const bound = await this.#driver.open(this.#isShared ? openSnapshot : undefined);
     if (this.#hasResumed) {
-      // Start the engine before sending the full state, so that the state includes the members that `start` restores.
-      // The main thread gets no other report of these members.
+      // `start` restores the members of the previous engine, but does not report them to the main thread. So call
+      // `start` first. The checkpoint then includes those members.
       this.#driver.start();
       outbox.sendCheckpoint();
     } else {
@@ -227,7 +227,7 @@ export class EngineSession {
   }
 }
 
-/** The address to advertise. If `advertise.port` is 0, the result has the bound port. */
+/** Returns the address to advertise. An advertised port of 0 is replaced with the bound port. */
 function advertisedAt(advertise: Address | undefined, bound: Address): Address {
   if (advertise === undefined) return bound;
   return { ip: advertise.ip, port: advertise.port === 0 ? bound.port : advertise.port };

@@ -60,7 +60,7 @@ export async function startSession(
     });
     const opened = session;
     port.on('message', (message: ToEngine) => opened.receive(message));
-    // This handler runs when the thread exits or has an uncaught error, but not when the process is killed.
+    // If only this thread ends, tell peers that the process is still alive. A killed process skips this handler.
     process.once('exit', () => opened.farewell());
     await session.open();
     return { ok: true };

@@ -1,5 +1,5 @@
 /**
- * Runs an engine in the caller's thread, so blocking that thread also blocks the node. Message delivery and crash
+ * Runs an engine in the caller's thread. If that thread is blocked, the node is blocked too. Message delivery and crash
  * recovery are the same as with a worker thread. Use this mode for tests, for many nodes in one process, and where
  * worker threads are not available.
  */
@@ -127,7 +127,7 @@ class InlineInstance implements EngineInstance {
     this.#isLost = true;
     // Report the crash asynchronously, so that the engine's earlier messages arrive first, as with a worker thread.
     setImmediate(() => {
-      if (!this.#isOver) void this.#end(error); // Rejects only if the listener throws; deliberately not caught.
+      if (!this.#isOver) void this.#end(error); // An error from the listener is left uncaught on purpose.
     });
   }
 

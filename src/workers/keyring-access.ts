@@ -1,4 +1,4 @@
-/** Applies Serf's keyring queries to a node's keyring. Each change is also saved if the node has a keyring file. */
+/** Applies Serf's keyring queries to a node's keyring. If the node has a keyring file, each change is saved there. */
 
 import type { KeyringAccess } from '../core/keyring.ts';
 import { errorMessage } from '../model/error-message.ts';
@@ -15,7 +15,8 @@ const reasons = {
 /**
  * Returns the operations that read and change a keyring. If `path` is given, each change is saved to that file.
  *
- * If saving fails, the operation returns the error. As in Serf, the change stays: other members might be using the key.
+ * If saving fails, the operation returns the error. As in Serf, the change is not undone, because other members might
+ * already be using the key.
  */
 export function keyringAccess(keyring: Keyring, path?: string): KeyringAccess {
   const changed = (change: KeyringChange): string | undefined => {

@@ -128,7 +128,7 @@ export class Outbox {
     this.#schedule();
   }
 
-  /** Sends the next batch, unless too many batches are unacknowledged. Call it again after each acknowledgement. */
+  /** Sends the next batch, unless too many batches are unacknowledged. Call `flush` after each acknowledgement. */
   flush(): void {
     if (this.#isEmpty()) return;
     if (!this.#mayPost()) {
@@ -173,7 +173,7 @@ export class Outbox {
     return this.#untaken < batchesUntakenMax;
   }
 
-  /** Whether a full batch of member changes is ready, and the limit on unacknowledged batches allows sending it. */
+  /** Whether a full batch of member changes is ready and may be sent now. */
   #mayPostFacts(): boolean {
     if (this.#facts.length < factsPerBatchMax) return false;
     const facts = this.#options.memberCount() * factsUntakenPerMember;

@@ -23,7 +23,7 @@ export class PortPlaceholder {
     this.#listening ??= this.#listen(port);
   }
 
-  /** Closes the port; resolves when it is free. */
+  /** Closes the port. Resolves when the port is free. */
   async release(): Promise<void> {
     const listening = this.#listening;
     this.#listening = undefined;
@@ -37,7 +37,7 @@ export class PortPlaceholder {
       await transport.open(port, silence);
       return transport;
     } catch {
-      return undefined; // Another process took the port; the next engine will report that.
+      return undefined; // Another process took the port. The next engine will report the bind error.
     }
   }
 }

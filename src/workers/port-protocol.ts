@@ -29,13 +29,13 @@ export const factsPerBatchMax = 256;
 /** Maximum number of messages in one batch. {@link EngineMessage} lists the kinds of message. */
 export const messagesPerBatchMax = 256;
 
-/** Maximum number of unacknowledged batches, whether in transit or waiting for a blocked main thread. */
+/** Maximum number of batches that the engine has sent but the main thread has not yet acknowledged. */
 export const batchesUntakenMax = 16;
 
 /**
- * The number of unacknowledged member changes that are allowed per cluster member.
- * In a large cluster, these changes may fill more than `batchesUntakenMax` batches.
- * A fixed limit would often force the engine to drop a burst of changes and send the full state.
+ * Maximum number of unacknowledged member changes, per cluster member. In a large cluster, member changes are allowed
+ * to fill more than `batchesUntakenMax` batches. Otherwise the engine would often have to drop a burst of changes and
+ * send the full state.
  */
 export const factsUntakenPerMember = 4;
 
@@ -50,7 +50,7 @@ export type EngineMessage = Extract<
   }
 >;
 
-/** A message in a batch. `facts` is the number of the batch's member changes that come before the message. */
+/** A message and its position in a batch. `facts` counts the member changes that come before the message. */
 export interface PositionedMessage {
   readonly facts: number;
   readonly message: EngineMessage;
@@ -66,7 +66,7 @@ export interface RegistrarAnswer {
   readonly reply: RegistrarReply;
 }
 
-/** The service updates in a batch. The fields are delivered in the order in which they are declared here. */
+/** The service updates in a batch. The main thread handles the fields below from top to bottom. */
 export interface RegistryUpdates {
   /** The service changes since the previous batch. There is at most one list of changes per member. */
   readonly catalogue: readonly OwnerDelta[];
@@ -83,7 +83,7 @@ export interface RegistryUpdates {
  */
 export interface Batch {
   readonly kind: 'batch';
-  /** The number of the batch, counted from 1. */
+  /** The sequence number of the batch. The first batch has the number 1. */
   readonly number: number;
   readonly checkpoint: Checkpoint | undefined;
   readonly facts: readonly Fact[];

@@ -16,13 +16,13 @@ export class Receipts {
     this.#cells = new BigInt64Array(shared);
   }
 
-  /** The number of the last batch that the main thread has processed, or 0 if none. Batches are processed in order. */
+  /** The sequence number of the last batch that the main thread has processed, or 0 before the first batch. */
   get taken(): number {
     return Number(Atomics.load(this.#cells, taken));
   }
 
   /**
-   * Acknowledges all batches up to and including the number `batch`. The main thread calls this method.
+   * Acknowledges the batch with the sequence number `batch`, and all earlier batches. The main thread calls this.
    * @returns whether the engine has asked to be notified of this acknowledgement
    */
   take(batch: number): boolean {

@@ -33,9 +33,7 @@ export type DrivenRegistrar = Pick<Registrar, 'request' | 'ran' | 'outputs' | 'c
 
 export type CreateRegistrar = (options: RegistrarOptions) => Promise<DrivenRegistrar>;
 
-/**
- * Timeout for stopping all health checks. It must exceed 1 s, because a check script gets 1 s to exit after SIGTERM.
- */
+/** Timeout for stopping all health checks. Must exceed the 1 s that a check script gets to exit after SIGTERM. */
 export const registrarCloseTimeoutMs = 1_500;
 
 export class RegistrarHost {
@@ -132,8 +130,8 @@ export class RegistrarHost {
     const id = this.#lastPut;
     return new Promise((resolve) => {
       this.#puts.set(id, resolve);
-      // Use `setImmediate`, so that an error from the engine crashes the thread. In a direct call, the error would only
-      // reject this promise.
+      // Call the engine from `setImmediate`, so that an error in the engine crashes the thread. Without `setImmediate`,
+      // the error would just reject this promise.
       setImmediate(() => {
         if (this.#puts.has(id)) {
           this.#options.command(id, { kind: 'put-services', services, awaitSpread });

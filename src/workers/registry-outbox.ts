@@ -126,7 +126,7 @@ export class RegistryOutbox {
   }
 }
 
-/** Whether the catalogue change says that the engine has forgotten the member and its services. */
+/** Whether the engine has forgotten the member and its services. */
 function isGone({ epoch }: OwnerDelta): boolean {
   return epoch === 0;
 }

@@ -30,8 +30,8 @@ export interface RuntimeOptions {
   /** The address to listen on, for both UDP and TCP. With port 0 the kernel chooses a port. */
   readonly bind: Address;
   /**
-   * The address that other members use to reach this node. `undefined` means the bound address, and port 0 means the
-   * bound port.
+   * The address that other members use to reach this node. If it is `undefined`, the node advertises the bound address.
+   * A port of 0 is replaced with the bound port.
    */
   readonly advertise: Address | undefined;
   /** The engine's options. Options that depend on the bound address or on the keys are left out. */
@@ -44,9 +44,9 @@ export interface RuntimeOptions {
   readonly snapshot?: SnapshotSettings;
   /** The label that separates clusters on one network, at most 255 bytes of UTF-8. An empty string means no label. */
   readonly label: string;
-  /** The rollout stage of encryption in a running cluster. */
+  /** The current stage of enabling encryption in a running cluster. */
   readonly keyStage?: Stage;
-  /** The rollout stage of the label in a running cluster. */
+  /** The current stage of enabling the label in a running cluster. */
   readonly labelStage?: Stage;
   /** Messages of at least this many bytes are compressed. `Infinity` turns compression off. */
   readonly compressedBytesMin: number;
@@ -162,7 +162,7 @@ export interface CommandListener {
 }
 
 export interface Runtime {
-  /** The address on which the node listens. If port 0 was requested, the address has the port that the kernel chose. */
+  /** The address on which the node listens. If port 0 was requested, `port` is the port that the kernel chose. */
   readonly bound: Address;
   /** The address that the node advertises. */
   readonly advertised: Address;
@@ -179,9 +179,9 @@ export interface Runtime {
   /** Returns the network coordinates of the named members (default: all). Members without a coordinate are omitted. */
   coordinates(names?: readonly string[]): Promise<CoordinateView>;
   /**
-   * Opens the node's service catalogue, and reopens it after each engine restart. During a restart, the call waits for
-   * the new engine. Rejects with `ERR_STATE` if the catalogue is already open. If the engine refuses to open it, the
-   * call rejects with the engine's error and may be retried.
+   * Opens the node's service catalogue, and reopens the catalogue after each engine restart. During a restart, the call
+   * waits for the new engine. Rejects with `ERR_STATE` if the catalogue is already open. If the engine reports an
+   * error, the call rejects with that error and may be retried.
    */
   openCatalogue(start: CatalogueStart): Promise<void>;
   /**
@@ -197,7 +197,7 @@ export interface Runtime {
   recording(of: 'present' | 'lost'): Promise<Uint8Array | undefined>;
   /** Closes the sockets and ends the thread, without a graceful leave. Idempotent. */
   close(): Promise<void>;
-  /** Lets the runtime keep the process alive, which is the default. */
+  /** Keeps the process alive while the runtime is open. This is the default behaviour. */
   ref(): void;
   unref(): void;
 }

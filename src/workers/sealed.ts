@@ -1,4 +1,4 @@
-/** Encodes TCP stream messages, and detects oversized messages. Such messages can occur in a very large cluster. */
+/** Encodes TCP stream messages. Detects messages that are too large to send, which can occur in a huge cluster. */
 
 import type { StreamMessage } from '../model/message.ts';
 import { limits } from '../wire/limits.ts';
@@ -8,14 +8,14 @@ import { sealStreamBytes } from '../wire/stream.ts';
 
 export interface SealedOptions {
   readonly security: Security;
-  /** Messages shorter than this are not compressed. */
+  /** Minimum message size for compression. Shorter messages are sent uncompressed. */
   readonly compressedBytesMin: number;
   readonly isDialer: boolean;
 }
 
 /**
- * The largest message size that is normally compressed. Compression is slow: 1 MB blocks the thread for 50 ms. A larger
- * message is compressed only if it would otherwise be too large to send.
+ * Maximum size of a message that is compressed to save bandwidth. Compressing 1 MB blocks the thread for 50 ms. So a
+ * larger message is compressed only if it would otherwise be too large to send.
  */
 export const compressedBytesMax = 2 * 1024 * 1024;
 

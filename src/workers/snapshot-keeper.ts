@@ -84,7 +84,7 @@ export class SnapshotKeeper {
     return rejoinTargets(state, { self: this.#options.self, random: Math.random });
   }
 
-  /** Called once the engine has started. From then on, log entries are passed to the listener. */
+  /** Passes on the buffered log entries, and stops buffering. Call this method once the engine has started. */
   begin(): void {
     const notes = this.#notes ?? [];
     this.#notes = undefined;
@@ -185,7 +185,7 @@ const noFile: SnapshotStats = {
   compactMs: noSamples,
 };
 
-/** Converts Lamport clocks to the "last seen" values in Serf's snapshot file, by subtracting 1 from each clock. */
+/** Converts Lamport clocks to the values in Serf's snapshot file. The file stores each clock minus 1. */
 function lastSeen({ memberTime, eventTime, queryTime }: Clocks): Clocks {
   return { memberTime: memberTime - 1, eventTime: eventTime - 1, queryTime: queryTime - 1 };
 }

@@ -55,7 +55,7 @@ export class StreamServer {
     return this.#nextStream - 1;
   }
 
-  /** The next time to call {@link StreamServer.expire}. The oldest stream always times out first. */
+  /** The next time to call {@link StreamServer.expire}. This time is the deadline of the oldest stream. */
   get deadline(): number {
     for (const { deadline } of this.#streams.values()) return deadline;
     return Infinity;
@@ -126,7 +126,7 @@ export class StreamServer {
 
   #data(stream: Stream, chunk: Uint8Array): void {
     if (!stream.isReading) return;
-    // `StreamReader` also checks the size, but cannot see the chunks that are still queued. So check the size here too.
+    // Check the size here, because `StreamReader` cannot count the chunks that still wait in the `#budget` queue.
     const isTooLarge = stream.bytes + chunk.length > limits.streamBytesMax;
     if (isTooLarge || this.#requestBytes + chunk.length > requestBytesMax) {
       this.#options.countDrop(isTooLarge ? 'too-large' : 'overload');

@@ -238,7 +238,7 @@ export class SupervisedRuntime implements Runtime {
     this.#startTimer(startTimeoutMs, () => void this.#startTookTooLong(instance)); // Never rejects.
   }
 
-  /** The options for the next engine, which uses the same port and resumes from the main thread's saved state. */
+  /** Returns the options for the next engine. A restarted engine keeps the port and resumes from the saved state. */
   #instanceOptions(): RuntimeOptions {
     const { runtime } = this.#options;
     const start = this.#opening.forNextInstance();

@@ -1,6 +1,6 @@
 /**
- * Manages tethers. A tether is an idle TCP connection that is kept open to detect the end of the peer's process. It
- * carries no data, except for one "farewell" byte that announces an intentional close.
+ * Manages tethers. A tether is an idle TCP connection that is kept open to detect the end of the peer's process. A
+ * tether carries no data, except for one "farewell" byte that announces an intentional close.
  */
 
 import type { Input } from '../core/input.ts';

@@ -1,4 +1,4 @@
-/** Starts the worker thread from a string of source code, for bundled programs. The Piscina pool can only run files. */
+/** Starts the worker thread from a string of source code. Bundled programs need this, as Piscina runs only files. */
 
 import { EventEmitter, once } from 'node:events';
 import { Worker } from 'node:worker_threads';

@@ -47,8 +47,8 @@ function filePool(file: URL, how: TextPoolOptions): ThreadPool {
     minThreads: 1,
     maxThreads: 1,
     idleTimeout: Infinity,
-    // By default, Piscina blocks an idle thread with `Atomics.wait`. The thread counts as idle as soon as the engine
-    // has started, so the engine's timers and sockets would stop working.
+    // By default, Piscina blocks a thread with `Atomics.wait` when its task has ended. The task here only starts the
+    // engine. Blocking the thread afterwards would stop the engine's timers and sockets.
     atomics: 'disabled',
     recordTiming: false,
   });

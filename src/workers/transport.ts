@@ -30,7 +30,7 @@ export interface Connection {
   end(): void;
   /** Enables TCP keep-alive, which detects that the peer has disappeared without closing the connection. */
   keepAlive(): void;
-  /** Aborts the connection. `closed` is still reported. Idempotent. */
+  /** Aborts the connection. The listener still gets its `closed` call. Idempotent. */
   destroy(): void;
 }
 
@@ -38,7 +38,7 @@ export interface Connection {
 export interface TransportListener {
   /** A packet was received. The listener may keep `bytes`. */
   packet(bytes: Uint8Array, from: Address): void;
-  /** A peer opened a connection. Returns a listener for it, or `undefined` to reject it. */
+  /** A peer opened a connection. Return a listener to accept the connection, or `undefined` to reject it. */
   accepted(connection: Connection): ConnectionListener | undefined;
 }
 
@@ -48,7 +48,7 @@ export interface TransportCounters {
   packetsSent: number;
   bytesReceived: number;
   bytesSent: number;
-  /** The bytes received over streams. The stream counters are included in `bytesReceived` and `bytesSent`. */
+  /** The number of bytes received over streams. `bytesReceived` also counts these bytes. */
   streamBytesReceived: number;
   streamBytesSent: number;
   /** The number of packets that could not be handed to the network. */
@@ -78,7 +78,7 @@ export interface Transport {
   dial(to: Address, listener: ConnectionListener): Connection;
   /** Stops listening, destroys all connections, and resolves when the port is free. Idempotent. */
   close(): Promise<void>;
-  /** Makes an open transport keep the process alive, which is the default. */
+  /** Keeps the process alive while the transport is open. This is the default behaviour. */
   ref(): void;
   unref(): void;
 }

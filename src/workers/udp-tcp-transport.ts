@@ -26,7 +26,7 @@ export const bindAttemptsMax = 10;
 /** Maximum number of open TCP connections, incoming and outgoing. Further incoming connections are rejected. */
 export const connectionsMax = 512;
 
-/** The smallest receive buffer to request when the kernel refuses larger ones. */
+/** Minimum size of the receive buffer to request. If the kernel refuses a size, the transport tries half as much. */
 const receiveBufferBytesMin = 64 * 1024;
 
 /** Maximum number of incoming connections that can wait in the kernel's accept queue. */

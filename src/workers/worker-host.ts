@@ -31,7 +31,7 @@ const placeholderBufferBytes = 64 * 1024;
 
 /** Options of the thread; all of them have defaults. */
 export interface WorkerOptions {
-  /** Heap limits of the thread. If the thread exceeds a limit, it is terminated and restarted. */
+  /** Heap limits of the thread. A thread that exceeds a limit is terminated and restarted. */
   readonly resourceLimits?: ResourceLimits;
   readonly supervision?: Partial<SupervisionOptions>;
   /** The module to run in the thread. The default is Folkmoot's own `folkmoot-thread`. */
@@ -79,7 +79,7 @@ export class Thread {
 
   constructor(pool: ThreadPool) {
     this.#pool = pool;
-    // Store the error for later. The listener for the thread's `exit` event reports the error.
+    // Store the error. It is reported later, when the thread exits.
     this.#pool.on('error', (error) => {
       this.#lastError = error;
     });

@@ -45,11 +45,11 @@ interface Leave {
 interface Sharer {
   readonly process: string;
   readonly client: EngineClient;
-  /** The clock of `process` minus the clock of the primary (the process that runs the engine), in ms. */
+  /** How far the clock of `process` is ahead of the clock of the process that runs the engine, in ms. */
   readonly aheadMs: number;
   /**
-   * Whether the process has opened a service registry. The hub sends catalogue changes only to a process that has a
-   * registry. A process without a registry would lose the changes, and the hub never sends a change twice.
+   * Whether the process has opened a service registry. Until then, the hub sends no catalogue changes to the process.
+   * The process would discard those changes, and the hub never sends a change twice.
    */
   hasRegistry: boolean;
 }
@@ -196,8 +196,8 @@ export class Hub implements EngineAudience {
       return undefined;
     if (keys !== undefined) this.#keys.adopt(keys);
     this.#tags.adopt(tagsChange);
-    // The connecting process got its catalogue from an earlier engine, whose version numbers may differ from those of
-    // this engine. Treat all versions as 0, so that the process gets the complete catalogue again.
+    // The connecting process got its catalogue from an earlier engine. That engine might have used other version
+    // numbers. So treat all versions as 0. The process then gets the complete catalogue again.
     const catalogueSent = catalogue?.resume?.map((delta) => ({ ...delta, to: 0 }));
     const sharer = this.#add(
       process,
@@ -274,9 +274,8 @@ export class Hub implements EngineAudience {
     if (command.kind === 'open-catalogue') this.#openCatalogue(sharer, id, command.start);
     else if (command.kind !== 'leave') this.#routes.send(command, { client: sharer.client, id });
     else if (sharer === this.#primary) this.#leaveAsPrimary({ id, command });
-    // While the primary is ending, ignore a secondary's leave command. Otherwise all processes could end, and no
-    // process would tell the cluster that the node has left. The secondary repeats the command after the engine has
-    // moved to another process.
+    // While the primary is ending, ignore a secondary's leave command. The secondary repeats the command with the next
+    // engine. If the hub answered now, all processes could end without telling the cluster that the node has left.
     else if (!this.#isEnding) {
       this.#remove(sharer);
       sharer.client.answered(id, hasLeft);

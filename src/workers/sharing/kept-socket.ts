@@ -19,7 +19,7 @@ export class KeptSocket {
     this.#serve = serve;
   }
 
-  /** Starts to listen, or rejects with the system's error. The socket does not keep the process alive. */
+  /** Starts to listen. On failure, rejects with the system's error. The socket does not keep the process alive. */
   async open(): Promise<void> {
     this.#timer = setInterval(() => this.keep(), lookEveryMs).unref();
     await this.#listen();

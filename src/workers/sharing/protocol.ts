@@ -72,7 +72,7 @@ export function idSuffix(process: string): string {
   return `@${process}`;
 }
 
-/** Takes the id of a service, and returns the id of the process that offers the service. */
+/** Extracts the process id from the suffix of a service id. */
 export function processOf(id: string): string {
   return id.slice(id.lastIndexOf('@') + 1);
 }

@@ -18,8 +18,8 @@ import type { Hello, NodeIdentity, ToPrimary, ToSecondary } from './protocol.ts'
 export const secondariesMax = 256;
 
 /**
- * Maximum time for a new connection to send its `hello` message. The timeout is needed because a silent connection also
- * counts towards `secondariesMax`.
+ * Maximum time for a new connection to send its `hello` message. Without the timeout, silent connections could use up
+ * the limit `secondariesMax`.
  */
 const helloMsMax = 10_000;
 

@@ -176,17 +176,17 @@ function noTakeover(present: readonly string[]): FolkmootError {
   return new FolkmootError('ERR_TIMEOUT', message, { timeoutMs: takeoverMsMax });
 }
 
-/** The number of processes that may try to take over the engine before this process does. */
+/** The number of processes that come before this process in the takeover order. */
 function predecessorsOf({ process, successors }: Sharing): number {
   return Math.max(0, successors.indexOf(process));
 }
 
 /**
- * Raises the version of the node's services before a takeover, so that no version number is reused. Up to
- * `predecessors` other processes might already have taken over the engine, unnoticed by this process.
+ * Raises the version of the node's services before a takeover, so that no version number is reused.
  *
- * Each takeover adds `resumeVersionSkip` twice: in the main thread and in the engine.
- * This function uses a factor of 3 instead of 2, to leave a margin for ordinary service changes.
+ * Up to `predecessors` other processes might have taken over the engine first, without this process noticing. Each of
+ * those takeovers added `resumeVersionSkip` twice: in the main thread and in the engine. This function adds it three
+ * times per takeover, to leave a margin for ordinary service changes.
  */
 function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
   const { catalogue, name } = runtime.engine;

@@ -45,7 +45,7 @@ export class SharedKeys {
     if (theirs.version <= this.#present.version || !keyring || !primary) return;
     const isKept = (key: Uint8Array): boolean =>
       theirs.keys.some((other) => Buffer.compare(key, other) === 0);
-    // Do not announce the keys to other processes while they are only partly replaced.
+    // Suppress announcements to other processes until all keys have been replaced.
     this.#isAdopting = true;
     for (const key of theirs.keys) keyring.install(key);
     keyring.use(primary);

@@ -50,8 +50,8 @@ export async function startShared(
     runtime: options,
     listener,
     launch: (resumed, instanceListener) => {
-      // The presence socket shows that this process is alive. Recreate the socket's file, in case it was deleted.
-      // Without the file, a new process would not notice this process, and could start an engine that knows no members.
+      // Recreate this process's presence socket, in case its file was deleted. A new process looks for such sockets. If
+      // the new process found none, it could start an engine that knows no members.
       void presence?.then((socket) => socket?.keep());
       const message = (told: ToHost): void => {
         if (told.kind === 'keys') remember({ keysVersion: told.version ?? 0 });
