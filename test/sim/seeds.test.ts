@@ -130,6 +130,17 @@ describe('healing', () => {
     expect(await msUntil(cluster, () => cluster.node('n1').members.has('n4'))).toBeLessThan(2_000);
   });
 
+  it('asks soon after a late first join, which may have reached only a part of the cluster', async () => {
+    const source = { addresses: [] as string[] };
+    const node = (name: string) => (name === 'n1' ? { seeds: [() => source.addresses] } : {});
+    const cluster = await start({ nodes: 3, node });
+    await cluster.run(60_000);
+    source.addresses = ['n2'];
+    await msUntil(cluster, () => alive(cluster.node('n1')) === 2);
+    source.addresses = ['n2', 'n3'];
+    expect(await msUntil(cluster, () => alive(cluster.node('n1')) === 3)).toBeLessThan(200);
+  });
+
   it('asks soon after many members have failed', async () => {
     const cluster = await start({ nodes: 6, node: { seeds: ips(6), seedIntervalMs: 300_000 } });
     await cluster.run(600_000);

@@ -10,6 +10,9 @@ import { isLive } from '../../model/status-change.ts';
 /** The fraction of members that must fail before the node suspects a partition and looks up the seeds early. */
 const lostShare = 0.25;
 
+/** `loss`: many members have failed, or the node is now alone. `first-peer`: the node is no longer alone. */
+type CountChange = 'loss' | 'first-peer' | 'other';
+
 export interface MemberSource {
   readonly members: ReadonlyMap<string, Member>;
   readonly status$: Observable<StatusChange>;
@@ -22,11 +25,8 @@ export class LiveMembers {
   #failed = 0;
   #addresses: ReadonlySet<string> | undefined;
 
-  /**
-   * Calls `changed` when the number of live members changes. `isLoss` is `true` if many members have failed, or if no
-   * other live member remains.
-   */
-  constructor({ members, status$ }: MemberSource, changed: (isLoss: boolean) => void) {
+  /** Calls `changed` when the number of live members changes. */
+  constructor({ members, status$ }: MemberSource, changed: (change: CountChange) => void) {
     this.#members = members;
     this.#count = this.#live().length;
     this.#subscription = status$.subscribe(({ from, to }) => {
@@ -40,7 +40,8 @@ export class LiveMembers {
       const isMany = this.#failed >= lostShare * (this.#count + this.#failed);
       const isLoss = !isLive(to) && (this.isAlone || isMany);
       if (isLoss) this.#failed = 0;
-      changed(isLoss);
+      const isFirstPeer = isLive(to) && this.#count === 2;
+      changed(isLoss ? 'loss' : isFirstPeer ? 'first-peer' : 'other');
     });
   }
 

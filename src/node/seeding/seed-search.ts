@@ -82,6 +82,13 @@ export class SeedSearch {
     if (this.#asking === undefined) this.#schedule();
   }
 
+  /** Restarts the back-off when the node finds its first peer, because that peer may know only part of the cluster. */
+  restartBackOff(): void {
+    if (this.#lookUps <= 1) return;
+    this.#lookUps = 1;
+    if (this.#asking === undefined) this.#schedule();
+  }
+
   close(): void {
     this.#isClosed = true;
     clearTimeout(this.#timer);

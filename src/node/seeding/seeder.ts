@@ -74,8 +74,9 @@ export class Seeder implements NodeSeeder {
       return;
     }
     this.#warnOfStrangers(sources);
-    const live = new LiveMembers(projection.view, (isLoss) => {
-      if (isLoss) for (const search of this.#searches) search.hurry();
+    const live = new LiveMembers(projection.view, (change) => {
+      if (change === 'loss') for (const search of this.#searches) search.hurry();
+      if (change === 'first-peer') for (const search of this.#searches) search.restartBackOff();
       this.#consider();
     });
     const setting = this.#settingOf(live);
