@@ -52,8 +52,9 @@ async function replicate({ node, address, port }, signal) {
     const isHandOver = isLeaving;
     const body = JSON.stringify(messageTo(peer.counts, isHandOver ? undefined : [self]));
     const request = send(url, { method: 'POST', signal }).end(body);
-    const reply = await new Promise((ok, fail) => request.on('response', ok).on('error', fail));
-    Object.assign(peer, { counts: merge(await json(reply)), isHandOver });
+    const reply = new Promise((ok, fail) => request.on('response', ok).on('error', fail));
+    const confirm = (message) => Object.assign(peer, { counts: merge(message), isHandOver });
+    await reply.then(json).then(confirm, (error) => console.error(`${node}: ${error.message}`));
   }
 }
 
@@ -74,7 +75,6 @@ const server = createServer(async (request, response) => {
   const [status, body] = await answer(request).catch((error) => [400, error.message]);
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 });
-
 const handOver = () => ((isLeaving = true), replicated(counts()));
 registry.follow('log', replicate, { healthy: true }); // A peer that drains is no place for a copy.
 await registry.serve('log', server.listen(PORT), { handOver });
