@@ -11,7 +11,7 @@ export type StartRuntime = (options: RuntimeOptions, listener: RuntimeListener) 
 
 /** Chooses the start function for the option `runtime`. `pool` holds a worker thread that was started early. */
 export function runtimeStarter(
-  { runtimeKind, transport }: ResolvedOptions,
+  { runtimeKind, transport, logger }: ResolvedOptions,
   pool?: ThreadPool,
 ): StartRuntime {
   switch (runtimeKind) {
@@ -19,7 +19,7 @@ export function runtimeStarter(
       return async (options, listener) => {
         if (options.sharing === undefined) return startWorker(options, listener, { pool });
         const { startShared } = await import('../workers/sharing/shared-runtime.ts');
-        return startShared(options, listener, options.sharing);
+        return startShared(options, listener, options.sharing, (text) => logger.warn({}, text));
       };
     case 'inline':
       return async (options, listener) => {

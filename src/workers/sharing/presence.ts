@@ -25,9 +25,16 @@ const suffix = /^\.[\da-f]{8}$/;
  * Opens a Unix socket. Other processes use the socket to detect that this process is alive. Never rejects, because the
  * node also works without the socket.
  */
-export async function showPresence(sharing: Sharing): Promise<KeptSocket | undefined> {
+export async function showPresence(
+  sharing: Sharing,
+  warn: (text: string) => void,
+): Promise<KeptSocket | undefined> {
   const path = `${sharing.path}.${sharing.process}`;
-  if (Buffer.byteLength(path) > pathBytesMax) return undefined;
+  const excess = Buffer.byteLength(path) - pathBytesMax;
+  if (excess > 0) {
+    warn(`a takeover can lose members and keys: shorten the path sharedSocket by ${excess} bytes`);
+    return undefined;
+  }
   const socket = new KeptSocket(path, (connection) => connection.destroy());
   await socket.open().catch(() => undefined);
   // Called only for its side effect: it removes the stale sockets of dead processes.

@@ -38,6 +38,7 @@ export async function startShared(
   options: RuntimeOptions,
   listener: RuntimeListener,
   sharing: Sharing,
+  warn: (text: string) => void,
 ): Promise<Runtime> {
   const code = await threadCode();
   let known = sharing;
@@ -71,7 +72,7 @@ export async function startShared(
     supervision,
   });
   await runtime.started;
-  presence = showPresence(sharing);
+  presence = showPresence(sharing, warn);
   await presence;
   return Object.assign(runtime, { isSecondary: () => instance?.isSecondary === true });
 }

@@ -290,6 +290,13 @@ describe.concurrent('processes that share a node', () => {
     expect((await node.stats()).restarts).toBe(0);
   });
 
+  it('warn of a path that leaves no room for the sockets of the processes', async () => {
+    await using host = await startHost();
+    const { notes, logger } = listening();
+    await host.share({ sharedSocket: host.sharedSocket.padEnd(103, 'x'), logger });
+    expect(notes.join()).toContain('shorten the path');
+  });
+
   it('say why they cannot start', async () => {
     await using host = await startHost();
     await expect(host.share({ bind: at(host.outside) })).rejects.toMatchObject({
