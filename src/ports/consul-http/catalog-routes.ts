@@ -22,21 +22,26 @@ export const catalogRoutes: Routes<ReadRoute> = {
       },
     };
   },
-  'catalog/services': (_, query, cluster) => ({
-    // With `?node-meta`, a change of any instance or node can affect the response, so use the key `all`.
-    key: query.has('node-meta') ? 'all' : 'services',
-    read: () => {
-      // Add a service named `consul`, because some clients expect it. Consul lists its own servers under that name.
-      const hasServers = cluster.members.some(({ tags }) => hasMeta(tags, query));
-      const tagsByName = new Map<string, Set<string>>(hasServers ? [['consul', new Set()]] : []);
-      for (const { service, tags } of cluster.allInstances().filter(isIn(cluster, query))) {
-        const all = tagsByName.get(service) ?? new Set();
-        for (const tag of tags) all.add(tag);
-        tagsByName.set(service, all);
-      }
-      return Object.fromEntries(Array.from(tagsByName, ([name, tags]) => [name, [...tags]]));
-    },
-  }),
+  'catalog/services': (_, query, cluster) => {
+    const test = filterOf(query, filterFields.catalogService);
+    return {
+      // With `?node-meta` or `?filter`, a change of any instance or node can affect the response.
+      key: query.has('node-meta') || test !== undefined ? 'all' : 'services',
+      read: () => {
+        // Add a service named `consul`, because some clients expect it. Consul lists its own servers under that name.
+        const hasServers =
+          test === undefined && cluster.members.some(({ tags }) => hasMeta(tags, query));
+        const tagsByName = new Map<string, Set<string>>(hasServers ? [['consul', new Set()]] : []);
+        for (const instance of cluster.allInstances().filter(isIn(cluster, query))) {
+          if (test?.(catalogServiceShape(instance, cluster.context)) === false) continue;
+          const all = tagsByName.get(instance.service) ?? new Set();
+          for (const tag of instance.tags) all.add(tag);
+          tagsByName.set(instance.service, all);
+        }
+        return Object.fromEntries(Array.from(tagsByName, ([name, tags]) => [name, [...tags]]));
+      },
+    };
+  },
   'catalog/service': (name, query, cluster) => {
     const arrange = arrangement(query, cluster, filterFields.catalogService);
     return {

@@ -83,6 +83,12 @@ const changes: readonly (readonly [string, string, () => Promise<void>, boolean]
     () => register('b', { Port: 2, Weights: { Passing: 1, Warning: 5 } }),
     true,
   ],
+  [
+    'catalog/services?filter=ServicePort==3',
+    'a port that the filter selects',
+    () => register('b', { Port: 3 }),
+    true,
+  ],
   ['catalog/nodes', 'other tags of a member', () => other.setTags({ rack: '7' }), true],
   ['health/service/far', 'other tags of its member', () => other.setTags({}), true],
   ['health/node/n2', 'maintenance of another node', () => put('maintenance?enable=true'), false],

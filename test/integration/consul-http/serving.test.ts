@@ -120,6 +120,15 @@ describe('a list', () => {
     });
     await registration.deregister();
   });
+
+  it('of service names has only the names and tags of the instances that the filter selects', async () => {
+    await register({ Name: 'shop', ID: 'blue', Tags: ['blue'], Meta: { scrape: 'yes' } });
+    await register({ Name: 'shop', ID: 'green', Tags: ['green'] });
+    const names = (filter: string) => ask(`catalog/services?filter=${encodeURIComponent(filter)}`);
+    expect((await names('ServiceMeta.scrape == yes')).text).toBe('{"shop":["blue"]}');
+    expect((await names('ServiceName == nothing')).text).toBe('{}');
+    expect((await names('Bogus == x')).status).toBe(500);
+  });
 });
 
 describe('a registration by HTTP', () => {
