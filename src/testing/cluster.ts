@@ -254,7 +254,8 @@ export class Cluster implements World<SimulatedNode> {
         if (occurrence.epoch !== occurrence.node.epoch) return undefined;
         return occurrence.node.tetherClosed(occurrence);
       case 'resume':
-        if (occurrence.epoch === occurrence.node.epoch) occurrence.node.resume();
+        // A timed pause that has ended early must not end a later pause.
+        if (occurrence.pauses === occurrence.node.pauses) occurrence.node.resume();
         return undefined;
       case 'plan':
         return occurrence.run();

@@ -75,7 +75,8 @@ export class Faults {
     node.pause();
     if (forMs === undefined) return;
     const time = this.#cluster.now + forMs;
-    this.#cluster.schedule({ kind: 'resume', node, epoch: node.epoch, time, sequence: 0 });
+    const { epoch, pauses } = node;
+    this.#cluster.schedule({ kind: 'resume', node, epoch, pauses, time, sequence: 0 });
   }
 
   resume(id: string): void {

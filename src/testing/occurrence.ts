@@ -64,6 +64,6 @@ export type Occurrence<Node = unknown> =
       readonly tether: number;
       readonly hasParted: boolean;
     })
-  | (AtNode<Node> & { readonly kind: 'resume' })
+  | (AtNode<Node> & { readonly kind: 'resume'; readonly pauses: number })
   /** A callback that the user of the simulation has scheduled. */
   | (Scheduled & { readonly kind: 'plan'; readonly run: () => void });

@@ -47,6 +47,8 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   #checker: NodeChecker | undefined;
   #epoch = 0;
   #pausedSince: number | undefined;
+  /** How many times the process has been paused. */
+  pauses = 0;
   #wakeAt = Infinity;
   #lastTimerAt = -1;
   #timerStepsNow = 0;
@@ -160,6 +162,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   pause(): void {
     if (!this.isUp || this.isPaused) return;
     this.#pausedSince = this.world.now;
+    this.pauses += 1;
     this.#trace('pause', '');
   }
 

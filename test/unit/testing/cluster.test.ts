@@ -150,6 +150,17 @@ describe('a paused process', () => {
     expect(engines.of('n2').steps[3]?.input).toEqual({ kind: 'paused', forMs: 1_000 });
   });
 
+  it('stays paused when the time of an earlier pause runs out', () => {
+    const { sim } = quiet(2);
+    sim.faults.pause('n2', 1_000);
+    sim.faults.resume('n2');
+    sim.faults.pause('n2', 3_000);
+    sim.run(2_000);
+    expect(sim.node('n2').isPaused).toBe(true);
+    sim.run(1_000);
+    expect(sim.node('n2').isPaused).toBe(false);
+  });
+
   it('judges first when its driver is naive', () => {
     const { engines } = paused('naive');
     expect(engines.of('n2').kinds()).toEqual(['start', 'timer', 'packet', 'packet']);
