@@ -57,5 +57,5 @@ function keepMs({ options }: NodeParts, member: Member | undefined): number | un
   } catch (error) {
     log.warn({ member: member.name, err: error }, 'reconnectTimeoutMs threw');
   }
-  return undefined;
+  return defaultMs;
 }

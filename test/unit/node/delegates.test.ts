@@ -130,7 +130,7 @@ describe('the delegate reconnectTimeoutMs', () => {
     expect(kept().map(({ forMs }) => forMs)).toEqual([10_000, 20_000]);
   });
 
-  it('may keep a member for ever, and changes nothing by what is no duration', async () => {
+  it('may keep a member for ever, and the default applies if it gives no duration', async () => {
     const answers = new Map<string, unknown>([
       ['a', Infinity],
       ['b', -1],
@@ -145,11 +145,16 @@ describe('the delegate reconnectTimeoutMs', () => {
     for (const name of [...answers.keys(), 'f']) {
       runtime.listener.facts([...joined(name), ...failed(name)]);
     }
-    await vi.waitUntil(() => kept().length === 2, { interval: 1 });
-    expect(kept()).toEqual([
-      { kind: 'keep-gone', name: 'a', forMs: Infinity },
-      { kind: 'keep-gone', name: 'e', forMs: 0 },
-    ]);
+    await vi.waitUntil(() => kept().length === 6, { interval: 1 });
+    // The default is sent too, because it must replace an earlier answer about the same member.
+    expect(Object.fromEntries(kept().map(({ name, forMs }) => [name, forMs]))).toEqual({
+      a: Infinity,
+      b: 1_000,
+      c: 1_000,
+      d: 1_000,
+      e: 0,
+      f: 1_000,
+    });
   });
 
   it('is asked again about all who are gone when the thread was restarted', async () => {
