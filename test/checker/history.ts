@@ -47,6 +47,8 @@ interface Reader {
   readonly staleSince: Map<number, number>;
   /** When it froze, until the repair that follows. */
   frozenAt: number | undefined;
+  /** When its last freeze ended. */
+  readonly thawedAt: number;
 }
 
 export class History {
@@ -62,7 +64,7 @@ export class History {
   readonly #excuses = new Map<number, string>();
   readonly #readers = new Map<string, Reader>();
   #revision = 0;
-  #repairedAt = Infinity;
+  #repairedAt = -Infinity;
 
   constructor(options: HistoryOptions) {
     this.#options = options;
@@ -107,14 +109,23 @@ export class History {
       if (isStale) staleSince.set(port, before?.staleSince.get(port) ?? now);
     }
     const frozenAt = before?.view.isFrozen === true ? before.frozenAt : now;
-    this.#readers.set(name, { view, staleSince, frozenAt: view.isFrozen ? frozenAt : undefined });
+    const hasThawed = before?.view.isFrozen === true && !view.isFrozen;
+    const thawedAt = hasThawed ? now : (before?.thawedAt ?? -Infinity);
+    this.#readers.set(name, {
+      view,
+      staleSince,
+      thawedAt,
+      frozenAt: view.isFrozen ? frozenAt : undefined,
+    });
     const ports = new Set(view.instances.map(({ port }) => port));
     for (const { port, revision = 0 } of before?.view.instances ?? []) {
       // A registration may be shown before it returns, and then be refused.
       if (ports.has(port) || !this.#offered.has(port)) continue;
       if (revision <= (this.#withdrawn.get(port) ?? 0)) continue;
       ports.add(port);
-      this.#judge(name, port, before?.staleSince.get(port), now);
+      const since = before?.staleSince.get(port);
+      const heldMs = since === undefined ? undefined : now - this.#holdStart(since, thawedAt);
+      this.#judge(name, port, heldMs);
     }
   }
 
@@ -162,16 +173,21 @@ export class History {
     });
   }
 
-  #judge(reader: string, port: number, staleSince: number | undefined, now: number): void {
-    // A reader holds for one TTL from when the server is back, so what vanishes late is stale for less.
-    const heldMs = staleSince === undefined ? 0 : now - Math.min(staleSince, this.#repairedAt);
-    const reason = this.#allowance(port, heldMs);
+  /** A reader holds for one TTL from when the server is back. What vanishes late in that TTL is stale for less. */
+  #holdStart(staleSince: number, thawedAt: number): number {
+    const backAt = Math.max(this.#repairedAt, thawedAt);
+    return staleSince - backAt < this.#options.graceMs ? Math.min(staleSince, backAt) : staleSince;
+  }
+
+  /** `heldMs` is `undefined` if the instance was never marked as stale. */
+  #judge(reader: string, port: number, heldMs: number | undefined): void {
+    const reason = this.#allowance(port, heldMs ?? 0);
     if (reason !== undefined) {
       this.allowed.set(reason, (this.allowed.get(reason) ?? 0) + 1);
       return;
     }
     const mark =
-      staleSince === undefined ? 'without a mark' : `after a hold of only ${Math.round(heldMs)} ms`;
+      heldMs === undefined ? 'without a mark' : `after a hold of only ${Math.round(heldMs)} ms`;
     this.violations.push(`${reader} lost ${this.#options.nameOf(port)} ${mark}; its owner lives`);
   }
 

@@ -87,6 +87,30 @@ describe('a reader that loses an instance', () => {
     expect(history.violations).toEqual(['r lost a1 after a hold of only 200 ms; its owner lives']);
   });
 
+  it('may keep it for less if it vanishes late in the TTL after a repair, but not after that TTL', () => {
+    const { history, show } = begin();
+    history.repairing(5_000);
+    show(5_800, { isStale: true });
+    show(6_000);
+    expect(history.violations).toEqual([]);
+    show(9_000, { isStale: true });
+    show(9_100);
+    expect(history.violations).toEqual(['r lost a1 after a hold of only 100 ms; its owner lives']);
+  });
+
+  it('has to keep it for a TTL after it has reconnected, however long that took', () => {
+    const { history, show } = begin();
+    history.shown(
+      'r',
+      { isFrozen: true, instances: [{ port: 1, revision: 1, isStale: false }] },
+      1,
+    );
+    history.repairing(100);
+    show(3_000, { isStale: true });
+    show(3_200);
+    expect(history.violations).toEqual(['r lost a1 after a hold of only 200 ms; its owner lives']);
+  });
+
   it('is excused by a named case until the round ends', () => {
     const { history, show } = begin();
     history.excuse([1], 'named');
