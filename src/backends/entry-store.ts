@@ -12,7 +12,7 @@ export interface Stored {
   readonly entry: Entry;
   /** The view of `entry` that users of the registry get. The object is replaced only when `entry.record` changes. */
   readonly known: KnownService;
-  /** Whether the store is keeping an entry that the server has lost. `release` gives up such entries. */
+  /** Whether the server has lost this entry. The store keeps such an entry until `release` is called. */
   readonly isHeld: boolean;
   /** The dead or outdated entry that the server has in place of `entry`. Set only while `isHeld` is true. */
   readonly instead?: Entry | undefined;

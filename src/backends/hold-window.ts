@@ -32,7 +32,7 @@ export class HoldWindow {
   /** Records that the server has answered a renewal. The next renewal follows within `nextMs`. */
   heard(nextMs: number): void {
     if (this.#isAway) this.open();
-    // Detect an outage after 1.5 renewal intervals, because a lease can expire after two intervals.
+    // A lease can expire after two renewal intervals. So wait only 1.5 intervals, to notice an outage in time.
     this.#silentAt = this.#options.clock.now() + 1.5 * nextMs;
   }
 

@@ -129,8 +129,8 @@ export class HttpServers {
   #useNext(reason: Error): void {
     const { length } = this.#options.urls;
     this.#at = (this.#at + 1) % length;
-    // Close the streams to the previous server. A stream cannot detect that its server hangs. Only a request can detect
-    // a hang, and the previous server gets no more requests.
+    // Close the streams to the previous server, because they could hang unnoticed. Only a request can detect a hang,
+    // and the previous server gets no more requests.
     if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
   }
 

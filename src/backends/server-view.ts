@@ -41,8 +41,8 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly #changed = new Subject<ServiceChanges>();
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
   /**
-   * Tells whether the entries are stale because the connection is lost. `#freeze` emits the same value.
-   * This field is set first, so that subscribers of `#freeze` see the correct `isStale` flags.
+   * Tells whether the entries are stale because the connection is lost.
+   * The view sets this field before `#freeze` emits, so that subscribers see the correct `isStale` flags.
    */
   #state: Freeze = steady;
   #freezes = 0;

@@ -28,8 +28,8 @@ export class NarrowPart {
   }
 
   /**
-   * Whether the narrow services fit `limits`. If `addedBytes` is given, a new record of that size must fit too.
-   * Once `version` reaches `wideVersion`, old releases also receive a one-byte warning entry, which needs room too.
+   * Whether the narrow services fit `limits`. If `addedBytes` is given, a new record of that size must also fit.
+   * If `version` has reached `wideVersion`, the method reserves room for a one-byte warning to old releases.
    */
   fits(limits: NarrowLimits, version: number, addedBytes?: number): boolean {
     const notice = Number(version >= wideVersion);

@@ -1,7 +1,7 @@
 /**
  * Stores one member's services and their recent changes, for sending updates to peers. The member is called the
- * _owner_. A service that exceeds a local limit is not stored (it is _left out_). If an update would lack such a
- * service, this node does not forward the update.
+ * _owner_. A service that exceeds a local limit is not stored (it is _left out_). This node forwards an update only if
+ * it has stored every service in that update.
  */
 
 import { sameBytes } from '../model/bytes.ts';

@@ -17,7 +17,7 @@ import { unescaped } from './unescaped.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 
-/** The interval for examining a partly received body. The check ends early if its result is already certain. */
+/** How often a health check inspects a partly received body. The check ends early if its result is certain. */
 const checkBodyWaitMs = 100;
 
 /** Sends the request, and resolves with the response after closing the connection. Rejects if `signal` aborts. */

@@ -29,8 +29,8 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
   }
 
   /**
-   * Starts to track a connection. The option `minHealthy` can allow a connection to an unhealthy instance.
-   * Such a connection is reported at the service's next change, not immediately.
+   * Starts to track a connection. The instance might already be unhealthy, because the option `minHealthy` can allow
+   * such a connection. In that case, `onDeparture` is called at the service's next change, not immediately.
    */
   add(connection: Connection): void {
     const { service } = connection.instance;

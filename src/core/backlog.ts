@@ -41,9 +41,9 @@ export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, 
 }
 
 /**
- * Whether the growth of the cluster is due to start-up. A cluster also grows when a partition heals, and the gossip
- * about joins must then continue. A partition causes false suspicions. So this node assumes a partition if it has ever
- * refuted a message about itself.
+ * Whether the cluster is growing because it is starting up. A cluster also grows when a partition heals, but then the
+ * gossip about joins must continue. This node assumes a partition if it has ever refuted a message about itself,
+ * because partitions cause false suspicions.
  */
 function isInStartingFleet(ctx: Context): boolean {
   return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);

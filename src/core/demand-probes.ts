@@ -122,7 +122,7 @@ function ping(ctx: Context, probe: DemandProbe): void {
 
 function suspect(ctx: Context, probe: DemandProbe): void {
   const nacks = probe.relays.filter(({ sendsNacks }) => sendsNacks);
-  // If all relay nodes are silent, this node itself is probably cut off. So the target keeps its state.
+  // If no relay node has sent a nack, this node itself is probably cut off. So do not suspect the target.
   if (nacks.length > 0 && !nacks.some(({ nacked }) => nacked)) return;
   const { name: node, incarnation } = probe.target;
   applySuspect(

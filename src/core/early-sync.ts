@@ -11,7 +11,7 @@
 import { backOffMs } from '../model/back-off.ts';
 import type { StepScope } from './step-scope.ts';
 
-/** Growth of the cluster that triggers an extra push/pull, as a fraction of the size at the last push/pull. */
+/** The growth threshold for an extra push/pull, as a fraction of the cluster size at the last push/pull. */
 const growthMin = 0.02;
 
 /** Delay before the first extra push/pull. The delay doubles after each push/pull, and resets after a quiet period. */

@@ -12,7 +12,7 @@ import { startPushPullByName } from './push-pull.ts';
 /** Maximum number of pending pings to failed members. Above this limit, the oldest ping is forgotten. */
 const greetingsMax = 64;
 
-/** Minimum number of failed members that `reconnect` treats as recently failed. */
+/** Minimum size of the group of recently failed members. `reconnect` gives that group its own attempt. */
 const recentMin = 3;
 
 export class FailedMembers {
@@ -38,8 +38,8 @@ export class FailedMembers {
   }
 
   /**
-   * Tries to reconnect to failed members by a push/pull. Recently failed members form a separate group, because they
-   * are the most likely to be alive. Otherwise most attempts would go to the dead members of earlier deployments.
+   * Tries to reconnect to failed members by a push/pull. Recently failed members are the most likely to be alive, so
+   * their group gets its own attempt. Otherwise most attempts would go to the dead members of earlier deployments.
    */
   reconnect(ctx: Context): void {
     ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });

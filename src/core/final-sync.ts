@@ -11,7 +11,7 @@ import type { StepScope } from './step-scope.ts';
  */
 export const smallClusterNodes = 64;
 
-/** How many membership changes trigger an extra push/pull, as a fraction of the cluster size. */
+/** The threshold for an extra push/pull: the number of membership changes divided by the cluster size. */
 const massShare = 0.05;
 
 /** Maximum random delay of the extra push/pull, per node in the cluster. The random delay spreads the load. */

@@ -85,8 +85,8 @@ export function handleLeaveIntent(
   const member = knownMember(ctx, node);
   if (member === undefined) return buffer(ctx, node, 'leave', time);
   if (ctx.isSelf(node) && ctx.localState === 'alive') {
-    // The leave intent might have the same Lamport time as this node's last join intent. Other members might
-    // keep the leave intent in such a tie. So a tie also needs a newer join intent.
+    // Refute the leave intent even if it has the same Lamport time as this node's last join intent. With equal times,
+    // each member keeps the intent that arrived first. So some members might have kept the leave intent.
     if (time >= member.statusTime) broadcastJoinIntent(ctx);
     return false;
   }

@@ -11,8 +11,8 @@ import { pingFor } from './prober.ts';
 export const relaysMax = 1024;
 
 /**
- * Delay before a relay node sends a nack, as a fraction of the probe timeout. After the full timeout, the nack would
- * arrive too late (Lifeguard paper, section IV.A).
+ * Delay before a relay node sends a nack, as a fraction of the probe timeout. If the relay node waited for the full
+ * timeout, the nack would arrive too late (Lifeguard paper, section IV.A).
  */
 const nackShare = 0.8;
 

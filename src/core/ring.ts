@@ -9,7 +9,7 @@
  */
 export const rebuiltAtOnceMax = 64;
 
-/** Fraction of the nodes that can join or go before the ring of a large cluster needs to be rebuilt. */
+/** Fraction of the nodes that can join, leave or fail before the ring of a large cluster needs to be rebuilt. */
 const changedShareMax = 0.05;
 
 /** How long a large cluster must be free of membership changes before the ring is rebuilt. */

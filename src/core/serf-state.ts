@@ -104,7 +104,7 @@ function mergeIntents(
   }
 }
 
-/** Advances a local Lamport clock to a remote `time`. `witness` adds 1, so this function passes `time - 1`. */
+/** Advances a local Lamport clock to a remote `time`. Passes `time - 1`, because `clock.witness` adds 1. */
 function witnessClock(
   ctx: Context,
   clock: LamportClock,

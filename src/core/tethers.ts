@@ -30,8 +30,8 @@ export const tethersAcceptedMax = 16;
 
 /**
  * Delay before a new node opens its first tethers (idle TCP connections). The delay applies only during a burst of
- * joins, because tethers would slow down the other joins. A node that joins alone opens its tethers immediately,
- * because processes often die during startup.
+ * joins, because tethers would slow down the other joins. A node that joins alone opens its tethers immediately.
+ * Processes often die during startup, and a tether reveals such a death at once.
  */
 const burstDelayMs = 25;
 

@@ -35,7 +35,7 @@ export async function windDown(steps: StopSteps, timeoutMs: number): Promise<voi
   const [work, grace, all] = [new AbortController(), new AbortController(), new AbortController()];
   const timers = [
     setTimeout(() => work.abort(timeUp()), timeoutMs - reserveMs),
-    // When `work` is aborted, the `beforeLeave` tasks have until `grace` to close connections and deregister.
+    // This timer gives the aborted `beforeLeave` tasks some extra time to close connections and deregister.
     setTimeout(() => grace.abort(timeUp()), timeoutMs - reserveMs / 2),
     setTimeout(() => all.abort(timeUp()), timeoutMs),
   ];

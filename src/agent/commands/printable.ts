@@ -21,7 +21,7 @@ export function printableLines(text: string): string {
 /** The unsafe characters that `JSON.stringify` does not escape. */
 const leftInJson = /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g;
 
-/** Replaces each character of {@link leftInJson} with `\uXXXX`. Line breaks and terminal colours stay unchanged. */
+/** Replaces each character of {@link leftInJson} with `\uXXXX`. Keeps ASCII newlines and terminal colour codes. */
 export function escapedAsJson(text: string): string {
   return text.replaceAll(leftInJson, unicodeEscape);
 }

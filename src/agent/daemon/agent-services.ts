@@ -139,7 +139,7 @@ export class AgentServices {
     const verdicts = this.registry.changed$
       .pipe(filter((changes) => hasNewVerdict(changes, node.name)))
       .subscribe(() => void saver.now()); // `now()` never rejects.
-    // Rewrite the file at start-up. Otherwise a service that was skipped at this start could return at the next start.
+    // Rewrite the file at start-up, to remove the services that were not restored. A later start must ignore them.
     if (file.exists || kept.length > 0) saver.soon();
     closers.add(() => {
       verdicts.unsubscribe();

@@ -49,8 +49,8 @@ export class DeclaredServices {
       ({ registration }) => registrations.get(registration.id) === registration,
     );
     const { services = [], nodeChecks = [] } = this.#next ?? {};
-    // Include the services that `follow` is still registering. Otherwise a save during `follow` would store those
-    // services as if a client had registered them.
+    // Include the services that `follow` is still registering, because the agent might save its state in the meantime.
+    // The agent treats any service that is missing from this list as a client's service.
     const inputs = new Map([...byId(live.map(({ input }) => input)), ...byId(services)]);
     return {
       services: [...inputs.values()],

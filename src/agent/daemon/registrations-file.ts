@@ -106,7 +106,7 @@ export class RegistrationsFile {
     replaceFile(this.path, text);
   }
 
-  /** Backs up the file. The backup keeps the services that could not be restored, which the next save drops. */
+  /** Backs up the file. Without a backup, the next save would lose the services that could not be restored. */
   keepCopy(): void {
     const copy = `${this.path}.refused`;
     try {

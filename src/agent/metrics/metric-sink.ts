@@ -6,7 +6,7 @@ import { metricLimits, metricTimes } from './metric-limits.ts';
 export interface MetricSinkOptions {
   readonly open: OpenConnection;
   readonly address: MetricAddress;
-  /** Called at the first failure. Later failures are reported only if the connection had lasted `complainAgainMs`. */
+  /** Reports a connection failure. The sink calls this function only once per outage. */
   readonly complain: (error: unknown) => void;
 }
 

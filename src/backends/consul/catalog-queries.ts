@@ -85,8 +85,8 @@ export class CatalogQueries {
     const { client, datacenter: dc } = this.#options;
     const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
     // A blocking query can take `waitMs`, plus up to 1/16 more because Consul adds jitter.
-    // Any request with a wait time uses a separate connection pool, where it cannot delay TTL renewals.
-    // Non-blocking reads therefore get a dummy wait time of 1 ms.
+    // A non-blocking read gets a dummy wait time of 1 ms. The client uses a separate connection pool for requests with
+    // a wait time, so the read cannot delay TTL renewals.
     const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
     const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
     const answer = await client.send(request, signal);

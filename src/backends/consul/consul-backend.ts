@@ -123,8 +123,8 @@ export class ConsulBackend implements Backend {
   /** Compares `wanted` with the services in the local Consul agent. Syncing the catalog is the Consul agent's job. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    // To shrink the response, filter ids by the end of the registry's name. That part of the name is never escaped.
-    // Services of other registries might match too, but the code below ignores them.
+    // To shrink the response, ask only for ids that contain `part`, a suffix of the registry's name. Escaping never
+    // changes that suffix. Services of other registries might match too, but the code below ignores them.
     const part = /[\w-]+$/.exec(wanted.node)?.[0];
     const read = async (list: string, field: string): Promise<unknown> => {
       const query = { filter: part && `"${part}/" in ${field}` };

@@ -60,7 +60,7 @@ export function maintenanceCheckId(service: string): string {
   return `_service_maintenance:${service}`;
 }
 
-/** Escapes all but letters, digits, `_` and `-`. An escaped UTF-16 code unit is written as `~` and four hex digits. */
+/** Keeps letters, digits, `_` and `-`. Replaces every other UTF-16 code unit with `~` and four hex digits. */
 function escaped(text: string): string {
   // oxlint-disable-next-line unicorn/prefer-code-point -- Surrogates are escaped one by one.
   return text.replaceAll(

@@ -45,7 +45,7 @@ export async function serverSide(
       map(read),
     ),
     offers: async (name, ttlMs) => {
-      // Open a second registry, only for writing. Watch just one service, because each watch can cost a connection.
+      // This second registry writes the copies. It watches just one service, because each watch can cost a connection.
       const options = { name, ttlMs, limits: widest, services: [mirrorService] };
       return registryOffers(await connect(options));
     },

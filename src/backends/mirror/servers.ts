@@ -67,7 +67,7 @@ export const servers: Readonly<Record<string, ServerKind>> = {
   zookeeper: {
     port: 2181,
     settings: ['path', 'curatorPath'],
-    // Folkmoot defines the `ZOOKEEPER_*` variables itself. For Consul and etcd, it uses the variables of their CLIs.
+    // ZooKeeper's CLI has no environment variables for secrets. So Folkmoot defines the `ZOOKEEPER_*` variables.
     connect: ({ hosts, isTls, settings }, options, environment) => {
       const [path, curatorPath] = [settings.get('path'), settings.get('curatorPath')];
       return connectZooKeeper({

@@ -2,7 +2,7 @@
 
 import type { TextFormat } from './text-format.ts';
 
-/** Chooses OpenMetrics if `accept` ranks that format at least as high as plain text, as Prometheus's header does. */
+/** Chooses OpenMetrics if the header `accept` ranks OpenMetrics at least as high as plain text. */
 export function acceptedFormat(accept = ''): TextFormat {
   const ranges = accept.split(',').map(rangeOf);
   const qualityOf = (wanted: RegExp): number =>

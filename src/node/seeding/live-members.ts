@@ -10,7 +10,7 @@ import { isLive } from '../../model/status-change.ts';
 /** The fraction of members that must fail before the node suspects a partition and looks up the seeds early. */
 const lostShare = 0.25;
 
-/** `loss`: many members have failed, or the node is now alone. `first-peer`: the node is no longer alone. */
+/** The kind of change in the member count. `loss` means that many members have failed, or that the node is alone. */
 type CountChange = 'loss' | 'first-peer' | 'other';
 
 export interface MemberSource {

@@ -4,7 +4,7 @@ import { backOffMs } from '../../model/back-off.ts';
 import type { Random } from '../../model/random.ts';
 
 export interface Situation {
-  /** The number of look-ups of this seed source. It restarts at the first peer, and when many members fail. */
+  /** The number of look-ups of this seed source since the last restart of the back-off. */
   readonly lookUps: number;
   /** The number of live members, including this node. */
   readonly members: number;

@@ -82,7 +82,7 @@ export class SeedSearch {
     if (this.#asking === undefined) this.#schedule();
   }
 
-  /** Restarts the back-off when the node finds its first peer, because that peer may know only part of the cluster. */
+  /** Restarts the back-off when the node finds its first peer. That peer might know only part of the cluster. */
   restartBackOff(): void {
     if (this.#lookUps <= 1) return;
     this.#lookUps = 1;

@@ -35,7 +35,7 @@ export const agentCoordinateRoutes: Routes<AgentRoute> = {
   },
 };
 
-/** Returns a list with the member's entry for `coordinate/…`. The list is empty if the coordinate is unknown. */
+/** Returns a list that holds the member's coordinate, if known. Consul's API lists one coordinate per segment. */
 function placesOf(view: CoordinateView, name: string): readonly object[] {
   const coordinate = view.get(name);
   return coordinate === undefined
