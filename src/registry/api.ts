@@ -43,7 +43,7 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   readonly givenAddress?: string;
   /** Additional addresses by name. */
   readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
-  /** The instance's metadata. If the lookup used a service definition, the definition's schema has parsed `meta`. */
+  /** The instance's metadata. If you pass a service definition, you get the metadata as parsed by its schema. */
   readonly meta: Meta;
   /** The worst status among the checks of the instance and of its node. */
   readonly status: CheckStatus;

@@ -32,10 +32,8 @@ export function followAliases(
   aliased$: Observable<unknown>,
   targets: AliasTargets,
 ): void {
-  /**
-   * The last outcome that was sent to each alias check. An update of a service creates new `Alias` objects,
-   * so the service's alias checks get their outcomes again.
-   */
+  // The last outcome that was sent to each alias check. An unchanged outcome is normally not sent again.
+  // Updating a service replaces its `Alias` keys, so the outcomes are sent again after an update.
   const told = new WeakMap<Alias, string>();
   merge(aliased$, targets.changed$).subscribe(() => {
     for (const registration of aliased) {

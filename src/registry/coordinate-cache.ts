@@ -3,7 +3,7 @@
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Clock } from './clock.ts';
 
-/** Maximum age of the cached coordinates. If they are older, the next read starts a refresh. */
+/** Maximum age of the cached coordinates, which change slowly. Reading an older cache starts a refresh. */
 export const coordinatesAgeMsMax = 10_000;
 
 export class CoordinateCache {

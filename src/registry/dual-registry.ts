@@ -46,7 +46,7 @@ export interface Disagreement {
   readonly service: string;
   /** The method that was called, such as `resolve` or `register`. */
   readonly call: string;
-  /** How the results differ. Each `from` value belongs to the registry `read`, and each `to` value to `shadow`. */
+  /** How the results differ. In each difference, `from` is the value in `read`, and `to` is the value in `shadow`. */
   readonly differences: readonly Difference[];
   /** The error from the shadow registry, or `undefined` if the call succeeded there. */
   readonly error: unknown;

@@ -172,7 +172,7 @@ export class OwnRegistrations {
     if (found !== undefined) await this.#remove(found);
   }
 
-  /** Turns the node's maintenance on or off. Other nodes see the node's mode even if this node has no services. */
+  /** Turns the node's maintenance on or off. Other nodes see the maintenance even if this node has no services. */
   async maintenance(isOn: boolean, reason: string): Promise<void> {
     const { registrations, resolveNodeRecord } = this.#parts;
     await this.#order.run('', async () => {

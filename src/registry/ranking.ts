@@ -4,7 +4,7 @@ import type { ServiceInstance } from './api.ts';
 import { doubt, isFit, isMeant, mayFillUp } from './selection.ts';
 import type { Selection } from './selection.ts';
 
-/** A list of levels, the most reliable level first. Each level is a non-empty group of instances. */
+/** Instances grouped by reliability. The most reliable group comes first. No group is empty. */
 type Levels<T> = readonly (readonly T[])[];
 
 export interface Ranking<T> {

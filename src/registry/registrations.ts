@@ -47,7 +47,7 @@ export class Registrations {
   readonly #expired = new Subject<Expired>();
   /** The heartbeat of the main thread. It exists only while at least one event-loop check is registered. */
   #beat: MainBeat | undefined;
-  /** The heartbeat object last sent to the registrar (the scheduler of checks). Cleared if the registrar restarts. */
+  /** The heartbeat that was last sent to the registrar, which schedules checks. Unset after a registrar restart. */
   #beatKnown: MainBeat | undefined;
   #maintenanceReason: string | undefined;
   #isClosed = false;

@@ -154,8 +154,8 @@ function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
 }
 
 /**
- * Guesses the limits of old nodes (releases before 0.3.0). If a limit has its default value here, the guess is the old
- * default. Otherwise the guess is this node's value, because old releases require equal limits on all nodes.
+ * Guesses the limits of old nodes (releases before 0.3.0). Old nodes require equal limits on all nodes, so the guess
+ * copies each custom limit of this node. For all other limits, the guess is the old default.
  */
 function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
   const of = (name: keyof NarrowLimits): number =>

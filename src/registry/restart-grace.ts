@@ -100,7 +100,7 @@ export class RestartGrace {
       this.#store(owner, new Map([...kept].filter(([, one]) => !isOver(one))));
   }
 
-  /** Stores `kept`: the member's services in their grace period. Sets a timer for the period that ends first. */
+  /** Stores a member's services that are in their grace period. Sets a timer for the earliest expiry. */
   #store(owner: string, kept: Map<string, Kept>): void {
     const { clock, expired } = this.#options;
     this.#timers.get(owner)?.();

@@ -45,7 +45,7 @@ export function startsOf(
   });
 }
 
-/** Merges two lists of initial check states. `starts` overrides `resumed`. Each check in `starts` gets a full TTL. */
+/** Merges the initial check states `starts` into `resumed`. Each entry in `starts` restarts the TTL of its check. */
 export function overridden(
   resumed: readonly CheckStart[],
   starts: readonly CheckStart[],

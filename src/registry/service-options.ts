@@ -94,7 +94,7 @@ export interface ServiceSetting {
 
 export const serviceModes: readonly ServiceMode[] = ['serving', 'draining', 'maintenance'];
 
-/** The defaults of a service's options. Because of `Required`, the code compiles only if each option has a default. */
+/** The defaults of a service's options. The type `Required` turns a missing default into a compile error. */
 export const serviceDefaults: Required<Omit<ServiceInput, 'service' | 'id' | 'warningWeight'>> =
   Object.freeze({
     address: '',

@@ -25,7 +25,7 @@ export interface ServiceViewOptions extends FreezeOptions {
   readonly members: ReadonlyMap<string, Member>;
   /** Emits the name of each member whose record changed. The view ends when this stream completes. */
   readonly members$: Observable<string>;
-  /** Returns the cause of the current change on `members$`. The cause can show that the member's process is dead. */
+  /** Returns the cause of the change that `members$` is emitting, for example that the member's process has died. */
   readonly cause?: (() => Cause) | undefined;
   /** Emits the names of the members whose services have changed in `store`. */
   readonly owners$: Observable<ReadonlySet<string>>;

@@ -1,6 +1,6 @@
 /**
- * Resolves host names and SRV names. The look-ups can be aborted, unlike calls of the system's `getaddrinfo`. If a DNS
- * server hangs, one stuck `getaddrinfo` call keeps the process alive. Two stuck calls block all look-ups.
+ * Resolves host names and SRV names with abortable look-ups. The system's `getaddrinfo` cannot be aborted.
+ * If a DNS server hangs, one stuck `getaddrinfo` call keeps the process alive. Two stuck calls block all look-ups.
  */
 
 import type { SrvRecord } from 'node:dns';

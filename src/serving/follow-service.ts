@@ -50,8 +50,8 @@ export function followService<Meta>(
 }
 
 /**
- * Whether `follow` should treat the instance as failed. `isStale` means that the registry keeps the instance available
- * on purpose, for example after a mass failure. `follow` keeps such an instance too.
+ * Whether `follow` should treat the instance as failed. A stale instance does not count as failed.
+ * The registry keeps stale instances available on purpose, for example after a mass failure.
  */
 function hasFailed({ nodeStatus, isStale }: ServiceInstance<unknown>): boolean {
   return nodeStatus === 'failed' && !isStale;

@@ -111,7 +111,7 @@ export class Lifetime {
     await Promise.all(Array.from(this.#followers, (follower) => follower.stop()));
   }
 
-  /** Adds `item` to `set`, and makes the node stop `item` before leaving the cluster. Returns an undo function. */
+  /** Adds `item` to `set`, and returns an undo function. The node stops `item` before the node leaves the cluster. */
   #add<T>(set: Set<T>, item: T): () => void {
     const { node } = this.#parts;
     const beforeLeave = node === undefined ? undefined : internalsOf(node).beforeLeave;

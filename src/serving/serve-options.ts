@@ -39,8 +39,9 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
 export const healthPathDefault = '/health';
 
 /**
- * Validates the options while the caller of `serve` can still receive an error. An error in a later registration could
- * only be logged. `judge` must throw if the registry would refuse the service.
+ * Validates the options as soon as `serve` is called, so that the caller gets any error. The registration can happen
+ * after `serve` has returned. An error at that point can only be logged.
+ * `judge` must throw if the registry would refuse the service.
  *
  * @throws FolkmootError `ERR_OPTION`, or the error from `judge`.
  */

@@ -36,7 +36,7 @@ export const recoveryIntervalMs = 30_000;
 /** Maximum size of a snapshot. A larger file is refused, and nothing is appended beyond this size. */
 export const snapshotBytesMax = 1024 * 1024 * 1024;
 
-/** The permissions of a new file, as in Serf. Folkmoot keeps the permissions on compaction, but Serf does not. */
+/** The permissions of a new file, as in Serf. Unlike Serf, Folkmoot keeps a file's permissions during compaction. */
 const fileMode = 0o644;
 
 export interface SnapshotFileOptions extends FoldOptions {

@@ -80,7 +80,7 @@ export class SnapshotReplay {
     if (this.#records > 0) return this.#faults > faultsPerRecordMax * this.#records;
     if (this.#faults > 0 || this.#hasComments || this.#tornBytes > tornFileBytesMax) return true;
     if (this.#wholeBytes > 0) return false;
-    // A crash can leave only a partial first line, or only NUL bytes. Such a file still counts as a snapshot.
+    // After a crash, a snapshot might contain nothing but a partial first line, or nothing but NUL bytes.
     const head = this.#head.replace(/\0+$/, '');
     const isLineStart = lineStarts.some(
       (start) => start.startsWith(head) || head.startsWith(start),

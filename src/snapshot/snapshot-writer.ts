@@ -232,7 +232,8 @@ export class SnapshotWriter {
   #wholeFile(): readonly SnapshotRecord[] {
     const { nodes, failed, memberTime, eventTime, queryTime, left } = this.#file;
     const leave: readonly SnapshotRecord[] = left ? [{ kind: 'leave' }] : [];
-    // Without `rejoinAfterLeave`, a `leave` line cancels all earlier lines and must therefore come first.
+    // Without `rejoinAfterLeave`, a `leave` line cancels all earlier lines.
+    // In that case, write the `leave` line first, so that the other lines stay valid.
     const { rejoinAfterLeave } = this.#options;
     return [
       ...(rejoinAfterLeave ? [] : leave),

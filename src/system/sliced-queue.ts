@@ -3,7 +3,7 @@
 /** A job for the queue, written as a generator. The queue can pause the job at each `yield`. */
 export type SlicedJob = Generator<void, void, void>;
 
-/** Maximum time that jobs may run in one event loop tick. The time starts at the first `yield` of the tick. */
+/** Maximum time that jobs may run in one event loop tick, measured from the first `yield` in that tick. */
 const sliceMs = 5;
 
 export class SlicedQueue {

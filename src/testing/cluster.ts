@@ -254,7 +254,7 @@ export class Cluster implements World<SimulatedNode> {
         if (occurrence.epoch !== occurrence.node.epoch) return undefined;
         return occurrence.node.tetherClosed(occurrence);
       case 'resume':
-        // A timed pause that has ended early must not end a later pause.
+        // Ignore this timer if its pause has already ended and a new pause has begun.
         if (occurrence.pauses === occurrence.node.pauses) occurrence.node.resume();
         return undefined;
       case 'plan':

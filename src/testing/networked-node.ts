@@ -16,7 +16,7 @@ import { readStream } from './stream-bytes.ts';
 import type { World } from './world.ts';
 
 const plain: Security = { keyring: undefined, label: '' };
-/** With the option `checks: 'sampled'`, one in this many nodes gets all invariant checks. */
+/** With the option `checks: 'sampled'`, every Nth node gets all invariant checks. This value is N. */
 const sampleEvery = 32;
 
 export abstract class NetworkedNode extends ObservedNode {

@@ -72,8 +72,8 @@ export function replay(recording: Uint8Array, options: ReplayOptions = {}): Repl
   if (read.dropped > 0) return byFacts(read, options);
   const trial = byEngine(read, {});
   const { mismatchAt, mismatch } = trial;
-  // After a mismatch, the remaining inputs do not fit the new engine. They answer messages that the new engine never
-  // sent. So copy the membership changes from the recording instead.
+  // After a mismatch, the remaining inputs are useless, because they answer messages that the new engine never sent.
+  // So copy the membership changes from the recording instead.
   if (mismatch === 'facts' || mismatch === 'outputs')
     return { ...byFacts(read, options), mismatchAt, mismatch };
   return options.onStep === undefined ? trial : byEngine(read, options);

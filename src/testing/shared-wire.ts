@@ -18,7 +18,7 @@ import type { OpenedPacket } from '../wire/packet.ts';
 /** Maximum number of cached messages. When the cache is full, it is cleared. */
 export const sharedMessagesMax = 262_144;
 
-/** The size of the shared dummy buffer. The codec returns a slice of it instead of encoding a compound message. */
+/** The size of the dummy buffer that simulated nodes send in place of an encoded compound message. */
 const blankBytes = 65_536;
 
 const checksumBytes = 5;

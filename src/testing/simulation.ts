@@ -465,7 +465,7 @@ function stateError(id: string, text: string): FolkmootError {
   return new FolkmootError('ERR_STATE', `${id} ${text}`, { id });
 }
 
-/** Whether to encode every packet when the option `bytes` is unset. A custom engine might need the encoded bytes. */
+/** The default of the option `bytes`. Full checks need encoded packets, and a custom engine might need them too. */
 function isCheckedFully({ checks = 'all', createEngine }: SimulationOptions): boolean {
   return checks === 'all' || createEngine !== undefined;
 }

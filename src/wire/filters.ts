@@ -26,7 +26,7 @@ const readTagFilter = goStruct({ tag: ['Tag', readText, ''], expression: ['Expr'
 const expressionKey = encodeKey('Expr');
 const tagKey = encodeKey('Tag');
 
-/** The cost of compiling one regex instruction, in steps. A step is one instruction run on one input character. */
+/** The cost of compiling one regex instruction, in steps. Running an instruction on one character costs one step. */
 const stepsPerInstruction = 50;
 
 /** The name and tags of a node. They decide whether the node matches a query's filters. */

@@ -22,7 +22,7 @@ export interface Security {
   readonly labelStage?: Stage | undefined;
 }
 
-/** Returns the keyring and label for outgoing messages. Each is omitted while its rollout stage is `accepted`. */
+/** Returns the keyring and label for sending. A keyring or label that is still in the stage `accepted` is omitted. */
 export function outgoing(security: Security): Security {
   const { keyring, label, keyStage, labelStage } = security;
   if (keyStage !== 'accepted' && labelStage !== 'accepted') return security;

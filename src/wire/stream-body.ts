@@ -22,7 +22,7 @@ export class StreamBody {
   #scanner: MsgpackScanner;
   #header: PushPullHeader | undefined;
   #userBytes: number | undefined;
-  /** The index of the first node entry in a push/pull message. */
+  /** The byte offset of the first node entry in a push/pull message. */
   #nodesAt = 0;
   #nodesSeen = 0;
 

@@ -1,4 +1,4 @@
-/** Wraps a keyring and reports each change of its keys. A restarted engine needs the current keys. */
+/** Wraps a keyring and reports each key change, so that a restarted engine can get the current keys. */
 
 import type { KeyringAccess } from '../core/keyring.ts';
 

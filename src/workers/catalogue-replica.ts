@@ -30,9 +30,9 @@ export class CatalogueReplica {
   }
 
   /**
-   * Like {@link states}, but for a restarted engine. Also raises the catalogue version of the local node (`own`) by
-   * `resumeVersionSkip`. This avoids reusing a version number: the crashed engine might have sent peers a version that
-   * the main thread never received.
+   * Like {@link states}, but for a restarted engine. The crashed engine might have published a catalogue version that
+   * the main thread never received. To avoid reusing that number, this method adds `resumeVersionSkip` to the version
+   * of the local node (`own`).
    */
   statesForNextInstance(own: Pick<OwnerDelta, 'owner' | 'epoch'>): readonly OwnerDelta[] {
     const known = this.#owners.get(own.owner);

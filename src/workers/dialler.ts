@@ -217,7 +217,7 @@ const closedEarly: ExchangeFailure = {
   text: 'the peer closed the connection without an answer',
 };
 
-/** Maps the reason for dropping a reply to the failure that is reported. Unlisted reasons map to `unreadable`. */
+/** The failure to report when a reply is dropped, keyed by drop reason. All other reasons give `unreadable`. */
 const failureReasons: ReadonlyMap<DropReason, ExchangeFailure['reason']> = new Map([
   ['undecryptable', 'undecryptable'],
   ['not-encrypted', 'undecryptable'],

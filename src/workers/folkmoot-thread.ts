@@ -60,7 +60,7 @@ export async function startSession(
     });
     const opened = session;
     port.on('message', (message: ToEngine) => opened.receive(message));
-    // If only this thread ends, tell peers that the process is still alive. A killed process skips this handler.
+    // When this thread exits, tell peers that the process is still alive. A killed process never runs this handler.
     process.once('exit', () => opened.farewell());
     await session.open();
     return { ok: true };

@@ -1,4 +1,4 @@
-/** Starts the worker thread from a string of source code. Bundled programs need this, as Piscina runs only files. */
+/** Starts the worker thread of a bundled program from a string of source code. Piscina can run only files. */
 
 import { EventEmitter, once } from 'node:events';
 import { Worker } from 'node:worker_threads';

@@ -48,7 +48,7 @@ export interface TransportCounters {
   packetsSent: number;
   bytesReceived: number;
   bytesSent: number;
-  /** The number of bytes received over streams. `bytesReceived` also counts these bytes. */
+  /** The number of bytes received over streams. `bytesReceived` and `bytesSent` include the stream counters. */
   streamBytesReceived: number;
   streamBytesSent: number;
   /** The number of packets that could not be handed to the network. */

@@ -37,7 +37,7 @@ interface Asked {
 const answersMax = 256;
 const bytesMax = 32 * 1024 * 1024;
 
-/** Matches the keys of cacheable responses. Such a key gets a new index whenever the response's data changes. */
+/** Matches the keys of cacheable responses. For these keys, each data change updates the blocking-query index. */
 const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
 export class ReadyAnswers {

@@ -23,8 +23,8 @@ export interface Readable {
   /** The key that identifies the response's data, such as `nodes`. A blocking query wakes when that data changes. */
   readonly key: string;
   /**
-   * Returns the response's index, for an endpoint that computes its own index. A request to such an endpoint waits for
-   * a change only if its `?index=` equals the current index.
+   * Returns the blocking-query index, if the endpoint computes the index itself.
+   * A request then waits for a change only if its `?index=` equals the returned value.
    */
   readonly index?: () => string;
   /** Returns the current answer, or a promise of it. */

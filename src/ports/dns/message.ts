@@ -106,7 +106,7 @@ export interface DnsAnswer {
   readonly isAuthoritative: boolean;
   readonly answers: readonly DnsRecord[];
   readonly authorities: readonly DnsRecord[];
-  /** Extra records, so that the client needs fewer queries. An extra record is omitted if it does not fit. */
+  /** Extra records that the client would otherwise have to ask for. An extra record is omitted if it does not fit. */
   readonly additionals: readonly DnsRecord[];
   /** `answers` and `additionals` in encoded form. Each response sends these records in a new random order. */
   readonly ready?: ReadyRecords;

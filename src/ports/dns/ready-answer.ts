@@ -62,7 +62,7 @@ export class ReadyAnswer implements ReadyRecords {
   fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled {
     let at = start;
     let answers = 0;
-    /** For each SRV target: its address records, and the offset of its name in `buffer`. */
+    /** The key is the list of an SRV target's address records. The value is the offset of the target's name. */
     const targets = new Map<readonly Uint8Array[], number>();
     for (const group of this.#groups) {
       for (let index = 0; index < group.length; index += 1) {

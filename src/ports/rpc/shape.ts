@@ -10,7 +10,7 @@ import type { MsgpackReader } from '../../wire/msgpack-reader.ts';
 import type { MsgpackWriter } from '../../wire/msgpack-writer.ts';
 
 export interface ValueShape<T> {
-  /** Returns the default for a field that was not sent (Go's zero value). Calls never share a mutable object. */
+  /** Returns the default for a field that was not sent (Go's zero value). A mutable value is always a new object. */
   zero(): T;
   write(writer: MsgpackWriter, value: T): void;
   /** Decodes a value. Throws a `WireError` if the data does not match this schema. */

@@ -90,7 +90,7 @@ export class Picture {
     return freeze.isFrozen ? freeze.text : '';
   }
 
-  /** The lower-case names of all services, plus `nodeRecordService`: the service name for the nodes' own checks. */
+  /** The lower-case names of all services. The list includes `nodeRecordService`, which holds the node checks. */
   get #services(): readonly string[] {
     return [nodeRecordService, ...Array.from(this.#sources.registry.services.keys(), nameKey)];
   }

@@ -72,7 +72,7 @@ function answersToOne({ name, type }: Question, service: MdnsService): readonly 
     return [{ type: 'PTR', name: all, ttl, data: instance }, ...instanceRecords(service)];
   }
   if (!sameName(name, instance)) return [];
-  // A PTR question gets all records. Serf's agents send a PTR question if they lack any record of an instance.
+  // Answer a PTR question with all records, because Serf's agents use PTR to ask for any missing record.
   return instanceRecords(service).filter((record) => isAny || record.type === type);
 }
 

@@ -11,7 +11,7 @@ export type FaultKind = 'cut' | 'disturb' | 'crash' | 'pause';
  */
 export interface Wish {
   readonly kind: FaultKind | 'do';
-  /** Whether to prefer ending an active fault of this kind over starting a new fault. */
+  /** Whether to end an active fault of this kind. If no such fault is active, a new fault starts instead. */
   readonly isEnd: boolean;
   /** Selects the affected server. For a network cut, the number is a bit mask that selects several servers. */
   readonly who: number;

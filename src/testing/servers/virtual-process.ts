@@ -66,7 +66,7 @@ export class VirtualProcess {
   }
 
   /**
-   * Calls `work` in this process. Unlike {@link run}, this method does not make virtual time wait.
+   * Like {@link run}, but virtual time can advance before the promise callbacks of `work` have run.
    * Use this method if `work` only schedules code for later.
    */
   enter<T>(work: () => T): T {

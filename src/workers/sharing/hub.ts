@@ -48,8 +48,8 @@ interface Sharer {
   /** How far the clock of `process` is ahead of the clock of the process that runs the engine, in ms. */
   readonly aheadMs: number;
   /**
-   * Whether the process has opened a service registry. Until then, the hub sends no catalogue changes to the process.
-   * The process would discard those changes, and the hub never sends a change twice.
+   * Whether the process has opened a service registry. The hub sends catalogue changes only if this field is true.
+   * A process without a registry would lose the changes permanently, because the hub sends each change only once.
    */
   hasRegistry: boolean;
 }
@@ -274,8 +274,8 @@ export class Hub implements EngineAudience {
     if (command.kind === 'open-catalogue') this.#openCatalogue(sharer, id, command.start);
     else if (command.kind !== 'leave') this.#routes.send(command, { client: sharer.client, id });
     else if (sharer === this.#primary) this.#leaveAsPrimary({ id, command });
-    // While the primary is ending, ignore a secondary's leave command. The secondary repeats the command with the next
-    // engine. If the hub answered now, all processes could end without telling the cluster that the node has left.
+    // While the primary is ending, ignore a secondary's leave command. The secondary resends it to the next engine.
+    // If the hub answered now, all processes could end without telling the cluster that the node has left.
     else if (!this.#isEnding) {
       this.#remove(sharer);
       sharer.client.answered(id, hasLeft);

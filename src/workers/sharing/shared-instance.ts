@@ -184,9 +184,9 @@ function predecessorsOf({ process, successors }: Sharing): number {
 /**
  * Raises the version of the node's services before a takeover, so that no version number is reused.
  *
- * Up to `predecessors` other processes might have taken over the engine first, without this process noticing. Each of
- * those takeovers added `resumeVersionSkip` twice: in the main thread and in the engine. This function adds it three
- * times per takeover, to leave a margin for ordinary service changes.
+ * Up to `predecessors` other processes might have taken over the engine unnoticed. Each takeover adds
+ * `resumeVersionSkip` twice: once in the main thread and once in the engine. The factor below is 3 instead of 2, to
+ * leave a margin for ordinary service changes.
  */
 function pastPredecessors(runtime: RuntimeOptions, predecessors: number): RuntimeOptions {
   const { catalogue, name } = runtime.engine;

@@ -51,8 +51,8 @@ export async function startShared(
     runtime: options,
     listener,
     launch: (resumed, instanceListener) => {
-      // Recreate this process's presence socket, in case its file was deleted. A new process looks for such sockets. If
-      // the new process found none, it could start an engine that knows no members.
+      // The presence socket tells new processes that this process exists. Recreate the socket's file if it was deleted.
+      // Without the file, a new process could start an engine that knows no members.
       void presence?.then((socket) => socket?.keep());
       const message = (told: ToHost): void => {
         if (told.kind === 'keys') remember({ keysVersion: told.version ?? 0 });

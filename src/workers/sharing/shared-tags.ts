@@ -12,8 +12,8 @@ import type { Tags } from '../../model/member.ts';
 export interface TagsChange {
   readonly tags: Tags;
   /**
-   * The time of the `setTags` call. The change with the latest time wins. A counter would not work, because a process
-   * can miss calls. That process would then give its next call too low a number.
+   * The time of the `setTags` call. The change with the latest time wins.
+   * A counter would not work, because a process that misses calls would have an outdated counter.
    */
   readonly at: number;
 }

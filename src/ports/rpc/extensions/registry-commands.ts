@@ -28,7 +28,7 @@ export interface WatchRecord {
   readonly instances: readonly ServiceInstance[];
 }
 
-/** The instances (healthy or not) of several services. `folkmoot compare` and `folkmoot mirror` request them. */
+/** The response for `folkmoot compare` and `folkmoot mirror`: all instances of several services, healthy or not. */
 export interface InstancesAnswer {
   readonly instances: readonly ServiceInstance[];
   /** Why the instances may be outdated, for example a mass failure. It is `''` if the registry is not frozen. */

@@ -49,8 +49,8 @@ export class ClientOutput {
     this.#parts = [];
     this.#partBytes = 0;
     if (parts.length === 0 || socket.destroyed) return;
-    // Join the chunks only if the socket's queue is empty. All connections share the original chunks, but joining
-    // makes a copy. If the copy had to wait in the queue, each slow connection would cost extra memory.
+    // Joining copies the chunks, which all connections share. So join only if the socket's queue is empty.
+    // Otherwise each slow connection would hold its own copy in memory.
     if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
       socket.write(Buffer.concat(parts, bytes), this.#onSent);
       return;
