@@ -22,7 +22,7 @@ export const serviceBurst: Scenario = {
   name: 'service-burst',
   title: 'Services: 500 at once',
   about:
-    'A client registers 500 services of 1 KiB at one agent, all at once over RPC. "At all" is the time from the first request until every agent lists all 500 services. The goal for this time is 5 s.',
+    'A client registers 500 services of 1 KiB at one agent, all at once over RPC. The row "at all" shows the time from the first request until every agent lists all 500 services. The goal for this time is 5 s. The "owner" is the agent at which the services are registered. The row "each other" shows the CPU time of one of the other agents.',
   kinds: ['ours'],
   figures: {
     registered: delay,
@@ -59,7 +59,7 @@ export const catalogueJoin: Scenario = {
   name: 'catalogue-join',
   title: 'Services: a newcomer',
   about:
-    'Each of ten agents has 1,000 services. Each service has a size of 1 KiB. A new node calls `createRegistry` and then joins the agents. The table shows the time until `join()` resolves. The benchmark checks that the node has all 10,000 services at that moment. Each run measures five new nodes, one after another. The goal is that `join()` resolves within 2 s.',
+    'Each of ten agents has 1,000 services. Each service has a size of 1 KiB. A new node calls `createRegistry` and then joins the agents. The table shows the time until `join()` resolves. The benchmark checks that the node has all 10,000 services at that moment. Each run repeats the measurement with five new nodes, one after another. The goal is that `join()` resolves within 2 s.',
   kinds: ['ours'],
   figures: { 'has all': delay },
   cases: [sized(10, 'lan')],

@@ -17,7 +17,7 @@ export const changes: Scenario = {
   name: 'changes',
   title: 'Graceful leave, and a change of tags',
   about:
-    'A member sets a tag and then leaves the cluster. Three members do this, one after another. For each of the two changes, the table shows the time until half of the other members have reported the change. It also shows the time until all other members have reported the change.',
+    'A member sets a tag and then leaves the cluster. Three members do this, one after another. For the new tag and for the leave, the table shows two times: until half of the other members have reported the change, and until all of them have reported it.',
   kinds: ['go', 'ours', 'mixed'],
   figures: {
     'new tag at half': delay,

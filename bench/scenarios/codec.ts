@@ -31,7 +31,7 @@ export const codec: Scenario = {
   name: 'codec',
   title: 'Codec: one message',
   about:
-    'The figures are CPU time, including garbage collection. The column "Go agents" shows the figures of the Go library go-msgpack. The benchmark uses the same version of go-msgpack as the Debian package of Serf. The benchmark calls go-msgpack in the same way as HashiCorp memberlist does.',
+    'Each figure is the CPU time to encode or decode one message, including garbage collection. The column "Go agents" shows the figures of the Go library go-msgpack. The benchmark uses the same version of go-msgpack as the Debian package of Serf. The benchmark calls go-msgpack in the same way as HashiCorp memberlist does.',
   kinds: ['go', 'ours'],
   figures,
   cases: [onlyCase],

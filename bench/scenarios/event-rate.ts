@@ -20,7 +20,7 @@ export const eventRate: Scenario = {
   name: 'event-rate',
   title: 'User events: how many a second',
   about:
-    'One member emits events of 64 bytes at a steady rate for 5 s. Before that, it emits 100 events a second as a warm-up. "Refused" is the percentage of events that this member rejected because it was overloaded. "Delivered" is the percentage of the accepted events that reached the members in time. The deadline is 30 s after the last event was emitted. "Last delivery" is the time between the emission of the last event and the last arrival of an event at any member.',
+    'One member emits events of 64 bytes at a steady rate for 5 s. Before that, it emits 100 events a second as a warm-up. "Refused" is the percentage of events that this member rejected because it was overloaded. "Delivered" is the percentage of the accepted events that reached the members by a deadline. The deadline is 30 s after the last event was emitted. "Last delivery" shows how long events kept arriving at any member after the last event was emitted.',
   kinds: ['go', 'ours', 'mixed'],
   figures: {
     refused: { unit: '%', better: 'lower' },

@@ -16,7 +16,7 @@ export const events: Scenario = {
   name: 'events',
   title: 'User events: spread',
   about:
-    'The members take turns to emit an event of 64 bytes. They emit sixty events in total. "At half" is the time until half of the members have received an event. "At all" is the time until all members have received it. An event counts as lost if any member still lacks it after 5 s.',
+    'The members take turns to emit an event of 64 bytes. They emit sixty events in total. The row "at half" shows the time until half of the members have received an event. The rows "at all" show the time until all members have received it. An event counts as lost if any member still lacks it after 5 s.',
   kinds: ['go', 'released', 'ours', 'mixed'],
   figures: {
     'at half, p50': delay,

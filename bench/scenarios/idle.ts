@@ -36,7 +36,7 @@ export const idleVersions: Scenario = {
   name: 'idle-versions',
   title: 'At rest, beside version 0.2.0',
   about:
-    'The figures are the CPU time of one idle agent. The first minute begins when all agents have joined. The benchmark runs one cluster for each of the three columns. These clusters run at the same time, because the speed of a shared machine changes from minute to minute. On Node.js 20, version 0.2.0 tunes V8: it sets two V8 flags, and keeps a cache of compiled code. Later versions of Folkmoot set no V8 flags, and have no such cache on Node.js 20. The column "0.2.0 without tuning" shows the CPU time of version 0.2.0 when its flags and its cache are turned off.',
+    'Each figure is the CPU time that one idle agent uses in the given period. The first minute begins when all agents have joined. The benchmark runs one cluster for each of the three columns. These clusters run at the same time, because the speed of a shared machine changes from minute to minute. On Node.js 20, version 0.2.0 tunes V8: it sets two V8 flags, and keeps a cache of compiled code. Later versions of Folkmoot set no V8 flags, and have no such cache on Node.js 20. The column "0.2.0 without tuning" shows the CPU time of version 0.2.0 when its flags and its cache are turned off.',
   kinds: ['released', 'untuned', 'ours'],
   isConcurrent: true,
   figures: {

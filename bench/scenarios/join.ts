@@ -14,7 +14,7 @@ export const join: Scenario = {
   name: 'join',
   title: 'Many join one seed at once',
   about:
-    'One agent is the seed. The benchmark sends a `join` command with the address of the seed to all other agents at once. "Answered" is the median time until an agent answers this command. "Half see all" is the time until half of the agents know every member. "All see all" is the time until every agent knows every member.',
+    'One agent is the seed. The benchmark tells all other agents at the same moment to join the seed. "Answered" is the median time until an agent answers this `join` command. "Half see all" is the time until half of the agents know every member. "All see all" is the time until every agent knows every member.',
   kinds: ['go', 'ours', 'mixed'],
   figures: { answered: time, 'half see all': time, 'all see all': time },
   cases: [sized(10, 'lan'), sized(30, 'lan'), sized(60, 'lan'), sized(30, 'local')],

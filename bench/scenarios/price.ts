@@ -22,7 +22,7 @@ export const price: Scenario = {
   name: 'price',
   title: 'Beside version 0.2.0',
   about:
-    'This benchmark compares version 0.2.0 with a later version of Folkmoot. Each version runs once before its start times are measured. If the version has a cache of compiled code, this first run fills the cache. On Node.js 20, only version 0.2.0 has such a cache. Memory is measured ten seconds after the other members have joined the measured node. "Memory added by embedding" is the memory of a program that embeds a node, minus the memory of an empty Node process. For the row "RPC requests", one client keeps 32 `members` requests in flight for 3 s.',
+    'This benchmark compares version 0.2.0 with a later version of Folkmoot. Before the benchmark measures how long a version takes to start, it runs that version once. If the version has a cache of compiled code, this first run fills the cache. On Node.js 20, only version 0.2.0 has such a cache. Memory is measured ten seconds after the other members have joined the measured node. "Memory added by embedding" is the memory of a program that embeds a node, minus the memory of an empty Node process. For the row "RPC requests", one client keeps 32 `members` requests in flight for 3 s.',
   kinds: ['released', 'ours'],
   figures: {
     'memory added by embedding': lower('MB'),

@@ -19,7 +19,7 @@ export const start: Scenario = {
   name: 'start',
   title: 'Start',
   about:
-    'Each time is measured from the start of the process, except in the last row. "RPC ready" is the time until the agent answers on its RPC port. "Joined" is the time until the seed lists the new member. The seed is a Go agent.',
+    'The last row measures from the call of `createNode`. All other rows measure from the start of the process. "RPC ready" is the time until the agent answers on its RPC port. "Joined" is the time until the seed lists the new member. The seed is a Go agent.',
   kinds: ['go', 'ours', 'embedded'],
   figures: {
     'RPC ready': { unit: 'ms', better: 'lower' },

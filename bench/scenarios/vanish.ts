@@ -25,7 +25,7 @@ export const vanish: Scenario = {
   name: 'vanish',
   title: 'Clients: a machine vanishes',
   about: [
-    'There are three callers: one uses undici, one uses `node:http`, and one uses gRPC. Each caller sends 200 requests a second, spread over five instances. In the table, "GET" means a request of any of the three callers. The gRPC caller has a `retryPolicy` that applies to its requests.',
+    'There are three callers: one uses undici, one uses `node:http`, and one uses gRPC. Each caller sends 200 requests a second, spread over five instances. The table calls every request a "GET", even a gRPC request. The gRPC caller has a `retryPolicy`.',
     'While the callers send requests, the benchmark stops one instance and disconnects it from the network. That instance then sends neither an answer nor a TCP reset.',
     'The rows labelled "still gets requests for" show how long the caller keeps sending requests to the stopped instance.',
     `In a second test, a new process joins the cluster and is killed ${youngMs} ms later. The table calls this process the "young process".`,
