@@ -77,6 +77,11 @@ export class Child implements AsyncDisposable {
     return this.#ended;
   }
 
+  /** How it ended: the signal or the exit code. */
+  get ending(): string {
+    return this.process.signalCode ?? `exit code ${this.process.exitCode}`;
+  }
+
   /** The output so far; `since` leaves out lines before that one. */
   text(since = 0): string {
     return this.lines.slice(since).join('\n');

@@ -140,7 +140,8 @@ class MirrorStage implements Stage {
     const mirror = new Child({ command: process.execPath, args, env });
     this.#mirrors.add(mirror);
     void mirror.ended.then(() => {
-      if (this.#mirrors.has(mirror)) this.#witness.violated('a mirror has ended by itself');
+      if (this.#mirrors.has(mirror))
+        this.#witness.violated(`a mirror has ended by itself (${mirror.ending})`);
     });
     await waitFor(() => stateOf(mirror).chosen, {
       describe: 'a mirror starts',

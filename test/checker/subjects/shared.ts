@@ -227,7 +227,7 @@ class SharedStage implements Stage {
     one.child.process.on('message', ({ view }: Message) => {
       if (view !== undefined && !one.isEnding) witness.shown(name, view);
     });
-    void one.child.ended.then(() => fail('has ended by itself'));
+    void one.child.ended.then(() => fail(`has ended by itself (${one.child.ending})`));
     const { ip: host, port } = this.#other.address;
     const node = { name: 'shared', bind: this.#bind, sharedSocket: this.#socket, profile };
     const options = { ...node, encryptKey: this.#configuredKey, seeds: [`${host}:${port}`] };
