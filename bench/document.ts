@@ -59,7 +59,7 @@ npm run bench -- --quick # only checks that the benchmarks run; writes nothing h
 
 When you run a benchmark, it writes all its samples to \`.cache/bench/<benchmark>.json\`.`;
 
-const settingHead = 'Measured, unless a section says otherwise, with ';
+const settingHead = 'Unless a section says otherwise, the benchmarks ran with ';
 
 /** The page keeps the line of its first run; a section says what is otherwise. */
 function settingOf({ environment: { machine, versions } }: Documented): string {

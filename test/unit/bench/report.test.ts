@@ -97,7 +97,9 @@ it('writes a section for what was run, and keeps the others', async () => {
     const text = await readFile(path, 'utf8');
     expect(text).toContain('| one process | Go agents | Folkmoot |');
     expect(text).toContain('| RPC ready, ms | 8 | 16 |');
-    expect(text).toContain('Measured, unless a section says otherwise, with Node 20, 2 cores.');
+    expect(text).toContain(
+      'Unless a section says otherwise, the benchmarks ran with Node 20, 2 cores.',
+    );
     expect(await readFile(join(folder, 'benchmarks/start.svg'), 'utf8')).toContain('</svg>');
 
     const cases = ['N = 1, lan', 'N = 10, lan'].map((caseLabel, index) => ({
