@@ -139,8 +139,8 @@ function assertSameDimensions(a: readonly number[], b: readonly number[]): void 
 }
 
 /**
- * Truncates to whole nanoseconds. As in Go, the whole seconds and the remainder are converted separately, because a
- * single division would round differently.
+ * Truncates a time in seconds to whole nanoseconds. The last line converts the nanoseconds back to seconds in two
+ * parts, so that the result is rounded exactly as in Go.
  */
 function cutToNanoseconds(seconds: number): number {
   const nanoseconds = Math.max(

@@ -68,8 +68,7 @@ export class DemandProbes {
     if (probe === undefined) return;
     if (probe.isAcked) return this.#end(ctx, probe);
     if (probe.pings < pingsMax) return ping(ctx, probe);
-    // A member that has left ignores pings on purpose, but might still be serving requests.
-    // So only a live member is reported as silent.
+    // Do not report a member that has left as silent. Such a member ignores pings, but might still serve requests.
     answer(ctx, probe.commands.splice(0), isLive(ctx.members.get(probe.target.name)));
     const { deadlineAt } = probe;
     if (ctx.now < deadlineAt)

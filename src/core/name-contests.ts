@@ -29,7 +29,10 @@ const deadMessageDelayMs = 100;
 /** Minimum time between two checks of an old address, if the member has answered the first check. */
 const answeredMs = 5_000;
 
-/** How long this node waits for the death of a member's old process. After this time, the new address is discarded. */
+/**
+ * When a known name appears at a new address, this node waits for the process at the old address to die. After this
+ * timeout, the node discards the new address.
+ */
 const contestMsMax = 60_000;
 
 /**

@@ -6,9 +6,10 @@
  * a laptop that slept. Dropping all their instances would overload the few instances that remain. Also, a client can
  * quickly skip a dead instance, but can do nothing with an empty list.
  *
- * After the first failure, suspected members count as failed too. Otherwise the freeze would start too late. An
- * isolated node declares failures slowly, because few members confirm its suspicions. If 18 of 20 members disappear,
- * the first failure is declared after half a minute, and the last only after two minutes.
+ * A freeze starts when the number of failed members passes a threshold. After the first failure, suspected members
+ * also count towards the threshold. Otherwise the freeze would start too late: an isolated node declares failures
+ * slowly, because few members confirm its suspicions. If 18 of 20 members disappear, the first failure is declared
+ * after half a minute, and the last only after two minutes.
  *
  * A freeze has a maximum duration, so that a real loss of many servers becomes visible. Netflix Eureka has no such
  * limit: it keeps all instances until their heartbeats recover.

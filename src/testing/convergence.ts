@@ -9,8 +9,9 @@ import type { SimulatedNode } from './simulated-node.ts';
 /**
  * The rules that decide whether the nodes agree. `gone` sets how they must see a member that has failed or left.
  * - `not-alive`: each node lists the member as failed or left, or does not list it.
- * - `agreed`: in addition, all nodes that list the member give it the same status.
- * - `same`: in addition, all nodes list the member. A node fails this rule if it joined after the member was gone.
+ * - `agreed`: like `not-alive`, but all nodes that list the member must give it the same status.
+ * - `same`: all nodes must list the member with the same status. This rule does not hold if a node joined after the
+ *   member was gone.
  */
 export interface ConvergenceRules {
   readonly gone: 'not-alive' | 'agreed' | 'same';

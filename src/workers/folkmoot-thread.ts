@@ -60,7 +60,7 @@ export async function startSession(
     });
     const opened = session;
     port.on('message', (message: ToEngine) => opened.receive(message));
-    // When this thread exits, tell peers that the process is still alive. A killed process never runs this handler.
+    // The end of this thread closes its sockets. Tell the peers, so that they do not assume that the process died.
     process.once('exit', () => opened.farewell());
     await session.open();
     return { ok: true };

@@ -12,15 +12,15 @@ export type KeyKind =
   | 'integer'
   /** A duration in Go's format, stored in milliseconds. The last value wins, unless it is 0. */
   | 'duration'
-  /** An array of strings. Items from later sources are appended. */
+  /** An array of strings. The arrays from several sources are concatenated. */
   | 'texts'
   /** A map of tags. Tags from several sources are merged by name. */
   | 'tags'
   /** An object with mDNS settings. Objects from several sources are merged key by key. */
   | 'mdns'
-  /** An array of services. Later services are appended. */
+  /** An array of services. The arrays from several sources are concatenated. */
   | 'services'
-  /** An array of checks in Consul's format. Later checks are appended. */
+  /** An array of checks in Consul's format. The arrays from several sources are concatenated. */
   | 'checks';
 
 /** The valid range of a number or duration. */

@@ -34,8 +34,8 @@ export class StreamFallback {
   }
 
   /**
-   * Called once per digest interval. Compares the catalogue over TCP with a peer that has sent no UDP packet lately.
-   * Normally there is one comparison per push/pull interval. While UDP seems blocked, there is one comparison per call.
+   * Starts a comparison of catalogues over TCP if one is due. It chooses a peer that has sent no UDP packet lately.
+   * A comparison is due once per push/pull interval, or at every tick while UDP seems blocked.
    */
   tick(): void {
     const { ctx, peers, catalogue } = this.#state;

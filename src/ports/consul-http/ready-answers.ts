@@ -37,7 +37,7 @@ interface Asked {
 const answersMax = 256;
 const bytesMax = 32 * 1024 * 1024;
 
-/** Matches the keys of cacheable responses. For these keys, each data change updates the blocking-query index. */
+/** Matches the keys whose responses are safe to cache, because their index rises with every change of the data. */
 const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
 export class ReadyAnswers {

@@ -16,7 +16,7 @@ import type { Found } from './service-records.ts';
 export interface ZoneOptions {
   /** The domains to answer for, in lower case, such as `folkmoot` and `consul`. */
   readonly domains: readonly string[];
-  /** The DNS label that selects the whole cluster instead of one zone, such as `dc1` in `web.service.dc1.consul`. */
+  /** The cluster's name in DNS queries, such as `dc1` in `web.service.dc1.consul`. */
   readonly datacenter: string;
   /** How long resolvers may cache an answer, in seconds. */
   readonly ttl: number;

@@ -136,8 +136,8 @@ export class TestCluster<App> {
   }
 
   /**
-   * The value that each running server's code has returned, by server name. You can read these values at any time. To
-   * make a server do something, use {@link call}.
+   * The app of each running server, by server name. An app is the result of the function that you passed to
+   * `startCluster`. You can read an app at any time. To make a server do something, use {@link call}.
    */
   get apps(): ReadonlyMap<string, App> {
     const ready = [...this.#servers.values()].filter(({ isReady }) => isReady);
