@@ -34,6 +34,7 @@ export class AgentOffers implements CopyTarget {
   #replaced: Promise<unknown> = Promise.resolve();
   /** Whether the agent is older than 0.3.0, and therefore rejects the newer service fields ({@link wideFields}). */
   #isNarrow = false;
+  #isHandingOver = false;
 
   /** `client` must reconnect automatically. Disposing of this object closes `client`. */
   constructor(client: RpcClient, ttlMs: number) {
@@ -62,6 +63,10 @@ export class AgentOffers implements CopyTarget {
       report: (check, status) => this.#report(id, check, status),
       deregister: () => this.#deregister(id),
     };
+  }
+
+  beginHandOver(): void {
+    this.#isHandingOver = true;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -163,7 +168,7 @@ export class AgentOffers implements CopyTarget {
   /** Registers a service again. The agent loses a service when the agent restarts or the service's TTL expires. */
   async #registerAgain(id: string): Promise<void> {
     const input = this.#inputs.get(id);
-    if (input === undefined) return;
+    if (input === undefined || this.#isHandingOver) return;
     try {
       await this.#put(id, input);
     } catch {

@@ -17,6 +17,8 @@ export interface CopyTarget extends AsyncDisposable {
    * copy from a dead mirror process. If the target is an agent, the old copy is removed to make room.
    */
   register(input: ServiceInput, orphan?: string): Promise<OfferedCopy>;
+  /** Stops restoring the copies that vanish from the target, because the next mirror removes them on purpose. */
+  beginHandOver?(): void;
 }
 
 /** Wraps a registry as a `CopyTarget`. The registry must remove the services of dead processes automatically. */

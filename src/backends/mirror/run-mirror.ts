@@ -68,6 +68,7 @@ export async function runMirror(options: MirrorOptions): Promise<void> {
           : copier.drop(replacedCopies(target.instances, name, working));
       void kept.then(() => copied({ working, copies: copier.size })); // Never rejects.
     });
+    offers.beginHandOver?.();
   }
   await handOver(to, copier, options);
 }

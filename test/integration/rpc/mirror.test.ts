@@ -8,6 +8,7 @@ import type { RpcExtension } from 'folkmoot/rpc';
 import { Subject } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
+import { candidateInput } from '../../../src/backends/mirror/candidates.ts';
 import { gossipSide } from '../../../src/backends/mirror/gossip-side.ts';
 import { runMirror } from '../../../src/backends/mirror/run-mirror.ts';
 import { refuseUnknown } from '../../../src/model/known-options.ts';
@@ -24,8 +25,8 @@ async function agent(name: string, options: RegistryOptions = {}) {
   return { registry, serve, [Symbol.asyncDispose]: () => node.shutdown() };
 }
 
-async function mirror(...addresses: [from: string, to: string]) {
-  const [from, to] = await Promise.all([sideAt(addresses[0]), sideAt(addresses[1])]);
+async function mirror(source: string, target: string, ttlMs = 60_000) {
+  const [from, to] = await Promise.all([sideAt(source), sideAt(target)]);
   const stop$ = new Subject<void>();
   const warnings: string[] = [];
   const running = runMirror({
@@ -33,7 +34,7 @@ async function mirror(...addresses: [from: string, to: string]) {
     name: 'next',
     group: 'all',
     since: 1,
-    ttlMs: 60_000,
+    ttlMs,
     stop$,
     copied: () => undefined,
     warn: (text) => warnings.push(text),
@@ -78,6 +79,24 @@ describe.concurrent('a mirror to an agent', () => {
     await waitFor(() => ids().length === 50 && ids().every((id) => id.startsWith('mirror-next/')));
     expect(Math.min(...counts)).toBeGreaterThanOrEqual(least);
     expect(next.warnings).toEqual([]);
+  });
+
+  it('does not bring back a copy that the next mirror removes during the hand-over', async () => {
+    await using from = await agent('from');
+    await using to = await agent('to');
+    await from.registry.register('web', { port: 80 });
+    await to.registry.register(candidateInput({ name: 'later', group: 'all', since: 2 }));
+    const address = await to.serve();
+    const stopping = await mirror(await from.serve(), address, 3_000);
+    const [copy] = await to.registry.waitFor('web');
+    // The hand-over lasts the whole TTL here, so the stopping mirror renews its copies twice or more.
+    const stopped = stopping[Symbol.asyncDispose]();
+    await waitFor(() => to.registry.resolve('folkmoot-mirror').length === 1);
+    await to.registry.registrations.get(copy?.id ?? '')?.deregister();
+    const added: unknown[] = [];
+    to.registry.watch('web').subscribe((change) => added.push(...change.added));
+    await stopped;
+    expect(added).toEqual([]);
   });
 
   it('copies the fields of a wide record, and removes those that the original loses', async () => {
