@@ -47,6 +47,8 @@ export interface EngineClientOptions {
   /** The service catalogue that the main thread already received before the engine restarted. */
   readonly catalogueSent: readonly OwnerDelta[] | undefined;
   readonly createRegistrar: CreateRegistrar | undefined;
+  /** Whether the receiving process might take over the engine of a shared node. */
+  readonly isSuccessor?: boolean;
 }
 
 export class EngineClient implements EngineAudience {
@@ -66,6 +68,7 @@ export class EngineClient implements EngineAudience {
       clocks: () => driver.clocks(),
       catalogue: () => driver.catalogue,
       catalogueSent,
+      isSuccessor: options.isSuccessor,
       schedule: (flush) => void setImmediate(() => this.#isClosed || flush()),
     });
     this.#registrar = new RegistrarHost({

@@ -39,6 +39,8 @@ export interface OutboxOptions {
   catalogue(): Pick<CatalogueView, 'self' | 'since'> | undefined;
   /** The service catalogue that the main thread already received before the engine restarted. */
   readonly catalogueSent?: readonly OwnerDelta[] | undefined;
+  /** Whether the receiving process might take over the engine of a shared node. */
+  readonly isSuccessor?: boolean | undefined;
   /** Runs `flush` soon, but not synchronously. The outbox schedules only one flush at a time. */
   schedule(flush: () => void): void;
 }
@@ -58,6 +60,8 @@ export class Outbox {
   #hasGap = false;
   #lastBatch = 0;
   #isScheduled = false;
+  /** The numbers of the batches that were sent although the limit was reached (see `#mayPostExtra`). */
+  #extras: number[] = [];
 
   constructor(options: OutboxOptions) {
     this.#options = options;
@@ -131,7 +135,9 @@ export class Outbox {
   /** Sends the next batch, unless too many batches are unacknowledged. Call `flush` after each acknowledgement. */
   flush(): void {
     if (this.#isEmpty()) return;
-    if (!this.#mayPost()) {
+    if (!this.#mayPost() && this.#mayPostExtra()) {
+      this.#extras = [...this.#untakenExtras, this.#lastBatch + 1];
+    } else if (!this.#mayPost()) {
       this.#options.receipts.await();
       // Check again. An acknowledgement that arrived just before `await()` causes no notification.
       if (!this.#mayPost()) return;
@@ -166,7 +172,20 @@ export class Outbox {
   }
 
   get #untaken(): number {
-    return this.#lastBatch - this.#options.receipts.taken;
+    return this.#lastBatch - this.#options.receipts.taken - this.#untakenExtras.length;
+  }
+
+  get #untakenExtras(): readonly number[] {
+    return this.#extras.filter((number) => number > this.#options.receipts.taken);
+  }
+
+  /**
+   * A successor gets extra batches for changes of this node's services, even while the successor is blocked. Without
+   * those changes, the successor would publish an outdated list of services after a takeover.
+   */
+  #mayPostExtra(): boolean {
+    if (this.#options.isSuccessor !== true || !this.registry.hasOwnChanges) return false;
+    return this.#untakenExtras.length < batchesUntakenMax;
   }
 
   #hasCredit(): boolean {

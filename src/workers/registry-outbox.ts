@@ -56,6 +56,12 @@ export class RegistryOutbox {
     );
   }
 
+  /** Whether a change of this node's own services is waiting. */
+  get hasOwnChanges(): boolean {
+    const self = this.#options.catalogue()?.self.owner;
+    return self !== undefined && this.#changed.has(self);
+  }
+
   catalogueChanged(owner: string): void {
     this.#changed.add(owner);
     this.#options.wake();

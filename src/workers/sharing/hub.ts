@@ -201,7 +201,7 @@ export class Hub implements EngineAudience {
     const catalogueSent = catalogue?.resume?.map((delta) => ({ ...delta, to: 0 }));
     const sharer = this.#add(
       process,
-      { ...this.#base, ...link, catalogueSent },
+      { ...this.#base, ...link, catalogueSent, isSuccessor: true },
       now - processNow(),
     );
     const { client } = sharer;

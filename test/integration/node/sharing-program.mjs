@@ -18,6 +18,7 @@ if (cluster.isPrimary && workers > 0) {
     process.disconnect();
   });
   process.once('SIGUSR2', () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0));
+  registry.watch('web').subscribe(({ instances }) => console.log(`sees ${instances.length}`));
   const checks = [{ eventLoop: { warningMs: 1_000, criticalMs: 60_000 }, intervalMs: 200 }];
   await registry.register('web', { port: 80, meta: { pid: String(process.pid) }, checks });
 }

@@ -42,6 +42,8 @@ describe.concurrent('processes that share a node', () => {
       await offering(count);
     }
     const [first, second, third, last] = children as [Child, Child, Child, Child];
+    // Gossip can outrun the shared socket, and the manual allows a takeover to miss a change of that last instant.
+    await waitFor(() => children.every(({ lines }) => lines.includes('sees 4')));
     await first.kill();
     await offering(3);
     await third.kill();
@@ -138,6 +140,26 @@ describe.concurrent('processes that share a node', () => {
     next.signal('SIGCONT');
     const node = await host.share();
     expect(node.local.tags.get('count')).toBe('10');
+  });
+
+  it('keep the services that were registered while the one that takes over was blocked', async () => {
+    await using host = await startHost(patient);
+    const primary = await host.share();
+    const next = host.spawn();
+    await host.offering(1);
+    const last = await host.share();
+    const registry = await createRegistry(last);
+    next.signal('SIGSTOP');
+    for (const port of [1, 2, 3, 4]) await registry.register('late', { id: `${port}`, port });
+    await host.registry.waitFor('late', { min: 4 });
+    const removed: unknown[] = [];
+    host.registry.watch('late').subscribe((change) => removed.push(...change.removed));
+    await primary.shutdown();
+    next.signal('SIGCONT');
+    await waitFor(async () => (await last.stats()).restarts === 1 && last.state === 'alive');
+    await registry.register('after', { port: 1 });
+    await host.registry.waitFor('after');
+    expect(removed).toEqual([]);
   });
 
   it('take over unnoticed after they have missed the whole term of another', async () => {

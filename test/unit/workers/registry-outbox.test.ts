@@ -21,7 +21,7 @@ class Bench {
   #flush: (() => void) | undefined;
   #taken = 0;
 
-  constructor(catalogue = new FakeCatalogue(), told?: CatalogueReplica) {
+  constructor(catalogue = new FakeCatalogue(), told?: CatalogueReplica, isSuccessor = false) {
     this.catalogue = catalogue;
     const clocks = { memberTime: 1, eventTime: 1, queryTime: 1 };
     this.outbox = new Outbox({
@@ -32,6 +32,7 @@ class Bench {
       clocks: () => clocks,
       catalogue: () => (this.hasCatalogue ? catalogue : undefined),
       catalogueSent: told?.states(),
+      isSuccessor,
       schedule: (flush) => {
         this.#flush = flush;
       },
@@ -98,6 +99,22 @@ describe('what an outbox tells of the catalogue', () => {
       ],
       [{ owner: 'a', epoch: 1, from: 2, to: 3, entries: [{ id: '1', version: 3, body: null }] }],
     ]);
+    bench.takeAll();
+    expect(stateOf(bench.replica.states())).toEqual(bench.catalogue.state());
+  });
+
+  it("gives a blocked successor a bounded number of extra batches, only for the node's own services", () => {
+    const bench = new Bench(new FakeCatalogue(), undefined, true);
+    const change = (owner: string): number => {
+      for (let count = 0; count < 100; count += 1) {
+        bench.put(owner, `${count}`, 'one');
+        bench.tick();
+      }
+      return bench.batches.length;
+    };
+    const eager = change('other');
+    expect(eager).toBe(2);
+    expect(change(bench.catalogue.self.owner)).toBe(eager + batchesUntakenMax);
     bench.takeAll();
     expect(stateOf(bench.replica.states())).toEqual(bench.catalogue.state());
   });
