@@ -113,6 +113,8 @@ export class Container {
       return `${from} ${to} none bind,${mode} 0 0`;
     };
     const system = ['/usr', '/bin', '/lib', '/lib64', '/dev', '/proc'].filter(existsSync);
+    // Some builds of Node.js, such as that of conda-forge, load shared libraries from `../lib`.
+    const nodeLibraries = [join(process.execPath, '../../lib')].filter(existsSync);
     const volumes = this.#spec.volumes.map((path, index) => {
       const source = join(this.#spec.folder, `volume-${index}`);
       mkdirSync(source);
@@ -124,6 +126,7 @@ export class Container {
       bind(this.#root, '', 'ro'),
       ...system.map((path) => bind(path, path, 'ro')),
       bind(process.execPath, '/opt/bin/node', 'ro'),
+      ...nodeLibraries.map((path) => bind(path, '/opt/lib', 'ro')),
       bind(join(repository, 'dist'), `${workFolder}/dist`, 'ro'),
       bind(join(repository, 'node_modules'), `${workFolder}/node_modules`, 'ro'),
       ...volumes,
