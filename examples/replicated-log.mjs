@@ -53,8 +53,8 @@ async function replicate({ node, address, port }, signal) {
     const body = JSON.stringify(messageTo(peer.counts, isHandOver ? undefined : [self]));
     const request = send(url, { method: 'POST', signal }).end(body);
     const reply = new Promise((ok, fail) => request.on('response', ok).on('error', fail));
-    const confirm = (message) => Object.assign(peer, { counts: merge(message), isHandOver });
-    await reply.then(json).then(confirm, (error) => console.error(`${node}: ${error.message}`));
+    const confirm = async (r) => Object.assign(peer, { counts: merge(await json(r)), isHandOver });
+    await reply.then(confirm).catch((error) => console.error(`${node}: ${error.message}`));
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import type { ServerResponse } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
@@ -40,35 +41,43 @@ describe.concurrent('the replicated log', () => {
     await expectReplaced(await createRegistry(node), 'gossip.mjs', source, env);
   });
 
-  it('confirms no write while its only peer fails to take a copy', async () => {
-    await using crew = new Crew();
-    const node = await createNode({ name: 'peer', bind: '127.0.0.1:0', label: 'log' });
-    crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
-    const peer = { isBroken: true, refused: 0 };
-    const server = createServer((request, response) => {
-      void json(request).then((message) => {
-        const { counts, records } = message as { counts: object; records: unknown[] };
-        if (!peer.isBroken) return response.end(JSON.stringify({ counts, records: [] }));
-        peer.refused += records.length;
-        return response.destroy();
-      });
-    });
-    const registry = await createRegistry(node);
-    await registry.serve('log', server.listen(0, '127.0.0.1'), { healthPath: false });
-    crew.add(server);
-    const file = join(folder, 'broken-peer.mjs');
-    writeFileSync(file, source);
-    const env = { NAME: 'a', SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0', PORT: '0' };
-    const child = crew.add(new Child({ command: process.execPath, args: [file], env }));
-    await waitFor(() => child.lines.includes('following peer'));
-    const { port } = await waitFor(() => registry.resolve('log').find((one) => one.node === 'a'));
+  const breakdowns: Record<string, (response: ServerResponse) => unknown> = {
+    'closes the connection': (response) => response.destroy(),
+    'answers with an error': (response) => response.writeHead(500).end('{"error":"disk full"}'),
+  };
 
-    const write = fetch(`http://127.0.0.1:${port}/records`, { method: 'POST', body: 'x' });
-    const refused = waitFor(() => peer.refused >= 3).then(() => 'the write waits');
-    expect(await Promise.race([write, refused])).toBe('the write waits');
-    peer.isBroken = false;
-    expect((await write).status).toBe(201);
-  });
+  it.each(Object.entries(breakdowns))(
+    'confirms no write while its only peer %s',
+    async (how, breakDown) => {
+      await using crew = new Crew();
+      const node = await createNode({ name: 'peer', bind: '127.0.0.1:0', label: 'log' });
+      crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
+      const peer = { isBroken: true, refused: 0 };
+      const server = createServer((request, response) => {
+        void json(request).then((message) => {
+          const { counts, records } = message as { counts: object; records: unknown[] };
+          if (!peer.isBroken) return response.end(JSON.stringify({ counts, records: [] }));
+          peer.refused += records.length;
+          return breakDown(response);
+        });
+      });
+      const registry = await createRegistry(node);
+      await registry.serve('log', server.listen(0, '127.0.0.1'), { healthPath: false });
+      crew.add(server);
+      const file = join(folder, `${how}.mjs`);
+      writeFileSync(file, source);
+      const env = { NAME: 'a', SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0', PORT: '0' };
+      const child = crew.add(new Child({ command: process.execPath, args: [file], env }));
+      await waitFor(() => child.lines.includes('following peer'));
+      const { port } = await waitFor(() => registry.resolve('log').find((one) => one.node === 'a'));
+
+      const write = fetch(`http://127.0.0.1:${port}/records`, { method: 'POST', body: 'x' });
+      const refused = waitFor(() => peer.refused >= 3).then(() => 'the write waits');
+      expect(await Promise.race([write, refused])).toBe('the write waits');
+      peer.isBroken = false;
+      expect((await write).status).toBe(201);
+    },
+  );
 
   it.skipIf(etcdPeer?.status !== 'ready')('does so on etcd, with one line changed', async () => {
     await using etcd = await EtcdServer.start();
