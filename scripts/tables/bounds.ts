@@ -194,6 +194,14 @@ const sections: Sections = {
       },
     },
     {
+      seen: 'The process gets further changes when it is no longer blocked',
+      bounds: {
+        'workers/port-protocol.ts': [
+          "{batchesUntakenMax} extra batches for each secondary process of a shared node. They are sent only when the node's own services change",
+        ],
+      },
+    },
+    {
       seen: 'Further log entries are dropped and counted',
       bounds: { 'workers/outbox.ts': ['{notesPerBatchMax} log entries in one batch'] },
     },

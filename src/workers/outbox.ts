@@ -60,7 +60,7 @@ export class Outbox {
   #hasGap = false;
   #lastBatch = 0;
   #isScheduled = false;
-  /** The numbers of the batches that were sent although the limit was reached (see `#mayPostExtra`). */
+  /** The numbers of the extra batches (see `#mayPostExtra`). These batches do not count towards the normal limits. */
   #extras: number[] = [];
 
   constructor(options: OutboxOptions) {
@@ -135,14 +135,15 @@ export class Outbox {
   /** Sends the next batch, unless too many batches are unacknowledged. Call `flush` after each acknowledgement. */
   flush(): void {
     if (this.#isEmpty()) return;
-    if (!this.#mayPost() && this.#mayPostExtra()) {
+    if (this.#mayPost()) this.#post();
+    else if (this.#mayPostExtra()) {
       this.#extras = [...this.#untakenExtras, this.#lastBatch + 1];
-    } else if (!this.#mayPost()) {
+      this.#post();
+    } else {
       this.#options.receipts.await();
       // Check again. An acknowledgement that arrived just before `await()` causes no notification.
-      if (!this.#mayPost()) return;
+      if (this.#mayPost()) this.#post();
     }
-    this.#post();
   }
 
   #forgetFacts(): void {

@@ -173,7 +173,10 @@ export class History {
     });
   }
 
-  /** A reader holds for one TTL from when the server is back. What vanishes late in that TTL is stale for less. */
+  /**
+   * Returns the time at which the reader's grace period began. The period begins when the server is back, and lasts
+   * one TTL. An instance that becomes stale after that period gets a full TTL of its own.
+   */
   #holdStart(staleSince: number, thawedAt: number): number {
     const backAt = Math.max(this.#repairedAt, thawedAt);
     return staleSince - backAt < this.#options.graceMs ? Math.min(staleSince, backAt) : staleSince;

@@ -32,7 +32,9 @@ export async function showPresence(
   const path = `${sharing.path}.${sharing.process}`;
   const excess = Buffer.byteLength(path) - pathBytesMax;
   if (excess > 0) {
-    warn(`a takeover can lose members and keys: shorten the path sharedSocket by ${excess} bytes`);
+    warn(
+      `sharedSocket is too long, so a takeover can lose members and keys: shorten the path by ${excess} bytes`,
+    );
     return undefined;
   }
   const socket = new KeptSocket(path, (connection) => connection.destroy());

@@ -42,7 +42,7 @@ describe.concurrent('processes that share a node', () => {
       await offering(count);
     }
     const [first, second, third, last] = children as [Child, Child, Child, Child];
-    // Gossip can outrun the shared socket, and the manual allows a takeover to miss a change of that last instant.
+    // The outside member can learn of a service before the other processes do. A takeover would then briefly lose it.
     await waitFor(() => children.every(({ lines }) => lines.includes('sees 4')));
     await first.kill();
     await offering(3);
