@@ -7,6 +7,7 @@
 
 import { TokenBucket } from '../catalogue/token-bucket.ts';
 import type { Cause } from '../model/fact.ts';
+import { secondAttemptMs } from '../model/refusal-report.ts';
 import type { RefusalReport } from '../model/refusal-report.ts';
 import type { Context } from './context.ts';
 import { isLive } from './context.ts';
@@ -24,9 +25,6 @@ export const reportedChecks = { perSecond: 16, burst: 32 } as const;
 
 /** Number of refused connections after which a node reports the checked process as dead. */
 const refusalsWanted = 2;
-
-/** Delay between two connection attempts. It gives a restarting process or worker thread time to listen again. */
-const secondAttemptMs = 150;
 
 /** Delay before the next connection attempt if the first connection was accepted and then dropped. */
 const attemptAfterDropMs = 20;

@@ -12,3 +12,6 @@ export interface RefusalReport {
   /** The number of consecutive refused connections. Two refusals are enough evidence that the process has died. */
   readonly refusals: number;
 }
+
+/** Delay between a node's two connection attempts. It gives a restarting process or thread time to listen again. */
+export const secondAttemptMs = 150;

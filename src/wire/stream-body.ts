@@ -37,6 +37,11 @@ export class StreamBody {
     this.#scanner = new MsgpackScanner(this.#at);
   }
 
+  /** The index of the first byte after the message. Valid only after {@link read} has returned the message. */
+  get end(): number {
+    return this.#at + (this.#userBytes ?? this.#header?.userBytes ?? 0);
+  }
+
   /** Returns the message, or `undefined` if `bytes[0, end)` is incomplete. Throws a `WireError` for invalid bytes. */
   read(bytes: Uint8Array, end: number): StreamMessage | undefined {
     if (this.#start >= end) return undefined;

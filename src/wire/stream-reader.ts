@@ -68,6 +68,7 @@ export class StreamReader {
   /** The decompressed bytes. The decoded message may share this buffer, so the buffer is kept until `release`. */
   #unfolded: Uint8Array | undefined;
   #result: StreamRead = more;
+  #messageBytes: number | undefined;
 
   constructor(options: StreamReaderOptions) {
     this.#security = options.security;
@@ -81,6 +82,11 @@ export class StreamReader {
     const security = this.#security;
     if (security.labelStage === undefined) return security;
     return { ...security, label: this.#label, labelStage: undefined };
+  }
+
+  /** The size of the message as it was sent, including its label. Valid only after `push` has returned the message. */
+  get messageBytes(): number {
+    return this.#messageBytes ?? (this.#stage.kind === 'body' ? this.#stage.body.end : 0);
   }
 
   /**
@@ -197,6 +203,7 @@ export class StreamReader {
     const end = textStart + length;
     if (end > this.#used) return false;
     const associated = streamAssociated(length, this.#label);
+    this.#messageBytes = end;
     this.#replace(open(keyring, this.#bytes, { start: textStart, end }, associated));
     this.#stage = this.#plainStage();
     return true;
@@ -218,6 +225,7 @@ export class StreamReader {
     }
     const { streamBytesMax: bytesMax } = limits;
     const range = { start: this.#start, end: scanner.position, bytesMax };
+    this.#messageBytes ??= range.end;
     this.#unfolded = decompress(this.#bytes, range);
     this.#replace(this.#unfolded);
     const nodesMax = (range.end - range.start) / limits.packedNodeBytesMin;

@@ -12,6 +12,7 @@ import { StreamReader } from '../wire/stream.ts';
 import type { StreamRead } from '../wire/stream.ts';
 import type { DriverTally } from './driver-tally.ts';
 import { sealed } from './sealed.ts';
+import { farewell } from './tether-keeper.ts';
 import type { TetherKeeper } from './tether-keeper.ts';
 import type { Connection, ConnectionFailure, ConnectionListener, Transport } from './transport.ts';
 
@@ -90,6 +91,13 @@ export class Dialler {
     if (!output.expectsReply) exchange.connection.end();
   }
 
+  /** Sends the farewell byte on each tether request that has no reply yet, because the peer may have accepted it. */
+  farewell(): void {
+    for (const { output, connection } of this.#exchanges.values()) {
+      if (output.tether !== undefined) connection?.write(farewell);
+    }
+  }
+
   /** Reports a failure for each exchange that has timed out. */
   expire(now: number): void {
     for (const exchange of this.#exchanges.values()) {
@@ -148,7 +156,8 @@ export class Dialler {
     if (message.kind === 'push-pull') this.#options.tally.stateBytesReceived.add(exchange.bytes);
     const { connection, output } = exchange;
     if (output.tether !== undefined && connection !== undefined && holdsTether(message)) {
-      exchange.heldBy = this.#options.tethers.hold(output.tether, connection);
+      const hasSurplus = exchange.bytes > exchange.reader.messageBytes;
+      exchange.heldBy = this.#options.tethers.hold(output.tether, connection, hasSurplus);
     }
     this.#finish(exchange, undefined);
     this.#options.report({

@@ -232,6 +232,7 @@ export class Driver {
    */
   farewell(): void {
     this.#tethers.farewell();
+    this.#dialler.farewell();
   }
 
   /** Closes the sockets without a graceful leave. Idempotent. */

@@ -11,16 +11,27 @@ const silence: TransportListener = { packet: () => undefined, accepted: () => un
 
 export class PortPlaceholder {
   readonly #create: () => Promise<Transport>;
+  readonly #holdMs: number;
   /** The transport that holds the port. The promise resolves with `undefined` if the port was not available. */
   #listening: Promise<Transport | undefined> | undefined;
+  #heldUntil = 0;
 
-  constructor(create: () => Promise<Transport>) {
+  /** `holdMs` is the time from the opening of the port until {@link held} resolves. */
+  constructor(create: () => Promise<Transport>, holdMs = 0) {
     this.#create = create;
+    this.#holdMs = holdMs;
   }
 
   /** Opens the port, unless it is open already. */
   keep(port: Address): void {
     this.#listening ??= this.#listen(port);
+  }
+
+  /** Resolves when the port has been open for `holdMs`. Resolves at once if the port could not be opened. */
+  async held(): Promise<void> {
+    await this.#listening;
+    const leftMs = this.#heldUntil - performance.now();
+    if (leftMs > 0) await new Promise((resolve) => setTimeout(resolve, leftMs).unref());
   }
 
   /** Closes the port. Resolves when the port is free. */
@@ -35,6 +46,7 @@ export class PortPlaceholder {
       const transport = await this.#create();
       transport.unref();
       await transport.open(port, silence);
+      this.#heldUntil = performance.now() + this.#holdMs;
       return transport;
     } catch {
       return undefined; // Another process took the port. The next engine will report the bind error.

@@ -112,7 +112,7 @@ export class StreamServer {
       return;
     }
     this.#forget(stream);
-    stream.heldBy = this.#options.tethers.hold(tether, stream.connection);
+    stream.heldBy = this.#options.tethers.hold(tether, stream.connection, stream.hasSurplus);
   }
 
   /** Closes the streams that have timed out, typically because the peer is slow or the connection is half-open. */
@@ -164,6 +164,7 @@ export class StreamServer {
         if (read.message.kind === 'push-pull') {
           this.#options.tally.stateBytesReceived.add(stream.bytes);
         }
+        stream.hasSurplus = stream.bytes > stream.reader.messageBytes;
         this.#stopReading(stream);
         this.#options.request({
           kind: 'stream-request',
@@ -212,6 +213,8 @@ class Stream {
   /** The number of bytes of the request that have arrived so far. */
   bytes = 0;
   isReading = true;
+  /** Whether the peer sent more bytes after its request. */
+  hasSurplus = false;
   /** Receives the socket's events while the connection is a tether (an idle connection that is kept open). */
   heldBy: ConnectionListener | undefined;
 

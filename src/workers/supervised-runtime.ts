@@ -52,8 +52,8 @@ export interface SupervisedOptions {
   readonly runtime: RuntimeOptions;
   readonly listener: RuntimeListener;
   readonly launch: Launch;
-  /** Keeps the gossip port open while the engine restarts. */
-  readonly placeholder: Pick<PortPlaceholder, 'keep' | 'release'>;
+  /** Keeps the gossip port open while the engine restarts. A shared node has none: another process may need the port. */
+  readonly placeholder?: PortPlaceholder;
   /** Releases the resources that all engine instances share, including the socket that holds the port. */
   release(): Promise<void>;
   readonly supervision?: Partial<SupervisionOptions>;
@@ -210,7 +210,7 @@ export class SupervisedRuntime implements Runtime {
         if (this.#restarts > 0) this.#notifySupervision('restored');
         return;
       case 'backing-off': {
-        if (this.#addresses !== undefined) this.#options.placeholder.keep(this.#addresses.bound);
+        if (this.#addresses !== undefined) this.#options.placeholder?.keep(this.#addresses.bound);
         this.#notifySupervision('lost');
         const { backoffMs } = this.#actor.getSnapshot().context;
         this.#startTimer(backoffMs, () => this.#actor.send({ type: 'backoff-elapsed' }));
@@ -290,8 +290,7 @@ export class SupervisedRuntime implements Runtime {
         this.#actor.send({ type: 'started' });
         return;
       case 'port-wanted':
-        // Never rejects.
-        void this.#options.placeholder.release().then(() => instance.post({ kind: 'port-free' }));
+        void this.#handOverPort(instance); // Never rejects.
         return;
       case 'stats':
         this.#stats.answer(message.id, this.#lifetime.of(instance, message.stats));
@@ -309,6 +308,13 @@ export class SupervisedRuntime implements Runtime {
       default:
         message satisfies never;
     }
+  }
+
+  async #handOverPort(instance: EngineInstance): Promise<void> {
+    await this.#options.placeholder?.held();
+    if (this.#instance !== instance) return;
+    await this.#options.placeholder?.release();
+    instance.post({ kind: 'port-free' });
   }
 
   *#deliver(batch: Batch, instance: EngineInstance): SlicedJob {

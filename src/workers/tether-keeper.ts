@@ -7,7 +7,7 @@ import type { Input } from '../core/input.ts';
 import type { Connection, ConnectionListener } from './transport.ts';
 
 /** The byte that announces an intentional close. If a connection closes without this byte, the peer's process died. */
-const farewell = Uint8Array.of(0);
+export const farewell = Uint8Array.of(0);
 
 export class TetherKeeper {
   /** The open tethers (idle connections to peers), by tether id. The engine limits how many there are. */
@@ -18,11 +18,14 @@ export class TetherKeeper {
     this.#report = report;
   }
 
-  /** Keeps a connection open to detect the peer's death. Returns the listener for the connection's later events. */
-  hold(tether: number, connection: Connection): ConnectionListener {
+  /**
+   * Keeps a connection open to detect the peer's death. Returns the listener for the connection's later events.
+   * `hasEarlyFarewell` is true if the farewell byte arrived together with the peer's ping or ack.
+   */
+  hold(tether: number, connection: Connection, hasEarlyFarewell: boolean): ConnectionListener {
     this.#held.set(tether, connection);
     connection.keepAlive();
-    let hasParted = false;
+    let hasParted = hasEarlyFarewell;
     return {
       data: () => {
         hasParted = true;

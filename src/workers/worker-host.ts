@@ -6,6 +6,7 @@ import type { MessagePort, ResourceLimits, Worker } from 'node:worker_threads';
 
 import type { SupervisionOptions } from '../machines/supervision-machine.ts';
 import { FolkmootError } from '../model/error.ts';
+import { secondAttemptMs } from '../model/refusal-report.ts';
 import { lossOf } from './engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from './engine-instance.ts';
 import { PortCodec } from './port-codec.ts';
@@ -28,6 +29,12 @@ export const closeTimeoutMs = 2_000;
  * because that socket discards all packets.
  */
 const placeholderBufferBytes = 64 * 1024;
+
+/**
+ * Minimum time for which the main thread keeps the port. The port is closed briefly twice: after the crash, and when
+ * the new thread takes it. Without this delay, a peer's two connection attempts could hit both gaps.
+ */
+const placeholderHoldMs = 2 * secondAttemptMs;
 
 /** Options of the thread; all of them have defaults. */
 export interface WorkerOptions {
@@ -52,7 +59,7 @@ export async function startWorker(
   { resourceLimits, supervision, entry, pool }: WorkerOptions = {},
 ): Promise<Runtime> {
   const thread = new Thread(pool ?? createPool(entry ?? (await threadCode()), resourceLimits));
-  const placeholder = new PortPlaceholder(placeholderTransport);
+  const placeholder = new PortPlaceholder(placeholderTransport, placeholderHoldMs);
   return startSupervised({
     runtime: options,
     listener,

@@ -66,8 +66,6 @@ export async function startShared(
       });
       return instance;
     },
-    // Do not keep the gossip port open during an engine restart, because another process may need to bind it.
-    placeholder: { keep: () => undefined, release: () => Promise.resolve() },
     release: async () => (await presence)?.close(),
     supervision,
   });

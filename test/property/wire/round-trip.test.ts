@@ -105,6 +105,7 @@ describe('what is written is what is read', () => {
           expect(result.kind).toBe(at < stream.length ? 'more' : 'message');
         }
         expect(reader.end()).toEqual({ kind: 'message', message });
+        expect(reader.messageBytes).toBe(stream.length);
       }),
       { numRuns: 1000 },
     );

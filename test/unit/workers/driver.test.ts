@@ -1,110 +1,22 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import { processNow } from '../../../src/system/process-now.ts';
 import type { Input } from '../../../src/core/input.ts';
 import type { Output } from '../../../src/core/output.ts';
-import type { Address } from '../../../src/model/address.ts';
-import type { Ping } from '../../../src/model/message.ts';
 import { codec } from '../../../src/wire/codec.ts';
-import { Keyring } from '../../../src/wire/keyring.ts';
-import type { Security } from '../../../src/wire/security.ts';
 import { sealStream } from '../../../src/wire/stream.ts';
 import { Driver } from '../../../src/workers/driver.ts';
-import type { DriverListener } from '../../../src/workers/driver.ts';
 import { exchangesMax } from '../../../src/workers/dialler.ts';
-import { memoryNetwork } from '../../support/memory-transport.ts';
 import { sealed } from '../../../src/workers/sealed.ts';
 import { streamsMax } from '../../../src/workers/stream-server.ts';
-import type { ConnectionListener, Transport } from '../../../src/workers/transport.ts';
+import type { ConnectionListener } from '../../../src/workers/transport.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { blockFor } from '../../integration/support/busy.ts';
 import { FakeEngine } from '../../support/fake-engine.ts';
-
-const plain: Security = { keyring: undefined, label: '' };
-const secret = (key: number): Security => ({
-  keyring: new Keyring([new Uint8Array(16).fill(key)]),
-  label: '',
-});
-
-const ping = (sequence: number): Ping => ({
-  kind: 'ping',
-  sequence,
-  node: 'b',
-  sourceAddress: new Uint8Array(0),
-  sourcePort: 0,
-  sourceNode: '',
-});
-
-interface Node {
-  readonly driver: Driver;
-  readonly engine: FakeEngine;
-  readonly transport: Transport;
-  readonly address: Address;
-  readonly heard: string[];
-  readonly crashes: unknown[];
-}
+import { drivenNodes, exchange, perform, ping, plain, secret } from './driven-nodes.ts';
 
 describe('the driver', () => {
-  let network = memoryNetwork();
-  const drivers: Driver[] = [];
-
-  afterEach(async () => {
-    await Promise.all(drivers.splice(0).map((driver) => driver.close()));
-    network = memoryNetwork();
-  });
-
-  async function node(
-    options: { security?: Security; streamTimeoutMs?: number; compressedBytesMin?: number } = {},
-  ): Promise<Node> {
-    const transport = network.transport();
-    const engine = new FakeEngine();
-    const heard: string[] = [];
-    const crashes: unknown[] = [];
-    const listener: DriverListener = {
-      fact: (fact) => heard.push(`fact ${fact.name}`),
-      message: (message) => heard.push(`told ${message.kind}`),
-      answered: (id) => heard.push(`answered ${id}`),
-      note: (note) => heard.push(`note ${note.text}`),
-      nameLost: () => heard.push('name lost'),
-      catalogueChanged: (owner) => heard.push(`catalogue ${owner}`),
-      outputsOf: () => null,
-      crashed: (error) => crashes.push(error),
-    };
-    const driver = new Driver({
-      transport,
-      security: options.security ?? plain,
-      compressedBytesMin: options.compressedBytesMin ?? 0,
-      receiveBufferBytes: 1,
-      streamTimeoutMs: options.streamTimeoutMs ?? 5_000,
-      bind: { ip: '10.0.0.1', port: 0 },
-      createEngine: () => engine,
-      now: processNow,
-      listener,
-    });
-    drivers.push(driver);
-    const address = await driver.open();
-    driver.start();
-    return { driver, engine, transport, address, heard, crashes };
-  }
-
-  /** Lets `outputs` happen, as if a command had caused them. */
-  function perform({ driver, engine }: Node, outputs: readonly Output[]): void {
-    const before = engine.react;
-    engine.react = (input, now) => (input.kind === 'command' ? outputs : before(input, now));
-    driver.command(0, { kind: 'leave' });
-    engine.react = before;
-  }
-
-  const exchange = (to: Address, over: Partial<Extract<Output, { kind: 'exchange' }>> = {}) =>
-    ({
-      kind: 'exchange',
-      exchange: 1,
-      to,
-      request: ping(1),
-      expectsReply: true,
-      timeoutMs: 5_000,
-      ...over,
-    }) as const;
+  const { node, drivers, network } = drivenNodes();
 
   const answerPings = (input: Input): readonly Output[] =>
     input.kind === 'stream-request' && input.message.kind === 'ping'
@@ -235,7 +147,7 @@ describe('the driver', () => {
 
   it('times out a dial that hangs, and one whose peer is half open', async () => {
     const [a, b] = [await node(), await node()];
-    network.faults = { isCut: () => true };
+    network().faults = { isCut: () => true };
     perform(a, [exchange(b.address, { timeoutMs: 30 })]);
     await waitFor(() => a.engine.inputs('exchange-failed').length === 1);
     expect(a.engine.inputs('exchange-failed')[0]?.failure.reason).toBe('timeout');
@@ -354,7 +266,7 @@ describe('the driver', () => {
   });
 
   it('lets the time never fall', async () => {
-    const transport = network.transport();
+    const transport = network().transport();
     const engine = new FakeEngine();
     let time = 1_000;
     const ignore = (): void => undefined;

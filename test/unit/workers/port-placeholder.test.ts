@@ -1,6 +1,6 @@
 /** Who keeps a port while its engine is started again, on a network in memory. */
 
-import { describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { memoryNetwork } from '../../support/memory-transport.ts';
 import type { MemoryNetwork } from '../../support/memory-transport.ts';
@@ -11,6 +11,8 @@ const port = { ip: '127.0.0.1', port: 7946 };
 const ignored = { packet: () => undefined, accepted: () => undefined };
 
 describe('a placeholder', () => {
+  afterEach(() => vi.useRealTimers());
+
   it('has connections closed instead of refused, until it gives the port back', async () => {
     const network = memoryNetwork();
     const placeholder = new PortPlaceholder(() => Promise.resolve(network.transport()));
@@ -23,11 +25,28 @@ describe('a placeholder', () => {
     await expect(network.transport().open(port, ignored)).resolves.toEqual(port);
   });
 
+  it('counts the time for which it holds the port from the opening of the port', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] });
+    const network = memoryNetwork();
+    const placeholder = new PortPlaceholder(async () => {
+      await new Promise((resolve) => setTimeout(resolve, 100));
+      return network.transport();
+    }, 300);
+    placeholder.keep(port);
+    const held = vi.fn<() => void>();
+    void placeholder.held().then(held);
+    await vi.advanceTimersByTimeAsync(399);
+    expect(held).not.toHaveBeenCalled();
+    await vi.advanceTimersByTimeAsync(1);
+    expect(held).toHaveBeenCalledOnce();
+  });
+
   it('leaves a port alone that somebody else has', async () => {
     const network = memoryNetwork();
     await network.transport().open(port, ignored);
-    const placeholder = new PortPlaceholder(() => Promise.resolve(network.transport()));
+    const placeholder = new PortPlaceholder(() => Promise.resolve(network.transport()), 3_600_000);
     placeholder.keep(port);
+    await placeholder.held();
     await placeholder.release();
     expect(await dialled(network)).toMatchObject({ reason: 'closed' });
   });
