@@ -1,6 +1,6 @@
 /** An agent remembers what clients have told it, also when it is killed. */
 
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -90,6 +90,11 @@ describe.concurrent('an agent that restarts', () => {
     }));
     await app.put('service/register', { Name: 'web', ID: 'registered', Port: 81, Check: check });
     const [{ epoch } = { epoch: 0 }] = await registry.waitFor('web', { min: 2 });
+    // The agent publishes a check's result before it stores the result.
+    await waitFor(async () => {
+      const stored = await readFile(join(app.folder, 'snapshot.registrations'), 'utf8');
+      return stored.match(/"passing"/g)?.length === 2;
+    });
     const counts: number[] = [];
     registry.watch('web').subscribe(({ instances }) => counts.push(instances.length));
     await app.restart();
