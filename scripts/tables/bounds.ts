@@ -242,6 +242,14 @@ const sections: Sections = {
       },
     },
     {
+      seen: 'A new worker thread waits until this time has passed',
+      bounds: {
+        'workers/worker-host.ts': [
+          '{placeholderHoldMs} in which the main thread holds the gossip port after a crash of the worker thread',
+        ],
+      },
+    },
+    {
       seen: 'The shutdown continues without waiting',
       bounds: {
         'workers/worker-host.ts': ['{closeTimeoutMs} for the worker thread to close its sockets'],

@@ -13,5 +13,5 @@ export interface RefusalReport {
   readonly refusals: number;
 }
 
-/** Delay between a node's two connection attempts. It gives a restarting process or thread time to listen again. */
+/** Delay between the two connection attempts to a member that seems dead. A restarting member may listen by then. */
 export const secondAttemptMs = 150;

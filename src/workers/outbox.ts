@@ -181,8 +181,8 @@ export class Outbox {
   }
 
   /**
-   * A successor gets extra batches for changes of this node's services, even while the successor is blocked. Without
-   * those changes, the successor would publish an outdated list of services after a takeover.
+   * A process that might take over a shared node gets extra batches when the node's services change, even while that
+   * process is blocked. Otherwise the process would publish an outdated list of services after a takeover.
    */
   #mayPostExtra(): boolean {
     if (this.#options.isSuccessor !== true || !this.registry.hasOwnChanges) return false;

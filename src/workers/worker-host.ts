@@ -31,10 +31,10 @@ export const closeTimeoutMs = 2_000;
 const placeholderBufferBytes = 64 * 1024;
 
 /**
- * Minimum time for which the main thread keeps the port. The port is closed briefly twice: after the crash, and when
- * the new thread takes it. Without this delay, a peer's two connection attempts could hit both gaps.
+ * Minimum time for which the main thread keeps the port open after a worker crash. The port is closed for a moment
+ * after the crash, and again when the new worker takes it. A peer that is refused both times declares this node failed.
  */
-const placeholderHoldMs = 2 * secondAttemptMs;
+export const placeholderHoldMs = 2 * secondAttemptMs;
 
 /** Options of the thread; all of them have defaults. */
 export interface WorkerOptions {
