@@ -43,15 +43,14 @@ const compiledSource: Plugin = {
   },
 };
 const isCompiled = process.env['FOLKMOOT_TEST_COMPILED'] === 'true';
-/** `npm run stress -- large-clusters` also runs the files that end in `.long.ts`. */
-const suffix = process.env['FOLKMOOT_TEST_LONG'] === 'true' ? '{long,test}' : 'test';
 
 const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
   plugins: isCompiled ? [compiledSource] : [],
   test: {
     server: { deps: { external: [/\/(?:build|dist)\/.*\.js$/] } },
     name,
-    include: [`test/${name}/**/*.${suffix}.ts`],
+    include: [`test/${name}/**/*.test.ts`],
+    tags: [{ name: 'long', description: 'Runs in `npm run test:long`, and not in `npm test`.' }],
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     // Projects run beside each other, and each has ports of its own.

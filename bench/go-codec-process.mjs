@@ -2,8 +2,8 @@
 
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { ensurePrograms } from '../scripts/peers.mjs';
 import { capture, root, show } from '../scripts/run.mjs';
+import { ensureSystemPackages } from '../scripts/system-packages.mjs';
 
 /** Where Debian's packages of Go put their sources. */
 const goPath = '/usr/share/gocode';
@@ -20,7 +20,7 @@ const program = join(folder, 'go-codec');
 const source = join('bench', 'go-codec.go');
 
 mkdirSync(folder, { recursive: true });
-const failure = ensurePrograms(needed) ?? compile();
+const failure = ensureSystemPackages(needed) ?? compile();
 if (failure === undefined) process.exitCode = show(program, []) ? 0 : 1;
 else {
   console.error(`Go's codec cannot be measured: ${failure}`);

@@ -1,32 +1,44 @@
 /** Unpacks packages of any suite of the Debian archive that this machine uses, without installing them. */
 
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { capture, readIfThere } from './run.mjs';
 
+export const noArchive = 'the apt sources of this machine name no Debian archive';
+
+/** For each suite that this process has read: apt's options, or the reason why the suite cannot be read. */
+const suites = new Map();
+
 /**
  * Unpacks a package into `directory`. Returns the version that the suite has, or the reason why there is none; a
- * version that `isWanted` refuses is not unpacked.
+ * version that `isWanted` refuses is not unpacked. Needs no root.
  */
 export function unpack({ packageName, suite, archive, directory, isWanted = () => true }) {
-  rmSync(directory, { recursive: true, force: true });
-  const options = privateApt(suite, archive, join(directory, 'apt'));
-  const update = capture('apt-get', [...options, '-q', 'update']);
-  if (!update.ok) return { reason: `${suite}: ${update.text}` };
+  if (!suites.has(suite)) suites.set(suite, readSuite(suite, archive));
+  const { options, reason } = suites.get(suite);
+  if (options === undefined) return { reason };
   const version = candidate(packageName, options);
   if (version === undefined) return { reason: `${suite} has no package ${packageName}` };
-  if (!isWanted(version)) {
-    rmSync(directory, { recursive: true, force: true });
-    return { version };
-  }
+  if (!isWanted(version)) return { version };
+  console.log(`Unpacking ${packageName} ${version} into .cache …`);
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
   const download = [...options, '-q', 'download', `${packageName}=${version}`];
   const { ok, text } = capture('apt-get', download, { cwd: directory });
   const file = readdirSync(directory).find((name) => name.endsWith('.deb'));
   if (!ok || file === undefined) return { reason: `${suite}: ${text}` };
   capture('dpkg-deb', ['-x', join(directory, file), directory]);
   rmSync(join(directory, file));
-  rmSync(join(directory, 'apt'), { recursive: true, force: true });
   return { version };
+}
+
+function readSuite(suite, archive) {
+  const directory = mkdtempSync(join(tmpdir(), 'folkmoot-apt-'));
+  process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
+  const options = privateApt(suite, archive, directory);
+  const { ok, text } = capture('apt-get', [...options, '-q', 'update']);
+  return ok ? { options } : { reason: `${suite}: ${text}` };
 }
 
 function candidate(packageName, options) {
@@ -59,17 +71,19 @@ function privateApt(suite, archive, directory) {
 /** The Debian archive that this machine's own apt uses, and the keys it trusts for it. */
 export function debianArchive() {
   const codename = /^VERSION_CODENAME=(.*)$/m.exec(readIfThere('/etc/os-release'))?.[1];
-  const format = '$(REPO_URI)|$(CODENAME)|$(ORIGIN)|$(COMPONENT)|$(SOURCESENTRY)';
-  const targets = () =>
-    capture('apt-get', ['indextargets', '--format', format, 'Created-By: Packages'])
+  const format = '$(REPO_URI)|$(SOURCESENTRY)|$(COMPONENT)|$(RELEASE)|$(CODENAME) $(ORIGIN)';
+  const targets = (...flags) =>
+    capture('apt-get', ['indextargets', ...flags, '--format', format, 'Created-By: Packages'])
       .stdout.split('\n')
-      .map((line) => line.split('|'));
-  const target = targets().find(
-    ([, name, origin, component]) =>
-      name === codename && origin === 'Debian' && component === 'main',
-  );
+      .map((line) => line.split('|'))
+      .filter(([, , component]) => component === 'main');
+  // Before the first `apt-get update`, which needs root, apt knows only what the sources themselves say.
+  const isDebian = /^ID=debian$/m.test(readIfThere('/etc/os-release'));
+  const target =
+    targets().find((fields) => fields[4] === `${codename} Debian`) ??
+    targets('--no-release-info').find((fields) => isDebian && fields[3] === codename);
   if (target === undefined) return undefined;
-  const [uri, , , , entry] = target;
+  const [uri, entry] = target;
   return { uri, codename, signedBy: signedBy(entry) };
 }
 

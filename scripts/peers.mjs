@@ -1,39 +1,38 @@
 /**
- * Gets the agents that the interop tests run against: Go's by package name through apt, `serf` as this
- * Debian has it, and once more from a later Debian's pool if that one is newer; and our own released versions.
+ * Gets the programs that the tests run beside Folkmoot, and lists them in `.cache/peers.json`. Serf and other servers
+ * are unpacked into `.cache`. Programs that cannot run from there are installed if this is root, and skipped otherwise.
  */
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { debianArchive, unpack } from './debian-archive.mjs';
+import { debianArchive, noArchive, unpack } from './debian-archive.mjs';
 import { releasedPeers } from './released.mjs';
-import { capture, captureAsRoot, find, root, rootPrefix } from './run.mjs';
+import { capture, find, isRoot, readIfThere, root } from './run.mjs';
 import { servers } from './servers.mjs';
+import { ensureSystemPackages, isInstalled } from './system-packages.mjs';
 
 const cache = join(root, '.cache');
+const recordFile = join(cache, 'peers.json');
 
 /** Tried in this order; the first one with a newer upstream version is taken. */
 const laterSuites = ['trixie', 'forky', 'sid'];
 
-/** What tests need of the system: a program, and the package it comes in. */
-const systemPrograms = [
-  { program: 'serf', packageName: 'serf' },
+/** `isLong`: only `npm run test:long` needs the package. */
+const systemPackages = [
   { program: 'ip', packageName: 'iproute2' },
-];
-
-/** Shells whose completion is tried where they are. Without them the tests of the others run all the same. */
-const shells = [
   { program: 'zsh', packageName: 'zsh' },
   { program: 'fish', packageName: 'fish' },
+  { program: 'chromium', packageName: 'chromium' },
+  // This package does not start its server.
+  { file: '/usr/share/zookeeper/bin/zkServer.sh', packageName: 'zookeeper' },
+  ...[
+    { file: '/usr/share/java/curator-x-discovery.jar', packageName: 'libcurator-discovery-java' },
+    { file: '/usr/share/java/curator-recipes.jar', packageName: 'libcurator-recipes-java' },
+    { file: '/usr/lib/python3/dist-packages/consul/__init__.py', packageName: 'python3-consul2' },
+  ].map((one) => ({ ...one, isLong: true })),
 ];
 
-/** A browser for the tests of the page for people, which are skipped without it. */
-const browsers = [{ program: 'chromium', packageName: 'chromium' }];
-
-/**
- * Programs that ask our DNS. Some of their packages start a service when they are installed, which is no business of
- * tests on somebody's own machine: there they are tried if they are installed.
- */
+/** Some of these packages start a service when they are installed, so they are installed only with `CI=true`. */
 const dnsClients = [
   { program: 'dig', packageName: 'bind9-dnsutils' },
   { program: 'haproxy', packageName: 'haproxy' },
@@ -42,114 +41,84 @@ const dnsClients = [
   { program: 'dnsmasq', packageName: 'dnsmasq-base' },
 ];
 
-/** ZooKeeper, which its package does not start, and the libraries by which others read services there. */
-const zooKeeper = [
-  { file: '/usr/share/zookeeper/bin/zkServer.sh', packageName: 'zookeeper' },
-  { file: '/usr/share/java/curator-x-discovery.jar', packageName: 'libcurator-discovery-java' },
-  { file: '/usr/share/java/curator-recipes.jar', packageName: 'libcurator-recipes-java' },
-];
-
-/** A library for Python that asks Consul. */
-const consulClients = [
-  { file: '/usr/lib/python3/dist-packages/consul/__init__.py', packageName: 'python3-consul2' },
-];
-
 /**
- * Installs what is missing and writes down what there is in `.cache/peers.json`: for each thing
- * `{ id, status: 'ready' | 'same' | 'unavailable', … }`, with a reason where it is not ready.
+ * Gets what `npm test` needs, and with `isLong` also what `npm run test:long` needs. Returns for each peer
+ * `{ id, status: 'ready' | 'same' | 'unavailable', … }`, with a reason if it is not ready.
  */
-export function ensurePeers() {
+export function ensurePeers({ isLong }) {
   mkdirSync(cache, { recursive: true });
-  const failure = ensurePrograms(systemPrograms);
-  const shellFailure = ensurePrograms(shells);
-  if (shellFailure !== undefined) console.error(`Completion is tried less: ${shellFailure}`);
-  const browserFailure = ensurePrograms(browsers);
-  if (browserFailure !== undefined) console.error(`The page is not tried: ${browserFailure}`);
-  const clientFailure = process.env['CI'] === 'true' ? ensurePrograms(dnsClients) : undefined;
-  if (clientFailure !== undefined) console.error(`DNS is tried less: ${clientFailure}`);
-  const zooKeeperFailure = ensurePrograms(zooKeeper);
-  if (zooKeeperFailure !== undefined) console.error(`ZooKeeper is not tried: ${zooKeeperFailure}`);
-  const pythonFailure = ensurePrograms(consulClients);
-  if (pythonFailure !== undefined) console.error(`Consul's HTTP is tried less: ${pythonFailure}`);
-  const debian = debianPeer(failure);
-  const record = [debian, newerPeer(debian), namespaces(failure), ...releasedPeers(), ...servers()];
-  writeFileSync(join(cache, 'peers.json'), `${JSON.stringify(record, undefined, 2)}\n`);
-  return record;
+  const missing = missingSystemPackages(isLong);
+  const debian = debianPeer();
+  const records = [
+    debian,
+    namespaces(),
+    ...servers({ isLong }),
+    ...(isLong ? [newerPeer(debian), ...releasedPeers()] : []),
+  ];
+  const kept = earlierRecords().filter(({ id }) => !records.some((record) => record.id === id));
+  writeFileSync(recordFile, `${JSON.stringify([...records, ...kept], undefined, 2)}\n`);
+  return [...missing, ...records];
 }
 
-/**
- * Installs those that are missing: programs, or `file`s of packages without any. Returns why some of them still are,
- * or `undefined`.
- */
-export function ensurePrograms(programs) {
-  const missing = programs.filter(({ program, file }) =>
-    file === undefined ? find(program) === undefined : !existsSync(file),
-  );
-  if (missing.length === 0) return undefined;
-  const names = missing.map(({ packageName }) => packageName);
-  if (!capture('apt-get', ['--version']).ok) {
-    return `${names.join(', ')} missing, and there is no apt here`;
+function missingSystemPackages(isLong) {
+  const wanted = [
+    ...systemPackages.filter((one) => isLong || one.isLong !== true),
+    ...(isLong && process.env['CI'] === 'true' ? dnsClients : []),
+  ];
+  const reason = ensureSystemPackages(wanted);
+  return wanted
+    .filter((one) => !isInstalled(one))
+    .map(({ packageName }) => ({ ...unavailable(packageName, reason), isOptional: true }));
+}
+
+/** The `serf` on the path, or else the one of this distribution. */
+function debianPeer() {
+  const installed = find('serf');
+  if (installed !== undefined) {
+    // `serf version` prints 0.8.2 in every later release.
+    const { ok, stdout } = capture('dpkg-query', ['-W', '-f=${Version}', 'serf']);
+    return readyPeer('debian', installed, ok ? stdout : 'unknown');
   }
-  const prefix = rootPrefix();
-  if (prefix === undefined) return `${names.join(', ')} missing, and no way to become root`;
-  console.log(`Installing ${names.join(', ')} by apt …`);
-  return install(prefix, names);
-}
-
-function install(prefix, names) {
-  const apt = (...args) =>
-    captureAsRoot(prefix, 'env', ['DEBIAN_FRONTEND=noninteractive', 'apt-get', ...args]);
-  const wait = ['-o', 'DPkg::Lock::Timeout=120'];
-  const attempt = () => apt(...wait, '-qq', '-y', '--no-install-recommends', 'install', ...names);
-  const known = capture('apt-cache', ['--names-only', 'show', ...names]).ok;
-  if (known && attempt().ok) return undefined;
-  // A fresh machine has no package lists, and old lists name files that are gone.
-  const update = apt(...wait, '-qq', 'update');
-  const second = attempt();
-  return second.ok ? undefined : [update.text, second.text].filter(Boolean).join('; ');
-}
-
-function debianPeer(failure) {
-  const binary = find('serf');
-  if (binary === undefined) return unavailable('debian', failure ?? 'serf is not on the path');
-  const works = check(binary);
-  if (works !== undefined) return unavailable('debian', works);
-  const status = capture('dpkg-query', ['-W', '-f=${Version}', 'serf']);
-  return { id: 'debian', status: 'ready', binary, version: status.ok ? status.stdout : 'unknown' };
+  const present = downloadedPeer('debian');
+  if (present !== undefined) return present;
+  const archive = debianArchive();
+  if (archive === undefined)
+    return unavailable('debian', `no serf is on the path, and ${noArchive}`);
+  return fetchFrom('debian', archive.codename, archive);
 }
 
 function newerPeer(debian) {
-  const present = downloadedPeer();
+  const present = downloadedPeer('newer');
   const isSame = debian.status === 'ready' && present?.status === 'same';
   if (present?.status === 'ready' || isSame) return present;
   const archive = debianArchive();
-  if (archive === undefined) {
-    return unavailable('newer', 'the apt sources of this machine name no Debian archive');
-  }
+  if (archive === undefined) return unavailable('newer', noArchive);
   console.log('Looking for a newer serf in a later Debian …');
   const reasons = [];
   for (const suite of laterSuites.filter((name) => name !== archive.codename)) {
-    const result = fetchFrom(suite, archive, debian.version);
-    if (result.status === 'ready') return remember(result);
+    const result = fetchFrom('newer', suite, archive, debian.version);
+    if (result.status === 'ready') return result;
     reasons.push(result);
   }
   // The later ones hold no newer version: then the installed one is the newest there is.
   const same = reasons.find(({ status }) => status === 'same');
-  return same ? remember(same) : unavailable('newer', reasons.map((r) => r.reason).join('; '));
+  return same ?? unavailable('newer', reasons.map((r) => r.reason).join('; '));
 }
 
-function fetchFrom(suite, archive, installed) {
+/** Unpacks the `serf` of a suite, unless its version is no newer than `known`. */
+function fetchFrom(id, suite, archive, known) {
   const directory = join(cache, 'peers', suite);
-  const isWanted = (version) => installed === undefined || isNewer(version, installed);
+  const isWanted = (version) => known === undefined || isNewer(version, known);
   const { version, reason } = unpack({ packageName: 'serf', suite, archive, directory, isWanted });
-  if (version === undefined) return unavailable('newer', reason);
-  if (!isWanted(version)) {
-    return { id: 'newer', status: 'same', suite, reason: `${suite} has ${version}, no newer one` };
-  }
-  const binary = join(directory, 'usr', 'bin', 'serf');
-  const works = check(binary);
-  if (works !== undefined) return unavailable('newer', `${suite}: ${works}`);
-  return { id: 'newer', status: 'ready', suite, binary, version };
+  if (version === undefined) return unavailable(id, reason);
+  if (!isWanted(version))
+    return { id, status: 'same', reason: `${suite} has ${version}, no newer one` };
+  return readyPeer(id, join(directory, 'usr', 'bin', 'serf'), version);
+}
+
+function readyPeer(id, binary, version) {
+  const fault = check(binary);
+  return fault === undefined ? { id, status: 'ready', binary, version } : unavailable(id, fault);
 }
 
 /** Compares upstream versions: a mere rebuild of the same release is not newer. */
@@ -158,25 +127,23 @@ function isNewer(version, installed) {
   return capture('dpkg', ['--compare-versions', upstream(version), 'gt', upstream(installed)]).ok;
 }
 
-const rememberedIn = join(cache, 'peers', 'newer.json');
-
-function remember(peer) {
-  mkdirSync(join(cache, 'peers'), { recursive: true });
-  writeFileSync(rememberedIn, `${JSON.stringify(peer, undefined, 2)}\n`);
-  return peer;
+function earlierRecords() {
+  return JSON.parse(readIfThere(recordFile) || '[]');
 }
 
-function downloadedPeer() {
-  if (!existsSync(rememberedIn)) return undefined;
-  const peer = JSON.parse(readFileSync(rememberedIn, 'utf8'));
-  return peer.status === 'ready' && check(peer.binary) !== undefined ? undefined : peer;
+/** The record of an earlier set-up, if it still holds. */
+function downloadedPeer(id) {
+  const peer = earlierRecords().find((record) => record.id === id);
+  const holds =
+    peer?.status === 'same' || (peer?.status === 'ready' && check(peer.binary) === undefined);
+  return holds ? peer : undefined;
 }
 
 /** Whether tests may make network namespaces: they need root, and a kernel that grants it. */
-function namespaces(failure) {
+function namespaces() {
+  if (!isRoot) return { ...unavailable('namespaces', 'they need root'), isOptional: true };
   const ip = find('ip');
-  if (ip === undefined) return unavailable('namespaces', failure ?? 'ip is not on the path');
-  if (process.getuid?.() !== 0) return unavailable('namespaces', 'they need root');
+  if (ip === undefined) return unavailable('namespaces', 'ip is not on the path');
   const name = `folkmoot-${process.pid}`;
   const added = capture(ip, ['netns', 'add', name]);
   if (!added.ok) return unavailable('namespaces', added.text);

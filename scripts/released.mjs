@@ -3,12 +3,19 @@
  * once, in `.cache/<id>`.
  */
 
-import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { capture, root } from './run.mjs';
+import { capture, readIfThere, root } from './run.mjs';
 
-/** The commits of 0.1.0 and 0.2.0, with which the current version must stay compatible. */
-const commits = { released: '4aefce7', 'released-917c1fb': '917c1fb' };
+/** The commits of 0.1.0, 0.2.0 and 0.3.0, with which the current version must stay compatible. */
+const commits = {
+  released: '4aefce7',
+  'released-917c1fb': '917c1fb',
+  'released-52b66def': '52b66def',
+};
+
+/** What a build and the tests need of a release, beside the files in its root. */
+const folders = ['src', 'scripts', 'ui', 'packaging'];
 
 /** Returns `{ id, status, … }` for each released version, in the same form as for the tests' other peers. */
 export function releasedPeers() {
@@ -18,14 +25,15 @@ export function releasedPeers() {
 function releasedPeer(id, commit) {
   const directory = join(root, '.cache', id);
   const stamp = join(directory, 'commit');
+  const stampText = [commit, ...folders].join(' ');
   const peer = { id, version: commit, binary: join(directory, 'dist/agent/main.js') };
-  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === commit) {
+  if (readIfThere(stamp) === stampText) {
     return { ...peer, status: 'ready' };
   }
   console.log(`Building the released version, ${commit} …`);
   const reason = make(commit, directory);
   if (reason !== undefined) return { ...peer, status: 'unavailable', reason };
-  writeFileSync(stamp, commit);
+  writeFileSync(stamp, stampText);
   return { ...peer, status: 'ready' };
 }
 
@@ -34,11 +42,11 @@ function make(commit, directory) {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   const archive = join(directory, 'archive.tar');
-  const folders = ['src', 'scripts', 'ui'].filter(
+  const present = folders.filter(
     (folder) => capture('git', ['cat-file', '-e', `${commit}:${folder}`]).ok,
   );
   const steps = [
-    ['git', ['archive', `--output=${archive}`, commit, ':(glob)*', ...folders]],
+    ['git', ['archive', `--output=${archive}`, commit, ':(glob)*', ...present]],
     ['tar', ['-xf', archive, '-C', directory]],
   ];
   for (const [command, args] of steps) {

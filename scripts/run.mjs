@@ -29,17 +29,7 @@ export function show(command, args, options = {}) {
   return result.status === 0;
 }
 
-/** The prefix for a command that needs root: nothing, `sudo -n`, or `undefined` if root is not available. */
-export function rootPrefix() {
-  if (process.getuid?.() === 0) return [];
-  return capture('sudo', ['-n', 'true']).ok ? ['sudo', '-n'] : undefined;
-}
-
-/** Runs a program as root, with a prefix from {@link rootPrefix}. */
-export function captureAsRoot(prefix, command, args, options) {
-  const [first, ...rest] = [...prefix, command, ...args];
-  return capture(first, rest, options);
-}
+export const isRoot = process.getuid?.() === 0;
 
 /** These folders are often missing from an ordinary user's `PATH`. */
 const adminPaths = ['/usr/local/sbin', '/usr/sbin', '/sbin'];

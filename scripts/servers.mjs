@@ -6,8 +6,11 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { installFromCondaForge } from './conda-forge.mjs';
-import { debianArchive, unpack } from './debian-archive.mjs';
+import { debianArchive, noArchive, unpack } from './debian-archive.mjs';
 import { capture, find, root } from './run.mjs';
+
+/** The servers that `npm test` uses. The others are for `npm run test:long`. */
+const quick = new Set(['etcd', 'consul']);
 
 const wanted = [
   { id: 'prometheus', packageName: 'prometheus', versionFlag: '--version' },
@@ -49,8 +52,9 @@ const wanted = [
 ];
 
 /** For each program `{ id, status: 'ready' | 'unavailable', binary?, version?, reason?, isOptional? }`. */
-export function servers() {
-  return wanted.map((server) => {
+export function servers({ isLong }) {
+  const needed = wanted.filter(({ id }) => isLong || quick.has(id));
+  return needed.map((server) => {
     const { id, packageName, isOptional, folder = 'usr/bin', program = id } = server;
     // The same package of another release is beside the one of this release.
     const isOther = program !== id;
@@ -75,8 +79,7 @@ export function servers() {
 function get({ packageName, suite, isFromCondaForge }, directory) {
   if (isFromCondaForge) return installFromCondaForge(packageName, directory);
   const archive = debianArchive();
-  if (archive === undefined) return 'the apt sources of this machine name no Debian archive';
-  console.log(`Downloading ${packageName} …`);
+  if (archive === undefined) return noArchive;
   const { reason } = unpack({ packageName, suite: suite ?? archive.codename, archive, directory });
   return reason;
 }

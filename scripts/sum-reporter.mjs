@@ -1,5 +1,6 @@
 /**
- * A vitest reporter: the sum of a run, with the names of what failed, to the file that FOLKMOOT_TEST_REPORT names.
+ * A vitest reporter: the sum of a run, with the names of what failed or was skipped, to the file that
+ * FOLKMOOT_TEST_REPORT names.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -8,10 +9,18 @@ import { writeFileSync } from 'node:fs';
 const whyCharactersMax = 4_000;
 
 export default class SumReporter {
+  #isSelected = () => true;
+
+  onInit({ config: { tagsFilter: [filter] = [] } }) {
+    if (filter === undefined) return;
+    this.#isSelected = ({ tags }) => tags.includes('long') === (filter === 'long');
+  }
+
   onTestRunEnd(modules) {
-    const sum = { passed: 0, failed: 0, skipped: 0, failures: [] };
+    const sum = { passed: 0, failed: 0, skipped: 0, failures: [], skips: [] };
     for (const module of modules) {
-      for (const test of module.children.allTests()) count(sum, test);
+      // Vitest reports the tests of the other run, long or quick, as skipped.
+      for (const test of module.children.allTests()) if (this.#isSelected(test)) count(sum, test);
       // A file that could not be loaded, or a hook that failed, beside the tests.
       for (const suite of [module, ...module.children.allSuites()]) {
         const errors = suite.errors();
@@ -26,7 +35,15 @@ function count(sum, test) {
   const { state, errors } = test.result();
   if (state === 'failed') addFailure(sum, nameOf(test), errors);
   else if (state === 'passed') sum.passed += 1;
-  else sum.skipped += 1;
+  else addSkip(sum, test);
+}
+
+/** Names the outermost group that was skipped as a whole, or else the test. */
+function addSkip(sum, test) {
+  sum.skipped += 1;
+  let task = test;
+  while (task.parent.type === 'suite' && task.parent.state() === 'skipped') task = task.parent;
+  if (!sum.skips.includes(nameOf(task))) sum.skips.push(nameOf(task));
 }
 
 function addFailure(sum, name, errors) {

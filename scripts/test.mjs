@@ -1,7 +1,6 @@
 /**
- * `npm test`: sets up, builds and runs every test project, beside each other those that compute, with the
- * lower priority, and those that mostly wait for real processes. The last line is the sum,
- * `N passed, N failed`. Names of projects as arguments run only those.
+ * `npm test`: sets up, builds and runs the tests without the tag `long`. With `--long`, it runs those with the tag.
+ * Names of projects as arguments run only those. The last line is the sum, `N passed, N failed`.
  */
 
 import { spawn } from 'node:child_process';
@@ -9,20 +8,25 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
-import { ensureBuilt } from './packages.mjs';
+import { ensureBuilt, ensurePackages } from './packages.mjs';
 import { root, show } from './run.mjs';
 
-const projects = ['unit', 'property', 'sim', 'integration', 'interop'];
-/** Tracks run beside each other, and the projects of a track one after the other. */
+const isLong = process.argv.includes('--long');
+const computing = ['unit', 'sim', 'property'];
+/**
+ * Tracks run beside each other, and the projects of a track one after the other. The first track computes, and the
+ * others mostly wait for real processes.
+ */
 const tracks = [
-  { names: ['unit', 'sim', 'property'], isShownAtEnd: true },
-  { names: ['integration'], isShownAtEnd: false },
+  { names: computing, isShownAtEnd: true },
+  { names: isLong ? ['integration', 'released'] : ['integration'], isShownAtEnd: false },
   { names: ['interop'], isShownAtEnd: true },
 ];
+const projects = tracks.flatMap(({ names }) => names);
 /** What has no deadlines must not make those late that have, and takes the time that these leave. */
 const niceness = { sim: 5, property: 10 };
-/** Against tests that hang. The longest project takes a third of it, or half on a slow machine. */
-const projectTimeoutMs = 20 * 60_000;
+/** Ends tests that hang. */
+const projectTimeoutMs = (isLong ? 45 : 20) * 60_000;
 const reports = join(root, '.cache', 'test');
 
 /** What to end when this is interrupted. */
@@ -34,7 +38,8 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
   });
 }
 
-const wanted = process.argv.slice(2);
+const named = process.argv.slice(2).filter((name) => name !== '--long');
+const wanted = named.length === 0 ? projects : named;
 const unknown = wanted.filter((name) => !projects.includes(name));
 
 if (unknown.length > 0) {
@@ -47,8 +52,11 @@ if (unknown.length > 0) {
 }
 
 function setUp() {
-  if (!show(process.execPath, ['scripts/setup.mjs'])) return false;
+  const needsPeers = wanted.some((name) => !computing.includes(name));
+  const setup = ['scripts/setup.mjs', ...(isLong ? [] : ['--quick'])];
   try {
+    ensurePackages();
+    if (needsPeers && !show(process.execPath, setup)) return false;
     ensureBuilt();
     return true;
   } catch (error) {
@@ -61,7 +69,7 @@ function setUp() {
 async function runTrack({ names, ...how }) {
   const results = [];
   for (const name of names) {
-    if (wanted.length === 0 || wanted.includes(name)) results.push(await runProject(name, how));
+    if (wanted.includes(name)) results.push(await runProject(name, how));
   }
   return results;
 }
@@ -71,7 +79,12 @@ async function runProject(name, how) {
   mkdirSync(reports, { recursive: true });
   rmSync(report, { force: true });
   const startedAt = Date.now();
-  const args = ['--project', name, '--reporter=default', '--reporter=./scripts/sum-reporter.mjs'];
+  const selection =
+    name === 'released'
+      ? ['--config', 'test/released/vitest.config.ts']
+      : ['--project', name, `--tags-filter=${isLong ? 'long' : '!long'}`];
+  const reporter = join(root, 'scripts', 'sum-reporter.mjs');
+  const args = [...selection, '--reporter=default', `--reporter=${reporter}`];
   const ok = await runVitest(args, { ...how, nice: niceness[name], report });
   const seconds = Math.round((Date.now() - startedAt) / 1_000);
   return { name, seconds, ...readReport(name, report, ok) };
@@ -131,7 +144,7 @@ function readReport(name, report, ok) {
     return { passed: 0, failed: 1, skipped: 0, failures };
   }
   const told = JSON.parse(readFileSync(report, 'utf8'));
-  const isEmpty = told.passed === 0 && told.failed === 0;
+  const isEmpty = told.passed + told.failed + told.skipped === 0;
   return { ...told, failed: told.failed === 0 && (!ok || isEmpty) ? 1 : told.failed };
 }
 
@@ -146,6 +159,7 @@ function finish(results) {
   mkdirSync(reports, { recursive: true });
   writeFileSync(join(reports, 'summary.json'), `${JSON.stringify(total)}\n`);
   console.log();
+  for (const name of all('skips')) console.log(`Skipped: ${name}`);
   for (const result of results)
     console.log(`${line(result)}  (${result.name}, ${result.seconds} s)`);
   for (const { name, why } of all('failures')) console.log(`Failed: ${name}\n${why}`);

@@ -7,7 +7,7 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { rootPrefix } from '../scripts/run.mjs';
+import { isRoot } from '../scripts/run.mjs';
 
 const arena = fileURLToPath(new URL('./support/hostile-arena.mjs', import.meta.url));
 const memoryMbMax = 700;
@@ -44,14 +44,12 @@ export default {
 
 /** Returns the result of each attack. Rejects if network namespaces are unavailable, or if the arena fails. */
 async function runArena(size) {
-  const prefix = rootPrefix();
-  if (prefix === undefined) throw new Error('It needs root, unshare and ip.');
+  if (!isRoot) throw new Error('It needs root, unshare and ip.');
   // Raise the limit of open files, because each connection takes a descriptor at both ends.
   const node = `ulimit -n $(ulimit -Hn); exec "${process.execPath}" "${arena}" '${JSON.stringify(size)}'`;
-  const [command, ...args] = [...prefix, 'unshare', '--net', 'sh', '-c'];
   const { stdout } = await promisify(execFile)(
-    command,
-    [...args, `ip link set lo up && { ${node}; }`],
+    'unshare',
+    ['--net', 'sh', '-c', `ip link set lo up && { ${node}; }`],
     { maxBuffer: outputBytesMax },
   );
   return JSON.parse(stdout.trim().split('\n').at(-1));

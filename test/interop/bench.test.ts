@@ -1,4 +1,5 @@
 /** The benchmarks run against a real Go agent. What they measure is in docs/internals/BENCHMARKS.md. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

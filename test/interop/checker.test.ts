@@ -1,4 +1,5 @@
 /** One quick round of the checker for each subject. `npm run stress -- checker` is the long run. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 

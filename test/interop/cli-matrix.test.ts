@@ -1,4 +1,5 @@
 /** Every subcommand of `serf` and `folkmoot`, each at a Go agent and at one of ours: four times the same words. */
+// @module-tag long
 
 import { fileURLToPath } from 'node:url';
 

@@ -1,4 +1,5 @@
 /** packaging/compose as Docker Compose reads it. No container engine is needed: the commands run as processes. */
+// @module-tag long
 
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

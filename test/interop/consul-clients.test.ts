@@ -1,4 +1,5 @@
 /** Clients of Consul do the same with an agent of ours as with one of Consul. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';

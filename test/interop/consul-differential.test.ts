@@ -1,4 +1,5 @@
 /** Drawn requests get the same answers from Consul and Folkmoot; `npm run stress -- consul` draws 2,000 sequences. */
+// @module-tag long
 
 import { expect, it, vi } from 'vitest';
 

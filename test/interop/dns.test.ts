@@ -1,4 +1,5 @@
 /** Programs that ask DNS, set up by the lines of docs/DNS.md, at an agent of ours and at Consul's. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { Resolver } from 'node:dns/promises';

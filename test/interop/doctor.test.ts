@@ -1,4 +1,5 @@
 /** `folkmoot doctor` among hosts of their own, each with something wrong: it names that, and says what to do. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

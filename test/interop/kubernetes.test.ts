@@ -1,4 +1,5 @@
 /** packaging/kubernetes and the source `provider=k8s`, with a real API server, its controllers and CoreDNS. */
+// @module-tag long
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

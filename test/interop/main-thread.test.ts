@@ -1,4 +1,5 @@
 /** What happens to the threads of one process stays there: nobody else in the cluster notices. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';

@@ -1,4 +1,5 @@
 /** A cluster and a real Consul side by side, by the command line. */
+// @module-tag long
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

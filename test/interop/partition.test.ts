@@ -1,4 +1,5 @@
 /** A network that breaks in two for so long that each half has forgotten the other, and mends. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';

@@ -1,4 +1,5 @@
 /** A real Prometheus, set up by the lines of our pages: it scrapes an agent, and finds services by it. */
+// @module-tag long
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';

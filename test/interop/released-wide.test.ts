@@ -1,4 +1,5 @@
 /** Wide records in a cluster with nodes of both releases, which may lack some, but never show a wrong one. */
+// @module-tag long
 
 import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';

@@ -1,4 +1,5 @@
 /** The released version and the present one, in one cluster and on one another's bytes. */
+// @module-tag long
 
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { createNode } from 'folkmoot';

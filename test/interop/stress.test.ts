@@ -1,4 +1,5 @@
 /** The scenarios of `npm run stress` at small size: what they claim holds, and they still run. */
+// @module-tag long
 
 import { beforeEach, expect, it, vi } from 'vitest';
 

@@ -1,4 +1,5 @@
 /** Traefik routes by the tags of a service that is registered at another agent. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';

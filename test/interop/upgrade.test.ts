@@ -1,4 +1,5 @@
 /** The steps of docs/guides/UPGRADING.md: one agent after the other is replaced by this version, and back. */
+// @module-tag long
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

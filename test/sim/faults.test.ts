@@ -1,4 +1,5 @@
 /** Pauses, cuts and wrong clocks: what must come of them, told as stories and run under a few seeds. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../src/testing/index.ts';

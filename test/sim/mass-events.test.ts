@@ -1,4 +1,5 @@
 /** The mass events in a small fleet. `npm run stress -- mass-events` runs them in a large one. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 

@@ -1,4 +1,5 @@
 /** What tethers make of dead processes, and what they must not make of living ones. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import { createSimulation } from '../../src/testing/index.ts';

@@ -4,9 +4,6 @@ import { expect } from 'vitest';
 import { SimulationError, runScenario } from '../../src/testing/index.ts';
 import type { Scenario, SimulationOptions } from '../../src/testing/index.ts';
 
-/** Whether this is the long run of `npm run stress -- large-clusters`, which tries more seeds. */
-export const isLongRun = process.env['FOLKMOOT_TEST_LONG'] === 'true';
-
 /** The seeds that every story is told under. */
 export const seeds = [1, 2, 3];
 

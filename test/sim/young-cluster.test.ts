@@ -1,13 +1,13 @@
 /** Clusters that are a few seconds old: deaths are known at once there too, and who comes back is back for all. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../src/core/engine.ts';
 import type { Input } from '../../src/core/input.ts';
 import { createSimulation } from '../../src/testing/index.ts';
 import type { Simulation, SimulationOptions } from '../../src/testing/index.ts';
-import { isLongRun } from './to-survive.ts';
 
-const seeds = Array.from({ length: isLongRun ? 10 : 3 }, (_, index) => index + 1);
+const seeds = Array.from({ length: 10 }, (_, index) => index + 1);
 const profiles = ['lan', 'local'] as const;
 
 const soon = { withinMs: 1_000, everyMs: 50 };

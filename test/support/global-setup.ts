@@ -6,6 +6,8 @@ import { fileURLToPath } from 'node:url';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
 export function setup(): void {
+  // `scripts/test.mjs` has done this already.
+  if (process.env['FOLKMOOT_TEST_REPORT'] !== undefined) return;
   const run = (script: string): void => {
     execFileSync(process.execPath, [script], { cwd: root, stdio: 'inherit' });
   };

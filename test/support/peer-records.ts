@@ -25,8 +25,13 @@ export type Server =
   | 'coredns'
   | 'docker-compose';
 
+/** The builds of 0.1.0, 0.2.0 and 0.3.0. */
+export const releases = ['released', 'released-917c1fb', 'released-52b66def'] as const;
+
+export type Release = (typeof releases)[number];
+
 export interface PeerRecord {
-  readonly id: Peer['id'] | 'namespaces' | 'released' | 'released-917c1fb' | Server;
+  readonly id: Peer['id'] | 'namespaces' | Release | Server;
   /** `same`: there is no newer agent than Debian's, so there is nothing to test twice. */
   readonly status: 'ready' | 'same' | 'unavailable';
   readonly reason?: string;

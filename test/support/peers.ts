@@ -8,7 +8,7 @@ export type { Peer };
 
 /**
  * A group of tests against each Go agent there is to test with, each version once. Those of an agent
- * that could not be had are skipped, by name.
+ * that could not be had are skipped, by name. Those of the newer agent are long tests.
  */
 export function describeWithPeers(
   what: string,
@@ -20,7 +20,8 @@ export function describeWithPeers(
     if (record?.status === 'same') continue;
     const { binary = '', version = record?.reason ?? 'not set up' } = record ?? {};
     // The tests would inherit the option `skip: false`, which overrides their own `skipIf`.
-    const options = { concurrent: true, ...(record?.status !== 'ready' && { skip: true }) };
+    const skip = record?.status !== 'ready' && { skip: true };
+    const options = { concurrent: true, tags: id === 'newer' ? ['long'] : [], ...skip };
     describe(`${what}, with the Go agent ${id} (${version})`, options, () => {
       tests({ id, binary, version });
     });

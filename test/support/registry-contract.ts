@@ -266,7 +266,7 @@ export function describeRegistry(contract: Contract): void {
 
     also?.(() => ({ a, b }));
 
-    describe.runIf(hasServer)('when its server fails', () => {
+    describe.runIf(hasServer)('when its server fails', { tags: 'long' }, () => {
       it('keeps what was known, marked as stale, and catches up without a double', async () => {
         const { server } = world as Required<World>;
         const far = await a.register({ service: 'far', port: 1 });

@@ -1,4 +1,5 @@
 /** Prometheus's own tool accepts the metrics, the alert rules and what the dashboard asks. */
+// @module-tag long
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

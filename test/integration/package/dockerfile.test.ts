@@ -1,6 +1,7 @@
 /**
  * Checks, without Docker, that the files which packaging/Dockerfile copies exist and build, and that its command runs.
  */
+// @module-tag long
 
 import { execFile, execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

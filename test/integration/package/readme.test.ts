@@ -34,7 +34,7 @@ describe.concurrent('the README', () => {
     await expectLine(one, `member-join server-${second}`);
     await two.kill();
     await expectLine(one, `member-failed server-${second}`);
-    await expectLine(one, 'lost Map(0) {}');
+    await expectLine(one, `lost server-${second} at 127.0.0.1:${second}`);
     await using again = paste('hello.mjs', hello, ...joining);
     await expectLine(again, `here are server-${second} and server-${first}`);
     again.signal('SIGINT');

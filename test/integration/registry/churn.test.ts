@@ -1,4 +1,5 @@
 /** Many registrations and deregistrations on real processes: in the end all know what each owner offers. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 

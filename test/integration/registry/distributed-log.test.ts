@@ -14,7 +14,7 @@ describe('the distributed log', () => {
   it(
     'has every acknowledged record on every live server, once, after two were killed, two added, one came back and one left',
     // Each wait in it has a deadline of its own.
-    { timeout: 600_000 },
+    { tags: 'long', timeout: 600_000 },
     async () => {
       await using cluster = new LogCluster(3);
       await expectLogSurvives(cluster, { records: 200 });
@@ -40,16 +40,20 @@ describe('the distributed log', () => {
     await expectOrdered(cluster.servers, producer.acknowledged);
   });
 
-  it('runs as a demonstration in one terminal, and proves itself at its end', async () => {
-    await using demo = runExample('--seconds', '5');
-    await demo.ended;
-    expect({ code: demo.process.exitCode, text: demo.text() }).toMatchObject({ code: 0 });
-    const verdicts = demo.lines.filter((line) => line.includes('0 missing, 0 doubled'));
-    expect(verdicts).toHaveLength(3);
-    expect(demo.text()).not.toContain(' 0 acknowledged,');
-  });
+  it(
+    'runs as a demonstration in one terminal, and proves itself at its end',
+    { tags: 'long' },
+    async () => {
+      await using demo = runExample('--seconds', '5');
+      await demo.ended;
+      expect({ code: demo.process.exitCode, text: demo.text() }).toMatchObject({ code: 0 });
+      const verdicts = demo.lines.filter((line) => line.includes('0 missing, 0 doubled'));
+      expect(verdicts).toHaveLength(3);
+      expect(demo.text()).not.toContain(' 0 acknowledged,');
+    },
+  );
 
-  it('ends in good order at an interrupt', async () => {
+  it('ends in good order at an interrupt', { tags: 'long' }, async () => {
     await using demo = runExample('--servers', '2');
     await waitFor(() => demo.text().includes('records acknowledged: log-'), {
       describe: 'the producer writes',
@@ -59,21 +63,25 @@ describe('the distributed log', () => {
     expect({ code: demo.process.exitCode, text: demo.text() }).toMatchObject({ code: 0 });
   });
 
-  it('kills its own servers if it is told to, and is interrupted while one is away', async () => {
-    await using demo = runExample('--chaos');
-    await waitFor(() => /kill -9 log-/.test(demo.text()), {
-      describe: 'a server is killed',
-      deadlineMs: 60_000,
-    });
-    const interruptedAt = performance.now();
-    demo.signal('SIGINT');
-    await demo.ended;
-    expect({ code: demo.process.exitCode, text: demo.text() }).toMatchObject({ code: 0 });
-    const verdicts = demo.lines.filter((line) => line.includes('0 missing, 0 doubled'));
-    expect(verdicts).toHaveLength(3);
-    // It does not wait for the next kill, which would be ten seconds later.
-    expect(performance.now() - interruptedAt).toBeLessThan(10_000);
-  });
+  it(
+    'kills its own servers if it is told to, and is interrupted while one is away',
+    { tags: 'long' },
+    async () => {
+      await using demo = runExample('--chaos');
+      await waitFor(() => /kill -9 log-/.test(demo.text()), {
+        describe: 'a server is killed',
+        deadlineMs: 60_000,
+      });
+      const interruptedAt = performance.now();
+      demo.signal('SIGINT');
+      await demo.ended;
+      expect({ code: demo.process.exitCode, text: demo.text() }).toMatchObject({ code: 0 });
+      const verdicts = demo.lines.filter((line) => line.includes('0 missing, 0 doubled'));
+      expect(verdicts).toHaveLength(3);
+      // It does not wait for the next kill, which would be ten seconds later.
+      expect(performance.now() - interruptedAt).toBeLessThan(10_000);
+    },
+  );
 
   it('says how it is used', async () => {
     await using help = runExample('--help');

@@ -16,22 +16,26 @@ async function cluster(crew: Crew, count: number): Promise<readonly RegistryHost
 }
 
 describe('the registry of a process', () => {
-  it('keeps the services of most members when they fall silent at once, marked and last, and then lets go', async () => {
-    await using crew = new Crew();
-    const hosts = await cluster(crew, 6);
-    const [staying, dying] = [hosts.slice(0, 2), hosts.slice(2)];
-    for (const host of hosts) await host.register({ service: 'web', port: 80 });
-    await Promise.all(staying.map((host) => expectOffered(host, { fresh: hosts, stale: [] })));
-    // A killed process would be proven gone. One that stands still looks like a cut in the network.
-    for (const host of dying) host.pause();
-    const through = async (host: RegistryHost): Promise<void> => {
-      await expectOffered(host, { fresh: staying, stale: dying });
-      expect(await host.freeze()).toMatchObject({ isFrozen: true, reason: 'mass-failure' });
-      await expectOffered(host, { fresh: staying, stale: [] });
-      expect(await host.freeze()).toEqual({ isFrozen: false });
-    };
-    await Promise.all(staying.map(through));
-  });
+  it(
+    'keeps the services of most members when they fall silent at once, marked and last, and then lets go',
+    { tags: 'long' },
+    async () => {
+      await using crew = new Crew();
+      const hosts = await cluster(crew, 6);
+      const [staying, dying] = [hosts.slice(0, 2), hosts.slice(2)];
+      for (const host of hosts) await host.register({ service: 'web', port: 80 });
+      await Promise.all(staying.map((host) => expectOffered(host, { fresh: hosts, stale: [] })));
+      // A killed process would be proven gone. One that stands still looks like a cut in the network.
+      for (const host of dying) host.pause();
+      const through = async (host: RegistryHost): Promise<void> => {
+        await expectOffered(host, { fresh: staying, stale: dying });
+        expect(await host.freeze()).toMatchObject({ isFrozen: true, reason: 'mass-failure' });
+        await expectOffered(host, { fresh: staying, stale: [] });
+        expect(await host.freeze()).toEqual({ isFrozen: false });
+      };
+      await Promise.all(staying.map(through));
+    },
+  );
 
   it('lets go at once of members that are proven gone, however many they are', async () => {
     await using crew = new Crew();
@@ -48,29 +52,35 @@ describe('the registry of a process', () => {
       expect(await host.freeze()).not.toMatchObject({ reason: 'mass-failure' });
   });
 
-  it('mistrusts itself for a while when it did not run, and says for how long that was', async () => {
-    await using crew = new Crew();
-    const [one, two] = (await cluster(crew, 2)) as [RegistryHost, RegistryHost];
-    await two.register({ service: 'web', port: 80 });
-    await expectOffered(one, { fresh: [two], stale: [] });
-    const stoppedAt = performance.now();
-    const goOn = one.pause();
-    await waitFor(() => performance.now() - stoppedAt >= pauseMs, { describe: 'it stood still' });
-    goOn();
-    const freeze = await waitFor(
-      async () => {
-        const now = await one.freeze();
-        return now.isFrozen ? now : undefined;
-      },
-      { describe: 'it is frozen', everyMs: 20 },
-    );
-    expect(freeze).toMatchObject({ reason: 'paused', members: [] });
-    expect(Number(/did not run for (\d+) ms/.exec(freeze.text)?.[1])).toBeGreaterThan(pauseMs / 2);
-    await expectOffered(one, { fresh: [two], stale: [] });
-    await waitFor(async () => !(await one.freeze()).isFrozen, {
-      describe: 'it trusts itself again',
-    });
-  });
+  it(
+    'mistrusts itself for a while when it did not run, and says for how long that was',
+    { tags: 'long' },
+    async () => {
+      await using crew = new Crew();
+      const [one, two] = (await cluster(crew, 2)) as [RegistryHost, RegistryHost];
+      await two.register({ service: 'web', port: 80 });
+      await expectOffered(one, { fresh: [two], stale: [] });
+      const stoppedAt = performance.now();
+      const goOn = one.pause();
+      await waitFor(() => performance.now() - stoppedAt >= pauseMs, { describe: 'it stood still' });
+      goOn();
+      const freeze = await waitFor(
+        async () => {
+          const now = await one.freeze();
+          return now.isFrozen ? now : undefined;
+        },
+        { describe: 'it is frozen', everyMs: 20 },
+      );
+      expect(freeze).toMatchObject({ reason: 'paused', members: [] });
+      expect(Number(/did not run for (\d+) ms/.exec(freeze.text)?.[1])).toBeGreaterThan(
+        pauseMs / 2,
+      );
+      await expectOffered(one, { fresh: [two], stale: [] });
+      await waitFor(async () => !(await one.freeze()).isFrozen, {
+        describe: 'it trusts itself again',
+      });
+    },
+  );
 });
 
 /** Waits until `web` is resolved to these, the stale ones last. */

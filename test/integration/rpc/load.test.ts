@@ -1,4 +1,5 @@
 /** A crowd at the RPC port, most of it up to no good: memory stays bounded, and gossip is never late. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
 /** The example of a property test of a user's code: it passes, and finds the fault that is planted in it. */
+// @module-tag long
 
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

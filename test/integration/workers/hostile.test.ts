@@ -2,6 +2,7 @@
  * Strangers at small size, in a network namespace that nothing leaves: each attack of `stress/hostile.mjs`
  * raises its counter, and the members are there after it.
  */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

@@ -3,6 +3,7 @@
  * known everywhere, and what it costs. Prints what it measured; the bounds are those of the convergence
  * that Serf's own simulator predicts for gossip to 3 of 100 nodes each 200 ms, plus a fifth.
  */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../src/core/engine.ts';

@@ -1,4 +1,5 @@
 /** Compares gossip that is sent at once with gossip by intervals alone: its speed, its traffic, and its losses. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import { retransmitLimit } from '../../src/core/scaling.ts';

@@ -1,0 +1,61 @@
+/** The README's install and its first program, as written, in a copy of the repository. */
+// @module-tag long
+
+import { execFile } from 'node:child_process';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+
+import { expect, it, onTestFinished } from 'vitest';
+
+import { Child } from '../../support/child.ts';
+import { freePort } from '../../support/ports.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { root } from './packaged-agent.ts';
+
+const run = promisify(execFile);
+
+it(
+  "the README's commands install a package that runs its first program",
+  { timeout: 600_000 },
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'folkmoot-install-'));
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const [clone, project] = [join(folder, 'clone'), join(folder, 'hello')];
+    const { stdout: files } = await run('git', ['ls-files', '-z'], { cwd: root });
+    for (const path of files
+      .split('\0')
+      .filter((one) => one !== '' && existsSync(join(root, one)))) {
+      cpSync(join(root, path), join(clone, path));
+    }
+
+    // The variables of the npm that runs the tests would point at this repository.
+    const own = Object.entries(process.env).filter(
+      ([name]) => !/^npm_(?:package|lifecycle|config_local)/.test(name),
+    );
+    await run('sh', ['-ec', firstBlock('sh')], {
+      cwd: clone,
+      env: Object.fromEntries(own),
+      maxBuffer: Infinity,
+    });
+    const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+    const { stdout } = await run(join(project, 'node_modules/.bin/folkmoot'), ['version']);
+    expect(stdout).toContain(version);
+
+    const program = join(project, 'hello.mjs');
+    writeFileSync(program, firstBlock('js'));
+    const [first, second] = [`${await freePort('127.0.0.1')}`, `${await freePort('127.0.0.1')}`];
+    await using one = new Child({ command: process.execPath, args: [program, first] });
+    await waitFor(() => one.lines.includes(`here are server-${first}`));
+    await using two = new Child({ command: process.execPath, args: [program, second, first] });
+    await waitFor(() => two.lines.includes(`here are server-${second} and server-${first}`));
+    two.signal('SIGINT');
+    await waitFor(() => one.lines.includes(`member-leave server-${second}`));
+  },
+);
+
+function firstBlock(language: string): string {
+  const readme = readFileSync(join(root, 'README.md'), 'utf8');
+  return new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'ms').exec(readme)?.[1] ?? '';
+}

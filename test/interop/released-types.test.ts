@@ -1,0 +1,112 @@
+/** A program that compiles with a release's declarations also compiles with the current ones. */
+// @module-tag long
+
+import { execFile } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { describe, expect, it } from 'vitest';
+import { releases } from '../support/peer-records.ts';
+import { entriesOf, present, releaseOf, typesDeclaredIn } from '../support/releases.ts';
+
+const run = promisify(execFile);
+const all = releases.map((id) => releaseOf(id));
+const latest = releaseOf('released-52b66def');
+
+describe.skipIf(!all.every(({ isReady }) => isReady))('the types', () => {
+  describe.each(all)('of the release $commit', ({ root }) => {
+    it('can still be built and read', async () => {
+      expect(await breaksBetween(root, root)).toEqual([]);
+      // What a later release has changed cannot be undone without breaking that release.
+      const released = root === latest.root ? [] : await breaksBetween(root, latest.root);
+      const breaks = await breaksBetween(root, present);
+      expect(breaks.filter((one) => !released.includes(one))).toEqual([]);
+    });
+
+    it('still fit the programs that were written for them', async () => {
+      const programs = ['with-peers.ts', 'without-peers.ts'];
+      const write = (folder: string) => {
+        for (const name of programs)
+          cpSync(join(root, 'packaging/consumer', name), join(folder, name));
+        return programs;
+      };
+      expect(await compile(root, write)).toEqual([]);
+      expect(await compile(present, write)).toEqual([]);
+    });
+  });
+
+  it('are compared closely enough to show that 0.3.0 made a port optional', async () => {
+    const breaks = await breaksBetween(releaseOf('released-917c1fb').root, latest.root);
+    expect(breaks).toContain('reading ServiceInput.port');
+  });
+});
+
+/** Compiles a program that builds and reads each type of the build at `earlier`, with the build at `later`. */
+async function breaksBetween(earlier: string, later: string): Promise<readonly string[]> {
+  const lines = Object.entries(entriesOf(earlier)).flatMap(([subpath, { types }], index) => [
+    `import type * as earlier${index} from ${JSON.stringify(join(earlier, types).replace(/\.d\.ts$/, '.js'))};`,
+    `import type * as later${index} from '${join('folkmoot', subpath)}';`,
+    ...typesDeclaredIn(join(earlier, types)).map(
+      (name) =>
+        `export const ${name}${index}: [never] = null! as [Breaks<earlier${index}.${name}, later${index}.${name}, '${name}'>];`,
+    ),
+  ]);
+  expect(lines.length).toBeGreaterThan(150);
+  const compileLines = () =>
+    compile(later, (folder) => {
+      const helper = JSON.stringify(join(present, 'test/released/type-breaks.js'));
+      const text = [...lines, `import type { Breaks } from ${helper};`].join('\n');
+      writeFileSync(join(folder, 'program.ts'), text);
+      return ['program.ts'];
+    });
+  // The compiler says how many arguments a generic type needs. Each of them becomes `any`.
+  for (const error of await compileLines()) {
+    const [, line, count] =
+      /\((\d+),.*TS(?:2314|2707).*requires (?:between )?(\d+)/.exec(error) ?? [];
+    if (line === undefined) continue;
+    const anys = Array(Number(count)).fill('any').join(', ');
+    lines[Number(line) - 1] = lines[Number(line) - 1]!.replaceAll(/(\d\.\w+),/g, `$1<${anys}>,`);
+  }
+  const breaks = (await compileLines()).flatMap(
+    (error) => error.match(/(?<=")(?:building|reading) [^"]+/g) ?? [error],
+  );
+  return [...new Set(breaks)].sort();
+}
+
+/** Compiles the files that `write` makes, with `folkmoot` resolved to the build at `root`. Returns the errors. */
+async function compile(
+  root: string,
+  write: (folder: string) => readonly string[],
+): Promise<string[]> {
+  mkdirSync(join(present, '.cache'), { recursive: true });
+  const folder = mkdtempSync(join(present, '.cache', 'types-'));
+  const paths = Object.entries(entriesOf(root)).map(([subpath, { types }]) => [
+    join('folkmoot', subpath),
+    [join(root, types)],
+  ]);
+  const compilerOptions = {
+    noEmit: true,
+    noErrorTruncation: true,
+    skipLibCheck: true,
+    strict: true,
+    module: 'nodenext',
+    types: ['node'],
+    paths: Object.fromEntries(paths),
+  };
+  try {
+    writeFileSync(
+      join(folder, 'tsconfig.json'),
+      JSON.stringify({ compilerOptions, files: write(folder) }),
+    );
+    await run(process.execPath, [join(present, 'node_modules/typescript/bin/tsc'), '-p', folder], {
+      maxBuffer: Infinity,
+    });
+    return [];
+  } catch (error) {
+    const errors = (error as { stdout?: string }).stdout?.match(/^.*error TS.*/gm);
+    if (errors) return errors;
+    throw error;
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
