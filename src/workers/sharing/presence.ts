@@ -16,7 +16,7 @@ import type { Sharing } from '../runtime.ts';
 import { KeptSocket } from './kept-socket.ts';
 
 /** The maximum length of a Unix socket's path, in bytes. */
-const pathBytesMax = process.platform === 'linux' ? 107 : 103;
+export const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 
 /** Matches the suffix of a presence socket's path. The suffix is a dot and the random id of the process. */
 const suffix = /^\.[\da-f]{8}$/;
@@ -51,19 +51,20 @@ export async function presentProcesses(sharedPath: string): Promise<readonly str
   const paths = names
     .filter((name) => name.startsWith(shared) && suffix.test(name.slice(shared.length)))
     .map((name) => sharedPath + name.slice(shared.length));
-  const answers = await Promise.all(paths.map((path) => isPresent(path).catch(() => false)));
+  const answers = await Promise.all(paths.map((path) => isPresent(path)));
   return paths.filter((_, index) => answers[index]);
 }
 
-async function isPresent(path: string): Promise<boolean> {
-  const found = await lstat(path);
-  if (!found.isSocket() || found.uid !== process.geteuid?.()) return false;
+/** Whether a live process listens on the socket. Removes the socket of a dead process. Never rejects. */
+export async function isPresent(path: string): Promise<boolean> {
+  const found = await lstat(path).catch(() => undefined);
+  if (found?.isSocket() !== true || found.uid !== process.geteuid?.()) return false;
   const socket = connect(path).on('error', () => undefined);
   try {
     await once(socket, 'connect');
     return true;
   } catch (error) {
-    if (systemCode(error) === 'ECONNREFUSED') await rm(path);
+    if (systemCode(error) === 'ECONNREFUSED') await rm(path).catch(() => undefined);
     // `EAGAIN` means that the socket's accept queue is full. So the process is alive, but blocked.
     return systemCode(error) === 'EAGAIN';
   } finally {

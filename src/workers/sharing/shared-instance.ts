@@ -23,6 +23,8 @@ import { presentProcesses } from './presence.ts';
 import { identityOf } from './protocol.ts';
 import { SecondaryInstance } from './secondary-instance.ts';
 import type { SecondaryListener } from './secondary-instance.ts';
+import { noLock, takeStartLock } from './start-lock.ts';
+import type { StartLock } from './start-lock.ts';
 
 /**
  * The delay between the takeover attempts of two processes. When the engine ends, the remaining processes take turns
@@ -35,7 +37,7 @@ const connectEveryMs = 20;
 /** Maximum number of attempts to bind the gossip port. If all fail, another program is assumed to own the port. */
 const bindsMax = 4;
 
-/** Maximum time that a new process waits for an older process to take over the engine. After that, the start fails. */
+/** Maximum time that a new process waits for another process to take over or start the engine. */
 const takeoverMsMax = 20_000;
 
 const presenceEveryMs = 200;
@@ -51,6 +53,7 @@ export class SharedInstance implements EngineInstance {
   readonly #options: SharedInstanceOptions;
   #inner: EngineInstance | undefined;
   #thread: Thread | undefined;
+  #startLock: StartLock | undefined;
   #hasStarted = false;
   #isReferenced = true;
   #isClosed = false;
@@ -60,6 +63,7 @@ export class SharedInstance implements EngineInstance {
     void this.#run()
       .catch(lossOf)
       .then((loss) => {
+        this.#unlock();
         if (loss !== undefined && !this.#isClosed) options.listener.lost(loss);
       });
   }
@@ -78,6 +82,7 @@ export class SharedInstance implements EngineInstance {
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.#unlock();
     await this.#inner?.close();
     await this.#thread?.end();
   }
@@ -106,6 +111,7 @@ export class SharedInstance implements EngineInstance {
       const socket = await connectToPrimary(path);
       if (this.#isClosed) return void socket?.destroy();
       if (socket !== undefined) {
+        this.#unlock();
         const loss = await this.#runAsSecondary(socket);
         if (this.#hasStarted || loss.error !== undefined) return loss;
       } else if (performance.now() >= bindAt) {
@@ -114,6 +120,13 @@ export class SharedInstance implements EngineInstance {
         if (present.length > 0) {
           if (performance.now() > beganAt + takeoverMsMax) throw noTakeover(present);
           bindAt = performance.now() + presenceEveryMs;
+          continue;
+        }
+        if (isNew && this.#startLock === undefined) {
+          const isOverdue = performance.now() > beganAt + takeoverMsMax;
+          this.#startLock = isOverdue ? noLock : await takeStartLock(path);
+          if (this.#startLock === undefined) bindAt = performance.now() + presenceEveryMs;
+          // Look for the engine again, because the lock's previous holder may just have started it.
           continue;
         }
         if (!isNew) restoreFolderOf(path);
@@ -125,6 +138,11 @@ export class SharedInstance implements EngineInstance {
       // This timer is unreferenced, because the start timeout in `SupervisedRuntime` already keeps the process alive.
       await pause(connectEveryMs, undefined, { ref: false });
     }
+  }
+
+  #unlock(): void {
+    this.#startLock?.release();
+    this.#startLock = undefined;
   }
 
   #runAsSecondary(socket: Socket): Promise<Loss> {
@@ -158,7 +176,10 @@ export class SharedInstance implements EngineInstance {
     return new Promise((resolve) => {
       this.#inner = launch({
         message: (message) => {
-          this.#hasStarted ||= message.kind === 'started';
+          if (message.kind === 'started') {
+            this.#hasStarted = true;
+            this.#unlock();
+          }
           this.#options.listener.message(message);
         },
         lost: (loss) => {

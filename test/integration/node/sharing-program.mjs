@@ -10,6 +10,7 @@ const { options, seed, workers = 0 } = JSON.parse(process.argv[2]);
 if (cluster.isPrimary && workers > 0) {
   for (let count = 0; count < workers; count += 1) cluster.fork();
 } else {
+  process.on('worker', () => console.log('starts a thread'));
   const node = await createNode(options);
   const registry = await createRegistry(node);
   await node.join([seed]);

@@ -59,13 +59,36 @@ describe.concurrent('processes that share a node', () => {
     expect([second.process.exitCode, last.process.exitCode]).toEqual([0, 0]);
   });
 
-  it('start at once as workers of a cluster, and leave at once', async () => {
+  // Five processes start here at once, which leaves no CPU time for other tests.
+  it(
+    'start at once as workers of a cluster, with one thread, and leave at once',
+    { concurrent: false },
+    async () => {
+      await using host = await startHost();
+      const events = heard(host.outside);
+      const primary = host.spawn(4);
+      const pids = await host.offering(4);
+      expect(primary.lines.filter((line) => line === 'starts a thread')).toHaveLength(1);
+      for (const pid of pids) process.kill(pid, 'SIGTERM');
+      await primary.ended;
+      expect(events).toEqual(['member-join host', 'member-leave host']);
+    },
+  );
+
+  it('wait for a process that is starting the node, and start it when that process is killed', async () => {
     await using host = await startHost();
-    const events = heard(host.outside);
-    const primary = host.spawn(4);
-    for (const pid of await host.offering(4)) process.kill(pid, 'SIGTERM');
-    await primary.ended;
-    expect(events).toEqual(['member-join host', 'member-leave host']);
+    // It has got as far as the gossip port, and reports each process that finds it there.
+    const script = `const [port, path] = process.argv.slice(1);
+      dgram.createSocket('udp4').bind(Number(port), '127.0.0.1', () => {
+        net.createServer(() => console.log('found')).listen(path, () => console.log('starting'));
+      });`;
+    const args = ['-e', script, host.port, `${host.sharedSocket}.start`];
+    await using slow = new Child({ command: process.execPath, args });
+    await waitFor(() => slow.lines.includes('starting'));
+    const starting = host.share();
+    await Promise.race([starting, waitFor(() => slow.lines.length > 10)]);
+    await slow.kill();
+    expect((await starting).state).toBe('alive');
   });
 
   it("leave a takeover to those that have the node's members and keys, and not to one that has just started", async () => {
@@ -344,7 +367,8 @@ async function startHost(given: NodeOptions = {}) {
   const folder = await mkdtemp(join(tmpdir(), 'folkmoot-shared-'));
   const sharedSocket = join(folder, 'node.sock');
   const common = { profile: 'lan', ...given } as const;
-  const bind = `127.0.0.1:${await freePort('127.0.0.1')}`;
+  const port = `${await freePort('127.0.0.1')}`;
+  const bind = `127.0.0.1:${port}`;
   const options = {
     ...common,
     name: 'host',
@@ -362,6 +386,7 @@ async function startHost(given: NodeOptions = {}) {
   return {
     outside,
     registry,
+    port,
     sharedSocket,
     share: (more: NodeOptions = {}) => start('host', { ...options, ...more }),
     spawn: (workers = 0) => {
