@@ -12,6 +12,8 @@ import { within } from '../../system/within.ts';
 
 type InstanceName = Pick<ServiceInstance, 'node' | 'id'>;
 
+type LastResult = Pick<CheckOutput, 'status' | 'output'>;
+
 /** The health check outputs that were fetched for one service. */
 interface Reported {
   /** The service instance as it was when the outputs were fetched. */
@@ -50,10 +52,11 @@ export class OwnServices {
     this.#changed = new Set(registry.own.all.map(({ id }) => id));
   }
 
-  /** Returns the cached output of a local health check. {@link refresh} updates the cache. */
-  outputOf({ node, id }: InstanceName, check: string): CheckOutput | undefined {
-    const reported = node === this.node ? this.#reported.get(id) : undefined;
-    return reported?.outputs.find(({ name }) => name === check);
+  /** Returns the output of a local health check. {@link refresh} updates the cache. */
+  outputOf({ node, id }: InstanceName, check: string): LastResult | undefined {
+    if (node !== this.node) return undefined;
+    const cached = this.#reported.get(id)?.outputs.find(({ name }) => name === check);
+    return cached ?? this.#lastReport(id, check);
   }
 
   /** Marks each local service that has changed, so that the next refresh includes that service. */
@@ -112,6 +115,15 @@ export class OwnServices {
   /** Whether this node has neither services nor checks. */
   get #isIdle(): boolean {
     return this.#registry.registrations.size === 0 && this.#registry.own.all.length === 0;
+  }
+
+  /** The unexpired report of a TTL check. A client reads what it has just reported, even if the thread is slow. */
+  #lastReport(id: string, check: string): LastResult | undefined {
+    const registration = this.#registry.own.get(id);
+    const report = registration?.saved?.reports.find((one) => one.check === check);
+    const probe = registration?.specs.find(({ name }) => name === check)?.probe;
+    if (report === undefined || probe?.kind !== 'ttl') return undefined;
+    return Date.now() < report.at + probe.ttlMs ? report : undefined;
   }
 
   #touch(id: string): void {

@@ -1,0 +1,19 @@
+/** The HTTP port does not wait for a slow worker thread, and still shows what a client has just reported. */
+
+import { createNode, formatAddress } from 'folkmoot';
+import { serveConsulHttp } from 'folkmoot/consul-http';
+import { createRegistry } from 'folkmoot/registry';
+import { expect, it, vi } from 'vitest';
+
+it('shows the reported output of a TTL check while the thread does not answer', async () => {
+  await using node = await createNode({ name: 'n1', bind: '127.0.0.1:0', logger: false });
+  const registry = await createRegistry(node);
+  const { address } = await serveConsulHttp(node, { listen: '127.0.0.1:0' });
+  const url = `http://${formatAddress(address)}/v1/agent`;
+  const outputs = vi.spyOn(registry, 'outputs').mockReturnValue(new Promise(() => {}));
+  await registry.register('web', { checks: [{ ttlMs: 600_000 }] });
+  await fetch(`${url}/check/pass/service:web?note=fine`, { method: 'PUT' });
+  const checks = await (await fetch(`${url}/checks`)).json();
+  expect(checks).toMatchObject({ 'service:web': { Status: 'passing', Output: 'fine' } });
+  expect(outputs).toHaveBeenCalled();
+});
