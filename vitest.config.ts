@@ -10,6 +10,7 @@ interface Limits {
   readonly execArgv?: string[];
   /** Whether each file has modules of its own, which are loaded anew for it. */
   readonly isolate?: boolean;
+  readonly maxConcurrency?: number;
 }
 
 const properties = ['test/support/set-up-properties.ts', 'test/support/set-up-equality.ts'];
@@ -85,7 +86,8 @@ export default defineConfig({
         isolate: false,
         execArgv: [...simulating, ...pausing],
       }),
-      project('integration', { timeoutMs: 120_000, isolate: false }),
+      // A Node.js process takes half a second of CPU time to start. Too many at once miss their deadlines.
+      project('integration', { timeoutMs: 120_000, isolate: false, maxConcurrency: 2 }),
       project('interop', {
         timeoutMs: 180_000,
         isolate: false,

@@ -12,19 +12,20 @@ import { ensureBuilt, ensurePackages } from './packages.mjs';
 import { root, show } from './run.mjs';
 
 const isLong = process.argv.includes('--long');
-const computing = ['unit', 'sim', 'property'];
+/** These projects need nothing but npm packages. */
+const selfContained = ['unit', 'property', 'sim'];
 /**
- * Tracks run beside each other, and the projects of a track one after the other. The first track computes, and the
- * others mostly wait for real processes.
+ * Tracks run beside each other, and the projects of a track one after the other. Of the projects with deadlines, only
+ * one at a time needs much CPU time: `interop` mostly waits for the timers of other programs.
  */
 const tracks = [
-  { names: computing, isShownAtEnd: true },
-  { names: isLong ? ['integration', 'released'] : ['integration'], isShownAtEnd: false },
+  { names: ['unit', 'integration', ...(isLong ? ['released'] : [])], isShownAtEnd: false },
   { names: ['interop'], isShownAtEnd: true },
+  { names: ['property', 'sim'], isShownAtEnd: true },
 ];
 const projects = tracks.flatMap(({ names }) => names);
 /** What has no deadlines must not make those late that have, and takes the time that these leave. */
-const niceness = { sim: 5, property: 10 };
+const niceness = { sim: 5, property: 5 };
 /** Ends tests that hang. */
 const projectTimeoutMs = (isLong ? 45 : 20) * 60_000;
 const reports = join(root, '.cache', 'test');
@@ -52,7 +53,7 @@ if (unknown.length > 0) {
 }
 
 function setUp() {
-  const needsPeers = wanted.some((name) => !computing.includes(name));
+  const needsPeers = wanted.some((name) => !selfContained.includes(name));
   const setup = ['scripts/setup.mjs', ...(isLong ? [] : ['--quick'])];
   try {
     ensurePackages();

@@ -75,7 +75,10 @@ describeWithPeers('an encrypted cluster of two Go agents and two nodes of ours',
         ),
       );
       for (const node of ours) {
-        expect(await node.stats()).toMatchObject({ failed: 0, refutations: 0 });
+        const stats = await node.stats();
+        // A thread that gets no CPU time for a whole probe interval is rightly suspected, whatever the keys are.
+        const hint = `the thread of ${node.name} did not run for up to ${stats.pausedMsMax} ms`;
+        expect(stats, hint).toMatchObject({ failed: 0, refutations: 0 });
       }
     },
   );

@@ -32,7 +32,7 @@ export default defineConfig({
     env: { FOLKMOOT_TEST_PROJECT: '3' },
     isolate: false,
     maxWorkers: 2,
-    maxConcurrency: 4,
+    maxConcurrency: 2,
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },
