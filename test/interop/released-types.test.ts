@@ -16,10 +16,11 @@ const latest = releaseOf('released-52b66def');
 describe.skipIf(!all.every(({ isReady }) => isReady))('the types', () => {
   describe.each(all)('of the release $commit', ({ root }) => {
     it('can still be built and read', async () => {
-      expect(await breaksBetween(root, root)).toEqual([]);
+      const program = await programFor(root);
+      expect(await breaksOf(program, root)).toEqual([]);
       // What a later release has changed cannot be undone without breaking that release.
-      const released = root === latest.root ? [] : await breaksBetween(root, latest.root);
-      const breaks = await breaksBetween(root, present);
+      const released = root === latest.root ? [] : await breaksOf(program, latest.root);
+      const breaks = await breaksOf(program, present);
       expect(breaks.filter((one) => !released.includes(one))).toEqual([]);
     });
 
@@ -36,40 +37,47 @@ describe.skipIf(!all.every(({ isReady }) => isReady))('the types', () => {
   });
 
   it('are compared closely enough to show that 0.3.0 made a port optional', async () => {
-    const breaks = await breaksBetween(releaseOf('released-917c1fb').root, latest.root);
+    const breaks = await breaksOf(
+      await programFor(releaseOf('released-917c1fb').root),
+      latest.root,
+    );
     expect(breaks).toContain('reading ServiceInput.port');
   });
 });
 
-/** Compiles a program that builds and reads each type of the build at `earlier`, with the build at `later`. */
-async function breaksBetween(earlier: string, later: string): Promise<readonly string[]> {
-  const lines = Object.entries(entriesOf(earlier)).flatMap(([subpath, { types }], index) => [
-    `import type * as earlier${index} from ${JSON.stringify(join(earlier, types).replace(/\.d\.ts$/, '.js'))};`,
+/** A program that builds and reads each type that the build at `root` exports. */
+async function programFor(root: string): Promise<string> {
+  const lines = Object.entries(entriesOf(root)).flatMap(([subpath, { types }], index) => [
+    `import type * as earlier${index} from ${JSON.stringify(join(root, types).replace(/\.d\.ts$/, '.js'))};`,
     `import type * as later${index} from '${join('folkmoot', subpath)}';`,
-    ...typesDeclaredIn(join(earlier, types)).map(
-      (name) =>
-        `export const ${name}${index}: [never] = null! as [Breaks<earlier${index}.${name}, later${index}.${name}, '${name}'>];`,
-    ),
+    ...typesDeclaredIn(join(root, types)).map((name) => {
+      const breaks = `Breaks<earlier${index}.${name}, later${index}.${name}, '${name}'>`;
+      // The template makes the compiler's error list the strings, and not the name of their type.
+      return `export const ${name}${index}: [never] = null! as [\`!\${${breaks}}\`];`;
+    }),
   ]);
   expect(lines.length).toBeGreaterThan(150);
-  const compileLines = () =>
-    compile(later, (folder) => {
-      const helper = JSON.stringify(join(present, 'test/released/type-breaks.js'));
-      const text = [...lines, `import type { Breaks } from ${helper};`].join('\n');
-      writeFileSync(join(folder, 'program.ts'), text);
-      return ['program.ts'];
-    });
+  lines.push(
+    `import type { Breaks } from ${JSON.stringify(join(present, 'test/released/type-breaks.js'))};`,
+  );
   // The compiler says how many arguments a generic type needs. Each of them becomes `any`.
-  for (const error of await compileLines()) {
+  for (const error of await breaksOf(lines.join('\n'), root)) {
     const [, line, count] =
       /\((\d+),.*TS(?:2314|2707).*requires (?:between )?(\d+)/.exec(error) ?? [];
     if (line === undefined) continue;
     const anys = Array(Number(count)).fill('any').join(', ');
     lines[Number(line) - 1] = lines[Number(line) - 1]!.replaceAll(/(\d\.\w+),/g, `$1<${anys}>,`);
   }
-  const breaks = (await compileLines()).flatMap(
-    (error) => error.match(/(?<=")(?:building|reading) [^"]+/g) ?? [error],
-  );
+  return lines.join('\n');
+}
+
+/** What breaks such a program when it is compiled with the build at `root`. */
+async function breaksOf(program: string, root: string): Promise<readonly string[]> {
+  const errors = await compile(root, (folder) => {
+    writeFileSync(join(folder, 'program.ts'), program);
+    return ['program.ts'];
+  });
+  const breaks = errors.flatMap((error) => error.match(/(?<="!)[^"]+/g) ?? [error]);
   return [...new Set(breaks)].sort();
 }
 

@@ -73,12 +73,31 @@ type EachMember<
   : never;
 
 /** The member of a later union that corresponds to a member of an earlier one. */
-type Counterpart<Earlier, Later> = Later extends unknown
+type Counterpart<Earlier, Later, Like = OfSameKind<Earlier, Later>> = Or<
+  WithSameKeys<Earlier, Like>,
+  Or<WithAllKeys<Earlier, Like>, Like>
+>;
+
+type Or<First, Second> = [First] extends [never] ? Second : First;
+
+type OfSameKind<Earlier, Later> = Later extends unknown
   ? Fits<KindOf<Later>, KindOf<Earlier>> extends false
     ? never
     : [Tag<Earlier> & Tag<Later>] extends [never]
       ? never
       : Later
+  : never;
+
+type WithAllKeys<Earlier, Later> = Later extends unknown
+  ? keyof Earlier extends keyof Later
+    ? Later
+    : never
+  : never;
+
+type WithSameKeys<Earlier, Later> = Later extends unknown
+  ? keyof Later extends keyof Earlier
+    ? WithAllKeys<Earlier, Later>
+    : never
   : never;
 
 type Tag<T> = T extends { readonly kind: infer Kind }
