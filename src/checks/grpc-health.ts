@@ -37,6 +37,28 @@ export function readHealthResponse(body: Uint8Array): ServingStatus | undefined 
   return status === undefined ? undefined : (servingStatuses[status] ?? 'UNKNOWN');
 }
 
+/** Encodes a `HealthCheckResponse` without a frame header, which grpc-js adds. */
+export function encodeHealthResponse(status: ServingStatus): Buffer {
+  return Buffer.from([0x08, servingStatuses.indexOf(status)]);
+}
+
+/**
+ * Decodes a `HealthCheckRequest` that has no frame header.
+ *
+ * @throws Error if the bytes are invalid. grpc-js then fails the call.
+ */
+export function decodeHealthRequest(message: Uint8Array): { service: string } {
+  const cursor = new Cursor(message);
+  let service: Uint8Array | undefined = new Uint8Array();
+  while (service !== undefined && !cursor.isAtEnd) {
+    const tag = cursor.varint();
+    if (tag === 0x0a) service = cursor.delimited();
+    else if (tag === undefined || !cursor.passOver(tag % 8)) service = undefined;
+  }
+  if (service === undefined) throw new Error('The message is not a HealthCheckRequest.');
+  return { service: Buffer.from(service).toString() };
+}
+
 /** Returns the protobuf field 1 (`status`), and skips all others. If the field occurs again, the last value wins. */
 function readStatus(cursor: Cursor): number | undefined {
   let status = 0;
@@ -78,6 +100,13 @@ class Cursor {
     return undefined;
   }
 
+  /** Reads a length and that many bytes; returns `undefined` if they are truncated. */
+  delimited(): Uint8Array | undefined {
+    const length = this.varint();
+    if (length === undefined || !this.#skip(length)) return undefined;
+    return this.#bytes.subarray(this.#at - length, this.#at);
+  }
+
   /** Skips a field of this wire type. Returns `false` if the type is unknown or the field is truncated. */
   passOver(wireType: number): boolean {
     switch (wireType) {
@@ -87,10 +116,8 @@ class Cursor {
         return this.#skip(8);
       case wireTypes.fixed32:
         return this.#skip(4);
-      case wireTypes.delimited: {
-        const length = this.varint();
-        return length !== undefined && this.#skip(length);
-      }
+      case wireTypes.delimited:
+        return this.delimited() !== undefined;
       default:
         return false;
     }

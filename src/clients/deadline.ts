@@ -4,6 +4,7 @@
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { EventEmitter } from 'node:events';
 
 import { FolkmootError } from '../model/error.ts';
 import { optionError } from '../model/option-error.ts';
@@ -19,6 +20,9 @@ export type ServedRequest =
 
 /** Holds the current deadline. `AsyncLocalStorage` has no runtime cost until the first deadline is set. */
 const storage = new AsyncLocalStorage<Deadline | undefined>();
+
+/** The deadline of each incoming request whose events run with that deadline, and of its response. */
+const kept = new WeakMap<object, Deadline>();
 
 export class Deadline {
   readonly #timeoutMs: number;
@@ -61,9 +65,32 @@ export function withDeadline<T>(timeoutMs: number, work: () => T): T {
   return storage.run(new Deadline(Math.max(0, timeoutMs)), work);
 }
 
-/** Runs `work` with the deadline of an incoming request, if the request has one. See {@link withDeadline}. */
+/**
+ * Runs `work` with the deadline of an incoming request, if the request has one. The deadline also holds in the
+ * listeners of the request's events, such as `data` and `end`. See {@link withDeadline}.
+ */
 export function withDeadlineOf<T>(request: ServedRequest, work: () => T): T {
-  return withoutDeadline(() => withDeadline(timeoutMsOf(request), work));
+  // The header has the time that was left when the request arrived, so a later call must not read it again.
+  const known = kept.get(request);
+  if (known !== undefined) return storage.run(known, work);
+  return withoutDeadline(() =>
+    withDeadline(timeoutMsOf(request), () => {
+      keepDeadlineIn(request);
+      return work();
+    }),
+  );
+}
+
+/**
+ * Makes the listeners of `emitter` run with the current deadline. Node.js emits the events of a request in the async
+ * context of its connection, which has no deadline. Does nothing if the value is not an event emitter.
+ */
+export function keepDeadlineIn(emitter: unknown): void {
+  const deadline = storage.getStore();
+  if (deadline === undefined || !(emitter instanceof EventEmitter) || kept.has(emitter)) return;
+  kept.set(emitter, deadline);
+  const emit = emitter.emit.bind(emitter);
+  emitter.emit = (...args) => storage.run(deadline, emit, ...args);
 }
 
 /** Runs `work` without a deadline. Use it for work that continues after the response is sent. */

@@ -1,94 +1,88 @@
-/** Closes a Node.js server after all its services have drained, so that no request is lost. */
-
-import type { Server } from 'node:net';
+/** Closes a server after all its services have drained, so that no request is lost. */
 
 import { FolkmootError } from '../model/error.ts';
-import type { ServedService } from './served-service.ts';
-import { trafficOf } from './traffic.ts';
+import type { ServedService, SharedServer } from './served-service.ts';
+import { until } from './traffic.ts';
+import type { Traffic } from './traffic.ts';
 
-type Close = Server['close'];
-
-const closer = Symbol.for('folkmoot.closer');
-
-/** Returns the {@link GracefulClose} object that all services of a server share. Creates the object on first use. */
-export function gracefulCloseOf(server: Server & { [closer]?: GracefulClose }): GracefulClose {
-  return (server[closer] ??= new GracefulClose(server));
+/** What a graceful close needs from one kind of server. */
+export interface Closable {
+  /** The traffic on each port of the server. */
+  traffics(): readonly Traffic[];
+  /** Closes the ports. Calls `onClosed` when the last connection has ended. */
+  stopAccepting(onClosed: () => void): void;
+  /** Called when a service starts to drain. */
+  onDrain?(): void;
+  /** Ends what `Traffic.cut` does not reach. */
+  cut?(): void;
 }
 
-export class GracefulClose {
-  readonly #server: Server;
-  readonly #close: Close;
+/** All services of a server share one of these. */
+export class GracefulClose implements SharedServer {
   /** The services that still need the server to stay open. */
-  readonly #services = new Set<ServedService>();
+  readonly services = new Set<ServedService>();
+  readonly #server: Closable;
+  #closing: Promise<void> | undefined;
 
-  /** Wraps `server.close()`, so that all services of the server are stopped before the server closes. */
-  constructor(server: Server) {
+  constructor(server: Closable) {
     this.#server = server;
-    this.#close = server.close.bind(server);
-    server.close = (callback) => {
-      if (this.#services.size === 0) return this.#close(callback);
-      void this.#stopAll(callback); // Never rejects.
-      return server;
-    };
   }
 
-  add(service: ServedService): void {
-    this.#services.add(service);
+  /** Whether a call of the server's own close method must go through {@link stopAll}. */
+  get isInCharge(): boolean {
+    return this.services.size > 0 || this.#closing !== undefined;
   }
 
-  delete(service: ServedService): void {
-    this.#services.delete(service);
+  draining(): void {
+    this.#server.onDrain?.();
+    // HTTP keep-alive stays on until all services are draining.
+    if (![...this.services].every(({ isDraining }) => isDraining)) return;
+    for (const traffic of this.#server.traffics()) traffic.draining();
   }
 
-  /**
-   * Called when a service has drained. If no other service uses the server, this method closes the server and waits for
-   * the running requests to finish.
-   *
-   * @throws FolkmootError `ERR_TIMEOUT` if requests were cut off at the deadline.
-   */
+  async quiet(maxMs: number, deadline: AbortSignal): Promise<void> {
+    const endsAt = performance.now() + maxMs;
+    const isQuiet = (): boolean => this.#server.traffics().every((traffic) => traffic.isQuiet);
+    await until(() => isQuiet() || performance.now() >= endsAt, deadline);
+  }
+
   async release(service: ServedService, deadline: AbortSignal): Promise<void> {
-    this.delete(service);
-    if (this.#services.size > 0) return;
-    const traffic = trafficOf(this.#server);
+    this.services.delete(service);
+    if (this.services.size > 0) return;
+    this.#closing ??= this.#close(deadline).finally(() => (this.#closing = undefined));
+    await this.#closing;
+  }
+
+  /** Stops all services, and calls `onStopped` when the server has closed. */
+  stopAll(onStopped: (() => void) | undefined, deadline?: AbortSignal): void {
+    const stops = Array.from(this.services, (service) => service.closeBy(deadline));
+    // The service that began the close logs its error.
+    void Promise.allSettled([...stops, this.#closing]).then(() => {
+      // Use `nextTick`, so that an error in the callback becomes an uncaught exception, as with Node's own `close()`.
+      return typeof onStopped === 'function' ? process.nextTick(onStopped) : undefined;
+    });
+  }
+
+  async #close(deadline: AbortSignal): Promise<void> {
+    const traffics = this.#server.traffics();
+    for (const traffic of traffics) traffic.draining();
+    await Promise.all(traffics.map((traffic) => traffic.acceptWaiting(deadline)));
     let isClosed = false;
-    this.#stopAccepting(() => (isClosed = true));
-    await traffic.finish(() => isClosed, deadline);
-    if (!isClosed) cutOff(this.#server);
+    this.#server.stopAccepting(() => (isClosed = true));
+    const closedAt = performance.now();
+    await until(() => {
+      for (const traffic of traffics) traffic.closeIdle(closedAt);
+      return isClosed;
+    }, deadline);
+    if (!isClosed) this.#cutOff(traffics);
   }
 
-  async #stopAll(onStopped: (() => void) | undefined): Promise<void> {
-    await Promise.all(Array.from(this.#services, (service) => service.stopBy(undefined)));
-    // Use `nextTick`, so that an error in the callback becomes an uncaught exception, as with Node.js's own `close()`.
-    if (typeof onStopped === 'function') process.nextTick(onStopped);
+  #cutOff(traffics: readonly Traffic[]): void {
+    const running = traffics.reduce((sum, traffic) => sum + traffic.running, 0);
+    this.#server.cut?.();
+    for (const traffic of traffics) traffic.cut();
+    if (running === 0) return;
+    const message = `The time for stopping is over; requests or connections that were cut off: ${running}. End long ones when the signal of serve's result is aborted, or give a longer timeoutMs.`;
+    throw new FolkmootError('ERR_TIMEOUT', message, { running });
   }
-
-  /**
-   * Calls the server's original `close`, but keeps idle connections open. A connection might look idle while a request
-   * is already on its way. Closing that connection would lose the request.
-   */
-  #stopAccepting(onClosed: () => void): void {
-    const server: Server & { closeIdleConnections?: () => void } = this.#server;
-    if (server.closeIdleConnections === undefined) return void this.#close(onClosed);
-    const { closeIdleConnections } = server;
-    server.closeIdleConnections = () => undefined;
-    try {
-      this.#close(onClosed);
-    } finally {
-      server.closeIdleConnections = closeIdleConnections;
-    }
-  }
-}
-
-/**
- * Destroys all connections of a server whose stop has timed out.
- *
- * @throws FolkmootError `ERR_TIMEOUT` if any connection was in use.
- */
-export function cutOff(server: Server): void {
-  const traffic = trafficOf(server);
-  const { running } = traffic;
-  traffic.cut();
-  if (running === 0) return;
-  const message = `The time for stopping is over; requests or connections that were cut off: ${running}. End long ones when the signal of serve's result is aborted, or give a longer timeoutMs.`;
-  throw new FolkmootError('ERR_TIMEOUT', message, { running });
 }

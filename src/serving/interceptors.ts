@@ -4,7 +4,7 @@ import { ServerResponse } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 
-import { withDeadlineOf } from '../clients/deadline.ts';
+import { keepDeadlineIn, withDeadlineOf } from '../clients/deadline.ts';
 import { ownCheckHeader } from './health.ts';
 import type { HealthAnswer } from './health.ts';
 import { requestEvents } from './traffic.ts';
@@ -39,10 +39,20 @@ export function healthInterceptor(route: HealthRoute): Interceptor {
   };
 }
 
-export const deadlineInterceptor: Interceptor = (event, args, next) => {
-  const request = requestOf(event, args);
-  return request === undefined ? next() : withDeadlineOf(request, next);
-};
+/** Each service gets its own interceptor, so that the stop of one service leaves the deadlines of the others on. */
+export function deadlineInterceptor(): Interceptor {
+  return (event, args, next) => {
+    const run = (): boolean => {
+      // The arguments are a request and its response, or an HTTP/2 stream and its headers.
+      for (const emitter of args) keepDeadlineIn(emitter);
+      return next();
+    };
+    const request = requestOf(event, args);
+    if (request !== undefined) return withDeadlineOf(request, run);
+    // Node's HTTP/2 compatibility API emits these events from within `stream`, where the deadline is already set.
+    return requestEvents.includes(event) ? run() : next();
+  };
+}
 
 type Request = Pick<IncomingMessage, 'method' | 'url' | 'headers'>;
 

@@ -7,11 +7,25 @@ import type { CheckOptions } from '../registry/check-input.ts';
 import type { ServiceInput } from '../registry/service-options.ts';
 import type { HealthFunction } from './health.ts';
 
+/** A `Server` of `@grpc/grpc-js`. The type names only a few methods, so that it needs no import of that package. */
+export interface GrpcServer {
+  bindAsync(
+    port: string,
+    credentials: never,
+    callback: (error: Error | null, port: number) => void,
+  ): void;
+  tryShutdown(callback: (error?: Error) => void): void;
+  forceShutdown(): void;
+}
+
 /** The options of `serve`: the service to register, how the server's health is checked, and how the server stops. */
 export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
   /** The port that clients connect to. Set it if there is a port mapping. Default: the server's listening port. */
   readonly port?: number;
-  /** The path of the health route, or `false` for no route. Default `'/health'`. */
+  /**
+   * The path of the health route, or `false` for no route. Default `'/health'`. For a gRPC server, `false` leaves out
+   * the standard health service.
+   */
   readonly healthPath?: string | false;
   /**
    * Reports whether the server is healthy. To report a problem, return `false`, return a description as a string, or

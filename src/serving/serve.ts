@@ -1,72 +1,62 @@
-/** `registry.serve`: registers a `node:http`, `https`, `http2` or `net` server as a service. */
+/** `registry.serve`: registers a server of `node:http`, `https`, `http2`, `net` or grpc-js as a service. */
 
 import { Server } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { FolkmootError } from '../model/error.ts';
 import { optionError } from '../model/option-error.ts';
-import type { Registry, Served, ServiceMeta, ServiceOptions } from '../registry/api.ts';
+import type { Registry, Served, ServiceMeta } from '../registry/api.ts';
 import type { ServiceDefinition } from '../registry/service-definition.ts';
-import { gracefulCloseOf } from './graceful-close.ts';
-import { healthAnswer } from './health.ts';
-import { deadlineInterceptor, healthInterceptor } from './interceptors.ts';
+import { grpcEndpoint, isGrpcServer } from './grpc-server.ts';
 import { lifetimeOf, lifetimesOf } from './lifetime.ts';
-import { healthPathDefault, judgeServeOptions } from './serve-options.ts';
-import type { ServeOptions } from './serve-options.ts';
+import { nodeEndpoint } from './node-server.ts';
+import { judgeServeOptions } from './serve-options.ts';
+import type { GrpcServer, ServeOptions } from './serve-options.ts';
 import { ServedService } from './served-service.ts';
-import { addressInfo, anyAddress, ownCheckOf, serviceOptionsOf } from './server-service.ts';
-import { protocolOf, trafficOf } from './traffic.ts';
-import type { Interceptor } from './traffic.ts';
+import { anyAddress, serviceOptionsOf } from './server-service.ts';
+import type { Endpoint } from './server-service.ts';
 
 export async function serve(
   registry: Pick<Registry, 'register'>,
   target: string | ServiceDefinition<ServiceMeta, unknown>,
-  server: Server,
+  server: Server | GrpcServer,
   options: ServeOptions = {},
 ): Promise<Served> {
   const { log, judge } = lifetimeOf(registry);
-  if (!(server instanceof Server)) {
-    const remedy =
-      'Give a server of node:http, https, http2 or net, such as what app.listen() of Express returns.';
-    throw optionError('server', server, remedy);
-  }
   const service = typeof target === 'string' ? target : target?.name;
-  const ownCheck = await ownCheckOf(server, options);
-  const optionsAt = (address = addressInfo(server.address())): ServiceOptions =>
-    serviceOptionsOf(options, ownCheck, address);
-  judgeServeOptions(options, true, () => judge({ ...optionsAt(anyAddress), service }));
+  const endpoint = await endpointOf(server, options);
+  const { ownCheck } = endpoint;
+  judgeServeOptions(options, true, () =>
+    judge({ ...serviceOptionsOf(options, ownCheck, anyAddress), service }),
+  );
   if (lifetimeOf(registry).isOver) throw overError(service);
 
-  const traffic = trafficOf(server);
-  const closer = gracefulCloseOf(server);
-  const register = (): void => {
-    served.register().catch((error: unknown) => {
-      log.error({ err: error, service }, 'a server could not be registered');
-    });
-  };
-  const untie = (): void => {
-    server.off('listening', register);
-    for (const interceptor of interceptors) traffic.interceptors.delete(interceptor);
-  };
-  const served: ServedService = new ServedService({
+  const undos: (() => void)[] = [];
+  const served = new ServedService({
     service,
     options,
     lifetimes: lifetimesOf(registry),
-    traffic,
+    server: endpoint.share(),
     log,
     // The cast is safe, because `register` takes the same options for a service name and for a definition.
-    register: () => registry.register(target as string, optionsAt()),
-    close: (deadline) => closer.release(served, deadline).finally(untie),
+    register: () =>
+      registry.register(target as string, serviceOptionsOf(options, ownCheck, endpoint.address())),
+    onForget: () => {
+      for (const undo of undos.splice(0)) undo();
+    },
   });
-  const interceptors = interceptorsOf(server, served, options);
-  for (const interceptor of interceptors) traffic.interceptors.add(interceptor);
-  closer.add(served);
+  undos.push(endpoint.attach(served));
 
   // The caller may have just called `listen(port, ip)`, which sets `server.listening` asynchronously. Wait one tick.
-  if (!server.listening) await nextTurn();
-  if (!server.listening) {
+  if (!endpoint.isListening()) await nextTurn();
+  if (!endpoint.isListening()) {
     // Do not wait here for the server to listen. The caller may be awaiting `serve` before it calls `listen`.
-    server.once('listening', register);
+    const register = (): void => {
+      served.register().catch((error: unknown) => {
+        log.error({ err: error, service }, 'a server could not be registered');
+      });
+    };
+    undos.push(endpoint.onListening(register));
     return served;
   }
   try {
@@ -74,26 +64,16 @@ export async function serve(
     return served;
   } catch (error) {
     served.forget();
-    closer.delete(served);
-    untie();
     throw error;
   }
 }
 
-function interceptorsOf(
-  server: Server,
-  served: ServedService,
-  { healthPath, health, deadlines }: ServeOptions,
-): readonly Interceptor[] {
-  if (protocolOf(server) === 'other') return [];
-  const interceptors = deadlines === true ? [deadlineInterceptor] : [];
-  if (healthPath === false) return interceptors;
-  const route = healthInterceptor({
-    path: healthPath ?? healthPathDefault,
-    isPublic: healthPath !== undefined || health !== undefined,
-    answer: (isOwnCheck) => healthAnswer({ health, mode: served.mode, isOwnCheck }),
-  });
-  return [...interceptors, route];
+async function endpointOf(server: unknown, options: ServeOptions): Promise<Endpoint> {
+  if (server instanceof Server) return nodeEndpoint(server, options);
+  if (isGrpcServer(server)) return grpcEndpoint(server, options);
+  const remedy =
+    'Give a server of node:http, https, http2, net or @grpc/grpc-js, such as what app.listen() of Express returns.';
+  throw optionError('server', server, remedy);
 }
 
 function overError(service: string): FolkmootError {

@@ -9,23 +9,42 @@ import type { StopOptions } from '../node/api.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { stopTimeoutOf } from '../node/stopping.ts';
 import type { Registration, Served } from '../registry/api.ts';
+import { healthAnswer } from './health.ts';
+import type { HealthAnswer } from './health.ts';
 import type { Lifetime, RunningServer, ServingStatus } from './lifetime.ts';
 import type { ServeOptions } from './serve-options.ts';
-import type { Traffic } from './traffic.ts';
 
 /** Maximum time to wait for clients to stop sending requests, if `drainGraceMs` is not set. */
 const graceMsMax = 1_000;
 
+/** The server of a service. Other services may use the same server. */
+export interface SharedServer {
+  readonly services: Set<ServedService>;
+  /** Called when a service starts to drain. */
+  draining(): void;
+  /** Waits for a quiet period without requests. Stops waiting after `maxMs`, or when `deadline` is aborted. */
+  quiet(maxMs: number, deadline: AbortSignal): Promise<void>;
+  /**
+   * Called when a service has drained. If no other service uses the server, closes the server and waits for the running
+   * requests.
+   *
+   * @throws FolkmootError `ERR_TIMEOUT` if requests were cut off at the deadline.
+   */
+  release(service: ServedService, deadline: AbortSignal): Promise<void>;
+}
+
 /** The inputs of a `ServedService`. They come from `registry.serve` or from the Fastify plugin. */
 export interface ServedParts {
   readonly service: string;
-  readonly options: Pick<ServeOptions, 'drainGraceMs' | 'handOver'>;
+  readonly options: Pick<ServeOptions, 'drainGraceMs' | 'handOver' | 'health'>;
   readonly lifetimes: readonly Lifetime[];
-  readonly traffic: Traffic;
+  readonly server: SharedServer;
   readonly log: Pick<NodeLogger, 'warn'>;
   register(): Promise<Registration>;
-  /** Closes the server after its last request, or at the deadline. */
-  close(deadline: AbortSignal): Promise<void>;
+  /** Closes the framework that owns the server. It starts after the drain, and runs while the server closes. */
+  closeFramework?(): Promise<void>;
+  /** Called when the service no longer uses the server. */
+  onForget?(): void;
 }
 
 export class ServedService implements Served, RunningServer {
@@ -40,12 +59,18 @@ export class ServedService implements Served, RunningServer {
   #registering: Promise<void> | undefined;
   #draining: Promise<void> | undefined;
   #stopping: Promise<void> | undefined;
+  #closingFramework: Promise<void> | undefined;
+  #deregistering: Promise<void> | undefined;
   #isDraining = false;
 
   constructor(parts: ServedParts) {
     this.#parts = parts;
     this.#removals = parts.lifetimes.map((lifetime) => lifetime.addServer(this));
-    parts.traffic.services.add(this);
+    parts.server.services.add(this);
+  }
+
+  get name(): string {
+    return this.#parts.service;
   }
 
   get registration(): Registration | undefined {
@@ -73,6 +98,11 @@ export class ServedService implements Served, RunningServer {
       : 'ready';
   }
 
+  /** The answer to a health request. Never rejects. */
+  health({ isOwnCheck = false } = {}): Promise<HealthAnswer> {
+    return healthAnswer({ health: this.#parts.options.health, mode: this.mode, isOwnCheck });
+  }
+
   /** Registers the server. The server must already be listening. */
   register(): Promise<void> {
     if (this.#isDraining) return Promise.resolve();
@@ -91,14 +121,20 @@ export class ServedService implements Served, RunningServer {
 
   /** Deregisters the service. An error is logged instead of thrown. */
   async deregister(): Promise<void> {
-    await this.#quietly('deregister', () => this.#registration?.deregister());
+    this.#deregistering ??= this.#quietly('deregister', async () => {
+      // If the drain was cut short, the registration may still be under way.
+      await this.#registering?.catch(() => undefined);
+      await this.#registration?.deregister();
+    });
+    await this.#deregistering;
     this.forget();
   }
 
   /** Detaches the service from its registry and its server. */
   forget(): void {
     for (const remove of this.#removals) remove();
-    this.#parts.traffic.services.delete(this);
+    this.#parts.server.services.delete(this);
+    this.#parts.onForget?.();
   }
 
   async stop(options: StopOptions = {}): Promise<void> {
@@ -107,7 +143,14 @@ export class ServedService implements Served, RunningServer {
     clearTimeout(timer);
   }
 
-  stopBy(deadline: AbortSignal | undefined): Promise<void> {
+  async stopBy(deadline: AbortSignal | undefined): Promise<void> {
+    await this.closeBy(deadline);
+    await this.#closingFramework;
+  }
+
+  /** Like `stopBy`, but does not wait for the framework, which may itself be waiting for the server to close. */
+  closeBy(deadline: AbortSignal | undefined): Promise<void> {
+    if (deadline?.aborted === true) this.#deadline.abort(deadline.reason);
     deadline?.addEventListener('abort', () => this.#deadline.abort(deadline.reason));
     this.#stopping ??= this.#stop();
     return this.#stopping;
@@ -130,22 +173,26 @@ export class ServedService implements Served, RunningServer {
   async #stop(): Promise<void> {
     const { signal } = this.#deadline;
     await this.drain();
-    await this.#quietly('close', () => this.#parts.close(signal));
+    const framework = this.#parts.closeFramework?.();
+    this.#closingFramework =
+      framework && this.#quietly('close', () => abortable(framework, signal));
+    await this.#quietly('close', () => this.#parts.server.release(this, signal));
     const deregistering = this.deregister();
     // A backend such as Consul may be unreachable, so stop waiting for it at the deadline.
     await abortable(deregistering, signal).catch(() => undefined);
   }
 
   async #drain(isPatient: boolean): Promise<void> {
-    const { traffic, options } = this.#parts;
+    const { server, options } = this.#parts;
     const { signal } = this.#deadline;
     const message = 'The server was closed before it was registered.';
     this.#registered.reject(new FolkmootError('ERR_STATE', message, { state: 'closed' }));
     this.#isDraining = true;
-    traffic.draining();
+    server.draining();
     const graceMs = options.drainGraceMs ?? (isPatient ? undefined : 0);
-    await this.#quietly('drain', () => abortable(this.#announce(graceMs), signal));
-    if (options.drainGraceMs === undefined && !isPatient) await traffic.quiet(graceMsMax, signal);
+    if (!signal.aborted)
+      await this.#quietly('drain', () => abortable(this.#announce(graceMs), signal));
+    if (options.drainGraceMs === undefined && !isPatient) await server.quiet(graceMsMax, signal);
     const handOver = async (): Promise<unknown> => options.handOver?.(signal);
     if (!signal.aborted) await this.#quietly('hand-over', () => abortable(handOver(), signal));
     this.#closing.abort();

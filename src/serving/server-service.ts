@@ -3,6 +3,7 @@
 import type { AddressInfo, Server } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { Server as TlsServer } from 'node:tls';
+import type { TlsOptions } from 'node:tls';
 
 import { addressOf } from '../clients/address-of.ts';
 import { FolkmootError } from '../model/error.ts';
@@ -13,12 +14,26 @@ import { ownCheckHeader } from './health.ts';
 import type { HealthFunction } from './health.ts';
 import { healthPathDefault } from './serve-options.ts';
 import type { ServeOptions } from './serve-options.ts';
+import type { ServedService, SharedServer } from './served-service.ts';
 import { protocolOf } from './traffic.ts';
 
 /** How a server's health is checked: by an HTTP request to its health route, or by a function call. */
 export type OwnCheck =
   | { readonly path: string; readonly isTls: boolean; readonly isHttp2: boolean }
   | { readonly run: HealthFunction };
+
+/** What `serve` needs from one kind of server, for one service. The server is unchanged until `share` is called. */
+export interface Endpoint {
+  readonly ownCheck: OwnCheck;
+  isListening(): boolean;
+  /** @throws FolkmootError `ERR_OPTION` if the server does not listen on a port. */
+  address(): AddressInfo;
+  /** Calls `listener` when the server starts to listen. Returns a function that removes the listener. */
+  onListening(listener: () => void): () => void;
+  share(): SharedServer;
+  /** Makes the server answer health requests for the service. Returns a function that undoes this. */
+  attach(served: ServedService): () => void;
+}
 
 /** A dummy address, used to validate the options of a server that is not listening yet. */
 export const anyAddress: AddressInfo = { address: '127.0.0.1', family: 'IPv4', port: 1 };
@@ -31,13 +46,21 @@ export async function ownCheckOf(server: Server, options: ServeOptions): Promise
   const { healthPath: path = healthPathDefault, health } = options;
   const protocol = protocolOf(server);
   const isTls = server instanceof TlsServer;
-  const wantsCertificate = isTls && 'requestCert' in server && server.requestCert === true;
   // Avoid the HTTP check in a `node:cluster` worker. Workers share ports, so another worker could get the request.
   const { isWorker } = (await import('node:cluster')).default;
-  if (path === false || protocol === 'other' || wantsCertificate || isWorker) {
+  if (path === false || protocol === 'other' || (isTls && !acceptsAnyClient(server)) || isWorker) {
     return { run: () => health?.() };
   }
   return { path, isTls, isHttp2: protocol === 'HTTP/2' };
+}
+
+/**
+ * Whether a TLS handshake can succeed without a client certificate and without a server name. A server that has no
+ * default certificate chooses one by SNI, and only the application knows which names it accepts.
+ */
+function acceptsAnyClient(server: TlsServer): boolean {
+  const { requestCert, cert, pfx } = server as TlsOptions;
+  return requestCert !== true && (cert ?? pfx) !== undefined;
 }
 
 export function serviceOptionsOf(

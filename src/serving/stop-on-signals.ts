@@ -1,9 +1,12 @@
 /** Stops a node or a registry gracefully at SIGTERM and SIGINT, and then ends the process. */
 
 import { constants } from 'node:os';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 
+import { FolkmootError } from '../model/error.ts';
 import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
+import { abortable } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
 import { parseBoolean } from '../model/parse-option.ts';
 import { stopTimeoutOf } from '../node/stopping.ts';
@@ -16,11 +19,17 @@ export interface Stoppable {
 
 /** The options of `stopOnSignals`. */
 export interface StopOnSignalsOptions extends StopOptions {
-  /** A function to await after the stop. It can close a database, for example. If it throws, the exit code is 1. */
+  /**
+   * A function to await after the stop, even if the stop has failed. It can close a database, for example. A fifth of
+   * `timeoutMs`, at most 5 s, is reserved for it. If it throws or is not done within `timeoutMs`, the exit code is 1.
+   */
   readonly cleanUp?: (() => unknown) | undefined;
   /** Whether to call `process.exit()` at the end. Default `true`. */
   readonly exit?: boolean | undefined;
 }
+
+/** Maximum part of `timeoutMs` that is reserved for `cleanUp`. */
+const cleanUpReserveMsMax = 5_000;
 
 /**
  * The key of a set on `process` that tracks the unfinished `stopOnSignals` calls.
@@ -39,24 +48,25 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
     throw optionError('target', target, 'Give a node or a registry.');
   }
   refuseUnknown('', options, ['timeoutMs', 'cleanUp', 'exit']);
-  const { cleanUp = () => undefined } = options;
-  if (typeof cleanUp !== 'function') throw optionError('cleanUp', cleanUp, 'Give a function.');
+  const { cleanUp } = options;
+  if (cleanUp !== undefined && typeof cleanUp !== 'function') {
+    throw optionError('cleanUp', cleanUp, 'Give a function.');
+  }
   const timeoutMs = stopTimeoutOf({ timeoutMs: options.timeoutMs });
   const exit = parseBoolean('exit', options.exit ?? true);
   const calls = ((process as { [unfinished]?: Set<unknown> })[unfinished] ??= new Set());
   let isStopping = false;
 
   const stop = async (): Promise<void> => {
-    try {
-      await target.stop({ timeoutMs });
-      await cleanUp();
-    } catch (error) {
-      console.error(error);
-      process.exitCode = 1;
-    }
+    // An uncaught error would end the process with its requests unanswered, and before `cleanUp`.
+    process.on('uncaughtException', onUncaught);
+    await stopAndCleanUp(target, cleanUp, timeoutMs);
+    // Node.js reports an unhandled rejection only at the end of the turn.
+    await nextTurn();
     // Keep the signal handlers installed. Without them, a second signal would kill the process during its exit.
     calls.delete(stop);
     if (exit && calls.size === 0) process.exit();
+    process.off('uncaughtException', onUncaught);
   };
   const forget = processSignals().listen((signal) => {
     // On a second signal, exit with the code that a shell would report for that signal. Raising the signal again would
@@ -70,4 +80,50 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
     forget();
     calls.delete(stop);
   };
+}
+
+async function stopAndCleanUp(
+  target: Stoppable,
+  cleanUp: (() => unknown) | undefined,
+  timeoutMs: number,
+): Promise<void> {
+  if (cleanUp === undefined) return attempt(() => target.stop({ timeoutMs }));
+  const endsAt = performance.now() + timeoutMs;
+  const reserveMs = Math.min(cleanUpReserveMsMax, Math.floor(timeoutMs / 5));
+  const stopping = attempt(() => target.stop({ timeoutMs: timeoutMs - reserveMs }));
+  // The stop can be late, for example if it began earlier with a longer timeout. Then `cleanUp` runs beside it.
+  await inTime('The stop', stopping, timeoutMs - reserveMs / 2).catch(() => undefined);
+  // If the event loop was blocked, the time may be over. `cleanUp` still gets a chance.
+  const leftMs = Math.max(endsAt - performance.now(), reserveMs / 2);
+  await Promise.all([
+    attempt(() => inTime('cleanUp', cleanUp(), leftMs)),
+    attempt(() => inTime('The stop', stopping, leftMs)),
+  ]);
+}
+
+async function inTime(what: string, work: unknown, ms: number): Promise<void> {
+  const late = new AbortController();
+  const message = `${what} did not finish in time. See what it waits for, or give stopOnSignals a longer timeoutMs.`;
+  const timer = setTimeout(() => late.abort(new FolkmootError('ERR_TIMEOUT', message)), ms);
+  await abortable(Promise.resolve(work), late.signal).finally(() => clearTimeout(timer));
+}
+
+async function attempt(step: () => Promise<void>): Promise<void> {
+  try {
+    await step();
+  } catch (error) {
+    fail(error);
+  }
+}
+
+function onUncaught(error: unknown): void {
+  // Code that is still starting the program, such as `await node.ready()`, fails when the node stops.
+  if (FolkmootError.is(error) && error.code === 'ERR_STATE') return;
+  const hasOwnHandler = process.listeners('uncaughtException').some((one) => one !== onUncaught);
+  if (!hasOwnHandler) fail(error);
+}
+
+function fail(error: unknown): void {
+  console.error(error);
+  process.exitCode = 1;
 }

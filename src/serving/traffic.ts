@@ -3,14 +3,19 @@
 import type { EventEmitter } from 'node:events';
 import { ServerResponse } from 'node:http';
 import type { IncomingMessage } from 'node:http';
-import type { IncomingHttpHeaders, ServerHttp2Session } from 'node:http2';
+import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Server, Socket } from 'node:net';
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 
 import { ownCheckHeader } from './health.ts';
+import { Silence } from './silence.ts';
+import { WebSocketWatch } from './websocket-watch.ts';
 
 /** The length of a quiet period. If no request arrives for this long, the server assumes that clients have stopped. */
 const quietMs = 250;
+
+/** How long a closing server waits for a client that should act: finish a request head, hang up, or stop sending. */
+const lingerMs = 1_000;
 
 const lookEveryMs = 10;
 
@@ -26,28 +31,33 @@ export function protocolOf(server: Server): 'HTTP/1' | 'HTTP/2' | 'other' {
   return 'closeIdleConnections' in server ? 'HTTP/1' : 'other';
 }
 
-const traffic = Symbol.for('folkmoot.traffic');
+type HttpServer = Server & { closeIdleConnections?(): void; closeAllConnections?(): void };
 
-/** Returns the {@link Traffic} object that all services of a server share. Creates the object on first use. */
-export function trafficOf(server: Server & { [traffic]?: Traffic }): Traffic {
-  return (server[traffic] ??= new Traffic(server));
+interface SessionUse {
+  streams: number;
+  /** When the latest stream began. */
+  requestAt: number;
+  /** When the session began, or a stream last ended. */
+  idleAt: number;
 }
 
 export class Traffic {
-  /** The services that use this server. HTTP keep-alive stays on until all of them are draining. */
-  readonly services = new Set<{ readonly isDraining: boolean }>();
   readonly interceptors = new Set<Interceptor>();
-  readonly #server: Server;
+  readonly #server: HttpServer;
   readonly #isHttp: boolean;
-  readonly #sockets = new Set<Socket>();
-  readonly #sessions = new Set<ServerHttp2Session>();
+  readonly #closeIdleConnections: (() => void) | undefined;
+  /** The open connections. A connection has a `Silence` once the server lingers on it. */
+  readonly #sockets = new Map<Socket, Silence | undefined>();
+  /** The HTTP/2 sessions that have not got a GOAWAY. */
+  readonly #sessions = new Map<ServerHttp2Session, SessionUse>();
+  readonly #webSockets = new Map<Socket, WebSocketWatch>();
   /** The work in progress: responses, HTTP/2 streams, upgraded connections, and connections of other protocols. */
   readonly #running = new Set<EventEmitter>();
   #requestAt = -Infinity;
   #connectionAt = -Infinity;
   #drainAt: number | undefined;
 
-  constructor(server: Server) {
+  constructor(server: HttpServer) {
     this.#server = server;
     this.#isHttp = protocolOf(server) !== 'other';
     // Wrap `emit` to intercept each request before the application sees it. An event listener could not hide a request
@@ -62,75 +72,139 @@ export class Traffic {
       }
       return next();
     };
+    this.#closeIdleConnections = server.closeIdleConnections?.bind(server);
+    if (this.#closeIdleConnections === undefined) return;
+    // Node's `close` and some frameworks call this method. It also destroys a connection whose response is still being
+    // written, or whose next request is on its way. So during a stop, only `closeIdle` decides when it runs.
+    server.closeIdleConnections = () => {
+      if (this.#drainAt === undefined) this.#closeIdleConnections?.();
+    };
   }
 
   get running(): number {
     return this.#running.size;
   }
 
-  get isEmpty(): boolean {
-    return this.#sockets.size === 0;
+  /** Whether no request has arrived for a quiet period. */
+  get isQuiet(): boolean {
+    return isLongAgo(this.#requestAt);
   }
 
-  /** Called when a service starts to drain. Turns off HTTP keep-alive if all services are draining. */
+  /** Called when all services of the server are draining. Turns off HTTP keep-alive. */
   draining(): void {
-    if (![...this.services].every(({ isDraining }) => isDraining)) return;
     this.#drainAt ??= performance.now();
     for (const work of this.#running) {
       if (work instanceof ServerResponse && !work.headersSent) work.shouldKeepAlive = false;
     }
   }
 
-  /** Waits for a period of `quietMs` without requests. Stops waiting after `maxMs`, or when `deadline` is aborted. */
-  async quiet(maxMs: number, deadline: AbortSignal): Promise<void> {
-    const endsAt = performance.now() + maxMs;
-    await until(() => isLongAgo(this.#requestAt) || performance.now() >= endsAt, deadline);
+  /** Accepts the connections that wait in the kernel, which would reset them when the port closes. */
+  async acceptWaiting(deadline: AbortSignal): Promise<void> {
+    const endsAt = performance.now() + lingerMs;
+    // An immediate that is set during the poll phase runs before the next poll.
+    await nextTurn();
+    // Node.js may accept as little as one connection in each turn of the event loop.
+    while (performance.now() < endsAt && !deadline.aborted) {
+      const before = this.#connectionAt;
+      await nextTurn();
+      if (this.#connectionAt === before) return;
+    }
   }
 
-  /**
-   * Closes the remaining connections as soon as no request is running on them. Call this after the server has stopped
-   * accepting connections. Resolves when `isClosed` returns true, or at the deadline.
-   */
-  async finish(isClosed: () => boolean, deadline: AbortSignal): Promise<void> {
-    await until(() => {
-      for (const session of this.#sessions) session.close();
-      // Close idle connections only after a quiet period, because a request may still be on its way.
-      const usedAt = Math.max(this.#requestAt, this.#connectionAt, this.#drainAt ?? -Infinity);
-      if (this.#running.size + this.#sessions.size === 0 && isLongAgo(usedAt)) this.#closeIdle();
-      return isClosed();
-    }, deadline);
+  /** Runs `close`, and keeps it from closing HTTP/2 sessions, which the `close` of Node.js 24 would do at once. */
+  sparingSessions(close: () => void): void {
+    const sessions = [...this.#sessions.keys()];
+    for (const session of sessions) session.close = () => undefined;
+    try {
+      close();
+    } finally {
+      for (const session of sessions) Reflect.deleteProperty(session, 'close');
+    }
+  }
+
+  /** Closes the connections that are no longer in use. Call it repeatedly after the port has closed at `closedAt`. */
+  closeIdle(closedAt: number): void {
+    this.#closeSessions(closedAt);
+    for (const [socket, watch] of this.#webSockets) {
+      if (!watch.closeIfIdle()) continue;
+      this.#webSockets.delete(socket);
+      this.#running.delete(socket);
+    }
+    // Close idle connections only after a quiet period, because a request may still be on its way.
+    const usedAt = Math.max(this.#requestAt, this.#connectionAt, this.#drainAt ?? -Infinity);
+    if (this.#running.size + this.#sessions.size > 0 || !isLongAgo(usedAt)) return;
+    this.#closeIdleConnections?.();
+    // What remains was never used, has sent a part of a request, or has been told to go away and has not hung up.
+    for (const [socket, known] of this.#sockets) {
+      const silence = known ?? new Silence(() => socket.bytesRead);
+      this.#sockets.set(socket, silence);
+      if (socket.bytesRead === 0 || silence.ms >= lingerMs) socket.destroy();
+    }
   }
 
   /** Destroys all connections, even those in use. */
   cut(): void {
-    for (const session of this.#sessions) session.destroy();
-    for (const socket of this.#sockets) socket.destroy();
-    (this.#server as { closeAllConnections?(): void }).closeAllConnections?.();
+    for (const session of this.#sessions.keys()) session.destroy();
+    for (const socket of this.#sockets.keys()) socket.destroy();
+    this.#server.closeAllConnections?.();
   }
 
-  #closeIdle(): void {
-    // Both steps are needed. `closeIdleConnections` misses connections that never had a request. The loop over
-    // `#sockets` misses connections that were opened before `serve` was called.
-    (this.#server as { closeIdleConnections?(): void }).closeIdleConnections?.();
-    for (const socket of this.#sockets) socket.destroy();
+  /**
+   * Sends GOAWAY on idle sessions only, because undici 7 fails its running requests at a GOAWAY. The exception is a
+   * client that keeps sending requests: nothing else would make it stop.
+   */
+  #closeSessions(closedAt: number): void {
+    for (const [session, { streams, requestAt, idleAt }] of this.#sessions) {
+      const isIdle = streams === 0 && isLongAgo(Math.max(idleAt, this.#drainAt ?? -Infinity));
+      if (!isIdle && requestAt < closedAt + lingerMs) continue;
+      this.#sessions.delete(session);
+      session.close();
+    }
   }
 
   #observe(event: string, args: readonly unknown[]): void {
     if (event === 'connection') {
       this.#connectionAt = performance.now();
-      keepUntilClosed(this.#sockets, args[0] as Socket);
+      keepUntilClosed(this.#sockets, args[0] as Socket, undefined);
       if (!this.#isHttp) this.#begin(args[0] as Socket, {});
     } else if (event === 'session' && this.#isHttp) {
-      keepUntilClosed(this.#sessions, args[0] as ServerHttp2Session);
+      this.#useOf(args[0] as ServerHttp2Session);
     } else if (event === 'stream' && this.#isHttp) {
-      this.#begin(args[0] as EventEmitter, args[1] as IncomingHttpHeaders);
+      this.#beginStream(args[0] as ServerHttp2Stream, args[1] as IncomingHttpHeaders);
     } else if ((event === 'upgrade' || event === 'connect') && this.#isHttp) {
-      if ((args[0] as IncomingMessage).httpVersionMajor === 1) this.#begin(args[1] as Socket, {});
+      this.#beginUpgrade(args[0] as IncomingMessage, args[1] as Socket);
     } else if (args[1] instanceof ServerResponse && requestEvents.includes(event)) {
       this.#beginResponse(args[0] as IncomingMessage, args[1]);
     } else if (event === 'listening') {
       this.#drainAt = undefined;
     }
+  }
+
+  #useOf(session: ServerHttp2Session): SessionUse {
+    const known = this.#sessions.get(session);
+    if (known !== undefined) return known;
+    const use = { streams: 0, requestAt: -Infinity, idleAt: performance.now() };
+    keepUntilClosed(this.#sessions, session, use);
+    return use;
+  }
+
+  #beginStream(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): void {
+    this.#begin(stream, headers);
+    if (stream.session === undefined) return;
+    const use = this.#useOf(stream.session as ServerHttp2Session);
+    use.streams += 1;
+    use.requestAt = performance.now();
+    stream.on('close', () => {
+      use.streams -= 1;
+      use.idleAt = performance.now();
+    });
+  }
+
+  #beginUpgrade({ httpVersionMajor, headers }: IncomingMessage, socket: Socket): void {
+    if (httpVersionMajor !== 1) return;
+    this.#begin(socket, {});
+    if (headers.upgrade?.toLowerCase() !== 'websocket') return;
+    keepUntilClosed(this.#webSockets, socket, new WebSocketWatch(socket));
   }
 
   #beginResponse(request: IncomingMessage, response: ServerResponse): void {
@@ -143,20 +217,22 @@ export class Traffic {
 
   #begin(work: EventEmitter, headers: IncomingHttpHeaders): void {
     if (headers[ownCheckHeader] === undefined) this.#requestAt = performance.now();
-    keepUntilClosed(this.#running, work);
+    this.#running.add(work);
+    work.on('close', () => this.#running.delete(work));
   }
 }
 
-function keepUntilClosed<T extends EventEmitter>(set: Set<T>, item: T): void {
-  set.add(item);
-  item.on('close', () => set.delete(item));
+function keepUntilClosed<K extends EventEmitter, V>(map: Map<K, V>, key: K, value: V): void {
+  map.set(key, value);
+  key.on('close', () => map.delete(key));
 }
 
 function isLongAgo(at: number): boolean {
   return performance.now() - at >= quietMs;
 }
 
-async function until(isMet: () => boolean, deadline: AbortSignal): Promise<void> {
+/** Resolves when `isMet` returns true, or when `deadline` is aborted. */
+export async function until(isMet: () => boolean, deadline: AbortSignal): Promise<void> {
   for (;;) {
     // Let I/O run before checking. After the event loop was busy, the sockets may hold unread requests.
     await nextTurn();

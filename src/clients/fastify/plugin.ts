@@ -3,16 +3,14 @@
 import type { FastifyInstance } from 'fastify';
 
 import { demandRegistry } from '../client-options.ts';
-import { withDeadlineOf } from '../deadline.ts';
-import { abortable } from '../../node/abort.ts';
+import { keepDeadlineIn, withDeadlineOf } from '../deadline.ts';
 import type { Served } from '../../registry/api.ts';
-import { cutOff } from '../../serving/graceful-close.ts';
-import { healthAnswer, ownCheckHeader } from '../../serving/health.ts';
+import { ownCheckHeader } from '../../serving/health.ts';
 import { lifetimesOf } from '../../serving/lifetime.ts';
+import { nodeServerOf } from '../../serving/node-server.ts';
 import { ServedService } from '../../serving/served-service.ts';
 import { addressInfo } from '../../serving/server-service.ts';
 import type { OwnCheck } from '../../serving/server-service.ts';
-import { trafficOf } from '../../serving/traffic.ts';
 import { healthCheckOf, healthRoute, judgeOptions, serviceInput } from './service-options.ts';
 import type { FolkmootFastifyOptions } from './service-options.ts';
 
@@ -53,15 +51,15 @@ export async function folkmoot(
 
   serveHealth(server, service, options);
   if (options.deadlines === true) {
-    root.addHook('onRequest', (request, _reply, next) => withDeadlineOf(request, next));
+    root.addHook('onRequest', (request, reply, next) => {
+      withDeadlineOf(request.raw, () => {
+        keepDeadlineIn(reply.raw);
+        next();
+      });
+    });
   }
-  // During a drain, tell clients to close their connections, because open connections keep the server from closing.
-  root.addHook('onSend', async (request, reply) => {
-    if (service.isDraining && request.raw.httpVersionMajor === 1)
-      reply.header('connection', 'close');
-  });
   server.addHook('onListen', () => service.register());
-  drainBeforeClose(root, service);
+  drainBeforeClose(root);
   // The program may hold a reference to Fastify's original `close` method. A call through that reference bypasses
   // `drainBeforeClose`. So this hook drains the service too.
   server.addHook('preClose', () => service.drain({ isPatient: true }));
@@ -75,26 +73,21 @@ function servedService(
   ownCheck: OwnCheck | undefined,
 ): ServedService {
   const { registry, service } = options;
-  const traffic = trafficOf(root.server);
   let isClosing = false;
   server.addHook('preClose', async () => void (isClosing = true));
   return new ServedService({
     service,
     options,
     lifetimes: lifetimesOf(registry),
-    traffic,
+    // Fastify ends its own `close` with a call of the Node.js server's `close`, which is graceful from here on.
+    server: nodeServerOf(root.server).closer,
     log: server.log,
+    // For `localhost`, Fastify may open a second server. Only the main server stops gracefully, so register that one.
     register: () =>
-      registry.register(serviceInput(options, ownCheck, addressInfo(server.addresses()[0]))),
-    close: async (deadline) => {
-      // Do not call `root.close` if the server is already closing. In that case a close hook may be waiting for this
-      // function. `root.close` would wait for that hook, which would be a deadlock.
-      const closing = Promise.resolve(isClosing ? undefined : root.close());
-      closing.catch(() => undefined); // Prevents an unhandled rejection. `closing` is awaited below.
-      await traffic.finish(() => !root.server.listening && traffic.isEmpty, deadline);
-      if (deadline.aborted) return cutOff(root.server);
-      return abortable(closing, deadline);
-    },
+      registry.register(serviceInput(options, ownCheck, addressInfo(root.server.address()))),
+    // Do not call `root.close` if the server is already closing. In that case a close hook may be waiting for this
+    // stop. `root.close` would wait for that hook, which would be a deadlock.
+    closeFramework: async () => (isClosing ? undefined : root.close()),
   });
 }
 
@@ -106,23 +99,24 @@ function serveHealth(
   const path = healthRoute(options);
   if (path === undefined) return;
   // The health route is requested every few seconds, so its requests are not logged by default.
-  const { health, logLevel = 'warn', logSerializers } = options;
+  const { logLevel = 'warn', logSerializers } = options;
   const routeOptions = { logLevel, ...(logSerializers !== undefined && { logSerializers }) };
   server.get(path, routeOptions, async (request, reply) => {
     const isOwnCheck = request.headers[ownCheckHeader] !== undefined;
-    const { code, status } = await healthAnswer({ health, mode: service.mode, isOwnCheck });
+    const { code, status } = await service.health({ isOwnCheck });
     return reply.code(code).header('cache-control', 'no-store').send({ status });
   });
 }
 
 /**
- * Wraps the `close` method of the outermost server, so that the service is drained before the server closes. A close
+ * Wraps the `close` method of the outermost server, so that its services drain before the server closes. A close
  * hook would be too late: by the time any such hook runs, Fastify answers new requests with 503.
  */
-function drainBeforeClose(root: FastifyInstance, service: ServedService): void {
+function drainBeforeClose(root: FastifyInstance): void {
   const close = root.close.bind(root);
   const drainAndClose = async (): Promise<undefined> => {
-    await service.drain({ isPatient: true });
+    const { services } = nodeServerOf(root.server).closer;
+    await Promise.all(Array.from(services, (service) => service.drain({ isPatient: true })));
     return close();
   };
   root.close = ((listener?: () => void) => {

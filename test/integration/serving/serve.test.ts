@@ -11,14 +11,14 @@ import Fastify from 'fastify';
 import { readinessOf } from 'folkmoot';
 import folkmoot from 'folkmoot/fastify';
 import { timeLeftMs } from 'folkmoot/http';
-import { createRegistry, dualRegistry } from 'folkmoot/registry';
+import { dualRegistry } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
 
 import { certificates } from '../../support/certificates.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { at, embed } from '../node/embedded.ts';
+import { at } from '../node/embedded.ts';
+import { ask, ip, member, portOf } from './member.ts';
 
-const ip = '127.0.0.1';
 const hello = (_: unknown, response: { end(body: string): unknown }) => void response.end('hello');
 const onStream = (stream: http2.ServerHttp2Stream) => {
   stream.respond();
@@ -288,27 +288,3 @@ it('a node follows each other member until it has failed or left, or this node s
   const names = peers.map(({ node }) => node.name);
   expect(lines).toEqual(['join', 'leave'].flatMap((kind) => names.map((n) => `${kind} ${n}`)));
 });
-
-async function member(name = 'one') {
-  const warnings: string[] = [];
-  const keep = ({ err }: { err?: Error }, said: string) => {
-    // Others warn of failed checks, and of this machine's buffers.
-    if (err !== undefined) warnings.push(`${said}: ${err.message}`);
-  };
-  const logger = { debug: () => undefined, info: () => undefined, warn: keep, error: keep };
-  const node = await embed(name, { runtime: 'inline', logger });
-  const registry = await createRegistry(node);
-  return { node, registry, warnings, [Symbol.asyncDispose]: () => node.stop() };
-}
-
-function portOf(server: net.Server): number {
-  return (server.address() as net.AddressInfo).port;
-}
-
-async function ask(server: net.Server, path: string, options: http.RequestOptions = {}) {
-  const port = options.port ?? portOf(server);
-  const request = http.get({ host: ip, port, path, agent: false, ...options });
-  const [response] = (await once(request, 'response')) as [http.IncomingMessage];
-  const { connection } = response.headers;
-  return { code: response.statusCode, body: await text(response), connection };
-}

@@ -1,0 +1,110 @@
+/** Prepares a server of `@grpc/grpc-js` for serving, without importing that package. */
+
+import type { AddressInfo, Server } from 'node:net';
+
+import { optionError } from '../model/option-error.ts';
+import { GracefulClose } from './graceful-close.ts';
+import { GrpcHealthService } from './grpc-health-service.ts';
+import type { MethodTable } from './grpc-health-service.ts';
+import { listenersOf } from './grpc-internals.ts';
+import type { GrpcServer, ServeOptions } from './serve-options.ts';
+import { addressInfo } from './server-service.ts';
+import type { Endpoint } from './server-service.ts';
+import { Traffic } from './traffic.ts';
+
+const prepared = Symbol.for('folkmoot.grpcServer');
+
+type FullServer = GrpcServer & MethodTable & { [prepared]?: PreparedServer };
+
+export function isGrpcServer(value: unknown): value is FullServer {
+  const methods = ['bindAsync', 'tryShutdown', 'forceShutdown', 'register', 'unregister'];
+  return methods.every((name) => typeof Reflect.get(Object(value), name) === 'function');
+}
+
+/** @throws FolkmootError `ERR_OPTION` for an option that a gRPC server cannot follow. */
+export function grpcEndpoint(server: FullServer, options: ServeOptions): Endpoint {
+  const { healthPath = false, health, deadlines, port } = options;
+  if (healthPath !== false) {
+    const remedy = 'A gRPC server has the standard health service. Give false to leave it out.';
+    throw optionError('healthPath', healthPath, remedy);
+  }
+  if (deadlines === true) {
+    const remedy = 'In a gRPC server, call withDeadlineOf(call, work) in the handlers.';
+    throw optionError('deadlines', deadlines, remedy);
+  }
+  if (listenersOf(server) === undefined && port === undefined) {
+    throw optionError('port', port, 'Give the port that bindAsync has reported.');
+  }
+  const shared = (): PreparedServer => (server[prepared] ??= new PreparedServer(server));
+  return {
+    // A request would need the client credentials that suit the server's.
+    ownCheck: { run: () => health?.() },
+    isListening: () => listenersOf(server)?.length !== 0,
+    address: () => addressOf(listenersOf(server), port),
+    onListening: (listener) => {
+      shared().onBound.add(listener);
+      return () => shared().onBound.delete(listener);
+    },
+    share: () => shared().closer,
+    attach: (served) =>
+      options.healthPath === false ? () => undefined : shared().health.add(served),
+  };
+}
+
+/** Chooses among the server's listeners: the one on `port`, or else the first that has a port. */
+function addressOf(listeners: readonly Server[] | undefined, port = 0): AddressInfo {
+  if (listeners === undefined) return { address: '0.0.0.0', family: 'IPv4', port };
+  const all = listeners.map((listener) => listener.address());
+  const ports = all.filter((address) => typeof address === 'object' && address !== null);
+  return addressInfo(ports.find((address) => address.port === port) ?? ports[0] ?? all[0]);
+}
+
+/** What all services of a gRPC server share. */
+class PreparedServer {
+  readonly closer: GracefulClose;
+  readonly health: GrpcHealthService;
+  readonly onBound = new Set<() => void>();
+  readonly #server: FullServer;
+  readonly #traffics = new Map<Server, Traffic>();
+
+  constructor(server: FullServer) {
+    this.#server = server;
+    this.health = new GrpcHealthService(server);
+    const bindAsync = server.bindAsync.bind(server);
+    const tryShutdown = server.tryShutdown.bind(server);
+    const forceShutdown = server.forceShutdown.bind(server);
+    this.closer = new GracefulClose({
+      traffics: () => [...this.#traffics.values()],
+      onDrain: () => this.health.refresh(),
+      stopAccepting: (onClosed) => {
+        this.health.close();
+        tryShutdown(onClosed);
+      },
+      cut: forceShutdown,
+    });
+    this.#watchListeners();
+    server.bindAsync = (port, credentials, callback) => {
+      bindAsync(port, credentials, (error, bound) => {
+        this.#watchListeners();
+        if (error === null) for (const listener of this.onBound) listener();
+        callback(error, bound);
+      });
+    };
+    server.tryShutdown = (callback) => {
+      if (this.closer.isInCharge) this.closer.stopAll(callback);
+      else tryShutdown(callback);
+    };
+    server.forceShutdown = () => {
+      forceShutdown();
+      this.closer.stopAll(undefined, AbortSignal.abort());
+    };
+  }
+
+  #watchListeners(): void {
+    for (const listener of listenersOf(this.#server) ?? []) {
+      if (this.#traffics.has(listener)) continue;
+      this.#traffics.set(listener, new Traffic(listener));
+      listener.once('close', () => this.#traffics.delete(listener));
+    }
+  }
+}

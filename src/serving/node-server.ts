@@ -1,0 +1,77 @@
+/** Prepares a server of `node:http`, `https`, `http2` or `net` for serving. */
+
+import type { Server } from 'node:net';
+
+import { GracefulClose } from './graceful-close.ts';
+import { idleTimeoutInterceptor } from './idle-timeout.ts';
+import { deadlineInterceptor, healthInterceptor } from './interceptors.ts';
+import { healthPathDefault } from './serve-options.ts';
+import type { ServeOptions } from './serve-options.ts';
+import type { ServedService } from './served-service.ts';
+import { addressInfo, ownCheckOf } from './server-service.ts';
+import type { Endpoint } from './server-service.ts';
+import { protocolOf, Traffic } from './traffic.ts';
+import type { Interceptor } from './traffic.ts';
+
+export interface NodeServer {
+  readonly traffic: Traffic;
+  readonly closer: GracefulClose;
+}
+
+const prepared = Symbol.for('folkmoot.nodeServer');
+
+export async function nodeEndpoint(server: Server, options: ServeOptions): Promise<Endpoint> {
+  return {
+    ownCheck: await ownCheckOf(server, options),
+    isListening: () => server.listening,
+    address: () => addressInfo(server.address()),
+    onListening: (listener) => {
+      server.once('listening', listener);
+      return () => server.off('listening', listener);
+    },
+    share: () => nodeServerOf(server).closer,
+    attach: (served) => {
+      const { interceptors } = nodeServerOf(server).traffic;
+      const added = protocolOf(server) === 'other' ? [] : interceptorsOf(served, options);
+      for (const interceptor of added) interceptors.add(interceptor);
+      return () => {
+        for (const interceptor of added) interceptors.delete(interceptor);
+      };
+    },
+  };
+}
+
+/** Returns what all services of a server share. Prepares the server on first use. */
+export function nodeServerOf(server: Server & { [prepared]?: NodeServer }): NodeServer {
+  return (server[prepared] ??= prepare(server));
+}
+
+function prepare(server: Server): NodeServer {
+  const traffic = new Traffic(server);
+  if (protocolOf(server) !== 'other') traffic.interceptors.add(idleTimeoutInterceptor());
+  const close = server.close.bind(server);
+  const closer = new GracefulClose({
+    traffics: () => [traffic],
+    stopAccepting: (onClosed) => traffic.sparingSessions(() => close(onClosed)),
+  });
+  server.close = (callback) => {
+    if (!closer.isInCharge) return close(callback);
+    closer.stopAll(callback);
+    return server;
+  };
+  return { traffic, closer };
+}
+
+function interceptorsOf(
+  served: ServedService,
+  { healthPath, health, deadlines }: ServeOptions,
+): readonly Interceptor[] {
+  const interceptors = deadlines === true ? [deadlineInterceptor()] : [];
+  if (healthPath === false) return interceptors;
+  const route = healthInterceptor({
+    path: healthPath ?? healthPathDefault,
+    isPublic: healthPath !== undefined || health !== undefined,
+    answer: (isOwnCheck) => served.health({ isOwnCheck }),
+  });
+  return [...interceptors, route];
+}
