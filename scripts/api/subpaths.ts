@@ -21,6 +21,7 @@ const summaries: Readonly<Record<string, string>> = {
   './undici': 'Calling services by name with `fetch` or undici.',
   './http': 'Calling services by name with `node:http` or `node:https`.',
   './grpc': 'Calling services by name with `@grpc/grpc-js`.',
+  './net': 'Connecting a socket to a service by name, for any other client.',
   './fastify': 'A plugin that registers a Fastify server as a service.',
   './consul': 'The registry on Consul instead of gossip.',
   './etcd': 'The registry on etcd instead of gossip.',

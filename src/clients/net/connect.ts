@@ -1,0 +1,86 @@
+/** Connects a socket to a service by name, for clients of any protocol on TCP. */
+
+import { refuseUnknown } from '../../model/known-options.ts';
+import { optionError } from '../../model/option-error.ts';
+import { isServiceName } from '../../model/service.ts';
+import { BoundedMap } from '../bounded-map.ts';
+import { demandRegistry, resolveClientOptions } from '../client-options.ts';
+import type { ClientOptions, ResolvedClientOptions, ServiceReader } from '../client-options.ts';
+import { Router } from '../router.ts';
+import { dial } from './dial.ts';
+import { ServiceSocket } from './service-socket.ts';
+
+/** Maximum number of different sets of options whose `Router` is kept for one registry. */
+const routersMax = 64;
+
+/** The options of `connect`. They mean the same as for the HTTP clients. */
+export type ConnectOptions = Pick<
+  ClientOptions,
+  | 'attemptsMax'
+  | 'connectTimeoutMs'
+  | 'ejectMs'
+  | 'healthy'
+  | 'minHealthy'
+  | 'near'
+  | 'silenceMs'
+  | 'strategy'
+  | 'waitMs'
+  | 'zone'
+> & {
+  /** The key for rendezvous hashing. Connections with the same key go to the same instance. */
+  readonly rendezvousKey?: string;
+};
+
+const optionNames = [
+  'attemptsMax',
+  'connectTimeoutMs',
+  'ejectMs',
+  'healthy',
+  'minHealthy',
+  'near',
+  'silenceMs',
+  'strategy',
+  'waitMs',
+  'zone',
+  'rendezvousKey',
+] as const satisfies readonly (keyof ConnectOptions)[];
+
+/** Calls with equal options share a `Router`, so that each call avoids the instances that earlier calls could not reach. */
+const routers = new WeakMap<ServiceReader, BoundedMap<string, Router>>();
+
+/**
+ * Opens a TCP connection to a healthy instance of a service, and tries other instances if that fails. `name` is
+ * `service` or `tag.service`. Like `net.connect`, it returns the socket at once, and the socket emits `connect` or
+ * `error`. If no instance accepts, the error has the code `ERR_NO_INSTANCE`.
+ *
+ * @throws FolkmootError `ERR_OPTION`.
+ */
+export function connect(
+  registry: ServiceReader,
+  name: string,
+  options: ConnectOptions = {},
+): ServiceSocket {
+  demandRegistry(registry, 'resolve');
+  refuseUnknown('', options, optionNames);
+  const { rendezvousKey: key } = options;
+  if (key !== undefined && typeof key !== 'string') {
+    throw optionError('rendezvousKey', key, 'Give a string: the key to map to an instance.');
+  }
+  const resolved = resolveClientOptions(options);
+  const router = routerOf(registry, resolved);
+  const chooser = typeof name === 'string' && router.chooserOf(`${name}.${resolved.suffix}`);
+  if (!chooser || !isServiceName(chooser.target.service)) {
+    throw optionError('name', name, "Give the name of a service, such as 'db' or 'primary.db'.");
+  }
+  const route = { router, chooser, key, timeoutMs: resolved.connectTimeoutMs };
+  return new ServiceSocket((signal) => dial(route, signal));
+}
+
+function routerOf(registry: ServiceReader, options: ResolvedClientOptions): Router {
+  const known = routers.get(registry) ?? new BoundedMap<string, Router>(routersMax);
+  routers.set(registry, known);
+  const key = JSON.stringify(options);
+  const router = known.get(key) ?? new Router(registry, options);
+  known.set(key, router);
+  return router;
+}

@@ -1,0 +1,7 @@
+/** The public exports of `folkmoot/net`, which connects a socket to a service by name. */
+
+export { connect } from './connect.ts';
+
+export type { ServiceReader } from '../client-options.ts';
+export type { ConnectOptions } from './connect.ts';
+export type { ServiceSocket } from './service-socket.ts';
