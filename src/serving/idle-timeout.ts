@@ -5,7 +5,7 @@
 
 import { ServerResponse } from 'node:http';
 import type { IncomingMessage } from 'node:http';
-import type { Socket } from 'node:net';
+import { Socket } from 'node:net';
 
 import { requestEvents } from './traffic.ts';
 import type { Interceptor } from './traffic.ts';
@@ -19,8 +19,12 @@ export function idleTimeoutInterceptor(): Interceptor {
       const exchange = { isOver: false };
       latest.set((first as IncomingMessage).socket, exchange);
       response.on('finish', () => (exchange.isOver = true));
-    } else if (event === 'timeout' && latest.get(first as Socket)?.isOver === true) {
-      timeOutAfterPoll(first as Socket, next);
+    } else if (
+      event === 'timeout' &&
+      first instanceof Socket &&
+      latest.get(first)?.isOver !== false
+    ) {
+      timeOutAfterPoll(first, next);
       // Node.js leaves the socket open if the event had a listener.
       return true;
     }

@@ -20,32 +20,38 @@ import { certificates } from '../../support/certificates.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { ip, member, portOf } from './member.ts';
 
-describe('the keep-alive timeout of a served server', () => {
+describe('the idle timeout of a served server', () => {
   const request = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n';
 
-  /** Returns both ends of a connection that has had one request. */
-  async function idleConnection(registry: Registry) {
+  /** Returns both ends of a connection that has had one request, unless it is new. */
+  async function idleConnection(registry: Registry, isNew = false) {
     const server = http.createServer({ keepAliveTimeout: 600_000 }, (_, answer) =>
       answer.end('hi'),
     );
     await registry.serve('web', server.listen(0, ip), { check: false });
     const client = net.connect(portOf(server), ip);
     const [accepted] = (await once(server, 'connection')) as [net.Socket];
-    client.write(request);
-    await once(client, 'data');
+    if (isNew) await waitFor(() => !client.connecting);
+    else {
+      client.write(request);
+      await once(client, 'data');
+    }
     await nextTurn();
     return { server, client, accepted };
   }
 
-  it('spares a request that arrived while the event loop was blocked', async () => {
-    await using one = await member();
-    const { client, accepted } = await idleConnection(one.registry);
-    // The timer becomes due during the block, and the timers run before the sockets are read.
-    accepted.setTimeout(1);
-    client.write(request.replace('Host', 'Connection: close\r\nHost'));
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
-    expect(await text(client)).toMatch(/^HTTP\/1.1 200 [^]*hi$/);
-  });
+  it.each(['used', 'new'])(
+    'spares a request that arrived on a %s connection while the event loop was blocked',
+    async (age) => {
+      await using one = await member();
+      const { client, accepted } = await idleConnection(one.registry, age === 'new');
+      // The timer becomes due during the block, and the timers run before the sockets are read.
+      accepted.setTimeout(1);
+      client.write(request.replace('Host', 'Connection: close\r\nHost'));
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+      expect(await text(client)).toMatch(/^HTTP\/1.1 200 [^]*hi$/);
+    },
+  );
 
   it('closes a connection that is really idle', async () => {
     await using one = await member();

@@ -2,10 +2,12 @@
 
 import { once } from 'node:events';
 import * as http2 from 'node:http2';
-import { createServer } from 'node:net';
+import { createConnection as connectByAddress, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import * as tls from 'node:tls';
+import { Worker } from 'node:worker_threads';
 
 import { describe, expect, it, onTestFinished } from 'vitest';
 
@@ -34,6 +36,24 @@ async function listen(server: Server, given: Partial<ServiceInstance> = {}) {
 const echo = () => listen(createServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket)));
 const refusing = async () => instanceAt({ port: await freePort(ip) });
 
+/** An instance that answers no attempt to connect. Linux drops the attempts while the accept queue is full. */
+async function vanished(): Promise<ServiceInstance> {
+  const program = `
+    const server = require('node:net').createServer().listen({ host: '${ip}', port: 0, backlog: 1 }, () => {
+      require('node:worker_threads').parentPort.postMessage(server.address().port);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    });`;
+  const worker = new Worker(program, { eval: true, execArgv: [] });
+  const [port] = (await once(worker, 'message')) as [number];
+  const queued = [connectByAddress(port, ip), connectByAddress(port, ip)];
+  onTestFinished(async () => {
+    for (const socket of queued) socket.destroy();
+    await worker.terminate();
+  });
+  await Promise.all(queued.map((socket) => once(socket, 'connect')));
+  return instanceAt({ port, node: 'vanished' });
+}
+
 function registryOf(...instances: ServiceInstance[]) {
   const fake = new FakeRegistry();
   fake.set(instances);
@@ -51,6 +71,23 @@ describe('a socket to a service', () => {
     expect(socket).toMatchObject({ connecting: false, instance, remotePort: instance.port });
     expect(await text(socket)).toBe('one, two');
   });
+
+  it.skipIf(process.platform !== 'linux').each(['times out', 'gets no ack for its pings'])(
+    'moves on from an attempt that %s',
+    async (what) => {
+      const { instance } = await echo();
+      const { fake } = registryOf(await vanished(), instance);
+      const isSilent = async (node: string) => {
+        await nextTurn();
+        return node === 'vanished' && socket.connecting;
+      };
+      if (what !== 'times out') fake.reachability = { quietMs: 10, isSilent };
+      const connectTimeoutMs = what === 'times out' ? 100 : 600_000;
+      const socket = connect(fake.asRegistry(), 'log', { connectTimeoutMs });
+      expect(await text(socket.end('hello'))).toBe('hello');
+      expect(socket.instance).toBe(instance);
+    },
+  );
 
   it('avoids an instance that refused an earlier socket', async () => {
     const { registry } = registryOf(await refusing(), (await echo()).instance);
