@@ -33,7 +33,9 @@ const systemPackages = [
 ];
 
 /** Some of these packages start a service when they are installed, so they are installed only with `CI=true`. */
-const dnsClients = [
+const services = [
+  { file: '/usr/lib/postgresql', packageName: 'postgresql' },
+  { program: 'redis-server', packageName: 'redis-server' },
   { program: 'dig', packageName: 'bind9-dnsutils' },
   { program: 'haproxy', packageName: 'haproxy' },
   { program: 'nginx', packageName: 'nginx-light' },
@@ -63,7 +65,7 @@ export function ensurePeers({ isLong }) {
 function missingSystemPackages(isLong) {
   const wanted = [
     ...systemPackages.filter((one) => isLong || one.isLong !== true),
-    ...(isLong && process.env['CI'] === 'true' ? dnsClients : []),
+    ...(isLong && process.env['CI'] === 'true' ? services : []),
   ];
   const reason = ensureSystemPackages(wanted);
   return wanted

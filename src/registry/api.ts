@@ -9,7 +9,7 @@ import type { CheckOutput, CheckStatus, ServiceRecord, TaggedAddress } from '../
 import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
 import type { Follower, Following, FollowOptions } from '../node/follow.ts';
-import type { ServeOptions } from '../serving/serve-options.ts';
+import type { GrpcServer, ServeOptions } from '../serving/serve-options.ts';
 import type { RegistryLimits } from './registry-options.ts';
 import type { ServiceDefinition, ServiceMeta } from './service-definition.ts';
 import type { ServiceInput } from './service-options.ts';
@@ -291,16 +291,16 @@ export interface Registry extends AsyncDisposable {
   ): Promise<Registration>;
   /**
    * Registers a server as a service with health checks, as soon as the server listens. The server can come from
-   * `node:http`, `https`, `http2` or `net`. If the server is already listening, the call resolves after the
-   * registration. Otherwise the call resolves at once. When you call `server.close()`, or stop the registry or its
-   * node, the service is drained before the server closes.
+   * `node:http`, `https`, `http2`, `net` or `@grpc/grpc-js`. If the server is already listening, the call resolves
+   * after the registration. Otherwise the call resolves at once. When you call `server.close()` or `tryShutdown()`, or
+   * stop the registry or its node, the service is drained before the server closes.
    *
    * @throws FolkmootError the errors of `register`.
    */
-  serve(service: string, server: Server, options?: ServeOptions): Promise<Served>;
+  serve(service: string, server: Server | GrpcServer, options?: ServeOptions): Promise<Served>;
   serve<MetaIn extends ServiceMeta>(
     definition: ServiceDefinition<MetaIn, unknown>,
-    server: Server,
+    server: Server | GrpcServer,
     options: Omit<ServeOptions, 'meta'> & Pick<DefinedServiceOptions<MetaIn>, 'meta'>,
   ): Promise<Served>;
   /**

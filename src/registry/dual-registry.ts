@@ -12,7 +12,7 @@ import { optionError, refuseUnknown } from '../node/option-values.ts';
 import { lifetimes, lifetimesOf } from '../serving/lifetime.ts';
 import type { Lifetime } from '../serving/lifetime.ts';
 import { serve } from '../serving/serve.ts';
-import type { ServeOptions } from '../serving/serve-options.ts';
+import type { GrpcServer, ServeOptions } from '../serving/serve-options.ts';
 import type {
   DrainOptions,
   Registration,
@@ -148,7 +148,7 @@ class TwoRegistries implements DualRegistry {
 
   serve(
     target: string | ServiceDefinition<ServiceMeta, unknown>,
-    server: Server,
+    server: Server | GrpcServer,
     options?: ServeOptions,
   ): Promise<Served> {
     return serve(this, target, server, options);

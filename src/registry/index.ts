@@ -47,7 +47,7 @@ export type {
 export type { CheckResult } from '../model/check-result.ts';
 export type { Follower, Following, PeerHandler } from '../node/follow.ts';
 export type { Health } from '../serving/health.ts';
-export type { ServeOptions } from '../serving/serve-options.ts';
+export type { GrpcServer, ServeOptions } from '../serving/serve-options.ts';
 export type { CheckInput, CheckOptions, CheckTlsInput, Pem } from './check-input.ts';
 export type { Difference, FieldDifference } from './comparison.ts';
 export type { RegistryNode } from './create-registry.ts';

@@ -17,7 +17,7 @@ import { optionError, refuseUnknown } from '../node/option-values.ts';
 import { followService } from '../serving/follow-service.ts';
 import { Lifetime, lifetimes } from '../serving/lifetime.ts';
 import { serve } from '../serving/serve.ts';
-import type { ServeOptions } from '../serving/serve-options.ts';
+import type { GrpcServer, ServeOptions } from '../serving/serve-options.ts';
 import type {
   ChangeSet,
   DrainOptions,
@@ -166,7 +166,7 @@ export class ServiceRegistry implements Registry {
 
   serve(
     target: string | ServiceDefinition<ServiceMeta, unknown>,
-    server: Server,
+    server: Server | GrpcServer,
     options?: ServeOptions,
   ): Promise<Served> {
     return serve(this, target, server, options);

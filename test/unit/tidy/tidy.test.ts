@@ -42,7 +42,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   seeds: ['model', 'system'],
   node: [...onTop, 'seeds'],
   // What ties the life of a server and of a process to a node or a registry.
-  serving: ['system', 'model', 'node', 'clients', 'types:registry'],
+  serving: ['system', 'model', 'checks', 'node', 'clients', 'types:registry'],
   index: [...onTop, 'seeds', 'node', 'serving'],
   agent: [
     'system',
@@ -95,6 +95,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   undici: ['system', 'model', 'clients', 'types:registry'],
   http: ['system', 'model', 'clients', 'types:registry'],
   grpc: ['system', 'model', 'clients', 'types:registry'],
+  net: ['model', 'clients', 'types:registry'],
   fastify: ['model', 'node', 'clients', 'registry', 'serving'],
   dns: ['system', 'model', 'node', 'registry'],
   ui: ['system', 'model', 'catalogue', 'types:coordinates', 'journal', 'node', 'registry'],

@@ -1,4 +1,5 @@
 /** The NestJS recipe of the services guide, read from the guide, in an application with a WebSocket gateway. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
 /** `pg` and `ioredis` find real servers by name, and find them again after they have moved. */
+// @module-tag long
 
 import type { Socket } from 'node:net';
 
