@@ -10,7 +10,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import { parseIp } from '../model/address.ts';
 import { errorCode } from '../model/error-message.ts';
-import { hostsEntries, searchNames } from './resolver-files.ts';
+import { hostsEntries, resolverOption, searchNames, withOverrides } from './resolver-files.ts';
 
 export interface NameResolver {
   /** All IP addresses of a host. */
@@ -22,10 +22,11 @@ export interface NameResolver {
 /** Makes a resolver whose look-ups end when `signal` is aborted. */
 export type OpenResolver = (signal: AbortSignal | undefined) => NameResolver;
 
-const queries = { timeout: 2_000, tries: 2 };
+/** The defaults for a query. The timeout doubles with each try, so a query waits about as long as the system's 10 s. */
+const queries = { timeoutSeconds: 2, tries: 3 };
 
-/** Time to wait for the AAAA answer after the A answer, or vice versa. Some DNS servers ignore AAAA queries. */
-const otherFamilyMs = 100;
+/** Time to wait for the AAAA answer after the A answer. The wait is limited, because some DNS servers ignore AAAA. */
+const ipv6AnswerMs = 1_000;
 
 /** A `NameResolver` that calls the operating system's resolver. It cannot look up SRV records. */
 export const systemResolver: NameResolver = {
@@ -51,20 +52,31 @@ export const openResolver: OpenResolver = (signal) => {
   let hosts: Promise<string> | undefined;
   let conf: Promise<string> | undefined;
 
-  /** Looks up `name`, using the search domains. Returns `[]` if the name does not exist. Throws on other errors. */
+  /**
+   * Looks up `name`, using the search domains. Returns `[]` if the name does not exist. Throws on other errors.
+   * `mayGoOn` says which errors lead to the next domain, besides a name that does not exist.
+   */
   const search = async <T>(
     name: string,
     query: (resolver: Resolver, fullName: string) => Promise<readonly T[]>,
+    mayGoOn: readonly string[] = [],
   ): Promise<readonly T[]> => {
+    const resolvConf = withOverrides(await (conf ??= textOf('/etc/resolv.conf')), process.env);
     let failure: Error | undefined;
-    for (const fullName of searchNames(name, await (conf ??= textOf('/etc/resolv.conf')))) {
+    let isSearchOver = false;
+    for (const fullName of searchNames(name, resolvConf)) {
       signal?.throwIfAborted();
+      if (isSearchOver && fullName !== name) continue;
       try {
-        return await query((dns ??= cancelledBy(signal)), fullName);
+        return await query((dns ??= cancelledBy(signal, resolvConf)), fullName);
       } catch (cause) {
-        if (errorCode(cause) === 'ETIMEOUT')
-          failure = new Error('no DNS server answers', { cause });
-        else if (!isAbsence(cause)) failure ??= cause as Error;
+        if (isAbsence(cause)) continue;
+        const code = errorCode(cause) ?? '';
+        if (code === 'ETIMEOUT') failure = new Error('no DNS server answers', { cause });
+        else failure ??= cause as Error;
+        // The name might exist in this domain, and mean another cluster in the next domain. So, as glibc does, skip the
+        // remaining domains, and try only the name as it was given.
+        isSearchOver ||= fullName !== name && !mayGoOn.includes(code);
       }
     }
     signal?.throwIfAborted();
@@ -87,29 +99,47 @@ export const openResolver: OpenResolver = (signal) => {
       });
       return found.length > 0 ? found : systemResolver.ips(host);
     },
-    srv: (name) => search(name, (resolver, fullName) => resolver.resolveSrv(fullName)),
+    // glibc goes on after SERVFAIL. For a host name, the fallback above leaves that decision to the system.
+    srv: (name) =>
+      search(name, (resolver, fullName) => resolver.resolveSrv(fullName), ['ESERVFAIL']),
   };
 };
 
-function cancelledBy(signal: AbortSignal | undefined): Resolver {
-  const resolver = new Resolver(queries);
+function cancelledBy(signal: AbortSignal | undefined, resolvConf: string): Resolver {
+  // The ranges are those of resolv.conf(5).
+  const seconds = resolverOption('timeout', resolvConf) ?? queries.timeoutSeconds;
+  const tries = resolverOption('attempts', resolvConf) ?? queries.tries;
+  const resolver = new Resolver({
+    timeout: 1_000 * Math.min(Math.max(1, seconds), 30),
+    tries: Math.min(Math.max(1, tries), 5),
+  });
   signal?.addEventListener('abort', () => resolver.cancel(), { once: true });
   return resolver;
 }
 
+interface FamilyAnswer {
+  readonly ips: readonly string[];
+  readonly error?: Error;
+}
+
+/** Asks for the A and AAAA records together. The host might listen on only one of the two, so both answers count. */
 async function bothFamilies(resolver: Resolver, name: string): Promise<readonly string[]> {
-  const ips: string[] = [];
-  const asked = [resolver.resolve4(name), resolver.resolve6(name)].map(async (answer) => {
-    ips.push(...(await answer).map((ip) => parseIp(ip)).filter((ip) => ip !== undefined));
-  });
-  try {
-    await Promise.any(asked);
-  } catch (error) {
-    const { errors } = error as AggregateError;
-    throw errors.find((one) => !isAbsence(one)) ?? errors[0];
-  }
-  await Promise.race([Promise.allSettled(asked), pause(otherFamilyMs, undefined, { ref: false })]);
-  return ips;
+  const [askedV4, askedV6] = [answerOf(resolver.resolve4(name)), answerOf(resolver.resolve6(name))];
+  const v4 = await askedV4;
+  const isConclusive = v4.ips.length > 0 || errorCode(v4.error) === 'ENOTFOUND';
+  const v6 = await (isConclusive
+    ? Promise.race([askedV6, pause(ipv6AnswerMs, undefined, { ref: false })])
+    : askedV6);
+  const ips = [...v4.ips, ...(v6?.ips ?? [])];
+  if (ips.length > 0 || v4.error === undefined) return ips;
+  throw isAbsence(v4.error) ? (v6?.error ?? v4.error) : v4.error;
+}
+
+function answerOf(asked: Promise<readonly string[]>): Promise<FamilyAnswer> {
+  return asked.then(
+    (found) => ({ ips: found.map((ip) => parseIp(ip)).filter((ip) => ip !== undefined) }),
+    (error: Error) => ({ ips: [], error }),
+  );
 }
 
 /** Reads a file, or returns `''` if the file is unreadable. The system's resolver also ignores such a file. */
