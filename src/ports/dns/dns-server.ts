@@ -1,9 +1,8 @@
 /** A DNS server on UDP and TCP. The server answers queries from memory. */
 
-import { createSocket } from 'node:dgram';
-import type { RemoteInfo, Socket as UdpSocket } from 'node:dgram';
+import type { RemoteInfo } from 'node:dgram';
 import { createServer } from 'node:net';
-import type { Server, Socket } from 'node:net';
+import type { AddressInfo, Server, Socket } from 'node:net';
 
 import type { Address } from '../../model/address.ts';
 import { isAmongLast } from '../../system/descriptors.ts';
@@ -13,12 +12,13 @@ import type { DnsLimits } from './dns-limits.ts';
 import { refusal } from './message.ts';
 import type { DnsAnswer, DnsQuery, DnsQuestion, Rcode } from './message.ts';
 import { readQuery } from './read-query.ts';
+import { UdpListener } from './udp-listener.ts';
 import { writeResponse } from './write-response.ts';
 
 /** The largest UDP response that resolvers accept without EDNS. */
 const plainUdpBytes = 512;
 const tcpBytes = 65_535;
-/** Maximum number of attempts to bind port 0. An attempt fails if the port chosen for UDP is already in use for TCP. */
+/** Maximum number of attempts to bind port 0. An attempt fails if the port chosen for TCP is already in use for UDP. */
 const portTriesMax = 16;
 /** Maximum time that the server spends on one connection's pipelined queries before it serves other clients. */
 const sliceMs = 5;
@@ -42,7 +42,7 @@ export class DnsServer implements AsyncDisposable {
   readonly #connections = new Set<Socket>();
   readonly #stats = { queries: 0, unreadable: 0, refused: 0 };
   #address: Address;
-  #udp: UdpSocket | undefined;
+  #udp: UdpListener | undefined;
   #tcp: Server | undefined;
 
   constructor(
@@ -70,16 +70,16 @@ export class DnsServer implements AsyncDisposable {
   async open(): Promise<void> {
     const { ip, port } = this.#address;
     for (let tries = 1; ; tries += 1) {
-      const udp = await this.#listenUdp({ ip, port });
-      const address = { ip, port: udp.address().port };
-      this.#udp = udp;
+      // TCP comes first. UDP sockets can share a port, so only TCP finds out that another server has it.
+      this.#tcp = await this.#listenTcp({ ip, port });
+      const address = { ip, port: (this.#tcp.address() as AddressInfo).port };
+      this.#udp = new UdpListener(address, (bytes, from, reply) => this.#hear(bytes, from, reply));
       try {
-        this.#tcp = await this.#listenTcp(address);
+        await this.#udp.open();
         this.#address = address;
         return;
       } catch (error) {
-        this.#udp = undefined;
-        udp.close();
+        await this.close();
         if (port !== 0 || tries >= portTriesMax) throw error;
       }
     }
@@ -92,29 +92,13 @@ export class DnsServer implements AsyncDisposable {
     this.#tcp = undefined;
     for (const connection of this.#connections) connection.destroy();
     await Promise.all([
-      udp && new Promise<void>((resolve) => udp.close(() => resolve())),
+      udp?.close(),
       tcp && new Promise<void>((resolve) => tcp.close(() => resolve())),
     ]);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
-  }
-
-  async #listenUdp(address: Address): Promise<UdpSocket> {
-    const isIpv6 = address.ip.includes(':');
-    const socket = createSocket({
-      type: isIpv6 ? 'udp6' : 'udp4',
-      // Node.js normally does a DNS look-up before each send. Skip that delay, because the client's IP is known.
-      lookup: (ip, _, found) => found(null, ip, isIpv6 ? 6 : 4),
-    });
-    socket.on('message', (bytes, from) => this.#hear(socket, bytes, from));
-    await listen('DNS', address, socket, () =>
-      socket.bind({ address: address.ip, port: address.port }),
-    );
-    // Ignore send errors. They have the same effect as a lost packet, so the client asks again.
-    socket.on('error', () => undefined);
-    return socket;
   }
 
   async #listenTcp(address: Address): Promise<Server> {
@@ -126,15 +110,12 @@ export class DnsServer implements AsyncDisposable {
     return server;
   }
 
-  #hear(socket: UdpSocket, bytes: Uint8Array, { address, port }: RemoteInfo): void {
+  #hear(bytes: Uint8Array, { port }: RemoteInfo, reply: (response: Uint8Array) => void): void {
     const query = this.#read(bytes);
     if (query === undefined || port === 0) return;
     const { udpBytesMax = plainUdpBytes } = query.edns ?? {};
     const bytesMax = Math.min(this.#limits.udpBytesMax, Math.max(plainUdpBytes, udpBytesMax));
-    this.#respond(query, bytesMax, (response) => {
-      // The server might have been closed while the query waited.
-      if (socket === this.#udp) socket.send(response, port, address, () => undefined);
-    });
+    this.#respond(query, bytesMax, reply);
   }
 
   #accept(socket: Socket): void {

@@ -1,0 +1,124 @@
+/**
+ * Receives UDP datagrams, and answers each from the address that it was sent to. Resolvers drop any other answer.
+ *
+ * A wildcard socket sends from whichever address the route to the client suggests, and Node.js does not tell where a
+ * datagram was sent (`IP_PKTINFO`). So on Linux, each address of the machine gets a socket of its own beside the
+ * wildcard socket. The kernel then gives the wildcard socket only the datagrams for addresses that are not known yet.
+ */
+
+import { createSocket } from 'node:dgram';
+import type { RemoteInfo, Socket, SocketOptions } from 'node:dgram';
+import { networkInterfaces } from 'node:os';
+
+import type { Address } from '../../model/address.ts';
+import { isWildcard } from '../../node/option-values.ts';
+import { listen } from '../../system/listen.ts';
+
+/** Maximum number of addresses that get a socket of their own. The wildcard socket serves the others. */
+export const addressSocketsMax = 256;
+
+/** Minimum time between two readings of the machine's addresses. */
+const scanMsMin = 1_000;
+
+export type Hear = (
+  bytes: Uint8Array,
+  from: RemoteInfo,
+  reply: (bytes: Uint8Array) => void,
+) => void;
+
+export class UdpListener {
+  readonly #hear: Hear;
+  /** The open sockets, by the IP address that they are bound to. */
+  readonly #sockets = new Map<string, Socket>();
+  readonly #address: Address;
+  readonly #hasSocketPerAddress: boolean;
+  #scannedAt = -Infinity;
+
+  constructor(address: Address, hear: Hear) {
+    this.#address = address;
+    this.#hear = hear;
+    this.#hasSocketPerAddress = process.platform === 'linux' && isWildcard(address.ip);
+  }
+
+  /** @throws FolkmootError `ERR_BIND` */
+  async open(): Promise<void> {
+    await this.#bind(this.#address.ip);
+    await this.#scan();
+  }
+
+  /** Never rejects. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#sockets.keys()].map((ip) => this.#release(ip)));
+  }
+
+  async #bind(ip: string): Promise<void> {
+    const isIpv6 = ip.includes(':');
+    const socket = createSocket({
+      type: isIpv6 ? 'udp6' : 'udp4',
+      // Node.js normally does a DNS look-up before each send. Skip that delay, because the client's IP is known.
+      lookup: (host, _, found) => found(null, host, isIpv6 ? 6 : 4),
+      ...(this.#hasSocketPerAddress && sharing()),
+    });
+    const isOpen = (): boolean => this.#sockets.get(ip) === socket;
+    this.#sockets.set(ip, socket);
+    socket.on('message', (bytes, from) => {
+      this.#hear(bytes, from, (reply) => {
+        // The socket might have been closed while the query waited.
+        if (isOpen()) socket.send(reply, from.port, from.address, () => undefined);
+      });
+      // The machine might have a new address. If so, the client's next try reaches the right socket.
+      if (ip === this.#address.ip) void this.#scan(); // Never rejects.
+    });
+    // Ignore send errors. They have the same effect as a lost packet, so the client asks again.
+    socket.on('error', () => undefined);
+    const { port } = this.#address;
+    try {
+      await listen('DNS', { ip, port }, socket, () => socket.bind({ address: ip, port }));
+    } catch (error) {
+      if (isOpen()) await this.#release(ip);
+      throw error;
+    }
+  }
+
+  #release(ip: string): Promise<void> {
+    const socket = this.#sockets.get(ip);
+    this.#sockets.delete(ip);
+    return new Promise((resolve) => socket?.close(resolve) ?? resolve());
+  }
+
+  /** Opens sockets for new addresses, and closes those of lost addresses. The next scan repeats a failed attempt. */
+  async #scan(): Promise<void> {
+    if (!this.#hasSocketPerAddress || performance.now() - this.#scannedAt < scanMsMin) return;
+    this.#scannedAt = performance.now();
+    const { ip: wildcard } = this.#address;
+    const present = addressesUnder(wildcard);
+    if (present === undefined || !this.#sockets.has(wildcard)) return;
+    const lost = [...this.#sockets.keys()].filter((ip) => ip !== wildcard && !present.has(ip));
+    const added = [...present].filter((ip) => !this.#sockets.has(ip));
+    await Promise.allSettled([
+      ...lost.map((ip) => this.#release(ip)),
+      ...added.map((ip) => this.#bind(ip)),
+    ]);
+  }
+}
+
+/** The addresses that a wildcard stands for, or `undefined` if they cannot be read, as without free descriptors. */
+function addressesUnder(wildcard: string): ReadonlySet<string> | undefined {
+  try {
+    const ips = Object.entries(networkInterfaces()).flatMap(([name, list = []]) =>
+      list
+        .filter(({ family }) => family === 'IPv4' || wildcard === '::')
+        .map(({ address, scopeid }) => (scopeid ? `${address}%${name}` : address)),
+    );
+    return new Set(ips.slice(0, addressSocketsMax));
+  } catch {
+    return undefined;
+  }
+}
+
+/** The option that lets sockets share a port. `reusePort` admits only the same user, but needs Node.js 22.12. */
+function sharing(): Pick<SocketOptions, 'reuseAddr'> | { readonly reusePort: true } {
+  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+  const hasReusePort = major > 23 || (major === 23 && minor >= 1) || (major === 22 && minor >= 12);
+  return hasReusePort ? { reusePort: true } : { reuseAddr: true };
+}
