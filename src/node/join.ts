@@ -6,6 +6,7 @@ import { formatAddress, sameAddress } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
 import { consulGossipPort } from '../model/default-ports.ts';
 import { FolkmootError } from '../model/error.ts';
+import { wireErrors } from '../wire/wire-error.ts';
 import type { ResolvedTarget, UnresolvedAddress } from './address-resolver.ts';
 import type { FailedAddress } from './api.ts';
 import type { ResolvedOptions } from './options.ts';
@@ -48,7 +49,14 @@ export function failedAddress(
   const address = asked?.address ?? formatAddress(target);
   // The engine's text for `closed` is too technical for users, so use a simpler text.
   const said = reason === 'closed' ? 'it closed the connection instead of answering' : text;
-  return { address, dialled, reason, text: said, remedy: remedies[reason] };
+  const isOtherLabel = reason === 'remote-error' && text.includes(wireErrors.label.message);
+  return {
+    address,
+    dialled,
+    reason,
+    text: said,
+    remedy: isOtherLabel ? keyOrLabel : remedies[reason],
+  };
 }
 
 function isSame(a: JoinTarget, b: JoinTarget): boolean {

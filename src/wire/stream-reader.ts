@@ -4,7 +4,7 @@ import type { DropReason } from '../core/codec.ts';
 import type { StreamMessage } from '../model/message.ts';
 import { decompress } from './compression.ts';
 import { open } from './encryption.ts';
-import { hasLabel, labelHeaderEnd, readLabel } from './label.ts';
+import { hasLabel, labelHeaderBytes, labelHeaderEnd, readLabel } from './label.ts';
 import { limits } from './limits.ts';
 import { messageTypes } from './message-types.ts';
 import { MsgpackScanner } from './msgpack-scanner.ts';
@@ -12,6 +12,7 @@ import { expectedLabel, outgoing } from './security.ts';
 import type { Security } from './security.ts';
 import { StreamBody } from './stream-body.ts';
 import { envelopeHeaderBytes, streamAssociated } from './stream-envelope.ts';
+import { decodeText } from './text.ts';
 import { leaveSpace } from './unfolding-space.ts';
 import { WireError, wireErrors } from './wire-error.ts';
 
@@ -80,7 +81,7 @@ export class StreamReader {
   /** The keyring and cluster label to use for the reply. */
   get replySecurity(): Security {
     const security = this.#security;
-    if (security.labelStage === undefined) return security;
+    if (security.labelStage === undefined && this.#label === security.label) return security;
     return { ...security, label: this.#label, labelStage: undefined };
   }
 
@@ -128,7 +129,7 @@ export class StreamReader {
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
       const { reason, message: text } = error;
-      this.#result = { kind: 'failed', reason, text, answer: this.#isAnswered() };
+      this.#result = { kind: 'failed', reason, text, answer: this.#isAnswered(reason) };
     }
     const result = this.#result;
     if (result.kind !== 'more') this.#bytes = none;
@@ -138,11 +139,12 @@ export class StreamReader {
 
   /**
    * Whether to send the peer an error reply. Like Serf, Folkmoot sends this reply if it cannot decrypt or decompress
-   * the request. Folkmoot sends no reply if the label is wrong or the message body is invalid.
+   * the request. Unlike Serf, it also answers a wrong label, so that the peer does not mistake this cluster for a dead
+   * address and start a cluster of its own. Folkmoot sends no reply if the message body is invalid.
    */
-  #isAnswered(): boolean {
+  #isAnswered(reason: DropReason): boolean {
     if (this.#isDialer || this.#used === 0) return false;
-    return this.#stage.kind !== 'label' && this.#stage.kind !== 'body';
+    return this.#stage.kind === 'label' ? reason === 'label' : this.#stage.kind !== 'body';
   }
 
   #read(): StreamMessage | undefined {
@@ -172,12 +174,12 @@ export class StreamReader {
 
   #readLabel(): boolean {
     if (this.#used === 0) return false;
-    if (hasLabel(this.#bytes)) {
-      const end = labelHeaderEnd(this.#bytes, this.#used);
-      if (end === undefined || end > this.#used) return false;
-    }
-    this.#label = expectedLabel(this.#security, hasLabel(this.#bytes));
-    this.#start = readLabel(this.#bytes, this.#used, this.#label);
+    const isLabelled = hasLabel(this.#bytes);
+    const end = isLabelled ? labelHeaderEnd(this.#bytes, this.#used) : 0;
+    if (end === undefined || end > this.#used) return false;
+    // Keep the peer's label even if it is wrong. The peer can decrypt the error reply only with its own label.
+    this.#label = isLabelled ? decodeText(this.#bytes, labelHeaderBytes, end) : '';
+    this.#start = readLabel(this.#bytes, this.#used, expectedLabel(this.#security, isLabelled));
     this.#stage = { kind: 'type' };
     return true;
   }

@@ -5,6 +5,7 @@ import type { ExchangeFailure, Input } from '../core/input.ts';
 import { joinConcurrencyMax } from '../core/join-pace.ts';
 import type { Output } from '../core/output.ts';
 import { formatAddress } from '../model/address.ts';
+import type { Address } from '../model/address.ts';
 import { holdsTether } from '../model/message.ts';
 import type { StreamMessage } from '../model/message.ts';
 import type { Security } from '../wire/security.ts';
@@ -39,7 +40,7 @@ export interface DiallerOptions {
   readonly tethers: TetherKeeper;
   /** Wraps a listener, so that an error in the listener is reported as an engine crash. */
   guarded(listener: ConnectionListener): ConnectionListener;
-  countDrop(reason: DropReason): void;
+  countDrop(reason: DropReason, from?: Address): void;
 }
 
 export class Dialler {
@@ -137,7 +138,7 @@ export class Dialler {
         this.#replied(exchange, read.message);
         return;
       case 'failed':
-        this.#options.countDrop(read.reason);
+        this.#options.countDrop(read.reason, exchange.output.to);
         this.#finish(exchange, {
           reason: failureReasons.get(read.reason) ?? 'unreadable',
           text: read.text,

@@ -120,7 +120,7 @@ export class Driver {
     const now = (): number => this.#tick();
     const drops = new WireDrops({ note: (note) => listener.note(note), now });
     this.#drops = drops;
-    const countDrop = (reason: DropReason): void => drops.count(reason);
+    const countDrop = (reason: DropReason, from?: Address): void => drops.count(reason, from);
     this.#alarm = new Alarm({
       now,
       reads: () => transport.counters.reads,

@@ -3,6 +3,7 @@
 import type { DropReason } from '../core/codec.ts';
 import type { Input } from '../core/input.ts';
 import type { Output } from '../core/output.ts';
+import type { Address } from '../model/address.ts';
 import type { StreamMessage } from '../model/message.ts';
 import { limits } from '../wire/limits.ts';
 import type { Security } from '../wire/security.ts';
@@ -32,7 +33,7 @@ export interface StreamServerOptions {
   readonly tethers: TetherKeeper;
   /** Passes a request to the engine. Do not keep `input.message` after the call, because its memory is reused. */
   request(input: Extract<Input, { kind: 'stream-request' }>): void;
-  countDrop(reason: DropReason): void;
+  countDrop(reason: DropReason, from?: Address): void;
 }
 
 export class StreamServer {
@@ -175,7 +176,7 @@ export class StreamServer {
         stream.reader.release();
         return;
       case 'failed':
-        this.#options.countDrop(read.reason);
+        this.#options.countDrop(read.reason, stream.connection.peer);
         if (read.answer) this.#refuse(stream, read.text);
         else this.#drop(stream);
         this.#stopReading(stream);

@@ -139,10 +139,10 @@ describe('streams', { timeout: 60_000 }, () => {
   it('takes its own label only, from the dialer only', () => {
     const blue = { keyring: undefined, label: 'blue' };
     expect(read(seal(blue), blue, false).kind).toBe('message');
-    expect(failure(seal(blue), plain)).toEqual(['label', false]);
-    expect(failure(seal(plain), blue)).toEqual(['label', false]);
-    expect(failure(seal(blue), { ...blue, label: 'red' })).toEqual(['label', false]);
-    expect(failure(fromHex('f400'), blue)).toEqual(['label', false]);
+    expect(failure(seal(blue), plain)).toEqual(['label', true]);
+    expect(failure(seal(plain), blue)).toEqual(['label', true]);
+    expect(failure(seal(blue), { ...blue, label: 'red' })).toEqual(['label', true]);
+    expect(failure(fromHex('f400'), blue)).toEqual(['label', true]);
     expect(failure(fromHex('f404626c'), blue)).toEqual(['truncated', false]);
     expect(failure(seal(blue), blue, true)).toEqual(['unknown-type', false]);
     const closed = { keyring, label: 'blue' };
