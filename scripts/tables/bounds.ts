@@ -289,6 +289,20 @@ const sections: Sections = {
       },
     },
     {
+      seen: 'The next request is sent earlier than the server asked',
+      bounds: {
+        'system/retry-after.ts': ["{retryAfterMsMax} for a server's `Retry-After`"],
+      },
+    },
+    {
+      seen: 'A DNS answer for a further address can come from another address',
+      bounds: {
+        'ports/dns/udp-listener.ts': [
+          '{addressSocketsMax} addresses behind a wildcard DNS address',
+        ],
+      },
+    },
+    {
       seen: 'Further seeds wait for the next look-up',
       bounds: {
         'node/seeding/seed-pace.ts': [

@@ -6,6 +6,7 @@ import { request as requestHttps, Agent as HttpsAgent } from 'node:https';
 
 import type { CheckTls } from '../checks/check-spec.ts';
 import { tlsOptions } from '../checks/tls-options.ts';
+import { RetryAfter } from '../system/retry-after.ts';
 import { parseJson } from './entry-json.ts';
 
 /** Maximum size of a response. The largest responses contain all instances of a service, or all service names. */
@@ -51,6 +52,8 @@ export class HttpServers {
   readonly #waiting = agentsOf(Infinity);
   readonly #prompt: Agents;
   readonly #streams = new Set<IncomingMessage>();
+  /** The waits that servers have asked for, keyed as in `#retryAfter`. */
+  readonly #waits = new Map<string, RetryAfter>();
   #at = 0;
   /** The local address of the most recent connection. */
   localAddress: string | undefined;
@@ -140,6 +143,7 @@ export class HttpServers {
     signal: AbortSignal,
     take: Take<T>,
   ): Promise<T> {
+    this.#retryAfter(url, request).demandOver(url.host);
     const timeoutMs = (this.#options.timeoutMs ?? requestTimeoutMs) + (request.waitMs ?? 0);
     // Forward the abort with an event listener. `AbortSignal.any` would leak memory on each request, because `signal`
     // is long-lived.
@@ -165,6 +169,17 @@ export class HttpServers {
     }
   }
 
+  /**
+   * The wait for one part of a server's API, such as `GET /v1/health`. Each part has its own wait, so that a limit on
+   * reads does not stop the renewals, which would make live services expire.
+   */
+  #retryAfter(url: URL, { method, path }: HttpRequest): RetryAfter {
+    const key = `${method} ${url.host}${path.split('/', 3).join('/')}`;
+    const wait = this.#waits.get(key) ?? new RetryAfter(() => performance.now());
+    this.#waits.set(key, wait);
+    return wait;
+  }
+
   #once<T>(url: URL, request: HttpRequest, signal: AbortSignal, take: Take<T>): Promise<T> {
     const { method, body, waitMs = 0, headers } = request;
     const agents = waitMs > 0 ? this.#waiting : this.#prompt;
@@ -183,6 +198,7 @@ export class HttpServers {
         reject(sent.reusedSocket && !signal.aborted ? new ReusedError(error.message) : error);
       });
       sent.on('response', (response) => {
+        this.#retryAfter(url, request).note(response);
         this.localAddress = response.socket.localAddress;
         response.socket.setKeepAlive(true, keepAliveMs);
         take(response).then(resolve, reject);

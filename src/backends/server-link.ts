@@ -126,7 +126,7 @@ export class ServerLink {
     setMaxListeners(0, signal);
     this.#session = session;
     try {
-      await own.renew(signal);
+      await this.#renewOnce(own, signal);
       view.heard(this.#paceMs);
       const follow = async (): Promise<void> => {
         await own.flush();
@@ -159,11 +159,38 @@ export class ServerLink {
     await pause(this.#paceMs, signal);
     for (;;) {
       const paceMs = this.#paceMs;
-      const renewed = own.renew(signal).then(() => {
+      const renewed = this.#renewOnce(own, signal).then(() => {
         view.heard(paceMs);
         void own.flush(); // Never rejects: `flush` logs its failures.
       });
       await Promise.all([renewed, pause(paceMs, signal)]);
+    }
+  }
+
+  /**
+   * Renews the lease, and checks that the servers have a leader. A Consul agent takes renewals and writes without a
+   * leader, and passes them on later. So both go on during an outage, or live services would be critical after it.
+   */
+  async #renewOnce(own: OwnEntries, signal: AbortSignal): Promise<void> {
+    const { backend, pause } = this.#options;
+    await own.renew(signal);
+    if (backend.demandLeader === undefined) return;
+    const answered = new AbortController();
+    const renewMeanwhile = async (): Promise<never> => {
+      for (;;) {
+        await pause(backend.renewMs, answered.signal);
+        await own.renew(signal);
+      }
+    };
+    const demanded = backend.demandLeader(signal).catch(async (error: unknown) => {
+      await own.flush();
+      throw error;
+    });
+    try {
+      // The agent holds the question about the leader for seconds while it looks for a server.
+      await Promise.race([demanded, renewMeanwhile()]);
+    } finally {
+      answered.abort();
     }
   }
 

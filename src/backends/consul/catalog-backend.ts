@@ -7,7 +7,7 @@
 import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
 import { objectOf } from '../entry-json.ts';
 import { jsonOf } from '../http-servers.ts';
-import { straysOf, wrongEntries } from './consul-audit.ts';
+import { isWrittenCheck, straysOf, wrongEntries } from './consul-audit.ts';
 import type { Found, ServiceCheck } from './consul-audit.ts';
 import type { ConsulBackend } from './consul-backend.ts';
 import { demandRoutable } from './consul-client.ts';
@@ -80,7 +80,9 @@ export class CatalogBackend implements Backend {
     const { Checks: _definitions, Name: Service, ...service } = body;
     await this.#write('register', { Service: { ...service, Service }, Checks: checks }, signal);
     const wanted = new Set(checks.map(({ CheckID }) => CheckID));
-    const old = known.filter(({ ServiceID, CheckID }) => ServiceID === id && !wanted.has(CheckID));
+    const old = known.filter(
+      (check) => check.ServiceID === id && isWrittenCheck(id, check) && !wanted.has(check.CheckID),
+    );
     await Promise.all(old.map(({ CheckID }) => this.#write('deregister', { CheckID }, signal)));
   }
 
@@ -89,8 +91,9 @@ export class CatalogBackend implements Backend {
   }
 
   /** Only tests whether Consul answers. Services in the catalog have no lease, so there is nothing to renew. */
-  renew(_entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
-    return this.#reader.renew([], signal);
+  async renew(_entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
+    await this.#reader.demandLeader(signal);
+    return [];
   }
 
   /**

@@ -79,14 +79,26 @@ function isSameService({ body }: ConsulRegistration, found: Service): boolean {
   );
 }
 
-/** Whether Consul has the expected checks. Ignores checks that an operator added, for example with `consul maint`. */
-function areSameChecks({ id, body }: ConsulRegistration, found: readonly ServiceCheck[]): boolean {
-  const wanted = new Map(body.Checks.map((check) => [check.CheckID, check]));
-  const isWritten = ({ CheckID, Type }: ServiceCheck): boolean =>
-    wanted.has(CheckID) ||
-    CheckID.startsWith(`${id}/check/`) ||
-    (CheckID === maintenanceCheckId(id) && Type !== 'maintenance');
-  const written = found.filter(isWritten);
+/** Whether Folkmoot has written this check. An operator can add other checks, for example with `consul maint`. */
+export function isWrittenCheck(id: string, { CheckID, Type }: ConsulCheck): boolean {
+  if (CheckID === maintenanceCheckId(id)) return Type !== 'maintenance';
+  return CheckID === aliveCheckId(id) || CheckID.startsWith(`${id}/check/`);
+}
+
+/** Returns the checks to write. Folkmoot's maintenance check has the same id as an operator's, and must not replace it. */
+export function checksToWrite(
+  { id, body }: ConsulRegistration,
+  found: readonly ConsulCheck[],
+): ConsulRegistration['body']['Checks'] {
+  const others = found.filter((check) => !isWrittenCheck(id, check)).map(({ CheckID }) => CheckID);
+  return body.Checks.filter(({ CheckID }) => !others.includes(CheckID));
+}
+
+/** Whether Consul has the expected checks. Ignores the checks that an operator added. */
+function areSameChecks(registration: ConsulRegistration, found: readonly ServiceCheck[]): boolean {
+  const { id } = registration;
+  const wanted = new Map(checksToWrite(registration, found).map((check) => [check.CheckID, check]));
+  const written = found.filter((check) => isWrittenCheck(id, check));
   return (
     written.length === wanted.size &&
     written.every(({ CheckID, Status, Notes }) => {

@@ -10,8 +10,8 @@ import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
 import { objectOf } from '../entry-json.ts';
 import { isLoopback } from '../../model/address.ts';
 import { agentAddress } from './agent-address.ts';
-import { straysOf, wrongEntries } from './consul-audit.ts';
-import type { Found } from './consul-audit.ts';
+import { checksToWrite, isWrittenCheck, straysOf, wrongEntries } from './consul-audit.ts';
+import type { Found, ServiceCheck } from './consul-audit.ts';
 import { demandRoutable } from './consul-client.ts';
 import type { ConsulClient } from './consul-client.ts';
 import { aliveCheckId, serviceId } from './consul-ids.ts';
@@ -80,19 +80,54 @@ export class ConsulBackend implements Backend {
     this.#hasWritten = true;
     await this.#sweep;
     const registration = toConsul(entry, this.#options.ttlMs);
-    const { id, body } = registration;
+    const { id } = registration;
     const before = this.#registered.get(id);
     const isSame = before !== undefined && isSameButForResults(before, registration);
     if (!isSame || !(await this.#report(registration, before, signal))) {
       // Clear the cached registration first. If the request fails, the agent might have the old or the new version.
       this.#registered.delete(id);
-      const query = { 'replace-existing-checks': 'true' };
-      const path = ['agent', 'service', 'register'];
-      await this.#client.ask({ method: 'PUT', path, query, body }, signal);
+      await this.#register(registration, entry.node, signal);
       // If a check already exists, Consul ignores the status in the registration. So send all check results separately.
       await this.#report(registration, undefined, signal);
     }
     this.#registered.set(id, registration);
+  }
+
+  /**
+   * Registers a service, and removes the checks that it no longer has. Consul's `replace-existing-checks` would also
+   * remove an operator's checks, and so end the operator's maintenance.
+   */
+  async #register(
+    registration: ConsulRegistration,
+    node: string,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { id } = registration;
+    const all = (await this.#readOwn('checks', node, signal)) as readonly ServiceCheck[];
+    const found = all.filter(({ ServiceID }) => ServiceID === id);
+    const body = { ...registration.body, Checks: checksToWrite(registration, found) };
+    await this.#client.ask({ method: 'PUT', path: ['agent', 'service', 'register'], body }, signal);
+    const wanted = new Set(body.Checks.map(({ CheckID }) => CheckID));
+    const old = found.filter((check) => isWrittenCheck(id, check) && !wanted.has(check.CheckID));
+    await Promise.all(
+      old.map(({ CheckID }) =>
+        this.#client.askIfKnown(
+          { method: 'PUT', path: ['agent', 'check', 'deregister', CheckID] },
+          signal,
+        ),
+      ),
+    );
+  }
+
+  /** Reads the agent's services or checks that belong to the registry `node`. The result can include others too. */
+  async #readOwn(list: 'services' | 'checks', node: string, signal: AbortSignal): Promise<unknown> {
+    // To shrink the response, ask only for ids that contain `part`, a suffix of the registry's name. Escaping never
+    // changes that suffix.
+    const part = /[\w-]+$/.exec(node)?.[0];
+    const query = { filter: part && `"${part}/" in ${list === 'services' ? 'ID' : 'ServiceID'}` };
+    return Object.values(
+      objectOf(await this.#client.read({ path: ['agent', list], query }, signal)),
+    );
   }
 
   remove(entry: Entry, signal: AbortSignal): Promise<void> {
@@ -105,9 +140,12 @@ export class ConsulBackend implements Backend {
     await this.#client.askIfKnown({ method: 'PUT', path }, signal);
   }
 
-  async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
+  async demandLeader(signal: AbortSignal): Promise<void> {
     const leader = await this.#client.read({ path: ['status', 'leader'] }, signal);
     if (leader === '') throw new Error('the cluster has no leader');
+  }
+
+  async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
     const gone = await Promise.all(
       entries.map(async (entry) => {
         const id = serviceId(entry);
@@ -123,17 +161,8 @@ export class ConsulBackend implements Backend {
   /** Compares `wanted` with the services in the local Consul agent. Syncing the catalog is the Consul agent's job. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    // To shrink the response, ask only for ids that contain `part`, a suffix of the registry's name. Escaping never
-    // changes that suffix. Services of other registries might match too, but the code below ignores them.
-    const part = /[\w-]+$/.exec(wanted.node)?.[0];
-    const read = async (list: string, field: string): Promise<unknown> => {
-      const query = { filter: part && `"${part}/" in ${field}` };
-      return Object.values(
-        objectOf(await this.#client.read({ path: ['agent', list], query }, signal)),
-      );
-    };
-    const services = await read('services', 'ID');
-    const found = { services, checks: await read('checks', 'ServiceID') } as Found;
+    const services = await this.#readOwn('services', wanted.node, signal);
+    const found = { services, checks: await this.#readOwn('checks', wanted.node, signal) } as Found;
     // Pass 0 as `ownedSince` to keep the services of earlier processes. Those services expire when their TTL ends.
     const sweep = straysOf(found, wanted, 0).map((id) => this.#deregister(id, signal));
     this.#sweep = Promise.allSettled(sweep);

@@ -232,12 +232,20 @@ export function cancellation({ cancel_reason = '', compact_revision }: WatchAnsw
   return new Error(`etcd ended a watch: ${firstLine(cancel_reason)}`);
 }
 
+function remedyOf(answer: Answer): string {
+  if (/auth|permission|user|password/.test(reasonIn(answer))) {
+    return 'Check the user, the password, and the permissions of its roles.';
+  }
+  if (answer.status === 404 && faultOf(answer)?.code === undefined) {
+    return "Check the URL, and that etcd's HTTP gateway is on: the configuration file of etcd 3.4 needs 'enable-grpc-gateway: true'. Releases before 3.4 do not work.";
+  }
+  return 'Check the service definition, and that the server is etcd 3.4 or later.';
+}
+
 export function refusal(method: string, answer: Answer): FolkmootError {
   const request = `POST /v3/${method}`;
   const reason = reasonIn(answer);
-  const remedy = /auth|permission|user|password/.test(reason)
-    ? 'Check the user, the password, and the permissions of its roles.'
-    : 'Check the service definition, and that the server is etcd 3.4 or later.';
+  const remedy = remedyOf(answer);
   const details = { server: 'etcd', request, reason };
   return new FolkmootError('ERR_BACKEND', `etcd refused ${request}: ${reason}. ${remedy}`, details);
 }

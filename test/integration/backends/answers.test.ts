@@ -99,6 +99,16 @@ describe.concurrent('a registry on etcd', () => {
     );
   });
 
+  it('names the gateway if etcd does not know its paths', async () => {
+    // etcd 3.4 gives this answer if its configuration file does not turn the gateway on.
+    await using etcd = await mock((_, response) =>
+      response.writeHead(404).end('404 page not found\n'),
+    );
+    await expect(connectEtcd({ ...options, url: etcd.url })).rejects.toThrow(
+      'enable-grpc-gateway: true',
+    );
+  });
+
   it('moves its watches away from a member that fails a write', async () => {
     let watched = 0;
     await using first = await mock((request, response, body) =>
@@ -143,6 +153,37 @@ describe.concurrent('a registry on Consul', () => {
       expect.objectContaining({ key: 'huge', reason: expect.stringContaining('64 MiB') }),
     );
     expect(await registry.stats()).toMatchObject({ recordsUnreadable: 3 });
+  });
+
+  it.each<[string, Handler]>([
+    ['says so', (_, response) => response.writeHead(500).end('No known Consul servers')],
+    ['asks it to wait', (_, response) => response.writeHead(503, { 'Retry-After': 120 }).end()],
+    ['does not answer', () => undefined],
+  ])('renews its services while an agent without a leader %s', async (_how, withoutLeader) => {
+    let hasLeader = true;
+    let renewals = 0;
+    await using consul = await mock((request, response, body) => {
+      const { url = '' } = request;
+      if (url.startsWith('/v1/agent/check/pass/') && !hasLeader) renewals += 1;
+      if (url === '/v1/status/leader' && !hasLeader) return withoutLeader(request, response, body);
+      if (url.includes('index=')) return undefined;
+      return response.writeHead(200, { 'X-Consul-Index': 1 }).end('{}');
+    });
+    await using registry = await connectConsul({ ...options, url: consul.url });
+    await registry.register({ service: 'web', port: 80 });
+    hasLeader = false;
+    await waitFor(() => renewals >= 4);
+  });
+
+  it('sends no request while the server has asked it to wait', async () => {
+    let requests = 0;
+    await using consul = await mock((_request, response) => {
+      requests += 1;
+      response.writeHead(429, { 'Retry-After': 120 }).end();
+    });
+    const connecting = connectConsul({ ...options, url: consul.url, connectTimeoutMs: 1_500 });
+    await expect(connecting).rejects.toThrow('answered 429');
+    expect(requests).toBe(1);
   });
 
   it.each([

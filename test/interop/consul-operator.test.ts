@@ -1,0 +1,41 @@
+/** What an operator does to a service in a real Consul outlasts the changes of the service's owner. */
+
+import { connectConsul } from 'folkmoot/consul';
+import { expect, it } from 'vitest';
+
+import { consulPeer, ConsulServer } from '../support/consul-server.ts';
+import { keptWarnings } from '../support/kept-log.ts';
+import { waitFor } from '../support/wait-for.ts';
+
+it.skipIf(consulPeer?.status !== 'ready')(
+  "an owner's updates keep the maintenance and the checks that an operator has added",
+  async () => {
+    await using consul = await ConsulServer.start({ open: true });
+    const { warnings, logger } = keptWarnings();
+    await using owner = await connectConsul({ url: consul.url, name: 'a', ttlMs: 3_000, logger });
+    const checks = [{ name: 'old', ttlMs: 600_000 }];
+    const web = await owner.register('web', { port: 80, checks });
+    const notes = async () => {
+      const found = (await consul.get('agent/checks')) as Record<string, { Notes: string }>;
+      return new Map(Object.entries(found).map(([id, { Notes }]) => [id, Notes]));
+    };
+    const maintenance = '_service_maintenance:a/web';
+    await consul.put('agent/service/maintenance/a/web?enable=true&reason=disk');
+    await consul.put('agent/check/register', { Name: 'added', ServiceID: 'a/web', TTL: '1h' });
+
+    await web.update({ meta: { load: '2' }, checks: [] });
+    await web.maintenance(true);
+    await web.maintenance(false);
+    const kept = await notes();
+    expect([...kept.keys()].sort()).toEqual([maintenance, 'a/web/alive', 'added']);
+    expect(kept.get(maintenance)).toBe('disk');
+    expect(warnings.filter(({ text }) => String(text).includes('registered again'))).toEqual([]);
+
+    // The owner's own maintenance takes the place of the operator's when that ends.
+    await web.maintenance(true);
+    await consul.put('agent/service/maintenance/a/web?enable=false');
+    await waitFor(async () => (await notes()).get(maintenance) === 'maintenance');
+    await web.maintenance(false);
+    expect((await notes()).has(maintenance)).toBe(false);
+  },
+);
