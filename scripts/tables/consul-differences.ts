@@ -9,7 +9,7 @@ import { tableOf } from './markdown.ts';
 export const consulDifferences = {
   missing: [
     'key-value store, sessions, ACL, Connect, prepared queries, namespaces',
-    'Requests are refused with an explanation. The status is 501, except 404 for Connect and 401 for ACL. A service with `Kind`, `Proxy` or `Connect` gets 400. `Token` in a definition is ignored.',
+    'Requests are refused with an explanation. The status is 501, except 404 for Connect, 401 for ACL, and 400 for a parameter such as `?ns`. With `http_empty_kv`, a read of a key gets 404. A service with `Kind`, `Proxy` or `Connect` gets 400. `Token` in a definition is ignored.',
     'These features need consensus.',
   ],
   external: [

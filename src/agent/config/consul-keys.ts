@@ -65,6 +65,12 @@ export const consulKeys = asOwn({
     flag: 'enable-script-checks',
     help: 'allow HTTP clients to register script checks',
   },
+  httpEmptyKv: {
+    name: 'http_empty_kv',
+    kind: 'bool',
+    flag: 'http-empty-kv',
+    help: 'answer key-value reads with "no such key"',
+  },
   httpHosts: {
     name: 'http_hosts',
     kind: 'texts',

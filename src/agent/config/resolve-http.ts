@@ -29,6 +29,7 @@ export function resolveHttp(
     httpWriteToken: writeToken = '',
     httpHosts: hosts = [],
     enableScriptChecks: scriptChecks = false,
+    httpEmptyKv: emptyKv,
     datacenter,
     registry,
   } = merged.config;
@@ -48,7 +49,11 @@ export function resolveHttp(
   return {
     listen,
     tls: resolveTls(merged),
-    consul: { ...named(merged, 'datacenter', () => datacenterOf(datacenter)), ...access },
+    consul: {
+      ...named(merged, 'datacenter', () => datacenterOf(datacenter)),
+      ...access,
+      ...(emptyKv !== undefined && { emptyKv }),
+    },
   };
 }
 

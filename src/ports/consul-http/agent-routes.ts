@@ -7,7 +7,7 @@ import { agentHealthRoutes } from './agent-health.ts';
 import { agentServiceRoutes } from './agent-services.ts';
 import { Answer } from './answer.ts';
 import type { ConsulCluster } from './cluster.ts';
-import { ConsulError } from './consul-request.ts';
+import { ConsulError, demandDatacenter } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
 import { consulMetrics } from './metrics-answer.ts';
 import { agentCoordinateRoutes, coordinateShape } from './coordinate-routes.ts';
@@ -15,6 +15,7 @@ import { fireRoutes } from './event-routes.ts';
 import { said } from './node-errors.ts';
 import { targetsOf } from './prometheus-targets.ts';
 import type { AgentRoute, Routes } from './route.ts';
+import { refuseFilter } from './scope.ts';
 import { consulVersion, memberShape, metaOf, nodeId } from './shapes.ts';
 
 export const agentRoutes: Routes<AgentRoute> = {
@@ -23,13 +24,9 @@ export const agentRoutes: Routes<AgentRoute> = {
   ...agentCoordinateRoutes,
   ...fireRoutes,
   // Report this node as the leader, because start-up scripts wait for a leader before they use an agent.
-  'status/leader': { ...read(({ node }) => formatAddress(node.address)), needsCluster: true },
-  'status/peers': { ...read(({ node }) => [formatAddress(node.address)]), needsCluster: true },
-  'prometheus/http_sd': {
-    method: 'GET',
-    needsCluster: true,
-    run: async ({ query }, cluster) => targetsOf(query, cluster),
-  },
+  'status/leader': ofDatacenter(({ node }) => formatAddress(node.address)),
+  'status/peers': ofDatacenter(({ node }) => [formatAddress(node.address)]),
+  'prometheus/http_sd': ofDatacenter((cluster, query) => targetsOf(query, cluster)),
   'catalog/datacenters': read(({ datacenter }) => [datacenter]),
   'catalog/register': { method: 'PUT', run: refuseExternal },
   'catalog/deregister': { method: 'PUT', run: refuseExternal },
@@ -66,6 +63,17 @@ function read(answer: (cluster: ConsulCluster) => unknown): AgentRoute {
   return { method: 'GET', run: async (_, cluster) => answer(cluster) };
 }
 
+/** An endpoint that describes the whole datacenter, so it cannot answer for another. */
+function ofDatacenter(
+  answer: (cluster: ConsulCluster, query: URLSearchParams) => unknown,
+): AgentRoute {
+  const run: AgentRoute['run'] = async ({ query }, cluster) => {
+    demandDatacenter(query, cluster.datacenter);
+    return answer(cluster, query);
+  };
+  return { method: 'GET', needsCluster: true, run };
+}
+
 async function refuseExternal(): Promise<never> {
   const text =
     'Folkmoot lists what its members offer. To offer a service outside the cluster, register it at any agent with its Address, its Port and a Check: PUT /v1/agent/service/register';
@@ -74,6 +82,7 @@ async function refuseExternal(): Promise<never> {
 
 /** Lists the members. With `?wan`, each name gets the suffix `.<datacenter>`, as in Consul's WAN pool. */
 function membersOf(query: URLSearchParams, { node, datacenter }: ConsulCluster): readonly object[] {
+  refuseFilter(query);
   const suffix = query.get('wan') ? `.${datacenter}` : '';
   return node.members$
     .getSnapshot()

@@ -209,7 +209,10 @@ function probeOf(fields: Fields): CheckInput | undefined {
     ...(booleanAt(fields, 'TLSSkipVerify') && { skipVerify: true }),
     ...(servername !== '' && { servername }),
   };
-  const http = textAt(fields, 'HTTP');
+  const http = textAt(fields, 'HTTP').replace(
+    /(?<=^https?:\/\/(?:[^/?#]*@)?)[^/?#@]*(?![^/?#])/i,
+    withHost,
+  );
   if (http !== '') {
     const body = textAt(fields, 'Body');
     return {
@@ -229,9 +232,12 @@ function probeOf(fields: Fields): CheckInput | undefined {
   return script.length > 0 ? { script } : undefined;
 }
 
-/** Adds `127.0.0.1` to an address that has no host, such as `:8080`. Go treats such an address in the same way. */
+/**
+ * Rewrites two forms of an address that only Go accepts. An address without a host, such as `:8080`, means this machine.
+ * Any host may stand in brackets, as in `[10.0.0.5]:9998`, which the load balancer fabio sends.
+ */
 function withHost(target: string): string {
-  return /^:\d/.test(target) ? `127.0.0.1${target}` : target;
+  return /^:\d/.test(target) ? `127.0.0.1${target}` : target.replace(/^\[([\w.-]+)\]/, '$1');
 }
 
 /** Reads the request headers of an HTTP check. In Consul's format, each header has a list of values. */

@@ -32,6 +32,8 @@ export interface ClusterOptions {
   readonly now: () => number;
   /** Whether clients may register checks that run a script. */
   readonly scriptChecks: boolean;
+  /** Whether a read of the key-value store is answered with "no such key", instead of being refused. */
+  readonly emptyKv?: boolean | undefined;
   readonly actions: AgentActions | undefined;
 }
 
@@ -48,6 +50,7 @@ export class ConsulCluster {
   /** The actions of a standalone agent; `undefined` for a node that is embedded in a program. */
   readonly actions: AgentActions | undefined;
   readonly scriptChecks: boolean;
+  readonly emptyKv: boolean;
   readonly #subscription = new Subscription();
   readonly #serviceList: ServiceList;
   /** The address and metadata of each member as JSON, for detecting changes. */
@@ -56,10 +59,11 @@ export class ConsulCluster {
   constructor(
     node: FolkmootNode,
     registry: ServiceRegistry,
-    { datacenter, now, scriptChecks, actions }: ClusterOptions,
+    { datacenter, now, scriptChecks, emptyKv = false, actions }: ClusterOptions,
   ) {
     this.actions = actions;
     this.scriptChecks = scriptChecks;
+    this.emptyKv = emptyKv;
     this.node = node;
     this.registry = registry;
     this.datacenter = datacenter;

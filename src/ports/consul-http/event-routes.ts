@@ -6,6 +6,7 @@ import type { ApiRequest } from './consul-request.ts';
 import { eventShape } from './event-log.ts';
 import { said } from './node-errors.ts';
 import type { AgentRoute, ReadRoute, Routes } from './route.ts';
+import { refuseFilter } from './scope.ts';
 
 export const fireRoutes: Routes<AgentRoute> = {
   'event/fire': { method: 'PUT', run: fire },
@@ -13,6 +14,7 @@ export const fireRoutes: Routes<AgentRoute> = {
 
 export const eventRoutes: Routes<ReadRoute> = {
   'event/list': (_, query, { events }) => {
+    refuseFilter(query);
     const name = query.get('name') ?? '';
     return {
       key: name === '' ? 'events' : `event/${name}`,

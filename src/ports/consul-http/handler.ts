@@ -12,12 +12,14 @@ import { consistencyOf, ConsulError, demandDatacenter, waitOf } from './consul-r
 import type { ApiRequest } from './consul-request.ts';
 import { metricsAnswer } from './metrics-answer.ts';
 import { coordinateRoutes } from './coordinate-routes.ts';
+import { emptyKvAnswer } from './empty-kv.ts';
 import { eventRoutes } from './event-routes.ts';
 import { healthRoutes } from './health-routes.ts';
 import { whenReady } from './readiness.ts';
 import { sharedUrl } from './ready-answers.ts';
 import { routeAt } from './route.ts';
 import type { Readable, ReadRoute, Routes } from './route.ts';
+import { demandWholeCluster } from './scope.ts';
 import { send } from './send.ts';
 import { uiRoutes } from './ui-routes.ts';
 
@@ -29,11 +31,13 @@ const readRoutes: Routes<ReadRoute> = {
   ...uiRoutes,
 };
 
+const noStore = 'Folkmoot has no key-value store';
+
 /** The error responses for Consul features that Folkmoot lacks, by path prefix. The default status is 501. */
 const missing: Readonly<Record<string, readonly [text: string, status?: number] | undefined>> = {
-  kv: ['Folkmoot has no key-value store'],
+  kv: [noStore],
   session: ['Folkmoot has no sessions'],
-  txn: ['Folkmoot has no key-value store'],
+  txn: [noStore],
   acl: ['ACL support disabled', 401],
   // Agent tokens are part of Consul's ACL system, which Folkmoot lacks.
   'agent/token': ['ACL support disabled', 401],
@@ -91,6 +95,11 @@ async function answerTo(
       return await metricsAnswer(cluster.node, request.headers.accept);
     }
     if (path === undefined) return new Answer(404, '');
+    demandWholeCluster(query, request.headers);
+    if (path[0] === 'kv' && method === 'GET') {
+      if (cluster.emptyKv) return await emptyKvAnswer({ query, signal }, cluster);
+      return text(501, `${noStore}. To answer reads with "no such key", set http_empty_kv`);
+    }
     const command = routeAt(agentRoutes, path);
     if (command !== undefined) {
       const { route, rest } = command;

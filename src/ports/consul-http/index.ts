@@ -1,5 +1,6 @@
 /** The public exports of `folkmoot/consul-http`, which serves members and services through Consul's HTTP API. */
 
+import { parseBoolean } from '../../model/parse-option.ts';
 import { dnsDefaults } from '../dns/dns-limits.ts';
 import { resolveZone } from '../dns/dns-options.ts';
 import type { FolkmootNode } from '../../node/api.ts';
@@ -17,6 +18,11 @@ import type { ServerTlsOptions } from './server-tls.ts';
 export interface ConsulHttpOptions extends AccessOptions {
   /** The datacenter name that Consul's clients use for the whole cluster. Default `dc1`. */
   readonly datacenter?: string;
+  /**
+   * Whether to answer reads of the key-value store with "no such key", for clients that have defaults for their keys.
+   * Writes are always refused. Default false: reads are refused too.
+   */
+  readonly emptyKv?: boolean;
 }
 
 export interface ConsulHttpServerOptions extends ConsulHttpOptions {
@@ -26,7 +32,14 @@ export interface ConsulHttpServerOptions extends ConsulHttpOptions {
   readonly tls?: ServerTlsOptions;
 }
 
-const names = ['datacenter', 'readToken', 'writeToken', 'hosts', 'scriptChecks'] as const;
+const names = [
+  'datacenter',
+  'emptyKv',
+  'readToken',
+  'writeToken',
+  'hosts',
+  'scriptChecks',
+] as const;
 
 /**
  * Creates a request listener that you can mount in any HTTP server. The listener answers `/v1/…` as a Consul agent
@@ -64,9 +77,14 @@ export async function serveConsulHttp(
 
 function resolveOptions({
   datacenter = dnsDefaults.datacenter,
+  emptyKv = false,
   ...access
 }: ConsulHttpOptions): ConsulApiOptions {
-  return { datacenter: resolveZone({ datacenter }).datacenter, ...resolveAccess(access) };
+  return {
+    datacenter: resolveZone({ datacenter }).datacenter,
+    emptyKv: parseBoolean('emptyKv', emptyKv),
+    ...resolveAccess(access),
+  };
 }
 
 async function openRegistryOf(node: FolkmootNode): Promise<void> {

@@ -18,6 +18,7 @@ import { ConsulHttpServer } from './consul-http-server.ts';
 import type { ServerSetting } from './consul-http-server.ts';
 import { handle } from './handler.ts';
 import { isProbe, probeAnswer } from './readiness.ts';
+import { hasScopeHeader } from './scope.ts';
 import { send } from './send.ts';
 
 /** Maximum size of a small body. Small bodies fit in the kernel's send buffer, so the memory limit ignores them. */
@@ -26,6 +27,8 @@ const smallBodyBytes = 16_384;
 export interface ConsulApiOptions extends Access {
   /** The datacenter name that Consul's clients use for the whole cluster. */
   readonly datacenter: string;
+  /** Whether a read of the key-value store is answered with "no such key". Default false. */
+  readonly emptyKv?: boolean;
 }
 
 /** An HTTP request listener for Consul's API. `close` unsubscribes the listener from the node and the registry. */
@@ -46,6 +49,7 @@ export function consulHandler(
     datacenter: options.datacenter,
     now: () => Date.now(),
     scriptChecks: options.scriptChecks,
+    emptyKv: options.emptyKv,
     actions,
   });
   const ui = new UiHandler({ node, registry, datacenter: options.datacenter });
@@ -57,7 +61,8 @@ export function consulHandler(
   };
   const answer = (request: IncomingMessage, response: ServerResponse): void => {
     if (!cluster.responses.admit(response)) return;
-    const kept = refusalOf(request, options) ? undefined : cluster.ready.serve(request, response);
+    const isPlain = refusalOf(request, options) === undefined && !hasScopeHeader(request.headers);
+    const kept = isPlain ? cluster.ready.serve(request, response) : undefined;
     if (kept !== undefined) {
       if (kept.bytes.length > smallBodyBytes)
         cluster.responses.hold(response, kept.bytes.length, kept);
