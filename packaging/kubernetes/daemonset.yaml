@@ -29,8 +29,9 @@ spec:
             - agent
             - -retry-join=provider=k8s label_selector="folkmoot-cluster=main"
             - -data-dir=/var/lib/folkmoot
-            - -http-addr=0.0.0.0:8500
-            - -dns-addr=0.0.0.0:8600
+            # [::] stands for all addresses, of IPv4 and IPv6.
+            - -http-addr=[::]:8500
+            - -dns-addr=[::]:8600
             - -log-format=json
           env:
             - name: FOLKMOOT_NODE_NAME

@@ -30,6 +30,10 @@ spec:
           image: replicated-log:0.3.0
           env:
             - { name: PORT, value: '8080' }
+            # A node chooses only a private address by itself, and the IPv6 address of a pod is often public.
+            - name: BIND
+              valueFrom:
+                fieldRef: { fieldPath: status.podIP }
             - { name: SEEDS, value: folkmoot-seeds }
             - name: FOLKMOOT_KEY
               valueFrom:

@@ -4,6 +4,7 @@
  */
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
+import { secretsOfUrl, shownUrl, withoutSecrets } from '../system/secrets.ts';
 import { compileMatch } from './body-match.ts';
 import type { CheckProbe } from './check-spec.ts';
 import { clipped } from './clipped.ts';
@@ -11,7 +12,6 @@ import { checkBodyBytesMax, statusOf } from './http-answer.ts';
 import type { HttpAnswer } from './http-answer.ts';
 import { followed } from './http-redirect.ts';
 import { critical } from './outcome.ts';
-import { shownUrl } from './shown-url.ts';
 
 type HttpProbe = Extract<CheckProbe, { kind: 'http' }>;
 
@@ -25,11 +25,23 @@ export async function runHttpProbe(probe: HttpProbe, signal: AbortSignal): Promi
 }
 
 function judged(probe: HttpProbe, what: string, answer: HttpAnswer): CheckOutcome {
-  const line = `${what}: ${answer.status} ${answer.reason}`.trimEnd();
+  const secrets = secretsOf(probe);
+  const line = `${what}: ${answer.status} ${withoutSecrets(answer.reason, secrets)}`.trimEnd();
   const body = answer.body.toString('utf8', 0, checkBodyBytesMax);
+  const shown = withoutSecrets(body, secrets);
   const status = statusOf(answer.status, probe.statuses);
   if (status !== 'critical' && probe.match !== undefined && !compileMatch(probe.match).test(body)) {
-    return { status: 'critical', output: clipped(`${line}, but no match in: ${body}`) };
+    return { status: 'critical', output: clipped(`${line}, but no match in: ${shown}`) };
   }
-  return { status, output: clipped(body === '' ? line : `${line}: ${body}`) };
+  return { status, output: clipped(body === '' ? line : `${line}: ${shown}`) };
+}
+
+/** The headers that never hold a secret. */
+const plainHeader = /^(?:accept(?:-.*)?|content-type|host|user-agent)$/i;
+
+function secretsOf({ url, headers }: HttpProbe): readonly string[] {
+  const values = Object.entries(headers).filter(([name]) => !plainHeader.test(name));
+  // A server may repeat only the token of `Bearer TOKEN`.
+  const tokens = values.flatMap(([, value]) => [value, value.slice(value.lastIndexOf(' ') + 1)]);
+  return [...secretsOfUrl(url), ...tokens];
 }

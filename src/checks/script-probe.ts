@@ -10,6 +10,7 @@ import { resolve as resolvePath } from 'node:path';
 import { errorCode } from '../model/error-message.ts';
 import { killGroup, ownGroup } from '../system/process-group.ts';
 import { scriptFault } from '../system/script-fault.ts';
+import { secretsOfCommand, shownAddress, withoutSecrets } from '../system/secrets.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { within } from '../system/within.ts';
 import type { CheckProbe } from './check-spec.ts';
@@ -44,17 +45,30 @@ export async function runScriptProbe(
       stdio: ['ignore', 'pipe', 'pipe'],
       ...ownGroup,
     });
-    if (child.pid === undefined) return critical(file, await whyNotStarted(child, probe));
+    if (child.pid === undefined) return notStarted(file, await whyNotStarted(child, probe));
     unref(child);
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (piece: Buffer) => output.push(piece));
     }
     const { code, killedBy } = await exitOf(child, signal);
-    if (killedBy !== null) return critical(`killed by ${killedBy}`, output.toString());
-    return { status: statusOf(code), output: output.toString() };
+    const settings = Object.entries(probe.env ?? {}).map(([name, value]) => `${name}=${value}`);
+    const said = withoutSecrets(output.toString(), secretsOfCommand([...args, ...settings]));
+    if (killedBy !== null) return critical(`killed by ${killedBy}`, said);
+    return { status: statusOf(code), output: said };
   } catch (error) {
-    return critical(file, error);
+    return notStarted(file, error);
   }
+}
+
+function notStarted(file: string, error: unknown): CheckOutcome {
+  // Node.js quotes the value of an argument or a variable that it refuses.
+  if (errorCode(error) === 'ERR_INVALID_ARG_VALUE') {
+    return critical('the script', 'its command, cwd or env has a NUL character');
+  }
+  // A whole command line in place of the program's name is a common mistake, and every message repeats that name.
+  const { status, output } = critical(file, error);
+  const isCommandLine = /\s/.test(file) && !existsSync(file);
+  return { status, output: isCommandLine ? output.replaceAll(file, shownAddress(file)) : output };
 }
 
 /**

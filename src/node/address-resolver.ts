@@ -5,6 +5,7 @@ import { parseIp } from '../model/address.ts';
 import { errorMessage } from '../model/error-message.ts';
 import { isAbsence } from '../seeds/name-resolver.ts';
 import type { NameResolver } from '../seeds/name-resolver.ts';
+import { shownAddress, shownValue } from '../system/secrets.ts';
 import { within } from '../system/within.ts';
 import { abortable } from './abort.ts';
 import { parseHostPort } from '../model/host-port.ts';
@@ -50,6 +51,9 @@ export const hostAddressesMax = 64;
 /** How long to wait for more DNS results after the first result. The wait collects the results into one batch. */
 const batchMs = 100;
 
+/** Matches the characters that a host name can have. */
+const hostName = /^[\p{L}\p{M}\p{N}_.-]+$/u;
+
 /** Matches `_service._tcp.domain`. Ordinary host names do not contain such underscores. */
 const srvName = /^_[^.]+\._(?:tcp|udp)(?:\.|$)/i;
 
@@ -92,6 +96,11 @@ async function resolveOne(wanted: WantedAddress, options: AddressOptions): Promi
   const { resolver, portDefault, lookUpTarget = resolver.ips, ipsMax = hostAddressesMax } = options;
   const { host, port = portDefault } = wanted;
   const literal = parseIp(host);
+  // Do not send such a text to a DNS server. It is often a URL or a setting, which might contain a secret.
+  if (literal === undefined && !hostName.test(host)) {
+    const address = shownAddress(wanted.address);
+    return { targets: [], unknown: [{ address, text: `${address} is no host name` }] };
+  }
   const own = (): Promise<readonly string[]> =>
     literal === undefined ? resolver.ips(host) : Promise.resolve([literal]);
   let records: Awaited<ReturnType<NameResolver['srv']>>;
@@ -148,7 +157,7 @@ interface WantedAddress {
 export function checkAddresses(addresses: readonly string[]): void {
   if (!Array.isArray(addresses) || addresses.length === 0 || addresses.length > joinAddressesMax) {
     const remedy = `Give a list of 1 to ${joinAddressesMax} addresses, such as ['127.0.0.1:7946'].`;
-    throw optionError('addresses', addresses, remedy);
+    throw optionError('addresses', shownValue(addresses), remedy);
   }
   for (const address of addresses) parseAddress(address);
 }
@@ -158,7 +167,7 @@ function parseAddress(address: unknown): WantedAddress {
   if (wanted !== undefined) return wanted;
   const remedy =
     "Give 'host', 'host:port', '[v6]:port' or an IPv6 address, if wanted after 'name/'.";
-  throw optionError('addresses', address, remedy);
+  throw optionError('addresses', shownValue(address), remedy);
 }
 
 function readAddress(address: string): WantedAddress | undefined {
@@ -171,6 +180,17 @@ function readAddress(address: string): WantedAddress | undefined {
 /** The host of an address to join, or `undefined` if the address is invalid. */
 export function hostOf(text: string): string | undefined {
   return readAddress(text)?.host;
+}
+
+/** Whether a string is an address whose host is an IP address, or could be a host name. */
+export function hasUsableHost(text: string): boolean {
+  const host = hostOf(text) ?? '';
+  return hostName.test(host) || parseIp(host) !== undefined;
+}
+
+/** Returns an address for the log or an error. Shortens any other text, because it might contain a secret. */
+export function shownSeed(text: string): string {
+  return hasUsableHost(text) && !/[=?]/.test(text) ? text : shownAddress(text);
 }
 
 /** Whether a string is a valid address for `join`. */

@@ -9,6 +9,7 @@ import type { CheckStatus } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
 import { parseInteger } from '../model/parse-option.ts';
 import { optionError, parseChoice, refuseUnknown } from '../node/option-values.ts';
+import { shownValue } from '../system/secrets.ts';
 import { limits } from '../wire/limits.ts';
 import { checkDefaults, eventLoopDefaults, ttlDefaults } from './check-input.ts';
 import type { CheckInput } from './check-input.ts';
@@ -60,7 +61,8 @@ export function resolveChecks(
   own: OwnAddress,
   { checksMax }: { readonly checksMax: number },
 ): ResolvedChecks {
-  if (!Array.isArray(input)) throw optionError('checks', input, 'Give a list of checks.');
+  if (!Array.isArray(input))
+    throw optionError('checks', shownValue(input), 'Give a list of checks.');
   if (input.length > checksMax) {
     throw limitError('checksMax', { value: input.length, max: checksMax }, 'Give fewer checks.');
   }
@@ -85,7 +87,7 @@ export function resolveChecks(
 /** Finds the kind of a check, and refuses options that this kind does not take. */
 function kindOf(option: string, input: unknown): CheckKind {
   if (typeof input !== 'object' || input === null) {
-    throw optionError(option, input, "Give a check, such as { http: '/health' }.");
+    throw optionError(option, shownValue(input), "Give a check, such as { http: '/health' }.");
   }
   const found = kinds.filter((kind) => checkKinds[kind].key in input);
   const [kind] = found;

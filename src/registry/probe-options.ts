@@ -4,12 +4,12 @@ import { timerMsMax } from '../model/timer.ts';
 import { compileMatch } from '../checks/body-match.ts';
 import { checkTimeMsMax } from '../checks/check-spec.ts';
 import type { CheckProbe } from '../checks/check-spec.ts';
-import { shownUrl } from '../checks/shown-url.ts';
 import type { CheckKind, checkKinds } from '../model/check-kinds.ts';
 import { parseHostPort } from '../model/host-port.ts';
 import { isObject } from '../model/is-object.ts';
 import { parseBoolean, parseInteger } from '../model/parse-option.ts';
 import { optionError, refuseUnknown } from '../node/option-values.ts';
+import { shownValue } from '../system/secrets.ts';
 import { eventLoopDefaults } from './check-input.ts';
 import type { CheckInput } from './check-input.ts';
 import { isText, parseTexts } from './service-values.ts';
@@ -50,7 +50,7 @@ const parsers: {
   alias: aliasProbe,
   function: (option, { run }) => {
     if (typeof run === 'function') return { kind: 'function' };
-    throw optionError(`${option}.run`, run, 'Give a function.');
+    throw optionError(`${option}.run`, shownValue(run), 'Give a function.');
   },
   'event-loop': eventLoopProbe,
 };
@@ -77,12 +77,12 @@ function httpProbe(option: string, input: Input<'http'>, own: OwnAddress): Probe
   if (!isHttpUrl(url)) {
     throw optionError(
       `${option}.http`,
-      isText(http) ? shownUrl(http) : http,
+      shownValue(http),
       "Give 'http://…' or 'https://…', or a path such as '/health' for the service's own address.",
     );
   }
   if (!isText(method) || !/^[!#$%&'*+.^_`|~\w-]+$/.test(method)) {
-    throw optionError(`${option}.method`, method, "Give a method, such as 'HEAD'.");
+    throw optionError(`${option}.method`, shownValue(method), "Give a method, such as 'HEAD'.");
   }
   if (body !== undefined && !isText(body)) {
     throw optionError(`${option}.body`, '(hidden)', 'Give a string.');
@@ -125,7 +125,7 @@ function scriptProbe(option: string, { script, cwd, env }: Input<'script'>): Pro
   const isCommand = Array.isArray(script) && script.length > 0 && script.length <= checkItemsMax;
   if (!isCommand || !script.every(isText) || script[0] === '') {
     const remedy = "Give the command and its arguments, such as ['/usr/lib/check', '-v'].";
-    throw optionError(`${option}.script`, script, remedy);
+    throw optionError(`${option}.script`, '(hidden)', remedy);
   }
   if (cwd !== undefined && (!isText(cwd) || cwd === ''))
     throw optionError(`${option}.cwd`, cwd, 'Give a path.');
@@ -168,13 +168,21 @@ function parseTarget(
 ): { readonly host: string; readonly port: number } {
   if (input === true) return { host: own.address, port: withPort(option, input, own).port };
   const { host = '', port } = (isText(input) ? parseHostPort(input) : undefined) ?? {};
-  if (host !== '' && port !== undefined && port > 0) return { host, port };
-  throw optionError(option, input, "Give 'host:port', or true for the service's own address.");
+  if (/^[^@?=]+$/.test(host) && port !== undefined && port > 0) return { host, port };
+  throw optionError(
+    option,
+    shownValue(input),
+    "Give 'host:port', or true for the service's own address.",
+  );
 }
 
 function withPort(option: string, input: unknown, own: OwnAddress): OwnAddress {
   if (own.port > 0) return own;
-  throw optionError(option, input, 'The service has no port. Give one, or the whole address here.');
+  throw optionError(
+    option,
+    shownValue(input),
+    'The service has no port. Give one, or the whole address here.',
+  );
 }
 
 function isHttpUrl(url: unknown): url is string {
@@ -185,14 +193,15 @@ function isHttpUrl(url: unknown): url is string {
 
 /** Parses HTTP headers. Error messages omit the values, because many values are secrets. */
 function parseHeaders(option: string, input: unknown): Readonly<Record<string, string>> {
-  const headers = parseTexts(option, input);
-  for (const [name, value] of Object.entries(headers)) {
-    if (/^[!#$%&'*+.^_`|~\w-]+$/.test(name) && !/[^\t\u0020-\u007e\u0080-\u00ff]/.test(value)) {
-      continue;
-    }
-    throw optionError(`${option}.${name}`, '(hidden)', 'Give a header that HTTP can carry.');
+  for (const [name, value] of Object.entries(isObject(input) ? input : {})) {
+    // An invalid name is often a whole header line, so show only its valid start.
+    const start = /^[!#$%&'*+.^_`|~\w-]*/.exec(name)?.[0] ?? '';
+    const isValue = typeof value !== 'string' || !/[^\t\u0020-\u007e\u0080-\u00ff]/.test(value);
+    if (start === name && name !== '' && isValue) continue;
+    const shown = start === name ? name : `${start}…`;
+    throw optionError(`${option}.${shown}`, '(hidden)', 'Give a header that HTTP can carry.');
   }
-  return headers;
+  return parseTexts(option, input);
 }
 
 function parseStatuses(option: string, input: unknown): readonly number[] {

@@ -4,6 +4,7 @@ import { FolkmootError } from '../model/error.ts';
 import { isObject } from '../model/is-object.ts';
 import { isServiceName, serviceNameLengthMax } from '../model/service.ts';
 import { optionError } from '../node/option-values.ts';
+import { shownValue } from '../system/secrets.ts';
 
 /** Maximum size of a zone's name, in bytes. The name must fit into a DNS label. */
 export const zoneBytesMax = 63;
@@ -61,7 +62,8 @@ export function parseText(
  */
 export function parseTexts(option: string, value: unknown): Readonly<Record<string, string>> {
   if (!isObject(value)) {
-    throw optionError(option, value, "Give an object of strings, such as { role: 'leader' }.");
+    const remedy = "Give an object of strings, such as { role: 'leader' }.";
+    throw optionError(option, typeof value === 'string' ? 'a string' : shownValue(value), remedy);
   }
   const entries = Object.entries(value);
   for (const [key, text] of entries) {

@@ -15,7 +15,11 @@ type Own = Required<Pick<CheckTls, 'cert' | 'key'>>;
 /** @throws FolkmootError `ERR_OPTION`. The error never contains a private key. */
 export function parseTls(option: string, input: unknown): CheckTls {
   if (typeof input !== 'object' || input === null) {
-    throw optionError(option, input, 'Give { ca, cert, key, servername, skipVerify }, or {}.');
+    throw optionError(
+      option,
+      typeof input === 'string' ? '(hidden)' : input,
+      'Give { ca, cert, key, servername, skipVerify }, or {}.',
+    );
   }
   refuseUnknown(option, input, ['ca', 'cert', 'key', 'servername', 'skipVerify']);
   const { ca, cert, key, servername, skipVerify }: { [name in keyof CheckTls]?: unknown } = input;

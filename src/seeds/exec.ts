@@ -2,7 +2,9 @@
 
 import { spawn } from 'node:child_process';
 
+import { errorCode } from '../model/error-message.ts';
 import { killGroup, ownGroup } from '../system/process-group.ts';
+import { secretsOfCommand, withoutSecrets } from '../system/secrets.ts';
 
 /** Maximum size of the command's output. The limit leaves room for 40,000 addresses. */
 export const execOutputBytesMax = 1024 * 1024;
@@ -15,6 +17,12 @@ export function runForSeeds(command: string, signal: AbortSignal): Promise<reado
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const child = spawn(command, { ...ownGroup, shell: true, stdio: ['ignore', 'pipe', 'pipe'] });
+    // Do not keep the error itself, because its field `spawnargs` holds the whole command.
+    child.on('error', (error) => {
+      reject(new Error(`the command could not be started (${errorCode(error)})`));
+    });
+    // A child that could not start, for example for lack of file descriptors, might have no pipes.
+    if (child.pid === undefined) return;
     let [output, errors] = ['', ''];
     const fail = (error: Error): void => {
       signal.removeEventListener('abort', aborted);
@@ -25,20 +33,23 @@ export function runForSeeds(command: string, signal: AbortSignal): Promise<reado
     };
     const aborted = (): void => fail(new Error('the command was ended'));
     signal.addEventListener('abort', aborted, { once: true });
-    child.on('error', fail);
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
       output += chunk;
       if (output.length <= execOutputBytesMax) return;
       fail(new Error(`the command printed more than ${execOutputBytesMax} bytes`));
     });
     child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
-      errors = (errors + chunk).slice(-errorCharactersMax);
+      // Keep more than is shown, so that a secret is still whole when it is removed.
+      errors = (errors + chunk).slice(-errorCharactersMax - command.length);
     });
     child.on('close', (code, killedBy) => {
       signal.removeEventListener('abort', aborted);
       if (code === 0) return resolve(output.split(/\s+/).filter((word) => word !== ''));
       const how = code === null ? `was ended by ${killedBy}` : `ended with exit code ${code}`;
-      const said = errors.replaceAll(/[\p{Cc}\s]+/gu, ' ').trim();
+      const said = withoutSecrets(errors, secretsOfCommand([command]))
+        .slice(-errorCharactersMax)
+        .replaceAll(/[\p{Cc}\s]+/gu, ' ')
+        .trim();
       return reject(new Error(`the command ${how}${said === '' ? '' : `: ${said}`}`));
     });
   });

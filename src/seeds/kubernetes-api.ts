@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { formatAddress } from '../model/address.ts';
 import { errorCode, errorMessage } from '../model/error-message.ts';
 import { readTextFile } from '../system/read-text.ts';
+import type { RetryAfter } from '../system/retry-after.ts';
 import type { Pod } from './kubernetes-pod.ts';
 
 /** Maximum number of pods in one page. Pages are kept small, because parsing a page blocks the main thread. */
@@ -52,9 +53,13 @@ export function ownPod(): PodEnvironment {
 /** Yields the matching pods, page by page. An error message states the cause and, if known, how to fix it. */
 export async function* listPods(
   query: PodQuery,
-  environment: PodEnvironment,
+  {
+    environment,
+    retryAfter,
+  }: { readonly environment: PodEnvironment; readonly retryAfter: RetryAfter },
   signal: AbortSignal,
 ): AsyncGenerator<Pod> {
+  retryAfter.demandOver('the Kubernetes API server');
   // Read the token again for every look-up, because the kubelet rotates it.
   const access = accessOf(environment);
   const namespace = query.namespace ?? accountFile(environment, 'namespace');
@@ -72,7 +77,9 @@ export async function* listPods(
     let next = '';
     for (let pages = 0; pages < pagesMax; pages += 1) {
       const path = pathOf(namespace, query, next);
-      const { status, body } = await answerOf(() => https.get({ ...options, path }), access);
+      const send = (): ClientRequest =>
+        https.get({ ...options, path }, (response) => retryAfter.note(response));
+      const { status, body } = await answerOf(send, access);
       if (status !== 200) throw refusal(status, body, namespace);
       const pods = body?.items === null ? [] : body?.items;
       if (!Array.isArray(pods)) throw new Error(`${serverOf(access)} sent no list of pods`);

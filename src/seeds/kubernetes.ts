@@ -2,6 +2,9 @@
 
 import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
+import { processNow } from '../system/process-now.ts';
+import { RetryAfter } from '../system/retry-after.ts';
+import { shownAddress } from '../system/secrets.ts';
 import { listPods, ownPod } from './kubernetes-api.ts';
 import type { PodEnvironment } from './kubernetes-api.ts';
 import { parsePort, seedOf } from './kubernetes-pod.ts';
@@ -31,9 +34,10 @@ export function kubernetesSource(
     isHostNetwork: isHostNetworkOf(given['host_network'] ?? ''),
     port: portOf(given['port'] ?? ''),
   };
+  const retryAfter = new RetryAfter(processNow);
   return async (signal) => {
     const seeds = new Set<string>();
-    for await (const pod of listPods(query, environment, signal)) {
+    for await (const pod of listPods(query, { environment, retryAfter }, signal)) {
       const seed = seedOf(pod, choice);
       if (seed !== undefined) seeds.add(seed);
     }
@@ -54,18 +58,22 @@ function refuseKubeconfig(path: string): void {
 function namespaceOf(text: string): string | undefined {
   if (text === '') return undefined;
   if (/^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/.test(text)) return text;
-  throw optionError('k8s.namespace', text, 'Use up to 63 lowercase letters, digits and hyphens.');
+  throw optionError(
+    'k8s.namespace',
+    shownAddress(text),
+    'Use up to 63 lowercase letters, digits and hyphens.',
+  );
 }
 
 /** Parses a boolean. Accepts the same words as Go's `strconv.ParseBool`, but ignores case. `''` means `false`. */
 function isHostNetworkOf(text: string): boolean {
   if (/^(?:1|t|true)$/i.test(text)) return true;
   if (/^(?:0|f|false|)$/i.test(text)) return false;
-  throw optionError('k8s.host_network', text, 'Use true or false.');
+  throw optionError('k8s.host_network', shownAddress(text), 'Use true or false.');
 }
 
 function portOf(text: string): number | undefined {
   const port = parsePort(text);
   if (port !== undefined || text === '') return port;
-  throw optionError('k8s.port', text, 'Use a number from 1 to 65535.');
+  throw optionError('k8s.port', shownAddress(text), 'Use a number from 1 to 65535.');
 }

@@ -2,6 +2,8 @@
 
 import { FolkmootError } from '../model/error.ts';
 import { refuseUnknown } from '../model/known-options.ts';
+import { shownAddress } from '../system/secrets.ts';
+import { runForSeeds } from './exec.ts';
 import { kubernetesSource } from './kubernetes.ts';
 import type { Mdns } from './mdns/mdns.ts';
 import { checkCluster } from './mdns/mdns-names.ts';
@@ -16,7 +18,7 @@ const providers = new Map<string, (settings: Settings) => Omit<SeedSource, 'isDy
 
 /** Whether a seed names a provider or a command, rather than an address. */
 export function isProviderSeed(text: string): boolean {
-  return /^\s*exec=|(?:^|\s)provider\s*=/.test(text);
+  return /^\s*exec=|(?:^|\s)"?provider"?\s*=/.test(text);
 }
 
 /**
@@ -32,7 +34,7 @@ export function providerSource(text: string): SeedSource {
   const provider = providers.get(name);
   if (provider === undefined) {
     throw seedError(
-      `There is no seed provider ${JSON.stringify(name)}; Folkmoot has ${[...providers.keys()].join(' and ')}. ` +
+      `There is no seed provider ${JSON.stringify(shownAddress(name))}; Folkmoot has ${[...providers.keys()].join(' and ')}. ` +
         'For any other, give a command that prints the addresses: exec=COMMAND (see docs/guides/CLOUD-SEEDS.md).',
     );
   }
@@ -46,11 +48,21 @@ function execSource(command: string): Omit<SeedSource, 'isDynamic'> {
   const program = /^[\w./-]+(?=\s|$)/.exec(command)?.[0] ?? '…';
   return {
     name: `exec=${program}`,
-    lookUp: async (signal) => (await import('./exec.ts')).runForSeeds(command, signal),
+    lookUp: (signal) => runForSeeds(command, signal),
   };
 }
 
+const goDiscoverMdnsKeys = ['service', 'domain', 'timeout', 'v4', 'v6'];
+
 function mdnsSource(settings: Settings): Omit<SeedSource, 'isDynamic'> {
+  const foreign = goDiscoverMdnsKeys.filter((key) => settings.has(key));
+  if (foreign.length > 0) {
+    const given = foreign.map((key) => `${key}=${shownAddress(settings.get(key) ?? '')}`);
+    throw seedError(
+      `${given.join(' ')} belongs to go-discover's provider mdns, which looks for services that another program announces. ` +
+        "Folkmoot's members announce themselves: give all of them provider=mdns cluster=NAME.",
+    );
+  }
   refuseUnknown('mdns', Object.fromEntries(settings), ['cluster', 'interface']);
   const cluster = settings.get('cluster') ?? '';
   if (cluster === '') throw seedError('The seed provider=mdns needs a name: add cluster=NAME.');
@@ -76,10 +88,13 @@ function mdnsSource(settings: Settings): Omit<SeedSource, 'isDynamic'> {
   };
 }
 
-/** Parses `key=value` pairs. A value with spaces needs double quotes. Inside quotes, `\` is the escape character. */
+/**
+ * Parses `key=value` pairs. A value with spaces needs double quotes. Inside quotes, `\` is the escape character. Spaces
+ * around `=` are allowed. In `a= b=c`, the value of `a` is empty, as happens with an unset shell variable.
+ */
 function parseSettings(text: string): Map<string, string> {
   const pair =
-    /\s*(?<key>[^\s="]+)\s*=(?:\s*"(?<quoted>(?:[^"\\]|\\.)*)"|(?<bare>[^\s"]*))(?=\s|$)/y;
+    /\s*(?<quote>"?)(?<key>[^\s="]+)\k<quote>\s*=(?:\s*"(?<quoted>(?:[^"\\]|\\.)*)"(?!\s*=)|(?:\s+(?![^\s=]+\s*=|\s))?(?<bare>[^\s"]*))(?=\s|$)/y;
   const settings = new Map<string, string>();
   const end = text.trimEnd().length;
   while (pair.lastIndex < end) {

@@ -21,6 +21,11 @@ export function parseJson(text: string, { mayHaveMore = false } = {}): unknown {
   }
 }
 
+/** Whether a text has nothing but whitespace and comments. */
+export function isEmptyJson(text: string): boolean {
+  return !/^\s*[^\s/]/.test(text) && strictJson(text).trim() === '';
+}
+
 /** Maximum length of a JSON text in which comments are allowed. Removing comments uses a lot of memory. */
 const lenientLengthMax = 4 * 1024 * 1024;
 

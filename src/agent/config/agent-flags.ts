@@ -1,11 +1,13 @@
 /** Parses the flags of `folkmoot agent` as Go does: `-x=v`, `-x v`, `--x`. A boolean takes a value only after `=`. */
 
+import { shownAddress } from '../../system/secrets.ts';
 import { configError } from './config-error.ts';
 import { describeKey } from './config-key.ts';
 import type { ConfigKey } from './config-key.ts';
 import { configKeys, environmentName } from './config-keys.ts';
 import type { ConfigName } from './config-keys.ts';
 import type { ConfigSource } from './config-source.ts';
+import { isConsulSetting } from './consul-settings.ts';
 import { meantKey } from './meant-key.ts';
 import { parseScalar } from './parse-scalar.ts';
 import { parseTag } from './parse-tag.ts';
@@ -29,7 +31,11 @@ export function parseAgentFlags(args: readonly string[]): AgentFlags {
   const rest = [...args];
   for (;;) {
     const parts = /^--?(?<flag>[^-=][^=]*)(?:=(?<value>[^]*))?$/.exec(rest[0] ?? '')?.groups;
-    if (parts === undefined) return { files, flags, help: false, ignored: rest };
+    if (parts === undefined) {
+      // The first of them is logged. It is often the second word of a seed without quotes, such as `token=…`.
+      const ignored = rest.map((text, index) => (index === 0 ? shownAddress(text) : text));
+      return { files, flags, help: false, ignored };
+    }
     rest.splice(0, 1);
     const { flag = '', value } = parts;
     if (flag === 'h' || flag === 'help') return { files, flags, help: true, ignored: [] };
@@ -76,7 +82,13 @@ const flagNames: ReadonlyMap<string, ConfigName> = new Map(
 );
 const fileFlags: ReadonlySet<string> = new Set(['config-file', 'config-dir']);
 
+/** The flags of Consul's agent that have no key of the same name. */
+const consulFlags: ReadonlySet<string> = new Set(['client', 'dev', 'dns-port', 'hcl', 'http-port']);
+
 function unknownFlag(text: string): string {
+  if (consulFlags.has(text) || isConsulSetting(text)) {
+    return "this is a flag of Consul's agent. For Folkmoot's flags, run: folkmoot agent --help.";
+  }
   const name = meantKey(text);
   if (name === undefined) {
     return 'there is no such flag. For a list, run: folkmoot agent --help.';

@@ -4,6 +4,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { errorCode, errorMessage } from '../../model/error-message.ts';
+import { isEmptyJson } from '../../system/parse-json.ts';
 import { readTextFile } from '../../system/read-text.ts';
 import { configError } from './config-error.ts';
 import type { ConfigSource } from './config-source.ts';
@@ -19,11 +20,15 @@ export const configFilesMax = 1_024;
 export const configBytesMax = 32 * 1024 * 1024;
 
 /**
- * Reads the given files. For a directory, reads its `*.json` files in lexical order, but no subdirectories.
+ * Reads the given files. For a directory, reads its `*.json` files in lexical order, but no subdirectories. As in
+ * Consul, an empty file has no settings, because template tools write such files.
  *
  * @throws FolkmootError `ERR_OPTION`, naming the path.
  */
-export async function readConfigFiles(paths: readonly string[]): Promise<readonly ConfigSource[]> {
+export async function readConfigFiles(
+  paths: readonly string[],
+  warn: (text: string) => void = () => undefined,
+): Promise<readonly ConfigSource[]> {
   const sources: ConfigSource[] = [];
   let bytes = 0;
   for (const path of paths) {
@@ -35,6 +40,11 @@ export async function readConfigFiles(paths: readonly string[]): Promise<readonl
       bytes += Buffer.byteLength(text);
       if (bytes > configBytesMax) {
         throw configError(path, `the configuration files have more than ${configBytesMax} bytes.`);
+      }
+      if (isEmptyJson(text)) {
+        warn(`${file} is empty, and is skipped.`);
+        sources.push({ where: file, config: {} });
+        continue;
       }
       // The agent cannot parse HCL. It accepts a file with an HCL extension only if the content is JSON.
       if (isHcl(file) && !/^\{/m.test(text.trimStart())) throw configError(file, hclRemedy(file));

@@ -10,6 +10,7 @@ import { configKeys, configNameOf } from './config-keys.ts';
 import type { ConfigName } from './config-keys.ts';
 import { parseGoDuration } from '../../model/go-duration.ts';
 import { declaredCheck, declaredService } from './consul-definitions.ts';
+import { consulSettingsRemedy, isConsulSetting } from './consul-settings.ts';
 import { meantKey } from './meant-key.ts';
 
 /** The top-level keys for services and checks. As in Consul, one file may have both `service` and `services`. */
@@ -37,12 +38,21 @@ export function decodeConfig(text: string, file: string): AgentConfig {
     }
   }
   if (unknown.length > 0) {
-    const meant = unknown.map(meantKey).filter((name) => name !== undefined);
-    const names = meant.map((name) => configKeys[name].name).join(', ');
-    const remedy = names === '' ? 'Check their spelling.' : `Did you mean ${names}?`;
-    throw configError(file, `unknown keys: ${unknown.join(', ')}. ${remedy}`);
+    throw configError(file, `unknown keys: ${unknown.join(', ')}. ${remedyFor(unknown)}`);
   }
   return config;
+}
+
+function remedyFor(unknown: readonly string[]): string {
+  const ofConsul = unknown.filter(isConsulSetting);
+  // `encrypt` alone says nothing about Consul, because it is also the name of Serf's flag.
+  const isOfConsul = ofConsul.some((key) => key !== 'encrypt');
+  const mistyped = unknown.filter((key) => !isOfConsul || !ofConsul.includes(key));
+  const meant = mistyped.map(meantKey).filter((name) => name !== undefined);
+  const names = meant.map((name) => configKeys[name].name).join(', ');
+  const guess = names === '' ? [] : [`Did you mean ${names}?`];
+  if (isOfConsul) return [consulSettingsRemedy(ofConsul), ...guess].join(' ');
+  return guess[0] ?? 'Check their spelling.';
 }
 
 function parseObject(text: string, file: string): Readonly<Record<string, unknown>> {
@@ -80,9 +90,9 @@ function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
     case 'duration':
       return decodeDuration(demand(where, 'a duration such as "30s"', value, isText), where);
     case 'texts':
-      // If the value contains `=`, omit the value from the error message. The value might be a seed provider or a
-      // script, and both can contain secrets.
-      if (isTexts(value) || !JSON.stringify(value).includes('=')) {
+      // Omit the value from the error message if it might be a seed provider, a URL or a script. These can contain
+      // secrets.
+      if (isTexts(value) || !/[=?@ {]/.test(JSON.stringify(value))) {
         return demand(where, 'an array of strings', value, isTexts);
       }
       throw configError(where, 'this is not an array of strings: ["…", "…"].');

@@ -84,6 +84,13 @@ async function addressOf({
   const text = merged.config[name];
   if (text === undefined) return undefined;
   const where = merged.origin(name);
+  if (text.includes('{{')) {
+    const remedy = 'Give an IP address, or the name of a network interface as interface (-iface).';
+    throw configError(
+      where,
+      `'${text}' is a go-sockaddr template, which only Consul expands. ${remedy}`,
+    );
+  }
   const parts = parseHostPort(text);
   if (parts === undefined || (parts.host === '' && defaults.ip === '')) {
     throw configError(
@@ -98,6 +105,11 @@ async function addressOf({
     const remedy = 'Give a global or a unique local one (fd00::/8), or an IPv4 address.';
     const reason = `'${host}' is a link-local IPv6 address. It works only together with the name of an interface, which cannot be passed to members and clients.`;
     throw configError(where, `${reason} ${remedy}`);
+  }
+  // `[::]` stands for both families. It must also work without IPv6, so that one manifest serves all clusters.
+  const isClientPort = name === 'dnsAddr' || name === 'httpAddr';
+  if (isClientPort && literal === '::' && !hasIpv6(interfacesOf(network, where))) {
+    return { ip: anyIp, port };
   }
   if (literal !== undefined) return { ip: literal, port };
   const ips = await lookedUp(host, where, network);
@@ -187,6 +199,10 @@ function interfacesOf({ interfaces }: HostNetwork, where: string): Interfaces {
     const reason = errorMessage(error);
     throw configError(where, `the network interfaces cannot be listed (${reason}).`, error);
   }
+}
+
+function hasIpv6(interfaces: Interfaces): boolean {
+  return Object.values(interfaces).some((list) => list?.some(({ family }) => family === 'IPv6'));
 }
 
 function isLinkLocal(ip: string): boolean {

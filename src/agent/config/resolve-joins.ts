@@ -1,7 +1,7 @@
 /** Validates the settings for joining a cluster: seeds, mDNS, and the gradual rollout of encryption or a label. */
 
 import { FolkmootError } from '../../model/error.ts';
-import { isJoinable } from '../../node/address-resolver.ts';
+import { isJoinable, shownSeed } from '../../node/address-resolver.ts';
 import type { VerifyInput } from '../../node/verify-option.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import { configError } from './config-error.ts';
@@ -36,13 +36,15 @@ export function resolveJoin(merged: MergedConfig, warnings: string[]): JoinPlan 
     warnings.push(`${merged.origin('startJoin')}: ${text}`);
   }
   if (start.length > 0 && !start.some(isJoinable)) {
-    const text = `'${start[0]}' is not a valid address. Write it as 10.0.0.1, 10.0.0.1:7946 or [::1]:7946.`;
+    const text = `'${shownSeed(start[0] ?? '')}' is not a valid address. Write it as 10.0.0.1, 10.0.0.1:7946 or [::1]:7946.`;
     throw configError(merged.origin('startJoin'), text);
   }
   const isSeed = (text: string): boolean => isProviderSeed(text) || isJoinable(text);
   for (const name of ['startJoin', 'retryJoin'] as const) {
     for (const text of merged.config[name]?.filter((each) => !isSeed(each)) ?? []) {
-      warnings.push(`${merged.origin(name)}: '${text}' is not a valid address, and is skipped.`);
+      warnings.push(
+        `${merged.origin(name)}: '${shownSeed(text)}' is not a valid address, and is skipped.`,
+      );
     }
   }
   const seeds = retryJoin.filter(isSeed).map((text) => ({ text, fault: providerFault(text) }));

@@ -17,10 +17,12 @@ export async function loadConfig(
   { files, flags }: Pick<AgentFlags, 'files' | 'flags'>,
   { environment, hostName, network }: Pick<AgentHost, 'environment' | 'hostName' | 'network'>,
 ): Promise<ResolvedAgent> {
-  const sources = await readConfigFiles(files);
+  const empty: string[] = [];
+  const sources = await readConfigFiles(files, (text) => empty.push(text));
   const merged = mergeSources(sources, readEnvironment(environment), flags);
   const resolved = await resolveConfig(merged, { hostName, network });
   const warnings = [
+    ...empty,
     ...(await overlookedFiles(files)),
     ...unknownVariables(environment),
     ...wrappedVariables(environment),

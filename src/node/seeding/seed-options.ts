@@ -3,7 +3,8 @@
 import { isLoopback, parseIp } from '../../model/address.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import type { SeedSource } from '../../seeds/source.ts';
-import { hostOf } from '../address-resolver.ts';
+import { shownAddress, shownValue } from '../../system/secrets.ts';
+import { hasUsableHost, hostOf, shownSeed } from '../address-resolver.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import { optionError } from '../option-values.ts';
 
@@ -43,7 +44,7 @@ export function parseSeeds(options: SeedOptions): SeedPlan {
   const { seeds = [], seedIntervalMs = seedIntervalMsDefault, minMembers = 1 } = options;
   if (!Array.isArray(seeds) || seeds.length > seedsMax) {
     const remedy = `Give a list of at most ${seedsMax} seeds, such as ['10.0.0.1', 'peers.example.com'].`;
-    throw optionError('seeds', typeof seeds === 'string' ? 'a string' : seeds, remedy);
+    throw optionError('seeds', typeof seeds === 'string' ? 'a string' : shownValue(seeds), remedy);
   }
   return {
     sources: sourcesOf(seeds),
@@ -63,11 +64,12 @@ function sourcesOf(seeds: readonly unknown[]): readonly SeedSource[] {
   const sources: SeedSource[] = [];
   for (const seed of new Set(seeds)) {
     const host = typeof seed === 'string' ? hostOf(seed.trim()) : undefined;
-    if (typeof seed === 'function') sources.push(functionSource(seed as SeedFunction));
-    else if (typeof seed === 'string' && isProviderSeed(seed)) sources.push(providerSource(seed));
+    if (typeof seed === 'function') sources.push(checked(functionSource(seed as SeedFunction)));
+    else if (typeof seed === 'string' && isProviderSeed(seed))
+      sources.push(checked(providerSource(seed)));
     else if (typeof seed !== 'string' || host === undefined) throw noSeed(seed);
     else if (parseIp(host) !== undefined) addresses.push(seed.trim());
-    else sources.push(listSource(seed.trim(), [seed.trim()], !isLoopback(host)));
+    else sources.push(listSource(shownSeed(seed.trim()), [seed.trim()], !isLoopback(host)));
   }
   if (addresses.length > 0) sources.unshift(listSource('addresses', addresses, false));
   return withUniqueNames(sources);
@@ -89,6 +91,25 @@ function functionSource(find: SeedFunction): SeedSource {
   };
 }
 
+/**
+ * Fails a look-up whose answer has no address at all, for example because a command printed JSON. Such an answer does
+ * not show that there is no cluster.
+ */
+function checked(source: SeedSource): SeedSource {
+  const lookUp: SeedSource['lookUp'] = async (signal, seeker) => {
+    const words = await source.lookUp(signal, seeker);
+    if (words.length === 0 || words.some(hasUsableHost)) return words;
+    const shown = words.slice(0, wordsShownMax).map(shownAddress).join(' ').slice(0, 80);
+    throw new Error(
+      `its answer has no address, and begins with ${shown.replaceAll(/\p{Cc}/gu, ' ')}`,
+    );
+  };
+  return { ...source, lookUp };
+}
+
+/** Two words show the format. In JSON, a later word might be the value of a secret field. */
+const wordsShownMax = 2;
+
 /** Makes the names of seed sources unique by appending a number. The metrics use these names as labels. */
 function withUniqueNames(sources: readonly SeedSource[]): readonly SeedSource[] {
   const counts = new Map<string, number>();
@@ -100,9 +121,7 @@ function withUniqueNames(sources: readonly SeedSource[]): readonly SeedSource[] 
 }
 
 function noSeed(seed: unknown): Error {
-  // Omit everything after the first `=` from the error message, because a provider string may contain a secret.
-  const shown = typeof seed === 'string' && seed.includes('=') ? `${seed.split('=')[0]}=…` : seed;
   const remedy =
     "Give 'host', 'host:port', '[v6]:port', an SRV name, 'provider=…', 'exec=…' or a function.";
-  return optionError('seeds', shown, remedy);
+  return optionError('seeds', shownValue(seed), remedy);
 }

@@ -186,6 +186,16 @@ describe('a look-up of pods fails with the cause', () => {
     await expect(api.source()()).rejects.toThrow(text);
   });
 
+  it('and sends no request while the server has asked it to wait', async () => {
+    using api = await startApi(
+      (_url, response) => void response.writeHead(429, { 'Retry-After': 120 }).end('{}'),
+    );
+    const lookUp = api.source();
+    await expect(lookUp()).rejects.toThrow('answered 429');
+    await expect(lookUp()).rejects.toThrow('asked to wait 120 s');
+    expect(api.requests).toHaveLength(1);
+  });
+
   it('at an answer without an end', async () => {
     const blanks = Buffer.alloc(1024 * 1024, ' ');
     using api = await startApi((_url, response) => {

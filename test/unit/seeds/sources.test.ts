@@ -4,7 +4,12 @@ import { describe, expect, it } from 'vitest';
 
 import type { FolkmootError } from '../../../src/model/error.ts';
 import { parseSeeds } from '../../../src/node/seeding/seed-options.ts';
-import { hostsEntries, searchNames } from '../../../src/seeds/resolver-files.ts';
+import {
+  hostsEntries,
+  resolverOption,
+  searchNames,
+  withOverrides,
+} from '../../../src/seeds/resolver-files.ts';
 
 const names = (...seeds: unknown[]) =>
   parseSeeds({ seeds: seeds as string[] }).sources.map(({ name }) => name);
@@ -49,6 +54,11 @@ describe('seeds', () => {
     ['provider=k8s label_selector="app=hush', /cannot be read after character 12/],
     ['provider=k8s namespace=a namespace=hush', /namespace twice/],
     ['provider=k8s label_selecter=hush', /Did you mean 'label_selector'/],
+    [
+      'provider=mdns service=consul domain=local',
+      /service=consul domain=local belongs to go-discover.*cluster=NAME/,
+    ],
+    ['provider = k8s port = 0', /k8s.port is not valid: '0'/],
     ['provider=mdns', /add cluster=NAME/],
     ['provider=mdns cluster=a..b', /not a valid mDNS name/],
     ['exec= ', /needs a command/],
@@ -59,6 +69,16 @@ describe('seeds', () => {
     expect(refusal(seed)).toContain('ERR_OPTION');
     expect(refusal(seed)).toMatch(text);
     expect(refusal(seed)).not.toContain('hush');
+  });
+
+  it.each([
+    'provider = k8s namespace = shop',
+    'provider =k8s  label_selector = "app = web" port= 1',
+    '"provider"="k8s" "namespace" = shop',
+    'provider=k8s namespace= port=1',
+    'provider=k8s namespace=  "port" = 1 host_network=',
+  ])('are taken as go-discover spells them: %s', (seed) => {
+    expect(names(seed)).toEqual(['provider=k8s']);
   });
 
   it('are a list', () => {
@@ -82,6 +102,13 @@ describe('a look-up', () => {
     ['a', '', ['a']],
   ])('of %s follows resolv.conf', (name, conf, expected) => {
     expect(searchNames(name, conf)).toEqual(expected);
+  });
+
+  it('lets the environment override resolv.conf', () => {
+    const conf = withOverrides(pod, { LOCALDOMAIN: 'staging', RES_OPTIONS: 'ndots:1 timeout:3' });
+    expect(searchNames('a.b', conf)).toEqual(['a.b', 'a.b.staging']);
+    expect(resolverOption('timeout', conf)).toBe(3);
+    expect(searchNames('a.b', withOverrides(pod, {}))).toEqual(searchNames('a.b', pod));
   });
 
   it('takes every line of the hosts file that has the name, in any letter case', () => {

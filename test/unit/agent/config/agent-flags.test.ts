@@ -85,6 +85,7 @@ describe('flags', () => {
     ],
     [['-encrypt-key=x'], /-encrypt-key: there is no such flag\. Did you mean -encrypt\?/],
     [['-advertize=x'], /Did you mean -advertise\?/],
+    [['-server'], /-server: this is a flag of Consul's agent/],
     [['-node'], /-node: it needs a value: -node=…/],
     [['-tag=x'], /-tag: 'x' is not a tag\. Write it as key=value/],
     [['-tag=='], /is not a tag/],

@@ -36,6 +36,19 @@ describe('configuration on the disk', () => {
     expect(await readConfigFiles([path])).toEqual([{ where: path, config: { nodeName: 'bar' } }]);
   });
 
+  it.each(['', '\uFEFF\r\n', '// Nothing for this host.\n'])(
+    'skips the empty file %j with a warning',
+    async (text) => {
+      const empty = join(folder, 'a.json');
+      await writeFile(empty, text);
+      await put('b.json', { node_name: 'b' });
+      const warnings: string[] = [];
+      const sources = await readConfigFiles([folder], (warning) => warnings.push(warning));
+      expect(sources.map(({ config }) => config)).toEqual([{}, { nodeName: 'b' }]);
+      expect(warnings).toEqual([`${empty} is empty, and is skipped.`]);
+    },
+  );
+
   // Go: TestReadConfigPaths_dir
   it('is read from the .json files of a directory, in lexical order and not below', async () => {
     await put('b.json', { node_name: 'b' });

@@ -55,6 +55,18 @@ describe('a file of configuration', () => {
     expect([...(tags ?? [])]).toEqual([['__proto__', 'x']]);
   });
 
+  it("is refused for the settings of Consul's agent, which are not called mistyped", () => {
+    expect(() =>
+      decodeConfig(
+        '{"server": false, "bind_addr": "a", "ui_config": {}, "tag_file": "a"}',
+        'a.json',
+      ),
+    ).toThrow(
+      "a.json: unknown keys: server, bind_addr, ui_config, tag_file. Of Consul's files, Folkmoot reads only services and checks, " +
+        "not the settings of Consul's agent (server, bind_addr, ui_config). For bind_addr, Folkmoot has bind. Did you mean tags_file?",
+    );
+  });
+
   // Go: TestDecodeConfig_unknownDirective
   it('is refused for unknown keys, all of which are named', () => {
     expect(() => decode({ unknown_directive: 1, nodename: 'a' })).toThrow(

@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 
 import { mergeSources } from '../../../../src/agent/config/config-source.ts';
+import { resolveAddresses } from '../../../../src/agent/config/resolve-addresses.ts';
 import { resolveConfig } from '../../../../src/agent/config/resolve-config.ts';
 import { FolkmootError } from '../../../../src/model/error.ts';
 import { network, resolve } from './resolve-stage.ts';
@@ -22,6 +23,24 @@ describe('the address to listen on', () => {
     ['v6.example:1234', '[fd00::5]:1234'],
   ])('%s is %s', async (bind, expected) => {
     expect((await resolve({ bind })).node.bind).toBe(expected);
+  });
+
+  it('is refused as a template of Consul, with the cause', async () => {
+    await expect(resolve({ bind: '{{ GetPrivateIP }}' })).rejects.toThrow(
+      "'{{ GetPrivateIP }}' is a go-sockaddr template",
+    );
+  });
+
+  it('of DNS and HTTP is 0.0.0.0 for [::] only on a machine without IPv6', async () => {
+    const config = { dnsAddr: '[::]:53', httpAddr: '[::]:80' };
+    const merged = mergeSources([{ where: 'a.json', config }], [], []);
+    const interfaces = () => ({ lo: network.interfaces()['lo'] });
+    const [dual, plain] = [
+      await resolveAddresses(merged, network),
+      await resolveAddresses(merged, { ...network, interfaces }),
+    ];
+    expect([dual.dns?.ip, dual.http?.ip]).toEqual(['::', '::']);
+    expect([plain.dns?.ip, plain.http?.ip]).toEqual(['0.0.0.0', '0.0.0.0']);
   });
 
   it('is the first of an interface that is of use beyond one wire', async () => {

@@ -1,0 +1,60 @@
+/** Networks with slow DNS servers, several addresses, pulled cables, or only IPv6. */
+
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+
+import { Child } from '../../support/child.ts';
+import { hasNamespaces } from '../../support/peers.ts';
+import { waitFor } from '../../support/wait-for.ts';
+
+const program = fileURLToPath(new URL('network-program.mjs', import.meta.url));
+
+/** What a story prints. `resolvConf` has further lines for that file. */
+async function tell(story: string, resolvConf = ''): Promise<unknown> {
+  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-network-'));
+  try {
+    const file = join(folder, 'resolv.conf');
+    await writeFile(file, `nameserver 127.0.0.1\n${resolvConf}\n`);
+    const script = 'ip link set lo up && mount --bind "$0" /etc/resolv.conf && exec "$@"';
+    const prefix = ['unshare', '--net', '--mount', 'sh', '-c', script, file];
+    await using child = new Child({ prefix, command: process.execPath, args: [program, story] });
+    await waitFor(() => child.hasEnded, { describe: `${story} ends`, deadlineMs: 50_000 });
+    expect(child.process.exitCode, child.text()).toBe(0);
+    return JSON.parse(child.lines.at(-1) ?? '');
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+describe.skipIf(!hasNamespaces)('in a network of its own', { concurrent: true }, () => {
+  it('a check uses an A or AAAA answer that comes after the other', async () => {
+    expect(await tell('lateAnswers')).toEqual(['late-a', 'late-aaaa']);
+  });
+
+  it('a seed is not taken from the next search domain after a timeout', async () => {
+    const resolvConf = 'search staging.test production.test\noptions timeout:1 attempts:1';
+    expect(await tell('searchTimeout', resolvConf)).toEqual({
+      system: 'fails',
+      error: 'host peers: no DNS server answers',
+      addresses: [],
+    });
+  });
+
+  it('a node tells a lost carrier from a lost address', async () => {
+    expect(await tell('cable')).toEqual({ withoutCarrier: false, removed: true });
+  });
+
+  it('DNS on a wildcard answers from the address that was asked, also from a new one', async () => {
+    expect(await tell('wildcardDns')).toEqual({
+      sources: ['198.18.9.2', '198.18.9.2', 'fd00::2'],
+      second: 'ERR_BIND',
+    });
+  });
+
+  it('the pods of the manifests become ready with only a public IPv6 address', async () => {
+    expect(await tell('ipv6Pods')).toEqual({ deployment: 'ready', daemonSet: 'ready' });
+  });
+});
