@@ -68,9 +68,13 @@ function judgeWord(said: unknown): CheckJudgement {
   };
 }
 
-/** Removes user names and passwords from the URLs in a health check's output. Every member can read that output. */
+/** Removes the credentials and query values of the URLs in a check's output. Every member can read the output. */
 export function withoutCredentials(text: string): string {
-  return text.replaceAll(/:\/\/[^\s/"'<>]*@/g, '://');
+  return text
+    .replaceAll(/:\/\/[^\s/"'<>]*@/g, '://')
+    .replaceAll(/:\/\/[^\s"'<>]+/g, (url) =>
+      url.replace(/\?.*/, (query) => query.replaceAll(/=[^&…][^&]*/g, '=…')),
+    );
 }
 
 /** Describes an error and its causes in one line. A message such as `fetch failed` is useless without its cause. */

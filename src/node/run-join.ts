@@ -62,6 +62,8 @@ export async function runJoin(
     lookUps.abort();
   }
 
+  // Unknown names come first, so that the order does not depend on how long their look-ups took.
+  failures.sort((a, b) => Number(a.dialled !== undefined) - Number(b.dialled !== undefined));
   if (joined.length > 0) return { joined, failures };
   if (!isListed) throw joinError(failures);
   options.logger[failures.length > 0 ? 'warn' : 'info'](

@@ -46,7 +46,7 @@ export function shownValue(value: unknown): unknown {
 /** Minimum length of a value that {@link withoutSecrets} removes. A shorter value also occurs in ordinary text. */
 const secretLengthMin = 6;
 
-/** Removes secrets from the answer of a server or a program. Error pages and usage messages often repeat the request. */
+/** Removes secrets from a server's or a program's answer. Error pages and usage messages often repeat the request. */
 export function withoutSecrets(text: string, secrets: readonly string[]): string {
   return secrets
     .filter(({ length }) => length >= secretLengthMin)

@@ -85,13 +85,15 @@ export function isWrittenCheck(id: string, { CheckID, Type }: ConsulCheck): bool
   return CheckID === aliveCheckId(id) || CheckID.startsWith(`${id}/check/`);
 }
 
-/** Returns the checks to write. Folkmoot's maintenance check has the same id as an operator's, and must not replace it. */
+/** Returns the checks to write. Folkmoot's maintenance check must not replace an operator's, which has the same id. */
 export function checksToWrite(
   { id, body }: ConsulRegistration,
   found: readonly ConsulCheck[],
 ): ConsulRegistration['body']['Checks'] {
-  const others = found.filter((check) => !isWrittenCheck(id, check)).map(({ CheckID }) => CheckID);
-  return body.Checks.filter(({ CheckID }) => !others.includes(CheckID));
+  const others = new Set(
+    found.filter((check) => !isWrittenCheck(id, check)).map(({ CheckID }) => CheckID),
+  );
+  return body.Checks.filter(({ CheckID }) => !others.has(CheckID));
 }
 
 /** Whether Consul has the expected checks. Ignores the checks that an operator added. */

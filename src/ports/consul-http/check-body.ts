@@ -233,7 +233,7 @@ function probeOf(fields: Fields): CheckInput | undefined {
 }
 
 /**
- * Rewrites two forms of an address that only Go accepts. An address without a host, such as `:8080`, means this machine.
+ * Rewrites two forms of an address that only Go accepts. An address without a host (`:8080`) means this machine.
  * Any host may stand in brackets, as in `[10.0.0.5]:9998`, which the load balancer fabio sends.
  */
 function withHost(target: string): string {

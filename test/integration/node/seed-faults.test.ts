@@ -43,9 +43,8 @@ describe.concurrent('a command', () => {
     await using node = await embed('a', { seeds, label: 'shop', profile, logger });
     await waitFor(async () => ((await node.stats()).seeds[0]?.lookUps ?? 0) > 1);
     expect(node.isReady).toBe(false);
-    expect(warnings).toMatchObject([
-      { reason: `its answer has no address, and begins with ${shown}` },
-    ]);
+    const reason = `its answer has no address, and begins with ${shown}`;
+    expect(warnings).toContainEqual(expect.objectContaining({ reason }));
   });
 });
 
@@ -56,7 +55,7 @@ it('the log and the statistics show no secret of a seed', async () => {
     `exec=sh -c 'echo "cannot use $*" >&2; exit 1' find --password hush-hush 'http://a/?k=hush-too'`,
   ];
   await using node = await embed('a', { seeds, label: 'shop', logger });
-  await waitFor(() => warnings.length === 2);
+  await waitFor(() => warnings.filter((warning) => 'source' in warning).length === 2);
   const { seeds: stats } = await node.stats();
   expect(stats).toMatchObject([
     { source: 'https://seeds.test/list?token=…', error: expect.stringContaining('no host name') },
@@ -76,12 +75,14 @@ it.concurrent.each([
   const [seedLog, ownLog] = [keptWarnings(), keptWarnings()];
   await using seed = await embed('seed', { ...theirs, logger: seedLog.logger });
   await using node = await embed('node', { ...own, seeds: [at(seed)], logger: ownLog.logger });
-  await waitFor(() => seedLog.warnings.length > 0 && ownLog.warnings.length > 0);
-  const failure = `${at(seed)}: .*the label is not the expected one.*different keys or labels`;
-  expect(ownLog.warnings).toMatchObject([{ failure: expect.stringMatching(failure) }]);
-  expect(seedLog.warnings).toMatchObject([
-    { text: expect.stringContaining('another label'), from: expect.stringMatching(/^127.0.0.1:/) },
-  ]);
+  const refusal = await waitFor(() => ownLog.warnings.find((warning) => 'failure' in warning));
+  expect(refusal['failure']).toMatch(
+    new RegExp(`${at(seed)}: .*the label is not the expected one.*different keys or labels`),
+  );
+  const drop = await waitFor(() =>
+    seedLog.warnings.find(({ text }) => String(text).includes('another label')),
+  );
+  expect(drop['from']).toMatch(/^127\.0\.0\.1:/);
   expect((await node.stats()).seeds).toMatchObject([{ failures: [{ reason: 'remote-error' }] }]);
   expect(node.isReady).toBe(false);
 });

@@ -59,6 +59,8 @@ describe('a text without credentials', () => {
   it.each([
     ['connect postgres://me:p@ss@db:5432/main failed', 'connect postgres://db:5432/main failed'],
     ['http://me@a/ and redis://:secret@b', 'http://a/ and redis://b'],
+    ['cannot get "http://a/b=c?token=secret&all" x=1', 'cannot get "http://a/b=c?token=…&all" x=1'],
+    ['GET http://a/?token=…: 200', 'GET http://a/?token=…: 200'],
     ['see http://a/@me, or me@a', 'see http://a/@me, or me@a'],
   ])('keeps the rest: %s', (text, shown) => {
     expect(withoutCredentials(text)).toBe(shown);
