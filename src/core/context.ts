@@ -20,6 +20,7 @@ import { DelegateCalls } from './delegate-calls.ts';
 import { DeadlineQueue } from './deadline-queue.ts';
 import { Exchanges } from './exchanges.ts';
 import { FinalSync } from './final-sync.ts';
+import { FlapDamping } from './flap-damping.ts';
 import { HeldEvents } from './held-events.ts';
 import type { KeyringAccess } from './keyring.ts';
 import type { EngineOptions } from './options.ts';
@@ -37,6 +38,12 @@ import type { Timer } from './timer.ts';
 
 /** Lifecycle state of the local node. */
 export type LocalState = 'idle' | 'alive' | 'leaving' | 'left';
+
+/**
+ * Which members answer this node's own pings ({@link ./self-check.ts}). With any value but `most`, the node is cut off.
+ * `relayed` means that the silent members do answer another member.
+ */
+export type Reach = 'most' | 'few' | 'relayed' | 'none';
 
 /** What an engine needs in addition to its options. */
 export interface EngineDependencies {
@@ -64,6 +71,7 @@ export class Context implements StepScope {
   readonly finalSync = new FinalSync();
   readonly heldEvents = new HeldEvents();
   readonly suspicions = new Suspicions();
+  readonly flapDamping = new FlapDamping();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
   /** The replies to outdated suspect and dead messages. They are sent together after each received packet. */
@@ -86,6 +94,9 @@ export class Context implements StepScope {
   leftMembers = 0;
 
   localState: LocalState = 'idle';
+  reach: Reach = 'most';
+  /** Whether a timer is set to refute a leave intent about this node. */
+  isStayPending = false;
   tags: Tags;
   meta: Uint8Array;
   readonly addressBytes: Uint8Array;

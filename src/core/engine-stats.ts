@@ -22,6 +22,8 @@ export interface EngineStats extends QueueSizes {
   readonly left: number;
   /** Lifeguard's local health score. 0 is healthy, and a higher score is worse. */
   readonly healthScore: number;
+  /** Present while this node cannot reach most members. The fault is then probably this node's own. */
+  readonly isCutOff?: true;
   readonly incarnation: number;
   readonly memberTime: number;
   readonly eventTime: number;
@@ -52,6 +54,7 @@ export function engineStats(ctx: Context, tethers: Tethers, catalogue: Catalogue
     failed: ctx.failedMembers,
     left: ctx.leftMembers,
     healthScore: ctx.awareness.score,
+    ...(ctx.reach !== 'most' && { isCutOff: true }),
     incarnation: ctx.members.get(ctx.options.name)?.incarnation ?? 0,
     memberTime: memberClock.time,
     eventTime: eventClock.time,

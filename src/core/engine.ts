@@ -25,10 +25,11 @@ import type { ExchangeFailure, Input } from './input.ts';
 import { JoinBatch } from './join-batch.ts';
 import { Joins, unexpectedReply } from './joins.ts';
 import { Leaving } from './leaving.ts';
+import { stay } from './members.ts';
 import { AddressChecks } from './address-checks.ts';
 import { NameContests } from './name-contests.ts';
 import { NameVote } from './name-conflict.ts';
-import { enrolSelf, expireSuspicion } from './nodes.ts';
+import { enrolSelf } from './nodes.ts';
 import type { Checkpoint, Clocks, EngineOptions } from './options.ts';
 import type { Output } from './output.ts';
 import { answerGone, isPingForUs, receivePacket, receiveSerfStream } from './packets.ts';
@@ -48,11 +49,13 @@ import { Queries } from './queries.ts';
 import { reap } from './reaper.ts';
 import { Relays } from './relays.ts';
 import { resume } from './resume.ts';
+import { SelfCheck } from './self-check.ts';
 import { ignoredBefore } from './start-times.ts';
 import { Tethers } from './tethers.ts';
 import { Ticker } from './ticker.ts';
 import type { Timer } from './timer.ts';
 import { UserPings } from './user-pings.ts';
+import { Verifications } from './verifications.ts';
 
 export type { EngineDependencies, LocalState };
 
@@ -60,7 +63,9 @@ const noCoordinates: CoordinateView = new Map();
 
 export class Engine {
   readonly #ctx: Context;
-  readonly #prober = new Prober();
+  readonly #verifications = new Verifications();
+  readonly #selfCheck = new SelfCheck(this.#verifications);
+  readonly #prober = new Prober((ctx) => this.#selfCheck.start(ctx));
   readonly #demandProbes = new DemandProbes();
   readonly #relays = new Relays();
   readonly #userPings = new UserPings();
@@ -93,6 +98,8 @@ export class Engine {
       relays: this.#relays,
       userPings: this.#userPings,
       deathChecks: this.#deathChecks,
+      verifications: this.#verifications,
+      selfCheck: this.#selfCheck,
       addressChecks: this.#addressChecks,
       failedMembers: this.#failedMembers,
       leaving: this.#leaving,
@@ -266,9 +273,17 @@ export class Engine {
         return this.#userPings.timeout(ctx, timer.sequence);
       case 'suspicion': {
         const suspicion = ctx.suspicions.due(timer.name, timer.token);
-        if (suspicion !== undefined) expireSuspicion(ctx, suspicion);
+        if (suspicion !== undefined) this.#verifications.expired(ctx, suspicion);
         return;
       }
+      case 'verify-suspect':
+        return this.#verifications.suspected(ctx, timer.name, timer.incarnation);
+      case 'verification':
+        return this.#verifications.due(ctx, timer.sequence);
+      case 'self-check':
+        return this.#selfCheck.due(ctx);
+      case 'stay':
+        return stay(ctx);
       case 'accusation': {
         const suspicion = ctx.suspicions.dueToAccuse(ctx, timer);
         if (suspicion !== undefined) accuse(ctx, suspicion);
@@ -389,6 +404,9 @@ export class Engine {
       case 'address-check':
         if (message.kind === 'ack') this.#addressChecks.acknowledged(message.sequence);
         return;
+      case 'verification':
+        if (message.kind === 'ack') this.#verifications.acknowledged(ctx, message.sequence);
+        return;
       case 'death-check':
         return this.#deathChecks.replied(purpose.name, purpose.token);
       case undefined:
@@ -419,6 +437,8 @@ export class Engine {
     if (purpose?.kind === 'tether') return this.#tethers.failed(ctx, purpose.name);
     if (purpose?.kind === 'address-check')
       return this.#addressChecks.failed(ctx, purpose.sequence, failure);
+    if (purpose?.kind === 'verification')
+      return this.#verifications.failed(ctx, purpose.sequence, failure);
     if (purpose?.kind === 'death-check') return this.#deathChecks.failed(ctx, purpose, failure);
     if (purpose?.kind === 'push-pull') {
       const { name: member } = purpose;

@@ -20,6 +20,7 @@ export type ExchangePurpose =
   | { readonly kind: 'ping'; readonly sequence: number }
   | { readonly kind: 'tether'; readonly name: string; readonly tether: number }
   | { readonly kind: 'address-check'; readonly sequence: number }
+  | { readonly kind: 'verification'; readonly sequence: number }
   | { readonly kind: 'death-check'; readonly name: string; readonly token: number };
 
 export class Exchanges {

@@ -87,13 +87,30 @@ export function handleLeaveIntent(
   if (ctx.isSelf(node) && ctx.localState === 'alive') {
     // Refute the leave intent even if it has the same Lamport time as this node's last join intent. With equal times,
     // each member keeps the intent that arrived first. So some members might have kept the leave intent.
-    if (time >= member.statusTime) broadcastJoinIntent(ctx);
+    if (time >= member.statusTime) refuteLeaveIntent(ctx, origin);
     return false;
   }
   if (!isNewerIntent(time, member)) return false;
   step(ctx, node, { type: 'leave-intent', time }, { cause: intentCause(origin, time) });
   if (prune) pruneMember(ctx, node);
   return true;
+}
+
+/**
+ * Refutes a leave intent about this node. A gossiped intent is refuted after a delay, because it often comes from a
+ * program that has just told this process to end. A refutation in the last moment would turn `left` into `failed`.
+ */
+function refuteLeaveIntent(ctx: Context, origin: Origin | Cause): void {
+  if (origin.kind !== 'gossip' || ctx.options.actsAtOnce === true) return broadcastJoinIntent(ctx);
+  if (ctx.isStayPending) return;
+  ctx.isStayPending = true;
+  ctx.arm(ctx.options.probeTimeoutMs, { kind: 'stay' });
+}
+
+/** Called by the timer. Sends the delayed refutation of a leave intent, unless this node has begun to leave. */
+export function stay(ctx: Context): void {
+  ctx.isStayPending = false;
+  if (ctx.localState === 'alive') broadcastJoinIntent(ctx);
 }
 
 /** Broadcasts a join intent for this node, with the current Lamport time. */

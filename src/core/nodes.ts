@@ -151,7 +151,13 @@ export function applySuspect(ctx: Context, suspect: Suspect, cause: Cause): void
   if (taken.includes('node-suspected')) ctx.suspicions.start(ctx, suspect);
   else if (taken.includes('suspicion-confirmed')) ctx.suspicions.confirm(ctx, suspect);
   else return;
-  broadcastMessage(ctx, suspect);
+  broadcastSuspect(ctx, suspect);
+}
+
+/** Gossips a suspect message. A node keeps its own suspicions to itself if they say more about it than about others. */
+function broadcastSuspect(ctx: Context, suspect: Suspect): void {
+  const isUnreliable = ctx.reach === 'none' || ctx.reach === 'relayed';
+  if (!isUnreliable || !ctx.isSelf(suspect.from)) broadcastMessage(ctx, suspect);
 }
 
 /** Handles a dead message. Such a message says that a node was declared failed, or that the node is leaving. */
@@ -180,7 +186,10 @@ export function expireSuspicion(ctx: Context, suspicion: Suspicion): void {
   const taken = stepNode(ctx, name, event, { cause, accuser: from });
   if (taken.length === 0) return;
   if (accusers.length - 1 < wanted) ctx.tally.suspicionsUnconfirmed += 1;
-  broadcastMessage(ctx, { kind: 'dead', incarnation, node: name, from });
+  // The verdict of a node that is cut off could outlast the cut, and Serf agents would believe it. So it is gossiped
+  // only as a suspicion, which the member can refute.
+  if (ctx.reach === 'most') broadcastMessage(ctx, { kind: 'dead', incarnation, node: name, from });
+  else broadcastSuspect(ctx, { kind: 'suspect', incarnation, node: name, from });
 }
 
 /** Removes a node from SWIM's list, because the node has been gone for a long time. Serf might still list the node. */
@@ -197,6 +206,7 @@ export function announceSelf(
   onFinished?: () => void,
 ): void {
   const { self } = ctx;
+  ctx.flapDamping.announced(ctx);
   const incarnation = Math.min(Math.max(self.incarnation, seenIncarnation) + 1, incarnationMax);
   if (incarnation === incarnationMax) {
     const text =
@@ -257,7 +267,12 @@ function applyAliveAboutSelf(ctx: Context, alive: Alive, origin: Origin): void {
 }
 
 function refuteAccusation(ctx: Context, accusation: Suspect | Dead, state: NodeState): void {
-  if (ctx.localState !== 'alive' || accusation.incarnation < ctx.self.incarnation) return;
+  if (ctx.localState !== 'alive') return;
+  if (state === 'failed' && ctx.reach !== 'most') ctx.flapDamping.declaredFailed(ctx, accusation);
+  if (accusation.incarnation < ctx.self.incarnation) return;
+  // A refutation through a relay would keep this node listed as alive, although most members cannot reach it.
+  if (ctx.reach === 'relayed') ctx.flapDamping.hold(ctx, accusation);
+  if (ctx.flapDamping.withholds(accusation)) return;
   refute(ctx, accusation.incarnation, state, accusation.from);
 }
 

@@ -24,14 +24,16 @@ import type { FailedMembers } from './failed-members.ts';
 import type { Leaving } from './leaving.ts';
 import { joinKey } from './backlog.ts';
 import { handleJoinIntent, handleLeaveIntent } from './members.ts';
-import { aliveOf, applyAlive, applyDead, applySuspect } from './nodes.ts';
+import { aliveOf, applyAlive, applySuspect } from './nodes.ts';
 import { ackPayload } from './ping-payload.ts';
 import type { Prober } from './prober.ts';
 import type { Queries } from './queries.ts';
 import { replyAddress } from './relays.ts';
 import type { Relays } from './relays.ts';
+import type { SelfCheck } from './self-check.ts';
 import { receiveUserEvent } from './user-events.ts';
 import type { UserPings } from './user-pings.ts';
+import type { Verifications } from './verifications.ts';
 
 /** Maximum size of `ctx.staleAnsweredAt`, which rate-limits the replies to outdated suspect and dead messages. */
 const staleNamesMax = 1024;
@@ -43,6 +45,8 @@ export interface Receivers {
   readonly relays: Relays;
   readonly userPings: UserPings;
   readonly deathChecks: DeathChecks;
+  readonly verifications: Verifications;
+  readonly selfCheck: SelfCheck;
   readonly addressChecks: AddressChecks;
   readonly failedMembers: FailedMembers;
   readonly leaving: Leaving;
@@ -79,6 +83,8 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
         const { sequence } = message;
         receivers.demandProbes.acknowledged(ctx, sequence);
         receivers.deathChecks.acknowledged(sequence);
+        receivers.verifications.acknowledged(ctx, sequence);
+        receivers.selfCheck.acknowledged(ctx, sequence);
         receivers.addressChecks.acknowledged(sequence);
         receivers.failedMembers.acknowledged(ctx, sequence);
         receivers.leaving.acknowledged(ctx, sequence);
@@ -93,16 +99,28 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
       if (!isIpAllowed(from.ip, ctx.options.allowedCidrs)) return ctx.drop('not-allowed');
       return applyAlive(ctx, message, origin);
     case 'suspect':
-      answerStale(ctx, message, from);
-      return applySuspect(ctx, message, causeOf(origin));
     case 'dead':
-      answerStale(ctx, message, from);
-      return applyDead(ctx, message, causeOf(origin));
+      return receiveAccusation(ctx, receivers, message, origin);
     case 'user':
       return receiveSerf(ctx, receivers, message.payload, origin);
     default:
       return message satisfies never;
   }
+}
+
+function receiveAccusation(
+  ctx: Context,
+  receivers: Receivers,
+  accusation: Suspect | Dead,
+  origin: Origin,
+): void {
+  const { refutations } = ctx;
+  if (accusation.kind === 'suspect') applySuspect(ctx, accusation, causeOf(origin));
+  else receivers.verifications.heard(ctx, accusation, causeOf(origin));
+  // The sender gets a refutation directly, because it might be the only member that this node can reach.
+  if (ctx.refutations > refutations)
+    ctx.staleAnswers.push(ctx.codec.encode(aliveOf(ctx, ctx.self)));
+  else answerStale(ctx, accusation, origin.from);
 }
 
 function receiveSerf(
@@ -237,6 +255,7 @@ export function answerGone(ctx: Context, ping: Ping, from: Address): void {
 function answerStale(ctx: Context, accusation: Suspect | Dead, from: Address): void {
   const member = ctx.members.get(accusation.node);
   if (member?.nodeState !== 'alive' || accusation.incarnation >= member.incarnation) return;
+  if (ctx.isSelf(member.name) && ctx.flapDamping.isHolding) return;
   // Rate limit: one reply per gossip interval for each accused member. If the accused member is this node, the limit
   // applies to each sender separately.
   const about = ctx.isSelf(member.name) ? formatAddress(from) : member.name;

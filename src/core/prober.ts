@@ -7,7 +7,7 @@ import type { Address } from '../model/address.ts';
 import { sameAddress, unmapIp } from '../model/address.ts';
 import type { ProbeReport } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';
-import type { Ack, Ping } from '../model/message.ts';
+import type { Ack, IndirectPing, Ping } from '../model/message.ts';
 import { sample } from '../model/random.ts';
 import type { Context } from './context.ts';
 import { isLive } from './context.ts';
@@ -46,12 +46,22 @@ export class Prober {
   #probe: Probe | undefined;
   /** Whether the next probe is overdue. An overdue probe starts as soon as the running probe ends. */
   #isOverdue = false;
+  readonly #onSilence: (ctx: Context) => void;
+
+  /** `onSilence` is called when neither the target of a probe nor most of its relays have answered. */
+  constructor(onSilence: (ctx: Context) => void) {
+    this.#onSilence = onSilence;
+  }
 
   /** Starts the next probe, or postpones it until the running one has ended. */
   tick(ctx: Context): void {
     ctx.arm(ctx.options.probeIntervalMs, { kind: 'probe' });
-    if (this.#probe === undefined) this.#start(ctx);
-    else this.#isOverdue = true;
+    const probe = this.#probe;
+    if (probe === undefined) return this.#start(ctx);
+    this.#isOverdue = true;
+    // An unhealthy node extends its probes by several intervals. The check of its connection does not wait that long.
+    const isLong = ctx.now >= probe.startedAt + ctx.options.probeIntervalMs;
+    if (isLong && missesMostNacks(probe)) this.#onSilence(ctx);
   }
 
   /** Pings the target through other members and over TCP, because the direct ack is overdue. */
@@ -104,6 +114,9 @@ export class Prober {
     const { name, incarnation } = probe.target;
     const from = ctx.options.name;
     this.#finish(ctx);
+    if (missesMostNacks(probe)) this.#onSilence(ctx);
+    // Others reach the members that this node cannot reach, so its failed probe says nothing about the target.
+    if (ctx.reach === 'relayed') return;
     applySuspect(
       ctx,
       { kind: 'suspect', incarnation, node: name, from },
@@ -141,6 +154,11 @@ export class Prober {
     this.#isOverdue = false;
     this.#start(ctx);
   }
+}
+
+function missesMostNacks({ relays }: Probe): boolean {
+  const missing = relays.filter(({ sendsNacks, nacked }) => sendsNacks && !nacked);
+  return missing.length > relays.length / 2;
 }
 
 /** Creates the state for a probe that starts now. */
@@ -191,6 +209,21 @@ export function pingFor(ctx: Context, target: { readonly name: string }, sequenc
     sourceAddress: ctx.addressBytes,
     sourcePort: ctx.options.advertise.port,
     sourceNode: ctx.options.name,
+  };
+}
+
+/** Builds the request that a relay node pings `target` on behalf of this node. */
+export function indirectPingFor(
+  ctx: Context,
+  target: Member,
+  { sequence, nack }: Pick<IndirectPing, 'sequence' | 'nack'>,
+): IndirectPing {
+  return {
+    ...pingFor(ctx, target, sequence),
+    kind: 'indirect-ping',
+    target: ctx.codec.ipBytes(target.ip),
+    port: target.port,
+    nack,
   };
 }
 
@@ -256,13 +289,7 @@ function askRelays(ctx: Context, probe: Probe): void {
     if (relay === undefined) continue;
     const sendsNacks = relay.versions.protocolMax >= nackProtocol;
     probe.relays.push({ name, address: addressOf(relay), sendsNacks, nacked: false });
-    const request = ctx.codec.encode({
-      ...pingFor(ctx, target, sequence),
-      kind: 'indirect-ping',
-      target: ctx.codec.ipBytes(target.ip),
-      port: target.port,
-      nack: sendsNacks,
-    });
+    const request = ctx.codec.encode(indirectPingFor(ctx, target, { sequence, nack: sendsNacks }));
     sendWithBroadcasts(ctx, relay, request);
   }
 }

@@ -1,6 +1,7 @@
 /** Push/pull: exchanges the full state with another node, and merges that node's state into the local state. */
 
 import type { Address } from '../model/address.ts';
+import { formatAddress } from '../model/address.ts';
 import { nodeStateNumbers } from '../model/member.ts';
 import type { Member } from '../model/member.ts';
 import type { NodeEntry, PushPull } from '../model/message.ts';
@@ -94,7 +95,9 @@ export function localState(ctx: Context, join: boolean): PushPull {
     // start a timeout. So the member is listed as `alive`.
     const isProvisional = nodeState === 'suspect' && ctx.suspicions.get(name)?.isProvisional;
     const state = isProvisional === true ? 'alive' : nodeState;
-    if (state !== 'unknown') nodes.push(entryOf(ctx, member, state));
+    // A receiver that has forgotten this node would accept an `alive` entry, and so end the delay of its return.
+    const isHeldBack = ctx.flapDamping.isHolding && ctx.isSelf(name) && state === 'alive';
+    if (state !== 'unknown') nodes.push(entryOf(ctx, member, isHeldBack ? 'failed' : state));
   }
   return { kind: 'push-pull', join, nodes, userState: localSerfState(ctx) };
 }
@@ -180,6 +183,9 @@ function mergeEntry(ctx: Context, entry: NodeEntry, origin: Origin): void {
       // The sender might be cut off from the cluster, so its "failed" entry can be wrong. This node therefore marks the
       // member as suspect, not as failed. The member can then refute the suspicion.
       const from = ctx.options.name;
+      if (ctx.isSelf(node) && entry.state === nodeStateNumbers.failed && ctx.reach !== 'most') {
+        ctx.flapDamping.declaredFailed(ctx, { incarnation, from: formatAddress(origin.from) });
+      }
       return applySuspect(ctx, { kind: 'suspect', incarnation, node, from }, causeOf(origin));
     }
     default:

@@ -19,6 +19,8 @@ export interface Suspicion {
   maxMs: number;
   /** The nodes that suspect the member. The first entry started the suspicion; the others have confirmed it. */
   accusers: readonly string[];
+  /** Whether the member has ignored this node's own pings during the suspicion ({@link ./verifications.ts}). */
+  isVerified: boolean;
   startedAt: number;
   token: number;
 }
@@ -47,11 +49,16 @@ export class Suspicions {
       minMs,
       maxMs: minMs * suspicionMaxTimeoutMult,
       accusers: [from],
+      isVerified: false,
       startedAt: ctx.now,
       token: 0,
     });
-    if (wanted === 0 || isProvisional) return;
-    ctx.deadlines.arm(ctx.now + minMs, { kind: 'accusation', name, incarnation });
+    if (isProvisional) return;
+    // Most false suspicions are refuted by gossip before half of the timeout is over, and then need no verification.
+    if (ctx.options.actsAtOnce !== true) {
+      ctx.arm(minMs / 2, { kind: 'verify-suspect', name, incarnation });
+    }
+    if (wanted > 0) ctx.arm(minMs, { kind: 'accusation', name, incarnation });
   }
 
   /**
@@ -98,6 +105,18 @@ export class Suspicions {
     if (suspicion === undefined || suspicion.maxMs === suspicion.minMs) return;
     suspicion.maxMs = suspicion.minMs;
     this.#arm(ctx, suspicion);
+  }
+
+  /** Starts the timeout of a suspicion again, unless the suspicion has ended. */
+  renew(ctx: StepScope, suspicion: Suspicion): void {
+    if (this.#running.get(suspicion.name) !== suspicion) return;
+    suspicion.startedAt = ctx.now;
+    this.#arm(ctx, suspicion);
+  }
+
+  /** Discards the results of all verifications. Each suspect is then verified again before it fails. */
+  unverify(): void {
+    for (const suspicion of this.#running.values()) suspicion.isVerified = false;
   }
 
   /** Ends the suspicion of `name`, if there is one. */

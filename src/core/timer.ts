@@ -37,6 +37,14 @@ export type Timer =
   | { readonly kind: 'suspicion'; readonly name: string; readonly token: number }
   /** Time to send the suspect message directly to the suspected member. Ignored if the suspicion has ended. */
   | { readonly kind: 'accusation'; readonly name: string; readonly incarnation: number }
+  /** Time to verify that a suspected member is silent. Ignored if the suspicion has ended. */
+  | { readonly kind: 'verify-suspect'; readonly name: string; readonly incarnation: number }
+  /** Time for the next step of a verification. The timer is stale if the verification has ended. */
+  | { readonly kind: 'verification'; readonly sequence: number }
+  /** Time for the next step of the check whether this node is cut off. */
+  | { readonly kind: 'self-check' }
+  /** Time to refute a leave intent about this node. */
+  | { readonly kind: 'stay' }
   | { readonly kind: 'gossip' }
   /** Time to send the new broadcasts that the rate limit has delayed. */
   | { readonly kind: 'first-gossip' }

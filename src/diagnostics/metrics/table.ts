@@ -72,6 +72,12 @@ export const metrics: readonly Metric[] = [
     "Lifeguard's local health: 0 is healthy",
     ({ healthScore }) => healthScore,
   ),
+  ofThread(
+    'gauge',
+    'folkmoot_cut_off',
+    '1 while this node cannot reach most members, which is probably its own fault',
+    ({ isCutOff }) => Number(isCutOff === true),
+  ),
   ofThread('counter', 'folkmoot_probes_total', 'Probes of other members', ({ probes }) => probes),
   ofThread(
     'counter',

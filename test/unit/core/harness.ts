@@ -56,6 +56,8 @@ export class Harness {
       pushPullIntervalMs: 0,
       // They dial on their own: tests of them turn them on.
       tethers: false,
+      // One engine has no peers that could answer a verification. The tests of verifications turn this off.
+      actsAtOnce: true,
       name: 'a',
       advertise: addressOf('a'),
       tags: new Map(),

@@ -152,7 +152,8 @@ describe('a suspicion', () => {
   });
 
   it('is passed on, and ends in a declaration of failure that is passed on', () => {
-    const node = new Harness({ probeIntervalMs: 1000 });
+    // If relays were asked and stayed silent, the node would count as cut off and keep its verdict to itself.
+    const node = new Harness({ probeIntervalMs: 1000, indirectChecks: 0 });
     node.hear('b', alive('b'), alive('c'), alive('d'), alive('e'));
     node.hear('c', suspect('b', 1));
     expect(node.member('b')?.status).toBe('suspect');

@@ -1,0 +1,23 @@
+/** A program retires machines: it sends SIGTERM to an agent, and at once forces that agent to leave. */
+
+import { expect, it } from 'vitest';
+
+import { Crew } from '../../support/crew.ts';
+import { startOurAgent } from '../../support/our-agent.ts';
+import { aliveView, allSee, allSeeStatus } from '../../support/view.ts';
+
+it('an agent that is forced to leave right after SIGTERM ends as left, not as failed', async () => {
+  await using crew = new Crew();
+  const first = crew.add(await startOurAgent());
+  const join = async () => crew.add(await startOurAgent({ flags: [`-join=${first.address}`] }));
+  const [witness, ...retired] = await Promise.all([join(), join(), join()]);
+  const all = [first, witness, ...retired];
+  await allSee(all, aliveView(all));
+  await first.rpc(async (client) => {
+    for (const agent of retired) {
+      agent.signal('SIGTERM');
+      await client.forceLeave(agent.name);
+      await allSeeStatus([first, witness], agent.name, 'left');
+    }
+  });
+});

@@ -1,0 +1,25 @@
+/** Whatever happens to fewer than a third of the machines, no healthy member reports a healthy member as failed. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { expectOverall } from '../../support/counterexample.ts';
+import { sickStories, tellSickStory } from './sick-stories.ts';
+
+it.each([
+  { profile: 'lan', numRuns: 30 },
+  { profile: 'local', numRuns: 10 },
+] as const)(
+  'holds during and after the faults, and all converge, with the profile $profile',
+  ({ profile, numRuns }) => {
+    let sickFailures = 0;
+    fc.assert(
+      fc.property(sickStories({ min: 4, max: 16 }), (story) => {
+        const outcome = tellSickStory(story, { profile });
+        expect(outcome.falseFailures).toEqual([]);
+        sickFailures += outcome.sickFailures;
+      }),
+      { numRuns },
+    );
+    expectOverall(() => expect(sickFailures).toBeGreaterThan(0));
+  },
+);
