@@ -35,7 +35,7 @@ import type { Output } from './output.ts';
 import { answerGone, isPingForUs, receivePacket, receiveSerfStream } from './packets.ts';
 import type { Receivers } from './packets.ts';
 import { OwnEvents } from './own-events.ts';
-import { accuse, Prober } from './prober.ts';
+import { Prober } from './prober.ts';
 import {
   armFirstPushPull,
   localState,
@@ -271,24 +271,15 @@ export class Engine {
         return this.#relays.timeout(ctx, timer.sequence);
       case 'ping-timeout':
         return this.#userPings.timeout(ctx, timer.sequence);
-      case 'suspicion': {
-        const suspicion = ctx.suspicions.due(timer.name, timer.token);
-        if (suspicion !== undefined) this.#verifications.expired(ctx, suspicion);
-        return;
-      }
+      case 'suspicion':
+      case 'accusation':
       case 'verify-suspect':
-        return this.#verifications.suspected(ctx, timer.name, timer.incarnation);
       case 'verification':
-        return this.#verifications.due(ctx, timer.sequence);
+        return this.#verifications.fire(ctx, timer);
       case 'self-check':
         return this.#selfCheck.due(ctx);
       case 'stay':
         return stay(ctx);
-      case 'accusation': {
-        const suspicion = ctx.suspicions.dueToAccuse(ctx, timer);
-        if (suspicion !== undefined) accuse(ctx, suspicion);
-        return;
-      }
       case 'gossip':
         this.#gossipRounds.fired();
         return gossip(ctx, (member) => this.#failedMembers.greet(ctx, member));
@@ -379,7 +370,7 @@ export class Engine {
         }
         return;
       case 'ping':
-        return this.#pingReplied(purpose.sequence, message);
+        return this.#userPings.replied(ctx, purpose.sequence, message);
       case 'join':
         this.#tethers.joining(ctx);
         return this.#joins.replied(ctx, purpose, message);
@@ -414,15 +405,6 @@ export class Engine {
       default:
         return purpose satisfies never;
     }
-  }
-
-  #pingReplied(sequence: number, message: StreamMessage): void {
-    if (message.kind === 'ack' && message.sequence === sequence) {
-      this.#userPings.acknowledged(this.#ctx, sequence);
-      return;
-    }
-    const text = `answered a ping with ${message.kind}`;
-    this.#userPings.failed(this.#ctx, sequence, { reason: 'unreadable', text });
   }
 
   #exchangeFailed(exchange: number, failure: ExchangeFailure): void {

@@ -4,7 +4,7 @@
  */
 
 import type { ErrorRecord } from '../model/error.ts';
-import type { Bytes } from '../model/message.ts';
+import type { Bytes, StreamMessage } from '../model/message.ts';
 import type { Context } from './context.ts';
 import { sendParts } from './gossip.ts';
 import type { Command, ExchangeFailure } from './input.ts';
@@ -72,6 +72,16 @@ export class UserPings {
     this.#open.delete(sequence);
     answer(ctx, open.command, { kind: 'ping', rttMs: ctx.now - open.startedAt, fault: undefined });
     return true;
+  }
+
+  /** Handles the reply to a ping over TCP. */
+  replied(ctx: Context, sequence: number, message: StreamMessage): void {
+    if (message.kind === 'ack' && message.sequence === sequence) {
+      this.acknowledged(ctx, sequence);
+      return;
+    }
+    const text = `answered a ping with ${message.kind}`;
+    this.failed(ctx, sequence, { reason: 'unreadable', text });
   }
 
   timeout(ctx: Context, sequence: number): void {

@@ -17,8 +17,9 @@ import { isLive } from './context.ts';
 import { sendMessages } from './gossip.ts';
 import type { ExchangeFailure } from './input.ts';
 import { applyDead, expireSuspicion } from './nodes.ts';
-import { addressOf, pingFor } from './prober.ts';
+import { accuse, addressOf, pingFor } from './prober.ts';
 import type { Suspicion } from './suspicions.ts';
+import type { Timer } from './timer.ts';
 
 /** Maximum number of verifications that run at the same time. The others wait. This limits the pings to dead hosts. */
 export const verificationsMax = 64;
@@ -28,6 +29,11 @@ const suspectPings = 2;
 
 /** Number of pings to a member that another node has already declared failed. */
 const verdictPings = 4;
+
+type SuspicionTimer = Extract<
+  Timer,
+  { kind: 'suspicion' | 'accusation' | 'verify-suspect' | 'verification' }
+>;
 
 interface Verification {
   readonly target: Member;
@@ -61,20 +67,26 @@ export class Verifications {
     else dial(ctx, member, verification.sequence);
   }
 
-  /** Called halfway through the shortest timeout of a suspicion. */
-  suspected(ctx: Context, name: string, incarnation: number): void {
-    const suspicion = ctx.suspicions.get(name);
-    if (suspicion?.incarnation !== incarnation || suspicion.isVerified) return;
-    this.#of(ctx, ctx.members.get(name) as Member, incarnation);
-    this.#startWaiting(ctx);
-  }
-
-  /** Called when a suspicion has timed out. */
-  expired(ctx: Context, suspicion: Suspicion): void {
-    const { name, incarnation, isVerified } = suspicion;
-    if (isVerified || ctx.options.actsAtOnce === true) return expireSuspicion(ctx, suspicion);
-    this.#of(ctx, ctx.members.get(name) as Member, incarnation).expired = suspicion;
-    this.#startWaiting(ctx);
+  /** Handles a timer of a suspicion or of a verification. */
+  fire(ctx: Context, timer: SuspicionTimer): void {
+    switch (timer.kind) {
+      case 'verify-suspect':
+        return this.#suspected(ctx, timer.name, timer.incarnation);
+      case 'verification':
+        return this.#due(ctx, timer.sequence);
+      case 'accusation': {
+        const suspicion = ctx.suspicions.dueToAccuse(ctx, timer);
+        if (suspicion !== undefined) accuse(ctx, suspicion);
+        return;
+      }
+      case 'suspicion': {
+        const suspicion = ctx.suspicions.due(timer.name, timer.token);
+        if (suspicion !== undefined) this.#expired(ctx, suspicion);
+        return;
+      }
+      default:
+        return timer satisfies never;
+    }
   }
 
   /** Handles an ack that arrived by UDP or TCP. The member is alive, so the accusation has no effect. */
@@ -93,20 +105,36 @@ export class Verifications {
     if (verification !== undefined && reason === 'refused') this.#confirm(ctx, verification);
   }
 
-  /** Called by the timer. Sends the next ping, or ends the verification. */
-  due(ctx: Context, sequence: number): void {
-    const verification = this.#running.get(sequence);
-    if (verification === undefined) return;
-    if (verification.progress < 1 && isCurrent(ctx, verification))
-      ping(ctx, verification, sequence);
-    else this.#confirm(ctx, verification);
-  }
-
   /** Starts the running verifications again, because this node was cut off and might have missed acks. */
   restart(ctx: Context): void {
     const running = [...this.#running.values()];
     this.#running.clear();
     for (const verification of running) this.#start(ctx, verification);
+  }
+
+  /** Called halfway through the shortest timeout of a suspicion. */
+  #suspected(ctx: Context, name: string, incarnation: number): void {
+    const suspicion = ctx.suspicions.get(name);
+    if (suspicion?.incarnation !== incarnation || suspicion.isVerified) return;
+    this.#of(ctx, ctx.members.get(name) as Member, incarnation);
+    this.#startWaiting(ctx);
+  }
+
+  /** Called when a suspicion has timed out. */
+  #expired(ctx: Context, suspicion: Suspicion): void {
+    const { name, incarnation, isVerified } = suspicion;
+    if (isVerified || ctx.options.actsAtOnce === true) return expireSuspicion(ctx, suspicion);
+    this.#of(ctx, ctx.members.get(name) as Member, incarnation).expired = suspicion;
+    this.#startWaiting(ctx);
+  }
+
+  /** Sends the next ping, or ends the verification. */
+  #due(ctx: Context, sequence: number): void {
+    const verification = this.#running.get(sequence);
+    if (verification === undefined) return;
+    if (verification.progress < 1 && isCurrent(ctx, verification))
+      ping(ctx, verification, sequence);
+    else this.#confirm(ctx, verification);
   }
 
   /** Returns the verification of a member. Queues a new one if there is none for this accusation. */

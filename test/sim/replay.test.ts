@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: b337b163148d656e",
-        "seed 20260801: c3d108b8c41ebf63",
-        "seed 4294967295: 8b60ceed27e720a2",
+        "seed 1: ae5d4563ed5f3c88",
+        "seed 20260801: 30a9bc70c1764ee4",
+        "seed 4294967295: d9477ec75880dfa0",
       ]
     `);
   });

@@ -20,4 +20,5 @@ it('an agent that is forced to leave right after SIGTERM ends as left, not as fa
       await allSeeStatus([first, witness], agent.name, 'left');
     }
   });
+  for (const agent of [first, witness]) expect(agent.text).not.toContain('EventMemberFailed');
 });

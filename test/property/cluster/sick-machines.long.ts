@@ -15,7 +15,7 @@ it('holds with cut, one-way, partial and lossy links and with pauses, and all co
     { kind: 'loss', victims: 0.2, percent: 60, ...link },
     { kind: 'pause', victims: 0.2, percent: 70 },
   ] as const;
-  const phases = [{ faults: [...faults], downMs: 20_000, upMs: 2_000, times: 1 } as const];
+  const phases = [{ faults: [...faults], downMs: 20_000, upMs: 2_000 as const, times: 1 as const }];
   const outcome = tellSickStory({ seed: seedOr(1), nodes: 300, sick: 99, phases });
   expect(outcome.falseFailures).toEqual([]);
   expect(outcome.sickFailures).toBeGreaterThan(0);
