@@ -59,6 +59,15 @@ export class BroadcastQueue {
     return this.#unsent;
   }
 
+  /** The space that the unsent messages take in packets, if each message needs `overhead` extra bytes. */
+  unsentBytes(overhead: number): number {
+    let sum = 0;
+    for (const { bytes, broadcasts } of this.#tiers[0] ?? []) {
+      sum += (bytes + overhead) * broadcasts.length;
+    }
+    return sum;
+  }
+
   /**
    * Queues a message. The new message replaces any queued message with the same `key`. `onFinished` is called once:
    * after the last transmission of the message, or when the message is replaced or dropped.

@@ -104,6 +104,8 @@ export class Context implements StepScope {
   capability: string | undefined;
   /** Called after each fact (a recorded change) is applied. The service catalogue sets this callback when it opens. */
   onFact: ((fact: Fact) => void) | undefined;
+  /** Whether the unsent user events include events of other nodes ({@link ./first-gossip.ts}). */
+  hasEventsToForward = false;
   /** Whether another node claimed this node's name in the current step. */
   isNameDisputed = false;
   /** Whether this node has ever merged another node's state in a push/pull. */

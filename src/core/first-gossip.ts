@@ -10,7 +10,13 @@ import { indexOnRing, relayIndexes } from './ring.ts';
 import type { Context } from './context.ts';
 import { isLive } from './context.ts';
 import { retransmitLimit } from './scaling.ts';
-import { hasFirstRounds, hasUnsentBroadcasts, sendUnsentBroadcasts } from './gossip.ts';
+import {
+  compoundPartBytes,
+  hasFirstRounds,
+  packetBudget,
+  sendUnsentBroadcasts,
+  unsentBroadcasts,
+} from './gossip.ts';
 
 /** Maximum number of gossip rounds that are sent in one burst, without a pause. */
 const burstRoundsMax = 4;
@@ -22,6 +28,13 @@ const burstRoundsMax = 4;
 const roundsPerInterval = 4;
 
 /**
+ * The lower rate limit for rounds that carry only user events and do not fill a packet. A datagram costs about the same
+ * CPU time however full it is, so a steady stream of events is sent in fewer and fuller packets. The limit
+ * for forwarded events is higher, because their delay adds up over the hops.
+ */
+const batchesPerInterval = { own: 2, forwarded: 3 } as const;
+
+/**
  * Cluster size at which the rate limit falls to its minimum: one gossip round per gossip interval. A smaller cluster
  * allows more rounds, because each node has fewer broadcasts to forward.
  */
@@ -30,22 +43,36 @@ const largeClusterNodes = 320;
 export class FirstGossip {
   /** The time at which the rate limit will allow a full burst of gossip rounds again. */
   #restedAt = 0;
-  #isArmed = false;
+  /** Like `#restedAt`, for the rate limit of user events. */
+  #eventsRestedAt = 0;
+  #armedFor = Infinity;
   /** The time until which sending is paused. The pause starts if a gossip round could not send any broadcast. */
   #quietUntil = -Infinity;
 
   /** Called after each engine step. Sends new broadcasts, or sets a timer to send them later. */
   consider(ctx: Context): void {
-    if (this.#isArmed || !hasFirstRounds(ctx) || !hasUnsentBroadcasts(ctx)) return;
+    if (!hasFirstRounds(ctx) || unsentBroadcasts(ctx) === 0) return;
     if (!ctx.hasPeers || ctx.now < this.#quietUntil) return;
     const everyMs = roundEveryMs(ctx);
-    const nextAt = this.#restedAt - (burstRoundsMax - 1) * everyMs;
+    const burstMs = ((burstRoundsMax - 1) * ctx.options.gossipIntervalMs) / batchesPerInterval.own;
+    const nextAt = Math.max(
+      this.#restedAt - (burstRoundsMax - 1) * everyMs,
+      isPartialBatch(ctx) ? this.#eventsRestedAt - burstMs : -Infinity,
+    );
     if (ctx.now < nextAt) {
-      this.#isArmed = true;
+      if (nextAt >= this.#armedFor) return;
+      this.#armedFor = nextAt;
       ctx.deadlines.arm(nextAt, { kind: 'first-gossip' });
       return;
     }
     this.#restedAt = Math.max(this.#restedAt, ctx.now) + everyMs;
+    if (ctx.eventBroadcasts.unsent > 0) {
+      const batches = batchesPerInterval[ctx.hasEventsToForward ? 'forwarded' : 'own'];
+      // Rounds that were sent ahead of this limit build up no debt.
+      const restedAt = Math.min(Math.max(this.#eventsRestedAt, ctx.now), ctx.now + burstMs);
+      this.#eventsRestedAt = restedAt + ctx.options.gossipIntervalMs / batches;
+      ctx.hasEventsToForward = false;
+    }
     if (!sendUnsentBroadcasts(ctx, targets(ctx))) {
       this.#quietUntil = ctx.now + ctx.options.gossipIntervalMs;
     }
@@ -53,8 +80,16 @@ export class FirstGossip {
 
   /** Called when the rate-limit timer fires. The next call of {@link consider} then sends the delayed broadcasts. */
   due(): void {
-    this.#isArmed = false;
+    this.#armedFor = Infinity;
   }
+}
+
+/** Whether all new broadcasts are user events, and their packet has room for more. */
+function isPartialBatch(ctx: Context): boolean {
+  const events = ctx.eventBroadcasts;
+  if (events.unsent < unsentBroadcasts(ctx)) return false;
+  const bytes = events.unsentBytes(compoundPartBytes);
+  return bytes + bytes / events.unsent <= packetBudget(ctx);
 }
 
 function roundEveryMs(ctx: Context): number {

@@ -53,13 +53,13 @@ export function hasFirstRounds(ctx: Context): boolean {
   return ctx.options.gossipAtOnce && ctx.options.gossipNodes > 0;
 }
 
-/** Whether there are broadcasts that were never sent. */
-export function hasUnsentBroadcasts(ctx: Context): boolean {
+/** Number of broadcasts that were never sent. */
+export function unsentBroadcasts(ctx: Context): number {
   return (
-    ctx.nodeBroadcasts.unsent > 0 ||
-    ctx.intentBroadcasts.unsent > 0 ||
-    ctx.queryBroadcasts.unsent > 0 ||
-    ctx.eventBroadcasts.unsent > 0
+    ctx.nodeBroadcasts.unsent +
+    ctx.intentBroadcasts.unsent +
+    ctx.queryBroadcasts.unsent +
+    ctx.eventBroadcasts.unsent
   );
 }
 

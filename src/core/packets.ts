@@ -192,7 +192,9 @@ function takeSerf(
     case 'user-event':
       if (payload.length > broadcastBytesMax(ctx)) return ctx.drop('too-large');
       return receiveUserEvent(ctx, message, (isNew) => {
-        if (isNew) rebroadcast(ctx, ctx.eventBroadcasts, payload);
+        if (!isNew) return;
+        ctx.hasEventsToForward = true;
+        rebroadcast(ctx, ctx.eventBroadcasts, payload);
       });
     case 'query':
       if (payload.length > broadcastBytesMax(ctx)) return ctx.drop('too-large');
