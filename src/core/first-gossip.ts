@@ -29,8 +29,8 @@ const roundsPerInterval = 4;
 
 /**
  * The lower rate limit for rounds that carry only user events and do not fill a packet. A datagram costs about the same
- * CPU time however full it is, so a steady stream of events is sent in fewer and fuller packets. The limit
- * for forwarded events is higher, because their delay adds up over the hops.
+ * CPU time however full it is, so a steady stream of events is sent in fewer and fuller packets. The limit for
+ * forwarded events is higher, because their delay adds up over the hops.
  */
 const batchesPerInterval = { own: 2, forwarded: 3 } as const;
 

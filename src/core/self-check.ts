@@ -19,7 +19,7 @@ export const selfCheckMembers = 12;
 /** A round is bad if less than this share of the members answers. */
 const badShare = 1 / 3;
 
-/** A node that was cut off is connected again when this share answers. The gap to `badShare` keeps the result steady. */
+/** A node is connected again when this share of the members answers. The gap to `badShare` keeps the result steady. */
 const goodShare = 1 / 2;
 
 /** Number of consecutive bad rounds after which this node is cut off. One sample can be unlucky. */
@@ -28,7 +28,7 @@ const badRoundsMin = 2;
 /** A relay is asked to ping `asked` silent members. If `wanted` of them answer, others reach what this node cannot. */
 const relayedPings = { asked: 3, wanted: 2 } as const;
 
-/** The relayed pings must succeed in two rounds that are at most this many rounds apart. The result then lasts as long. */
+/** The relayed pings must succeed twice within this many rounds. The result is then valid for as many rounds. */
 const relayedRounds = 5;
 
 interface Round {
