@@ -1,52 +1,91 @@
-/** Finds the name of a node by its address, so that explanations can name the sender of a message. */
+/**
+ * Finds the name of the node that had an address at a given time, so that explanations can name the sender of a
+ * message. The time matters, because the address of a node that has left or failed is often reused.
+ */
 
 import { formatAddress } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
+import type { Fact } from '../../model/fact.ts';
 import { parseHostPort } from '../../model/host-port.ts';
+import type { Member } from '../../model/member.ts';
+
+/** Maximum time by which a node's message can arrive before the news that the node is alive. */
+const aheadMsMax = 10_000;
+
+/** A period in which a live node had an address. */
+interface Period {
+  readonly name: string;
+  readonly ip: string;
+  readonly address: string;
+  readonly from: number;
+  to: number;
+}
 
 export class AddressBook {
-  readonly #names = new Map<string, string>();
-  readonly #namesAtIp = new Map<string, Set<string>>();
-  readonly #addressesOf = new Map<string, Set<string>>();
+  /** The periods at each IP address, oldest first. */
+  readonly #byIp = new Map<string, Set<Period>>();
+  /** The current period of each live node. */
+  readonly #open = new Map<string, Period>();
+  #ended: Period[] = [];
 
-  note(name: string, { ip, port }: Address): void {
-    const address = formatAddress({ ip, port });
-    this.#names.set(address, name);
-    this.#addressesOf.set(name, (this.#addressesOf.get(name) ?? new Set<string>()).add(address));
-    const known = this.#namesAtIp.get(ip);
-    if (known === undefined) this.#namesAtIp.set(ip, new Set([name]));
-    else known.add(name);
-  }
-
-  /** Whether a node has had more than one address. */
-  hasMoved(name: string): boolean {
-    return (this.#addressesOf.get(name)?.size ?? 0) > 1;
-  }
-
-  /** Forgets the addresses of a node, except for addresses that another node has taken over. */
-  forget(name: string): void {
-    for (const address of this.#addressesOf.get(name) ?? []) {
-      if (this.#names.get(address) === name) this.#names.delete(address);
-      const ip = ipOf(address);
-      const names = this.#namesAtIp.get(ip);
-      names?.delete(name);
-      if (names?.size === 0) this.#namesAtIp.delete(ip);
+  /** `members` are the members before the first fact. */
+  constructor(members: Iterable<Member>) {
+    for (const member of members) {
+      const isLive = member.nodeState === 'alive' || member.nodeState === 'suspect';
+      if (isLive) this.#begin(member.name, member, -Infinity);
     }
-    this.#addressesOf.delete(name);
+  }
+
+  /** Takes the next fact of the journal. */
+  take(fact: Fact): void {
+    const { kind, name, at } = fact;
+    if (kind === 'node-joined' || kind === 'node-refreshed' || kind === 'node-refuted') {
+      this.#begin(name, fact.address, at);
+    } else if (kind === 'node-failed' || kind === 'node-left' || kind === 'node-forgotten') {
+      this.#end(name, at);
+    }
+  }
+
+  /** Forgets the addresses that no live node has any more. */
+  forgetPast(): void {
+    for (const period of this.#ended) {
+      const periods = this.#byIp.get(period.ip);
+      periods?.delete(period);
+      if (periods?.size === 0) this.#byIp.delete(period.ip);
+    }
+    this.#ended = [];
   }
 
   /**
-   * Returns the name of the node at an `ip:port`. TCP uses random source ports, so the port might match no node. In
-   * that case, the method returns a name only if exactly one node has the IP address.
+   * Returns the name of the node that was at an `ip:port` when `fact` happened. TCP uses random source ports, so the
+   * port might match no node. In that case, the method returns a name only if exactly one node had the IP address.
    */
-  nameAt(address: string): string | undefined {
-    const known = this.#names.get(address);
-    if (known !== undefined) return known;
-    const names = this.#namesAtIp.get(ipOf(address));
-    return names?.size === 1 ? [...names][0] : undefined;
+  nameAt(address: string, { at, cause }: Pick<Fact, 'at' | 'cause'>): string | undefined {
+    const atIp = [...(this.#byIp.get(parseHostPort(address)?.host ?? address) ?? [])];
+    const isNear = ({ from, to }: Period): boolean => from - aheadMsMax <= at && at <= to;
+    const atPort = atIp.filter((period) => period.address === address);
+    if (atPort.length > 0 || cause.kind === 'gossip') {
+      const near = atPort.filter(isNear);
+      return (near.findLast(({ from }) => from <= at) ?? near[0])?.name;
+    }
+    const names = new Set(atIp.filter(isNear).map(({ name }) => name));
+    return names.size === 1 ? [...names][0] : undefined;
   }
-}
 
-function ipOf(address: string): string {
-  return parseHostPort(address)?.host ?? address;
+  #begin(name: string, { ip, port }: Address, at: number): void {
+    const address = formatAddress({ ip, port });
+    if (this.#open.get(name)?.address === address) return;
+    this.#end(name, at);
+    const period = { name, ip, address, from: at, to: Infinity };
+    this.#open.set(name, period);
+    this.#byIp.set(ip, (this.#byIp.get(ip) ?? new Set<Period>()).add(period));
+  }
+
+  #end(name: string, at: number): void {
+    const period = this.#open.get(name);
+    if (period === undefined) return;
+    period.to = at;
+    this.#open.delete(name);
+    this.#ended.push(period);
+  }
 }

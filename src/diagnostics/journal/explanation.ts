@@ -46,8 +46,8 @@ export interface Reasons {
 /** Explains the status that the member `name` has after the journal's latest entry. */
 export function reasonsFor(journal: Journal, name: string, observer: string): Reasons {
   const base = journal.base.get(name);
-  const book = new AddressBook();
-  for (const member of journal.replay().values()) book.note(member.name, member);
+  const book = new AddressBook(journal.base.values());
+  for (const { fact } of journal.entries) book.take(fact);
   const narrator = new Narrator(name, { before: base, observer, book });
   const story = new Story(narrator);
   for (const entry of journal.about(name)) story.take(entry);

@@ -112,7 +112,7 @@ export class Narrator {
       before,
       suspectedAt: this.#suspectedAt,
       confirmations: this.#confirmations + Number(isConfirmation),
-      nameAt: (address) => this.#book.nameAt(address),
+      nameAt: (address) => this.#book.nameAt(address, fact),
     };
   }
 

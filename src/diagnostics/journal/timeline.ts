@@ -3,7 +3,7 @@
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 import { AddressBook } from './address-book.ts';
-import type { Journal } from './journal.ts';
+import type { Journal, JournalEntry } from './journal.ts';
 import { Narrator } from './narrator.ts';
 import type { KnownStatus, NarratedFact } from './narrator.ts';
 import { changedTags } from './sentences.ts';
@@ -24,7 +24,7 @@ export interface TimelineStep {
 export class Timeline {
   readonly #journal: Pick<Journal, 'base' | 'since'>;
   readonly #observer: string;
-  readonly #book = new AddressBook();
+  readonly #book: AddressBook;
   readonly #narrators = new Map<string, Narrator>();
   #lastIndex = 0;
 
@@ -32,16 +32,14 @@ export class Timeline {
   constructor(journal: Pick<Journal, 'base' | 'since'>, observer: string) {
     this.#journal = journal;
     this.#observer = observer;
-    for (const member of journal.base.values()) {
-      this.#book.note(member.name, member);
-      this.#begin(member.name, member);
-    }
+    this.#book = new AddressBook(journal.base.values());
+    for (const member of journal.base.values()) this.#begin(member.name, member);
   }
 
   /** The steps since the last call, oldest first. Changes without a visible effect are omitted. */
   read(): readonly TimelineStep[] {
     const entries = this.#journal.since(this.#lastIndex);
-    for (const { fact } of entries) if ('address' in fact) this.#book.note(fact.name, fact.address);
+    for (const { fact } of entries) this.#book.take(fact);
     const steps = new Map<NarratedFact, { readonly name: string; readonly status: KnownStatus }>();
     for (const entry of entries) {
       const { name } = entry.fact;
@@ -50,7 +48,7 @@ export class Timeline {
       steps.set(narrated, { name, status: narrator.status });
       this.#lastIndex = entry.index;
     }
-    for (const name of new Set(entries.map(({ fact }) => fact.name))) this.#dropPast(name);
+    this.#dropPast(entries);
     return [...steps].flatMap(
       ([
         {
@@ -67,16 +65,14 @@ export class Timeline {
     );
   }
 
-  /**
-   * Forgets a node's old addresses. If the node is no longer known, forgets everything about the node. This clean-up
-   * limits memory use when a web page shows the timeline for months.
-   */
-  #dropPast(name: string): void {
-    const member = this.#narrators.get(name)?.member;
-    if (member !== undefined && !this.#book.hasMoved(name)) return;
-    this.#book.forget(name);
-    if (member === undefined) this.#narrators.delete(name);
-    else this.#book.note(name, member);
+  /** Forgets the past. This clean-up limits memory use when a web page shows the timeline for months. */
+  #dropPast(entries: readonly JournalEntry[]): void {
+    this.#book.forgetPast();
+    for (const {
+      fact: { name },
+    } of entries) {
+      if (this.#narrators.get(name)?.member === undefined) this.#narrators.delete(name);
+    }
   }
 
   #begin(name: string, before: Member | undefined): Narrator {
