@@ -95,7 +95,9 @@ function Header({ cluster, route }: ViewProps): JSX.Element {
   const [current = ''] = route.path;
   const isKnown = current in views;
   const services = cluster.services();
-  const ill = services.filter(({ level }) => level === 'down' || level === 'degraded').length;
+  const ill = services.filter(
+    ({ level, isPlanned }) => !isPlanned && (level === 'down' || level === 'degraded'),
+  ).length;
   const nodes = [...cluster.nodes.values()];
   const failed = nodes.filter(({ status }) => status === 'failed').length;
   const suspect = nodes.filter(({ status }) => status === 'suspect').length;

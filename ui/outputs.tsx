@@ -11,6 +11,19 @@ import { useAnswer } from './use-answer.ts';
 const againMs = 5_000;
 
 export function Outputs({ instance }: { readonly instance: ShownInstance }): JSX.Element {
+  if (instance.nodeStatus !== 'failed') return <LiveOutputs instance={instance} />;
+  return (
+    <ul class="outputs">
+      {instance.checks.map(({ name, status }) => (
+        <li key={name}>
+          <Mark is="unknown" /> {name} <span class="also">was {status} before the node failed</span>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function LiveOutputs({ instance }: { readonly instance: ShownInstance }): JSX.Element {
   const { node, id, checks } = instance;
   const { value, error } = useAnswer<readonly CheckOutput[]>(
     'outputs',

@@ -23,8 +23,14 @@ const tones: Readonly<Record<string, readonly [tone: string, sign: string]>> = {
   failed: ['bad', '■'],
 };
 
-export function Mark({ is }: { readonly is: string }): JSX.Element {
-  const [tone, sign] = tones[is] ?? ['idle', '○'];
+interface MarkProps {
+  readonly is: string;
+  /** Whether an operator has caused the status. It then gets the colour of maintenance, not that of a failure. */
+  readonly isPlanned?: boolean;
+}
+
+export function Mark({ is, isPlanned = false }: MarkProps): JSX.Element {
+  const [tone, sign] = tones[isPlanned ? 'maintenance' : is] ?? ['idle', '○'];
   return (
     <span class={`mark ${tone}`}>
       <span aria-hidden="true">{sign}</span> {is}

@@ -107,7 +107,9 @@ function InstanceRows({ instance }: { readonly instance: ShownInstance }): JSX.E
   );
 }
 
-function checksText({ checks }: ShownInstance): string {
+function checksText({ checks, nodeStatus }: ShownInstance): string {
+  // A failed node runs no checks. Its last results say nothing about the present.
+  if (nodeStatus === 'failed') return `${checks.length} unknown`;
   const well = checks.filter(({ status }) => status === 'passing').length;
   return `${well} of ${checks.length} passing`;
 }

@@ -41,11 +41,11 @@ export function Services({ cluster, route }: ViewProps): JSX.Element {
 function ServiceRow({ summary }: { readonly summary: ServiceOverview }): JSX.Element {
   // Preact skips diffing when it gets the same element again.
   return useMemo(() => {
-    const { service, level, usable, total, tags, trouble } = summary;
+    const { service, level, isPlanned = false, usable, total, tags, trouble } = summary;
     return (
       <tr>
         <td class="status">
-          <Mark is={level} />
+          <Mark is={level} isPlanned={isPlanned} />
         </td>
         <th scope="row">
           <a href={linkTo(['services', service])}>{service}</a>

@@ -19,6 +19,8 @@ export type ServiceLevel = (typeof serviceLevels)[number];
 export interface ServiceCondition {
   readonly service: string;
   readonly level: ServiceLevel;
+  /** Present if every problem is planned: each instance that has one is in maintenance or draining. */
+  readonly isPlanned?: true;
   readonly usable: number;
   readonly total: number;
   /** A description of the instances' problems. Empty if there are no problems. */
@@ -36,7 +38,9 @@ export function conditionOf(
 ): ServiceCondition {
   const total = instances.length;
   const trouble = troublesText(instances, ({ node }) => node);
-  return { service, level: levelOf(usable, total, trouble), usable, total, trouble };
+  const level = levelOf(usable, total, trouble);
+  const isPlanned = trouble !== '' && instances.every(hasNoFault);
+  return { service, level, ...(isPlanned && { isPlanned }), usable, total, trouble };
 }
 
 /** A comparator that sorts services by health level, worst first, and then by name. */
@@ -70,6 +74,11 @@ export function troublesText<T extends Summarised>(
     .toSorted();
   const more = ill.length - namedMax;
   return [...ill.slice(0, namedMax), ...(more > 0 ? [`${more} more`] : [])].join('; ');
+}
+
+function hasNoFault(instance: Summarised): boolean {
+  const isTakenOut = instance.mode !== 'serving' && instance.nodeStatus !== 'failed';
+  return isTakenOut || troubleOf(instance) === '';
 }
 
 function levelOf(usable: number, total: number, trouble: string): ServiceLevel {

@@ -102,19 +102,23 @@ function serviceLines({ worst }: TopRecord, paint: Paint, width: number): readon
     `${usable}/${total}`,
     printable(trouble),
   ]);
-  return table(rows, paint, width);
+  const kinds = worst.map(({ level, isPlanned }) => (isPlanned ? 'planned' : level));
+  return table(rows, paint, width, kinds);
 }
 
-/** Lays out rows whose first cell is a status, and colours that cell. */
+/** Lays out rows whose first cell is a status, and colours that cell by the status or by `kinds`. */
 function table(
   rows: readonly (readonly string[])[],
   paint: Paint,
   width: number,
+  kinds: readonly string[] = [],
 ): readonly string[] {
   const lines = rows.length === 0 ? [] : columns(rows).split('\n');
   return lines.map((line, index) => {
     const [status = ''] = rows[index] ?? [];
-    return paint(status, status) + clipped(line.trimEnd(), width).slice(status.length);
+    return (
+      paint(status, kinds[index] ?? status) + clipped(line.trimEnd(), width).slice(status.length)
+    );
   });
 }
 
@@ -160,6 +164,7 @@ const styles: Readonly<Record<string, 'bold' | 'green' | 'yellow' | 'red' | 'gra
   suspect: 'yellow',
   down: 'red',
   failed: 'red',
+  planned: 'gray',
   leaving: 'gray',
   left: 'gray',
   reaped: 'gray',

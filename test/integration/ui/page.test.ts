@@ -80,6 +80,9 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
     await expectSeen(page, 'down', 'ill', '0 of 1', 'n2: http critical', 'passing', 'fine');
     await fine.maintenance(true);
     await expectSeen(page, 'down', 'fine', 'n2: in maintenance', 'down', 'ill');
+    const marks = await page.$$eval('td.status .mark', (all) => all.map((one) => one.className));
+    expect(marks).toEqual(['mark idle', 'mark bad']);
+    await expectSeen(page, 'Services 2, 1 in trouble');
     await fine.deregister();
     await expectSeen(page, 'Services 1, 1 in trouble');
     await expectSoon(async () => expect(await textOf(page)).not.toContain('fine'));
@@ -299,6 +302,22 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
     await services.register({ service: 'late', port: 80 });
     await hide(false);
     await expectSeen(page, 'late');
+  });
+
+  it('does not show the checks of a dead instance as passing', async () => {
+    const doomed = await createNode({ name: 'n5', bind: '127.0.0.1:0', profile: 'local' });
+    try {
+      const check = { ttlMs: 3_600_000, initialStatus: 'passing' } as const;
+      await (await createRegistry(doomed)).register('doomed', { port: 80, checks: [check] });
+      await doomed.join([formatAddress(node.address)]);
+      await page.goto(`${base}/ui/#/services/doomed`);
+      await expectSeen(page, '1 of 1 passing');
+    } finally {
+      await doomed.shutdown();
+    }
+    await expectSeen(page, 'failed', 'n5', '1 unknown');
+    await page.click('td.checks button');
+    await expectSeen(page, 'unknown', 'was passing before the node failed');
   });
 
   it('has run without an error, and nothing that was not its own', () => {
