@@ -19,7 +19,7 @@ export async function askOwn(
   [command, body]: Ask,
   show: (answer: unknown) => number,
 ): Promise<number> {
-  return withAgent(context, {}, async (client) => {
+  return withAgent(context, { isOwn: true }, async (client) => {
     let answer: unknown;
     try {
       answer = await client.ask(command, body);

@@ -27,7 +27,7 @@ export const topSubcommand: SubcommandSpec<{ readonly once: boolean }> = {
   options: [booleanOption('--once', 'print the overview once, and exit')],
   isRemote: true,
   run: (context, { flags }) =>
-    withAgent(context, { handlesInterrupt: true }, async (client) => {
+    withAgent(context, { handlesInterrupt: true, isOwn: true }, async (client) => {
       // The cast is safe, because a Folkmoot agent always sends records of this type.
       const record$ = client.follow('folkmoot-top', null) as Observable<TopRecord>;
       const { terminal, out } = context;

@@ -53,7 +53,7 @@ export const watchSubcommand: SubcommandSpec<WatchFlags> = {
     const show = demandFormat(flags.format) === 'json' ? jsonLine : textLines;
     const settleMs = durationMs('settle', flags.settle);
     const body = { service, ...selectionBody(flags), settleMs };
-    return withAgent(context, { handlesInterrupt: true }, (client) =>
+    return withAgent(context, { handlesInterrupt: true, isOwn: true }, (client) =>
       follow(context, client.follow('folkmoot-watch', body), show),
     );
   },

@@ -2,6 +2,7 @@
 
 import type { Observable } from 'rxjs';
 
+import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import { rpcErrors } from '../../ports/rpc/protocol.ts';
@@ -14,10 +15,11 @@ export const interrupted = 130;
 /**
  * Connects to the agent, runs `work`, and closes the connection. If `work` rejects, prints the `failure` text and the
  * reason. Ctrl-C normally stops the wait for `work`. If `handlesInterrupt` is set, `work` must handle Ctrl-C itself.
+ * `isOwn` marks a subcommand that Serf lacks, whose messages need not match Serf's.
  */
 export async function withAgent(
   context: CommandContext,
-  { handlesInterrupt = false, failure = 'Error' },
+  { handlesInterrupt = false, failure = 'Error', isOwn = false },
   work: (client: RpcClient) => Promise<number>,
 ): Promise<number> {
   let client: RpcClient;
@@ -25,7 +27,8 @@ export async function withAgent(
     client = await context.connect();
   } catch (error) {
     if (context.signal.aborted) return interrupted;
-    return fail(context, `Error connecting to Serf agent: ${reasonOf(error)}`);
+    const hint = isOwn && errorCode(error) === 'ERR_RPC_CONNECTION' ? `\n${portRemedy}` : '';
+    return fail(context, `Error connecting to Serf agent: ${reasonOf(error)}${hint}`);
   }
   try {
     const working = work(client).catch((error) => fail(context, `${failure}: ${reasonOf(error)}`));
@@ -70,6 +73,9 @@ export function reasonOf(error: unknown): string {
   if (error.code !== 'ERR_RPC' || typeof said !== 'string') return error.message;
   return keyErrors.has(said) ? `${said}\n${keyRemedy}` : said;
 }
+
+const portRemedy =
+  "A program that embeds a node has no RPC port until it opens one: import { serveRpc } from 'folkmoot/rpc', and call await serveRpc(node).";
 
 const keyErrors: ReadonlySet<string> = new Set([
   rpcErrors.authRequired,
