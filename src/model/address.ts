@@ -32,8 +32,11 @@ export function ipToBytes(ip: string): Uint8Array {
 /** Returns an IP address in canonical form, without its zone (`%eth0`). Returns `undefined` if `text` is not an IP. */
 export function parseIp(text: string): string | undefined {
   const bare = text.replace(/%.*$/, '');
-  if (ipaddr.IPv4.isValidFourPartDecimal(bare)) return ipFromBytes(ipToBytes(bare));
-  return ipaddr.IPv6.isValid(bare) ? ipFromBytes(ipToBytes(bare)) : undefined;
+  // Look at the shape first. For any other text, ipaddr.js throws and catches an error, which is slow.
+  const isIp = /^[\d.]+$/.test(bare)
+    ? ipaddr.IPv4.isValidFourPartDecimal(bare)
+    : bare.indexOf(':') < bare.lastIndexOf(':') && ipaddr.IPv6.isValid(bare);
+  return isIp ? ipFromBytes(ipToBytes(bare)) : undefined;
 }
 
 /** Turns `::ffff:10.0.0.1` into `10.0.0.1`, for sockets and for display. Other addresses stay unchanged. */

@@ -35,6 +35,8 @@ export class SeedDialler {
   readonly #setting: DiallerSetting;
   readonly #waiting = new Map<string, Candidate>();
   readonly #running = new Map<string, Candidate>();
+  /** The number of waiting seeds that were never dialled. */
+  #newWaiting = 0;
   #wave = firstWave;
   #timer: NodeJS.Timeout | undefined;
 
@@ -44,12 +46,12 @@ export class SeedDialler {
 
   /** Whether the queue holds a seed that is waiting for its first dial. */
   get hasNewWaiting(): boolean {
-    return hasNew(this.#waiting);
+    return this.#newWaiting > 0;
   }
 
   /** Whether some seed is being dialled for the first time right now. */
   get hasNewRunning(): boolean {
-    return hasNew(this.#running);
+    return [...this.#running.values()].some(({ isNew }) => isNew);
   }
 
   offer(candidates: readonly Candidate[]): void {
@@ -57,12 +59,14 @@ export class SeedDialler {
       const address = formatAddress(candidate.target);
       if (this.#running.has(address) || this.#waiting.has(address)) continue;
       this.#waiting.set(address, candidate);
+      if (candidate.isNew) this.#newWaiting += 1;
     }
     if (this.#timer === undefined) this.#nextWave();
   }
 
   close(): void {
     this.#waiting.clear();
+    this.#newWaiting = 0;
     clearTimeout(this.#timer);
   }
 
@@ -87,11 +91,16 @@ export class SeedDialler {
     const end = Math.min(this.#running.size + count, joinConcurrencyMax);
     for (const [address, candidate] of this.#waiting) {
       if (this.#running.size >= end) return;
-      this.#waiting.delete(address);
+      this.#unqueue(address, candidate);
       if (!candidate.isWanted()) continue;
       this.#running.set(address, candidate);
       void candidate.dial().then((outcome) => this.#ended(address, outcome));
     }
+  }
+
+  #unqueue(address: string, { isNew }: Candidate): void {
+    this.#waiting.delete(address);
+    if (isNew) this.#newWaiting -= 1;
   }
 
   #ended(address: string, outcome: DialOutcome): void {
@@ -99,15 +108,10 @@ export class SeedDialler {
     if (outcome === 'failed') this.#dial(1);
     else {
       for (const [other, candidate] of this.#waiting) {
-        if (!candidate.isWanted()) this.#waiting.delete(other);
+        if (!candidate.isWanted()) this.#unqueue(other, candidate);
       }
       if (this.#waiting.size > 0) this.#pause(firstWave);
     }
     this.#setting.changed();
   }
-}
-
-function hasNew(candidates: ReadonlyMap<string, Candidate>): boolean {
-  for (const { isNew } of candidates.values()) if (isNew) return true;
-  return false;
 }

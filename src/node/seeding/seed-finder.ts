@@ -1,5 +1,7 @@
 /** Finds the IP addresses to dial. The addresses come from a seed source or from the snapshot. */
 
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
 import type { JoinTarget } from '../../core/input.ts';
 import { formatAddress } from '../../model/address.ts';
 import { shuffle } from '../../model/random.ts';
@@ -36,10 +38,6 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
     isByName: false,
     async *find(signal) {
       const answer = await abortable(source.lookUp(signal, seeker), signal);
-      const unknown = answer
-        .filter((address) => !isJoinable(address))
-        .map((address) => ({ address: clipped(address), text: 'it is no address' }));
-      if (unknown.length > 0) yield { targets: [], unknown };
       const resolver = openResolver(signal);
       const [before, live] = [known, setting.liveAddresses()];
       known = new Map();
@@ -52,13 +50,35 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
         return ips;
       };
       const options = { portDefault, signal, resolver, lookUpTarget, ipsMax: Infinity };
-      for await (const batch of resolveInBatches(answer.filter(isJoinable), options)) {
-        // Shuffle, so that nodes that start together do not all dial the same member.
-        yield { ...batch, targets: shuffle([...batch.targets], Math.random) };
+      for await (const slice of slicesOf(answer, signal)) {
+        const unknown = slice
+          .filter((address) => !isJoinable(address))
+          .map((address) => ({ address: clipped(address), text: 'it is no address' }));
+        if (unknown.length > 0) yield { targets: [], unknown };
+        for await (const batch of resolveInBatches(slice.filter(isJoinable), options)) {
+          // Shuffle, so that nodes that start together do not all dial the same member.
+          yield { ...batch, targets: shuffle([...batch.targets], Math.random) };
+        }
       }
     },
     close: () => source.close?.(),
   };
+}
+
+/** Maximum number of seed addresses that are parsed in one turn of the event loop. */
+export const addressesPerSliceMax = 512;
+
+/** Splits a long answer into random slices, and lets the event loop run between them. */
+async function* slicesOf(
+  addresses: readonly string[],
+  signal: AbortSignal,
+): AsyncGenerator<readonly string[]> {
+  const isLong = addresses.length > addressesPerSliceMax;
+  const all = isLong ? shuffle([...addresses], Math.random) : addresses;
+  for (let at = 0; at < all.length; at += addressesPerSliceMax) {
+    if (at > 0) await nextTurn(undefined, { signal });
+    yield all.slice(at, at + addressesPerSliceMax);
+  }
 }
 
 /** The name of the seed source whose addresses come from the snapshot file. */

@@ -37,6 +37,8 @@ export class SeedRecord {
   #isAnswerInDoubt = false;
   /** The latest join failure for each seed address. An entry is removed when the source stops listing the address. */
   readonly #failures = new Map<string, FailedAddress>();
+  /** The number of entries in `#failures` for each reason. The reasons are read after each of thousands of dials. */
+  readonly #byReason = new Map<Reason, number>();
   #logged: string | undefined;
 
   constructor(source: string, log: NodeLogger) {
@@ -50,11 +52,11 @@ export class SeedRecord {
   }
 
   get #reasons(): readonly Reason[] {
-    return Array.from(this.#failures.values(), ({ reason }) => reason);
+    return [...this.#byReason.keys()];
   }
 
   hasFailed(reason: Reason): boolean {
-    return this.#reasons.includes(reason);
+    return this.#byReason.has(reason);
   }
 
   get isRefused(): boolean {
@@ -92,7 +94,7 @@ export class SeedRecord {
   joined({ target }: ResolvedTarget): void {
     const address = formatAddress(target);
     this.#counts.joins += 1;
-    this.#failures.delete(address);
+    this.#dropFailure(address);
     this.#log.info({ source: this.#source, address }, 'joined a seed');
   }
 
@@ -100,8 +102,12 @@ export class SeedRecord {
     const address = formatAddress(target);
     const isNew = this.#failures.get(address)?.reason !== failure.reason;
     this.#counts.joinFailures += 1;
+    if (isNew) this.#dropFailure(address);
     this.#failures.set(address, failure);
     if (!isNew) return;
+    const count = (this.#byReason.get(failure.reason) ?? 0) + 1;
+    this.#byReason.set(failure.reason, count);
+    if (count > seedsShownMax) return;
     // Log a warning only if a cluster refused this node. Unreachable seeds are normal while servers start and stop.
     const level = refusals.has(failure.reason) ? 'warn' : 'info';
     const fields = { source: this.#source, failure: describeFailure(failure) };
@@ -111,8 +117,17 @@ export class SeedRecord {
   /** Forgets the failures at the addresses for which `isOver` returns `true`. */
   forget(isOver: (address: string) => boolean): void {
     for (const address of this.#failures.keys()) {
-      if (isOver(address)) this.#failures.delete(address);
+      if (isOver(address)) this.#dropFailure(address);
     }
+  }
+
+  #dropFailure(address: string): void {
+    const reason = this.#failures.get(address)?.reason;
+    if (reason === undefined) return;
+    this.#failures.delete(address);
+    const count = (this.#byReason.get(reason) ?? 0) - 1;
+    if (count > 0) this.#byReason.set(reason, count);
+    else this.#byReason.delete(reason);
   }
 
   /** Logs the result of a look-up, but only if the result has changed. */
