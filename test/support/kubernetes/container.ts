@@ -54,6 +54,8 @@ export class Container {
     const files = {
       '/opt/bin/node': '',
       '/opt/bin/folkmoot': `#!/bin/sh\nexec node ${workFolder}/dist/agent/main.js "$@"\n`,
+      // This container has no process namespace, so it needs no init.
+      '/opt/bin/folkmoot-under-tini': '#!/bin/sh\nexec folkmoot "$@"\n',
       [`${workFolder}/package.json`]: readFileSync(join(repository, 'package.json')),
       [`${workFolder}/replicated-log.mjs`]: readFileSync(
         join(repository, 'examples/replicated-log.mjs'),
