@@ -9,15 +9,16 @@ import type { ThreadPool } from '../node/early-thread.ts';
 import type { AgentParts, Environment } from './agent-parts.ts';
 import type { HostNetwork } from './config/resolve-addresses.ts';
 import { systemNetwork } from './config/resolve-addresses.ts';
-
-/** The signals that an agent handles. On `SIGUSR1` or `SIGUSR2`, the agent prints its metrics. */
-export type AgentSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2';
+import type { AgentSignal, HearSignals } from './process-signals.ts';
+import { ServiceOutput } from './service-output.ts';
 
 export interface AgentHost {
   /** Writes to standard output as is, without adding a newline. */
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
-  /** The signals that the process receives. Late subscribers miss earlier signals. */
+  /** Sets the function that is called with the reason whenever output is dropped. */
+  readonly onOutputLoss: (listener: (reason: string) => void) => void;
+  /** The signals that the process receives. Subscribe only once. The subscriber also gets the earlier signals. */
   readonly signals: Observable<AgentSignal>;
   readonly environment: Environment;
   readonly hostName: string;
@@ -32,10 +33,19 @@ export interface AgentHost {
   readonly pool?: ThreadPool;
 }
 
-export function processHost(given: Pick<AgentHost, 'out' | 'err' | 'parts' | 'pool'>): AgentHost {
+export function processHost(
+  given: Pick<AgentHost, 'parts' | 'pool'>,
+  hear: HearSignals,
+): AgentHost {
+  const output = new ServiceOutput();
   return {
     ...given,
-    signals: processSignals,
+    out: output.to(process.stdout),
+    err: output.to(process.stderr),
+    onOutputLoss: (listener) => {
+      output.onLoss = listener;
+    },
+    signals: new Observable((subscriber) => hear((signal) => subscriber.next(signal))),
     environment: process.env,
     hostName: hostname(),
     isTerminal: process.stdout.isTTY,
@@ -44,20 +54,3 @@ export function processHost(given: Pick<AgentHost, 'out' | 'err' | 'parts' | 'po
     network: systemNetwork,
   };
 }
-
-const signals: readonly AgentSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'];
-
-/**
- * Emits the signals that the process receives. The signal listeners are installed only while there are subscribers.
- * Listening for SIGUSR1 also stops Node.js from opening its debugger on that signal.
- */
-const processSignals = new Observable<AgentSignal>((subscriber) => {
-  const listeners = signals.map((signal) => {
-    const listener = (): void => subscriber.next(signal);
-    process.on(signal, listener);
-    return () => process.off(signal, listener);
-  });
-  return () => {
-    for (const remove of listeners) remove();
-  };
-});

@@ -6,6 +6,7 @@ import nodeModule from 'node:module';
 import { basename } from 'node:path';
 
 import { argumentBytes } from './argument-bytes.ts';
+import { catchSignals } from './process-signals.ts';
 import { runProgram } from './program.ts';
 import type { ProgramHost } from './program-host.ts';
 import { StandardStream } from './standard-stream.ts';
@@ -44,12 +45,11 @@ function nameService(): void {
   nameProcess(); // Setting `process.title` has overwritten the process name, so set the name again.
 }
 
-/** Prepares this process for running a long-lived cluster node. */
-function becomeService(): void {
-  nameService();
-  stdout.mayLoseText();
-}
+/** Maximum time for which a stuck write or read may keep the process alive after the agent has closed. */
+const lingerMsMax = 2_000;
 
+// Catch the signals first, because operators find an agent by the name of its process.
+const earlySignals = process.argv[2] === 'agent' ? catchSignals() : undefined;
 nameProcess();
 // On Node.js 22 and later, cache the compiled code of all modules that are loaded after this point.
 (nodeModule as { enableCompileCache?: () => unknown }).enableCompileCache?.();
@@ -78,7 +78,8 @@ const host: Omit<ProgramHost, 'terminal'> = {
     (await import('../ports/rpc/client/rpc-client.ts')).connectRpc(options),
   // Import the gossip node's code only when needed, because it is slow to load and most subcommands do not use it.
   start: async (flags) => {
-    becomeService();
+    nameService();
+    stdout.mayLoseText();
     const [{ start }, { processSignals }] = await Promise.all([
       import('./start.ts'),
       import('../system/signals.ts'),
@@ -96,12 +97,16 @@ const host: Omit<ProgramHost, 'terminal'> = {
     });
   },
   agent: async (args) => {
-    becomeService();
+    nameService();
+    stdout.release();
+    stderr.release();
     const { withEarlyThread } = await import('../node/early-thread.ts');
-    return withEarlyThread(async (pool) => {
+    const exitCode = await withEarlyThread(async (pool) => {
       const { runAgentHere } = await import('./agent-command.ts');
-      return runAgentHere(args, { out, err, pool });
+      return runAgentHere(args, { pool }, earlySignals ?? catchSignals());
     });
+    setTimeout(() => process.exit(exitCode), lingerMsMax).unref();
+    return exitCode;
   },
 };
 

@@ -1,10 +1,12 @@
 /** `folkmoot agent`: runs an agent and handles signals. The exit code follows Serf's rules. */
 
 import { filter, firstValueFrom, from, map, merge, Subject } from 'rxjs';
-import type { Observable } from 'rxjs';
+import type { Observable, Subscription } from 'rxjs';
 
+import { Deferred } from '../model/deferred.ts';
 import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
+import { abortable } from '../node/abort.ts';
 import type { CloseReason } from '../node/api.ts';
 import { internalsOf } from '../node/internals.ts';
 import { startAgent } from './daemon/agent.ts';
@@ -13,12 +15,14 @@ import { AgentConsole } from './daemon/agent-console.ts';
 import { componentLogger } from './daemon/component-logger.ts';
 import { joinUntilItWorks } from './daemon/joining.ts';
 import { loadConfig } from './daemon/load-config.ts';
+import { notifyReady } from './daemon/notify-ready.ts';
 import { reload } from './daemon/reload.ts';
 import type { Reloaded } from './daemon/reload.ts';
-import type { AgentHost, AgentSignal } from './agent-host.ts';
+import type { AgentHost } from './agent-host.ts';
 import type { AgentFlags } from './config/agent-flags.ts';
 import { inKeys } from './config/in-keys.ts';
 import type { ResolvedAgent } from './config/resolve-config.ts';
+import type { AgentSignal } from './process-signals.ts';
 
 export type AgentCommandLine = Pick<AgentFlags, 'files' | 'flags'> &
   Partial<Pick<AgentFlags, 'ignored'>>;
@@ -30,8 +34,10 @@ export const gracefulLeaveMsMax = 3_000;
 export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promise<number> {
   const console = new AgentConsole(host);
   const signals = new Subject<AgentSignal>();
-  const heard = host.signals.subscribe(signals);
   const stop = new AbortController();
+  const starting = new Starting({ signals, console, stop });
+  const heard = host.signals.subscribe(signals);
+  const running = new Deferred<RunningAgent>();
   try {
     const [stray] = flags.ignored ?? [];
     if (stray !== undefined) {
@@ -39,23 +45,24 @@ export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promis
         `'${stray}' is not a flag. It and all later arguments are ignored, as in Serf.`,
       );
     }
-    const resolved = await loadConfig(flags, host);
-    let running: RunningAgent | undefined;
-    const reloadOnRequest = async (): Promise<void> => {
-      if (running === undefined) throw new Error('The agent is still starting: try again.');
-      await running.reload();
-    };
+    const resolved = await abortable(loadConfig(flags, host), stop.signal);
+    const reloadOnRequest = async (): Promise<void> => (await running.promise).reload();
     const setting = { resolved, host, console, signal: stop.signal, reload: reloadOnRequest };
-    const started = startAgent(setting);
-    const agent = await unlessStopped(started, { signals, console, stop });
-    if (agent === undefined) return 1;
-    running = new RunningAgent({ agent, flags, host, console, signals, stop, resolved });
-    return await running.run();
+    const agent = await startAgent(setting);
+    if (stop.signal.aborted) {
+      await agent.close();
+      return 1;
+    }
+    const started = new RunningAgent({ agent, flags, host, console, signals, stop, resolved });
+    running.resolve(started);
+    return await started.run(starting.end());
   } catch (error) {
+    if (starting.wasStopped) return 1;
     if (!FolkmootError.is(error)) throw error;
     console.complain(inKeys(error.message));
     return 1;
   } finally {
+    running.reject(new Error('The agent has not started.'));
     stop.abort();
     heard.unsubscribe();
   }
@@ -65,35 +72,35 @@ type Stop = Extract<AgentSignal, 'SIGINT' | 'SIGTERM'>;
 
 const isStop = (signal: AgentSignal): signal is Stop => signal === 'SIGINT' || signal === 'SIGTERM';
 
-interface Starting {
+interface Stopping {
   readonly signals: Observable<AgentSignal>;
   readonly console: AgentConsole;
   readonly stop: AbortController;
 }
 
-/** Waits for the agent to start. If a stop signal arrives first, closes the agent and resolves to `undefined`. */
-async function unlessStopped(
-  started: Promise<Agent>,
-  { signals, console, stop }: Starting,
-): Promise<Agent | undefined> {
-  const stopped = signals.pipe(filter(isStop)).subscribe((signal) => {
-    console.announce(`Caught signal: ${signalNames[signal]}`);
-    stop.abort();
-  });
-  try {
-    const agent = await started;
-    if (!stop.signal.aborted) return agent;
-    await agent.close();
-    return undefined;
-  } catch (error) {
-    if (stop.signal.aborted) return undefined;
-    throw error;
-  } finally {
-    stopped.unsubscribe();
+/** Handles the signals during the start. A stop signal aborts the start, and any other signal waits for its end. */
+class Starting {
+  wasStopped = false;
+  readonly #postponed = new Set<AgentSignal>();
+  readonly #subscription: Subscription;
+
+  constructor({ signals, console, stop }: Stopping) {
+    this.#subscription = signals.subscribe((signal) => {
+      if (!isStop(signal)) return void this.#postponed.add(signal);
+      console.announce(`Caught signal: ${signalNames[signal]}`);
+      this.wasStopped = true;
+      return stop.abort();
+    });
+  }
+
+  /** Returns the signals that have waited. */
+  end(): Iterable<AgentSignal> {
+    this.#subscription.unsubscribe();
+    return this.#postponed;
   }
 }
 
-interface RunningParts extends Starting {
+interface RunningParts extends Stopping {
   readonly agent: Agent;
   readonly flags: AgentCommandLine;
   readonly host: AgentHost;
@@ -120,9 +127,11 @@ class RunningAgent {
     this.#warnings = parts.resolved.warnings;
   }
 
-  async run(): Promise<number> {
-    const { agent, signals } = this.#parts;
-    const others = signals.subscribe((signal) => this.#hear(signal));
+  /** `postponed` are the signals that arrived during the start. */
+  async run(postponed: Iterable<AgentSignal>): Promise<number> {
+    const { agent, host, signals } = this.#parts;
+    const others = merge(postponed, signals).subscribe((signal) => this.#hear(signal));
+    void notifyReady(agent, host.environment); // Never rejects.
     try {
       return await this.#exitCode(await firstValueFrom(this.#end$()));
     } finally {

@@ -9,15 +9,21 @@ export class StandardStream {
   readonly #stream: Stream;
   #isAllThatCounts = true;
   #isTerminalGone = false;
+  readonly #onError = (error: Error): void => this.#fail(error);
   /** Whether the last write stopped in the middle of a line, because the disk was nearly full. */
   #endsInLine = false;
 
   constructor(stream: Stream) {
     this.#stream = stream;
-    stream.on('error', (error) => this.#fail(error));
+    stream.on('error', this.#onError);
   }
 
-  /** Makes write errors non-fatal. An agent must keep running when its disk is full or its terminal is closed. */
+  /** Leaves the errors of the stream to another writer. */
+  release(): void {
+    this.#stream.off('error', this.#onError);
+  }
+
+  /** Makes write errors non-fatal. A node must keep running when its disk is full or its terminal is closed. */
   mayLoseText(): void {
     this.#isAllThatCounts = false;
   }
@@ -53,7 +59,7 @@ export class StandardStream {
 }
 
 /** Closes a disconnected terminal. Otherwise Node.js would try to reset that terminal at exit, and crash. */
-function letGoOfTerminal(): void {
+export function letGoOfTerminal(): void {
   for (const fd of [0, 1, 2]) {
     try {
       closeSync(fd);

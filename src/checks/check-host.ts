@@ -31,6 +31,9 @@ export const checkStartRunsMax = 480;
  */
 export const checkRetriesPerSecondMax = 100;
 
+/** Minimum time between two reports that checks wait for file descriptors. */
+const shortageReportMs = 10_000;
+
 export interface CheckHostOptions {
   /** Asks the main thread to run a user's check function. The result arrives at {@link CheckHost.answered}. */
   readonly runCheck: (run: CheckRun) => void;
@@ -39,6 +42,10 @@ export interface CheckHostOptions {
   readonly monotonicNs: () => bigint;
   readonly random: Random;
   readonly clock: TimerFunctions;
+  /** The number of files that the process may open. */
+  readonly descriptorsMax: number;
+  /** Called from time to time while checks wait for file descriptors. */
+  readonly lacksDescriptors: () => void;
 }
 
 /** What a check needs from its service instance: the instance's id, the check's initial state, and callbacks. */
@@ -46,7 +53,7 @@ export interface CheckContext {
   readonly id: string;
   readonly resumed: CheckStatus | undefined;
   readonly start: CheckStart | undefined;
-  readonly changed: () => void;
+  readonly changed: (check: RunningCheck) => void;
   readonly judged: (check: string, outcome: CheckOutcome) => void;
   readonly expired: (check: string, criticalForMs: number) => void;
 }
@@ -54,6 +61,7 @@ export interface CheckContext {
 interface Runner {
   readonly run: (signal: AbortSignal) => Promise<CheckOutcome>;
   readonly slots?: Semaphore;
+  readonly descriptors?: Semaphore;
   readonly stopped?: () => void;
 }
 
@@ -63,13 +71,21 @@ export class CheckHost {
   readonly #scriptSlots = new Semaphore(checksRunningMax);
   /** The concurrency limit for checks on the main thread. A separate limit keeps them from delaying other checks. */
   readonly #mainSlots = new Semaphore(checksRunningMax);
+  readonly #sockets: Semaphore;
+  readonly #pipes: Semaphore;
   readonly #mainRuns: MainRuns;
   readonly #beat: BeatWatch;
   /** The earliest time for the next retry of any check that has never passed. Such retries share one rate limit. */
   #retryAt = Number.NEGATIVE_INFINITY;
+  #shortageReportedAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: CheckHostOptions) {
     this.#options = options;
+    // Checks that hang may use half of the descriptors: a quarter for sockets, and a quarter for two pipes per script.
+    const share = (parts: number): Semaphore =>
+      new Semaphore(Math.ceil(options.descriptorsMax / parts), () => this.#reportShortage());
+    this.#sockets = share(4);
+    this.#pipes = share(8);
     this.#mainRuns = new MainRuns(options.runCheck);
     this.#beat = new BeatWatch(options.monotonicNs);
   }
@@ -86,7 +102,7 @@ export class CheckHost {
   create(spec: CheckSpec, context: CheckContext): RunningCheck {
     const { id, resumed, start, changed, judged, expired } = context;
     const { now, clock, random } = this.#options;
-    const { run, slots, stopped } = this.#runner(id, spec);
+    const { run, slots, descriptors, stopped } = this.#runner(id, spec);
     return new RunningCheck({
       spec,
       resumed,
@@ -96,6 +112,7 @@ export class CheckHost {
       retryMs: () => this.#retryMs(spec),
       run,
       slots,
+      descriptors,
       seed: randomInteger(random, 2 ** 32),
       clock,
       now,
@@ -114,10 +131,19 @@ export class CheckHost {
     return delayMs;
   }
 
+  #reportShortage(): void {
+    const now = this.#options.now();
+    if (now - this.#shortageReportedAt < shortageReportMs) return;
+    this.#shortageReportedAt = now;
+    this.#options.lacksDescriptors();
+  }
+
   #runner(id: string, { name, probe, timeoutMs }: CheckSpec): Runner {
     if (isFrom(probe, 'network', 'process')) {
-      const slots = isFrom(probe, 'process') ? this.#scriptSlots : this.#slots;
-      return { run: (signal) => this.#options.runProbe(probe, signal), slots };
+      const limits = isFrom(probe, 'process')
+        ? { slots: this.#scriptSlots, descriptors: this.#pipes }
+        : { slots: this.#slots, descriptors: this.#sockets };
+      return { run: (signal) => this.#options.runProbe(probe, signal), ...limits };
     }
     if (isFrom(probe, 'main')) {
       return {

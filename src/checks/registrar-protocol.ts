@@ -1,6 +1,7 @@
 /** The messages between the main thread and the registrar, which manages services and checks in the worker thread. */
 
 import type { ErrorRecord } from '../model/error.ts';
+import type { HeldResult } from '../model/held-result.ts';
 import type { CheckOutput, CheckStatus } from '../model/service.ts';
 import type { ModeState, RegistrationSpec } from './check-spec.ts';
 
@@ -23,6 +24,13 @@ export type RegistrarRequest =
     }
   /** Asks for the latest outputs of the checks of a local instance. */
   | { readonly kind: 'outputs'; readonly id: string }
+  /**
+   * Waits for new statuses of checks, and returns them before they are published. After the first such request, each new
+   * status waits for a limited time, so that the main thread can store it.
+   */
+  | { readonly kind: 'take-results' }
+  /** Publishes the statuses that `take-results` has returned. */
+  | { readonly kind: 'release-results' }
   /** Gives the registrar the shared memory in which the main thread writes a heartbeat every `beatIntervalMs`. */
   | {
       readonly kind: 'watch-main';
@@ -31,7 +39,11 @@ export type RegistrarRequest =
     };
 
 export type RegistrarReply =
-  | { readonly ok: true; readonly outputs: readonly CheckOutput[] }
+  | {
+      readonly ok: true;
+      readonly outputs: readonly CheckOutput[];
+      readonly held?: readonly HeldResult[];
+    }
   | { readonly ok: false; readonly error: ErrorRecord };
 
 /** A request to the main thread to run a check that is a user's function. */

@@ -17,11 +17,13 @@ import type { Bytes } from '../model/message.ts';
 import type { Random } from '../model/random.ts';
 import { serviceStatus } from '../model/service.ts';
 import type { CheckStatus } from '../model/service.ts';
+import { descriptorsMax } from '../system/descriptors.ts';
 import { encodeCheckOutputs } from '../wire/check-outputs.ts';
 import { encodeServiceRecord } from '../wire/service-record.ts';
 import { CheckHost } from './check-host.ts';
 import type { CheckContext } from './check-host.ts';
 import type { CheckSpec, RegistrationSpec } from './check-spec.ts';
+import { HeldResults } from './held-results.ts';
 import { hostClock } from './host-clock.ts';
 import { InOrder } from './in-order.ts';
 import { runProbe } from './probe.ts';
@@ -56,6 +58,7 @@ export interface RegistrarOptions {
   readonly clock?: TimerFunctions;
   readonly runProbe?: RunProbe;
   readonly monotonicNs?: () => bigint;
+  readonly descriptorsMax?: number;
 }
 
 type RequestOf<Kind extends RegistrarRequest['kind']> = Extract<RegistrarRequest, { kind: Kind }>;
@@ -65,6 +68,7 @@ const done: RegistrarReply = { ok: true, outputs: [] };
 export class Registrar {
   readonly #options: RegistrarOptions;
   readonly #host: CheckHost;
+  readonly #results: HeldResults;
   readonly #registered = new Map<string, Registered>();
   /** Registrations that are being replaced. Each stays here while its replacement is written to the catalogue. */
   readonly #replaced = new Set<Registered>();
@@ -77,13 +81,25 @@ export class Registrar {
 
   constructor(options: RegistrarOptions) {
     this.#options = options;
+    const { clock = hostClock } = options;
     this.#host = new CheckHost({
       runCheck: (run) => options.runCheck(run),
       runProbe: options.runProbe ?? runProbe,
       now: () => options.now(),
       monotonicNs: options.monotonicNs ?? (() => process.hrtime.bigint()),
       random: options.random ?? Math.random,
-      clock: options.clock ?? hostClock,
+      clock,
+      descriptorsMax: options.descriptorsMax ?? descriptorsMax(),
+      lacksDescriptors: () => {
+        const text =
+          'health checks run late, because those that hang use their share of the file descriptors';
+        options.note({ level: 'warn', text, fields: { lacking: 'descriptors' } });
+      },
+    });
+    this.#results = new HeldResults(clock, async (id) => {
+      const registered = this.#registered.get(id);
+      if (registered !== undefined) this.#publish(registered);
+      await registered?.announced;
     });
   }
 
@@ -101,6 +117,13 @@ export class Registrar {
         return this.#report(request);
       case 'outputs':
         return this.#outputsOf(request.id);
+      case 'take-results': {
+        const held = await this.#results.take();
+        return this.#isClosed ? closed : { ok: true, outputs: [], held };
+      }
+      case 'release-results':
+        await this.#results.releaseTaken();
+        return done;
       case 'watch-main':
         this.#host.watchMain(request.beat, request.beatIntervalMs);
         return done;
@@ -123,6 +146,7 @@ export class Registrar {
   /** Stops all checks. Resolves when all check scripts have ended or were killed. Services stay registered. */
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.#results.close();
     for (const registered of [...this.#registered.values(), ...this.#replaced]) {
       this.#end(registered);
     }
@@ -178,10 +202,7 @@ export class Registrar {
     return this.#host.create(spec, {
       id,
       ...from,
-      changed: () => {
-        const registered = this.#registered.get(id);
-        if (registered !== undefined) this.#publish(registered);
-      },
+      changed: (check) => this.#results.add(id, check),
       judged: (check, outcome) => {
         this.#options.note(verdictNote({ service, id, check }, outcome));
       },
@@ -243,6 +264,7 @@ export class Registrar {
       return failure('ERR_OPTION', text, { option: 'check', value: check });
     }
     running.report({ status, output });
+    await this.#results.published(running);
     await registered.announced;
     return done;
   }

@@ -31,12 +31,14 @@ export interface RunningCheckOptions {
   readonly run: (signal: AbortSignal) => Promise<CheckOutcome>;
   /** The concurrency limit that this check shares with other checks; `undefined` if it needs no limit. */
   readonly slots: Semaphore | undefined;
+  /** The limit on runs that hold file descriptors; `undefined` if the check opens none. It counts the whole run. */
+  readonly descriptors: Semaphore | undefined;
   readonly seed: number;
   readonly clock: TimerFunctions;
   /** Returns the time in milliseconds since the Unix epoch. */
   readonly now: () => number;
-  /** Called when the status has changed. */
-  readonly changed: () => void;
+  /** Called when the status has changed. The check keeps showing the old status until {@link RunningCheck.show}. */
+  readonly changed: (check: RunningCheck) => void;
   /** Called with the result that gives the check its first status, and with each result that changes the status. */
   readonly judged: (outcome: CheckOutcome) => void;
   /** Called when the check has stopped because it was critical for too long. */
@@ -59,12 +61,15 @@ export class RunningCheck {
   readonly #options: RunningCheckOptions;
   readonly #actor: ActorRefFrom<typeof checkMachine>;
   #status: CheckStatus;
+  /** The status that is published. It lags behind `#status` while the new status is being stored. */
+  #shown: CheckStatus;
   #criticalSince: number | undefined;
   #results = 0;
   #ranAt: number | undefined;
   #tookMs = 0;
   /** Releases the semaphore slot that this check holds. */
   #release: (() => void) | undefined;
+  #releaseDescriptors: (() => void) | undefined;
   /** Resolves when the check's latest run has ended, including its clean-up. */
   #ended: Promise<unknown> = Promise.resolve();
   #isUnderWay = false;
@@ -77,6 +82,7 @@ export class RunningCheck {
     const input = { ...inputOf(options), subject: this };
     this.#actor = createActor(RunningCheck.#machine, { clock, input });
     this.#status = statusOfCheck(this.#actor.getSnapshot());
+    this.#shown = this.#status;
     if (this.#status === 'critical') this.#criticalSince = options.now();
     this.#actor.on('verdict', ({ status: verdict, output }) => {
       options.judged({ status: verdict, output });
@@ -88,7 +94,7 @@ export class RunningCheck {
   }
 
   get summary(): CheckSummary {
-    return summaryOf(this.spec, this.#status);
+    return summaryOf(this.spec, this.#shown);
   }
 
   get output(): CheckOutput {
@@ -96,12 +102,17 @@ export class RunningCheck {
     const { last = this.#options.start } = this.#actor.getSnapshot().context;
     return {
       name,
-      status: this.#status,
+      status: this.#shown,
       kind: probe.kind,
       output: clipped(last?.output ?? '', outputBytesMax),
       ranAt: this.#ranAt,
       tookMs: this.#tookMs,
     };
+  }
+
+  /** The current status, even if it is not published yet. */
+  get latest(): CheckOutcome {
+    return { status: this.#status, output: this.output.output };
   }
 
   get isExpired(): boolean {
@@ -111,6 +122,11 @@ export class RunningCheck {
   /** Starts the check. Idempotent. */
   start(): void {
     this.#actor.start();
+  }
+
+  /** Sets the status that {@link summary} and {@link output} show. */
+  show(status: CheckStatus): void {
+    this.#shown = status;
   }
 
   /** Accepts a result that is reported from outside. Has an effect only on TTL and alias checks. */
@@ -123,17 +139,28 @@ export class RunningCheck {
     if (!this.#isStopped) this.#options.stopped();
     this.#isStopped = true;
     this.#actor.stop();
-    if (!this.#isUnderWay) this.#release?.();
+    if (!this.#isUnderWay) this.#releaseAll();
     await this.#ended;
   }
 
   /** Waits until the check's previous run has ended and the concurrency limit allows another run. */
   async #takeSlot(signal: AbortSignal): Promise<void> {
     if (this.#isUnderWay) await this.#endInTime(signal);
-    const release = await this.#options.slots?.take(signal);
-    // Release the semaphore slot if the check was stopped while it waited, because no run will use the slot.
-    if (this.#isStopped) release?.();
-    else this.#release = release;
+    const { slots, descriptors } = this.#options;
+    try {
+      this.#release = await slots?.take(signal);
+      this.#releaseDescriptors = await descriptors?.take(signal);
+    } finally {
+      // Release the slots if the check has ended while it waited, because no run will use them.
+      if (this.#isStopped || signal.aborted) this.#releaseAll();
+    }
+  }
+
+  #releaseAll(): void {
+    this.#release?.();
+    this.#releaseDescriptors?.();
+    this.#release = undefined;
+    this.#releaseDescriptors = undefined;
   }
 
   /**
@@ -165,8 +192,7 @@ export class RunningCheck {
     const running = this.#options.run(signal).finally(() => {
       this.#isUnderWay = false;
       if (lease !== undefined) clock.clearTimeout(lease);
-      this.#release?.();
-      this.#release = undefined;
+      this.#releaseAll();
     });
     this.#ended = running.catch(() => undefined); // The state machine handles the error.
     return running.then(({ status, output }) => ({ status, output: clipped(output) }));
@@ -183,7 +209,7 @@ export class RunningCheck {
     if (status === this.#status) return;
     this.#status = status;
     this.#criticalSince = status === 'critical' ? now : undefined;
-    this.#options.changed();
+    this.#options.changed(this);
   }
 
   #completed(): void {

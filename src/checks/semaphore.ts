@@ -18,11 +18,14 @@ interface Waiter {
 
 export class Semaphore {
   readonly #max: number;
+  readonly #onFull: (() => void) | undefined;
   #taken = 0;
   readonly #waiting = new Set<Waiter>();
 
-  constructor(max: number) {
+  /** `onFull` is called whenever a check has to wait. */
+  constructor(max: number, onFull?: () => void) {
     this.#max = max;
+    this.#onFull = onFull;
   }
 
   /**
@@ -41,6 +44,7 @@ export class Semaphore {
   }
 
   #wait(signal: AbortSignal): Promise<void> {
+    this.#onFull?.();
     if (this.#waiting.size >= checksWaitingMax) {
       return Promise.reject(new Error(`more than ${checksWaitingMax} checks wait for a slot`));
     }

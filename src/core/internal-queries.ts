@@ -4,8 +4,10 @@ import { ipToBytes } from '../model/address.ts';
 import type { Member, MemberState } from '../model/member.ts';
 import type { ConflictMember, KeyResponse, Query } from '../model/serf-message.ts';
 import { responseTo, sendResponse } from './received-queries.ts';
+import type { ReceivedQueries } from './received-queries.ts';
 import type { Context } from './context.ts';
 import { internalQueries } from './internal-query-names.ts';
+import { keysBeingSaved } from './keyring.ts';
 
 /** Serf's wire numbers for {@link MemberState}. */
 const memberStateNumbers: Readonly<Record<MemberState, number>> = {
@@ -16,7 +18,7 @@ const memberStateNumbers: Readonly<Record<MemberState, number>> = {
   failed: 4,
 };
 
-export function answerInternal(ctx: Context, query: Query): void {
+export function answerInternal(ctx: Context, query: Query, received: ReceivedQueries): void {
   switch (query.name) {
     case internalQueries.ping:
       // A ping query needs only the ack, which has already been sent.
@@ -25,8 +27,12 @@ export function answerInternal(ctx: Context, query: Query): void {
       return answerConflict(ctx, query);
     case internalQueries.installKey:
     case internalQueries.useKey:
-    case internalQueries.removeKey:
-      return answerKeyChange(ctx, query, query.name);
+    case internalQueries.removeKey: {
+      const failure = changeKeys(ctx, query, query.name);
+      // Leave out the payload, because it holds the key.
+      if (failure === keysBeingSaved) return received.emit(ctx, { ...query, payload: null });
+      return sendKeyResponse(ctx, query, { result: failure === undefined, message: failure ?? '' });
+    }
     case internalQueries.listKeys:
       return answerListKeys(ctx, query);
     default:
@@ -59,11 +65,6 @@ type KeyChange =
   | typeof internalQueries.installKey
   | typeof internalQueries.useKey
   | typeof internalQueries.removeKey;
-
-function answerKeyChange(ctx: Context, query: Query, change: KeyChange): void {
-  const failure = changeKeys(ctx, query, change);
-  sendKeyResponse(ctx, query, { result: failure === undefined, message: failure ?? '' });
-}
 
 /** Changes the keyring as the query asks; returns an error message, or `undefined`. */
 function changeKeys(ctx: Context, query: Query, change: KeyChange): string | undefined {

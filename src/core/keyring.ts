@@ -1,11 +1,17 @@
 /** The types for managing encryption keys, on this node and across the cluster. */
 
 /**
+ * What a keyring with a file returns after a change. The engine then does not answer the query itself. It emits the
+ * query, and the I/O layer responds when the change is on disk.
+ */
+export const keysBeingSaved = 'the keyring file is being written';
+
+/**
  * The engine's access to this node's keyring. The driver (the I/O layer) implements this interface, and also writes the
- * keyring file. Each change is on disk when the call returns.
+ * keyring file.
  */
 export interface KeyringAccess {
-  /** Adds a key. Like `use` and `remove`, this method returns an error message, or `undefined` on success. */
+  /** Adds a key. Like `use` and `remove`, this method returns an error message, {@link keysBeingSaved}, or `undefined`. */
   install(key: Uint8Array): string | undefined;
   /** Makes an installed key the primary key. The primary key encrypts everything that this node sends. */
   use(key: Uint8Array): string | undefined;

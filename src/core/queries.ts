@@ -95,7 +95,7 @@ export class Queries {
     }
     if (ctx.codec.matchesFilters(query.filters, self, this.#filterBudget)) {
       if ((query.flags & queryFlags.ack) !== 0) acknowledge(ctx, query);
-      if (isInternalQuery(query.name)) answerInternal(ctx, query);
+      if (isInternalQuery(query.name)) answerInternal(ctx, query, this.#received);
       else this.#received.emit(ctx, query);
     } else if (this.#filterBudget.steps <= 0) ctx.drop('too-large');
     // The query is rebroadcast even if its filters exclude this node. The filters might match other nodes.

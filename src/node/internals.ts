@@ -12,6 +12,7 @@ import { optionError } from './option-values.ts';
 import type { NodeLogger } from './logger.ts';
 import type { Commander } from './pending-commands.ts';
 import type { Readiness } from './readiness.ts';
+import type { Shortages } from './shortages.ts';
 import type { BeforeLeave } from './stopping.ts';
 import type { RequestTally } from './request-tally.ts';
 import type { Runtime } from '../workers/runtime.ts';
@@ -72,6 +73,7 @@ export interface NodeInternals {
   readonly feed: RegistryFeed;
   readonly timing: ProtocolTiming;
   readonly readiness: Readiness;
+  readonly shortages: Shortages;
   readonly seeder: NodeSeeder;
   /** The tasks that `stop` and `await using` run in parallel, before the node leaves the cluster. */
   readonly beforeLeave: Set<BeforeLeave>;

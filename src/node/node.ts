@@ -1,6 +1,7 @@
 /** The entry point: starts a node from its options. */
 
 import type { FolkmootNode } from './api.ts';
+import { warnOfOpenPort } from './open-port.ts';
 import { resolveOptions } from './options.ts';
 import type { NodeOptions } from './options.ts';
 import { startNode } from './running-node.ts';
@@ -15,5 +16,7 @@ import { runtimeStarter } from './start-runtime.ts';
  */
 export async function createNode(options: NodeOptions = {}): Promise<FolkmootNode> {
   const resolved = resolveOptions(options);
-  return startNode(resolved, runtimeStarter(resolved));
+  const node = await startNode(resolved, runtimeStarter(resolved));
+  warnOfOpenPort(resolved, node.bound);
+  return node;
 }

@@ -21,6 +21,7 @@ import type { Inbox } from './inbox.ts';
 import type { RegistryFeed } from './internals.ts';
 import { Lifecycle } from './lifecycle.ts';
 import type { NodeLogger } from './logger.ts';
+import { isResource, Shortages } from './shortages.ts';
 
 export interface ProjectionOptions {
   readonly name: string;
@@ -39,6 +40,7 @@ export class Projection implements RuntimeListener {
   readonly view: MemberView;
   readonly journal: Journal;
   readonly lifecycle = new Lifecycle();
+  readonly shortages: Shortages;
   /** Passes the runtime's reports about services to the registry. */
   readonly feed: RegistryFeed;
   /** Resolves when this node first appears in its own member list. */
@@ -54,6 +56,7 @@ export class Projection implements RuntimeListener {
 
   constructor(options: ProjectionOptions) {
     this.#options = options;
+    this.shortages = new Shortages(options.log, processNow);
     this.journal = new Journal({ journalEntriesMax: options.journalEntriesMax });
     this.view = new MemberView({ journal: this.journal });
     const { changed$: members$, cause } = this.view;
@@ -111,7 +114,9 @@ export class Projection implements RuntimeListener {
   }
 
   note({ level, fields, text }: Note): void {
-    this.#options.log[level](fields, text);
+    const { lacking } = fields;
+    if (isResource(lacking)) this.shortages.report(lacking, text);
+    else this.#options.log[level](fields, text);
   }
 
   nameLost({ matching, responses }: Parameters<RuntimeListener['nameLost']>[0]): void {

@@ -339,8 +339,10 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
 
 function internalsOfParts(parts: NodeParts): NodeInternals {
   const { options, projection, runtime, commands } = parts;
-  const { sharing } = options.runtime;
+  const { sharing, snapshot } = options.runtime;
   const readiness = new Readiness();
+  const { shortages } = projection;
+  if (snapshot !== undefined) shortages.watchFile(snapshot.path);
   return {
     ...(sharing !== undefined && { idSuffix: idSuffix(sharing.process) }),
     log: options.logger,
@@ -356,6 +358,7 @@ function internalsOfParts(parts: NodeParts): NodeInternals {
     feed: projection.feed,
     timing: options.runtime.engine,
     readiness,
+    shortages,
     seeder: new Seeder(parts, readiness),
     beforeLeave: new Set(),
     startedAt: processNow(),

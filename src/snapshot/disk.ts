@@ -5,6 +5,8 @@
 
 /** An open file. The handle stays usable even if another file is renamed to the same path. */
 export interface DiskFile {
+  /** The file descriptor, if the file is a real one. */
+  readonly descriptor?: number;
   /** Reads at `position`, and returns the number of bytes read. Returns 0 only at the end of the file. */
   read(buffer: Uint8Array, position: number): Promise<number>;
   /** Appends all bytes. If this fails, some of the bytes may already have been written. */

@@ -8,6 +8,16 @@ import type { Disk, DiskFile, FileIdentity } from './disk.ts';
 
 const chunkBytes = 64 * 1024;
 
+export interface FileLocation {
+  readonly disk: Disk;
+  readonly path: string;
+  /** Locks an open file until it is closed. Resolves to `false` if someone else has the lock. Never rejects. */
+  readonly lock?: (descriptor: number) => Promise<boolean>;
+}
+
+/** Says that another node has the file open. */
+export class FileTaken extends Error {}
+
 /** Describes the end of a file, where the last line may be incomplete. */
 export interface FileEnd {
   /** The size of the file up to the end of its last complete line. */
@@ -25,6 +35,7 @@ export interface FileEnd {
 export class LogFile {
   readonly #disk: Disk;
   readonly #path: string;
+  readonly #lock: FileLocation['lock'];
   #file: DiskFile;
   #identity: FileIdentity;
   #bytes = 0;
@@ -32,24 +43,30 @@ export class LogFile {
   #lacksLineBreak = false;
 
   private constructor(
-    location: { readonly disk: Disk; readonly path: string },
+    location: FileLocation,
     opened: { readonly file: DiskFile; readonly identity: FileIdentity },
   ) {
     this.#disk = location.disk;
     this.#path = location.path;
+    this.#lock = location.lock;
     this.#file = opened.file;
     this.#identity = opened.identity;
   }
 
-  /** Opens the file, and creates it with `mode` if it does not exist. */
-  static async open(
-    location: { readonly disk: Disk; readonly path: string },
-    mode: number,
-  ): Promise<LogFile> {
+  /**
+   * Opens and locks the file, and creates it with `mode` if it does not exist.
+   *
+   * @throws FileTaken
+   */
+  static async open(location: FileLocation, mode: number): Promise<LogFile> {
     const path = await location.disk.resolve(location.path);
     const file = await location.disk.open(path, mode);
     try {
-      return new LogFile({ ...location, path }, { file, identity: await file.identity() });
+      const log = new LogFile({ ...location, path }, { file, identity: await file.identity() });
+      const isLocked = await log.#locked(file);
+      // An owner releases the lock of the old file when it replaces that file. So test that the path still leads here.
+      if (isLocked === undefined || (isLocked && (await log.isInPlace()))) return log;
+      throw new FileTaken();
     } catch (error) {
       await quietly(file.close());
       throw error;
@@ -100,6 +117,8 @@ export class LogFile {
         bytes += part.length;
       }
       await file.sync();
+      // Lock the new file before it takes the place of the old one, so that the path is never unlocked.
+      await this.#locked(file);
       const identity = await file.identity();
       await this.#renameOver(path);
       this.#file = file;
@@ -114,6 +133,11 @@ export class LogFile {
     }
     // Sync the folder, so that the rename survives a power loss. Ignore errors: some file systems cannot sync folders.
     await quietly(this.#disk.syncFolderOf(this.#path));
+  }
+
+  /** Resolves to `undefined` if the file cannot have a lock. */
+  async #locked({ descriptor }: DiskFile): Promise<boolean | undefined> {
+    return descriptor === undefined ? undefined : this.#lock?.(descriptor);
   }
 
   /** Replaces this file with the file at `path`, by a rename. Closes the old file. */

@@ -10,8 +10,8 @@ import type { Fact } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';
 import { Sampler } from '../model/samples.ts';
 import type { Samples } from '../model/samples.ts';
-import type { Disk } from './disk.ts';
-import { LogFile } from './log-file.ts';
+import { FileTaken, LogFile } from './log-file.ts';
+import type { FileLocation } from './log-file.ts';
 import type { FoldOptions, SnapshotClocks } from './snapshot-fold.ts';
 import type { TextCodec } from './snapshot-line.ts';
 import { SnapshotReplay } from './snapshot-replay.ts';
@@ -39,9 +39,7 @@ export const snapshotBytesMax = 1024 * 1024 * 1024;
 /** The permissions of a new file, as in Serf. Unlike Serf, Folkmoot keeps a file's permissions during compaction. */
 const fileMode = 0o644;
 
-export interface SnapshotFileOptions extends FoldOptions {
-  readonly path: string;
-  readonly disk: Disk;
+export interface SnapshotFileOptions extends FoldOptions, FileLocation {
   readonly text: TextCodec;
   /** A monotonic clock in milliseconds. {@link SnapshotFile.expire} must be called with times from this clock. */
   now(): number;
@@ -74,7 +72,10 @@ export async function openSnapshot(options: SnapshotFileOptions): Promise<Snapsh
   const { path } = options;
   const details = { option: 'snapshot.path', value: path };
   const log = await LogFile.open(options, fileMode).catch((cause: unknown) => {
-    const message = `the snapshot file ${path} cannot be opened (${errorMessage(cause)}); it has to be a regular file that this process may read and write`;
+    const message =
+      cause instanceof FileTaken
+        ? `another node uses the snapshot file ${path}; stop that node, or give each node its own file`
+        : `the snapshot file ${path} cannot be opened (${errorMessage(cause)}); it has to be a regular file that this process may read and write`;
     throw new FolkmootError('ERR_OPTION', message, details, { cause });
   });
   const replay = new SnapshotReplay(options);

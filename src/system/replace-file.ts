@@ -1,84 +1,67 @@
 /** Replaces a small file atomically: after a crash there is either the old file or the complete new one. */
 
-import {
-  chmodSync,
-  chownSync,
-  closeSync,
-  fsyncSync,
-  openSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
 import type { Stats } from 'node:fs';
+import { chmod, chown, open, realpath, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
+
 import { errorCode } from '../model/error-message.ts';
 
 /**
- * Replaces the file's content, and returns when the new content is on the disk. A new file gets the mode 0600. An
- * existing file keeps its permissions, and a symbolic link stays a link. Throws if the path is not a regular file.
+ * Replaces the file's content, and resolves when the new content is on the disk. A new file gets the mode 0600. An
+ * existing file keeps its permissions, and a symbolic link stays a link. Rejects if the path is not a regular file.
+ * Calls for the same path must not overlap.
  */
-export function replaceFile(path: string, content: string): void {
-  const target = existing(() => realpathSync(path)) ?? path; // Preserve a symbolic link.
-  const before = existing(() => statSync(target));
+export async function replaceFile(path: string, content: string): Promise<void> {
+  const target = (await existing(realpath(path))) ?? path; // Preserve a symbolic link.
+  const before = await existing(stat(target));
   // Refuse to replace a device file. Otherwise a process that runs as root could even replace /dev/null.
   if (before !== undefined && !before.isFile() && !before.isDirectory())
     throw new Error(`${path} is not a regular file`);
   // Use an unusual suffix, so that the temporary file does not overwrite a user's file such as `PATH.new`.
   const temporary = `${target}.folkmoot.new`;
-  rmSync(temporary, { force: true });
+  await rm(temporary, { force: true });
   try {
-    writeWhole(temporary, content);
-    if (before !== undefined) inherit(temporary, before);
-    renameSync(temporary, target);
+    await writeWhole(temporary, content);
+    if (before !== undefined) await inherit(temporary, before);
+    await rename(temporary, target);
   } catch (error) {
-    rmSync(temporary, { force: true });
+    await rm(temporary, { force: true });
     throw error;
   }
   // Sync the folder, so that the rename survives a power loss. Ignore errors: some file systems cannot sync folders.
-  quietly(() => syncFolder(dirname(target)));
+  await syncFolder(dirname(target)).catch(() => undefined);
 }
 
-function writeWhole(path: string, content: string): void {
-  const file = openSync(path, 'wx', 0o600);
+async function writeWhole(path: string, content: string): Promise<void> {
+  const file = await open(path, 'wx', 0o600);
   try {
-    writeFileSync(file, content);
-    fsyncSync(file);
+    await file.writeFile(content);
+    await file.sync();
   } finally {
-    closeSync(file);
+    await file.close();
   }
 }
 
 /** Copies the permissions, and tries to copy the owner. Only root is allowed to change the owner. */
-function inherit(path: string, { mode, uid, gid }: Stats): void {
-  quietly(() => chownSync(path, uid, gid));
-  chmodSync(path, mode & 0o777);
+async function inherit(path: string, { mode, uid, gid }: Stats): Promise<void> {
+  await chown(path, uid, gid).catch(() => undefined);
+  await chmod(path, mode & 0o777);
 }
 
-function syncFolder(path: string): void {
-  const folder = openSync(path, 'r');
+async function syncFolder(path: string): Promise<void> {
+  const folder = await open(path, 'r');
   try {
-    fsyncSync(folder);
+    await folder.sync();
   } finally {
-    closeSync(folder);
+    await folder.close();
   }
 }
 
-function existing<T>(look: () => T): T | undefined {
+async function existing<T>(look: Promise<T>): Promise<T | undefined> {
   try {
-    return look();
+    return await look;
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return undefined;
     throw error;
-  }
-}
-
-function quietly(attempt: () => void): void {
-  try {
-    attempt();
-  } catch {
-    // The step is optional, so ignore its error.
   }
 }

@@ -2,6 +2,7 @@
 
 import { processNow } from '../system/process-now.ts';
 import { Engine } from '../core/engine.ts';
+import { isInternalQuery } from '../core/internal-query-names.ts';
 import type { KeyringAccess } from '../core/keyring.ts';
 import type { Clocks, EngineOptions } from '../core/options.ts';
 import type { Address } from '../model/address.ts';
@@ -18,7 +19,8 @@ import type { DrivenEngine, DriverListener, DriverOptions, SessionDriver } from 
 import { EngineClient } from './engine-client.ts';
 import type { EngineAudience, EngineClientOptions } from './engine-client.ts';
 import { keyringAccess } from './keyring-access.ts';
-import type { ToEngine, ToHost } from './port-protocol.ts';
+import { KeyringWriter } from './keyring-writer.ts';
+import type { EngineMessage, ToEngine, ToHost } from './port-protocol.ts';
 import type { Receipts } from './receipts.ts';
 import type { CreateRegistrar } from './registrar-host.ts';
 import type { RuntimeOptions } from './runtime.ts';
@@ -48,10 +50,14 @@ export interface SessionDependencies {
     ((own: EngineClientOptions, keyring: KeyringAccess | undefined) => EngineAudience) | undefined;
 }
 
+/** The id of the commands that the session itself gives to the engine. No main thread or registrar uses this id. */
+const ownCommand = Number.MIN_SAFE_INTEGER;
+
 export class EngineSession {
   readonly #driver: SessionDriver;
   readonly #audience: EngineAudience;
   readonly #snapshot: SnapshotKeeper | undefined;
+  readonly #keyringFile: KeyringWriter | undefined;
   readonly #post: SessionDependencies['post'];
   readonly #closed: SessionDependencies['closed'];
   readonly #hasResumed: boolean;
@@ -74,7 +80,9 @@ export class EngineSession {
       createAudience = (own) => new EngineClient(own),
     } = dependencies;
     const security = securityOf(options);
-    const keyring = accessTo(security, options.keyringFile, (keys) =>
+    const { keyringFile } = options;
+    this.#keyringFile = keyringFile === undefined ? undefined : new KeyringWriter(keyringFile);
+    const keyring = accessTo(security, this.#keyringFile, (keys) =>
       this.#audience.keysChanged(keys),
     );
     this.#isShared = options.sharing !== undefined;
@@ -166,14 +174,21 @@ export class EngineSession {
   async close(): Promise<void> {
     this.#isClosing = true;
     this.#goOn?.();
-    await Promise.all([this.#audience.close(), this.#snapshot?.close(), this.#driver.close()]);
+    await Promise.all([
+      this.#audience.close(),
+      this.#snapshot?.close(),
+      this.#keyringFile?.close(),
+      this.#driver.close(),
+    ]);
   }
 
   #listener(crashed: SessionDependencies['crashed']): DriverListener {
     return {
       fact: (fact) => this.#audience.fact(fact),
-      message: (message) => this.#audience.message(message),
-      answered: (id, result) => this.#audience.answered(id, result),
+      message: (message) => this.#message(message),
+      answered: (id, result) => {
+        if (id !== ownCommand) this.#audience.answered(id, result);
+      },
       note: (note) => this.#audience.note(note),
       nameLost: (vote) => this.#audience.nameLost(vote),
       catalogueChanged: (owner) => this.#audience.catalogueChanged(owner),
@@ -185,6 +200,17 @@ export class EngineSession {
         crashed(error);
       },
     };
+  }
+
+  #message(message: EngineMessage): void {
+    if (message.kind !== 'query' || !isInternalQuery(message.query.name)) {
+      this.#audience.message(message);
+      return;
+    }
+    // The only internal queries that the engine emits are key changes, whose answers wait for the keyring file.
+    void this.#keyringFile?.responseTo(message.query.id).then((response) => {
+      if (!this.#isClosing) this.#driver.command(ownCommand, response);
+    });
   }
 
   #keeper({ snapshot, engine }: RuntimeOptions): SnapshotKeeper | undefined {
@@ -242,7 +268,7 @@ function securityOf(options: RuntimeOptions): Security {
 /** Returns the operations for Serf's keyring queries. `changed` is called after each attempt to change the keys. */
 function accessTo(
   { keyring, keyStage }: Security,
-  file: string | undefined,
+  file: KeyringWriter | undefined,
   changed: (keys: readonly Uint8Array[]) => void,
 ): KeyringAccess | undefined {
   // Refuse keyring queries while the node accepts unencrypted messages. Otherwise anybody could read or set the keys.

@@ -1,9 +1,9 @@
 /** Applies Serf's keyring queries to a node's keyring. If the node has a keyring file, each change is saved there. */
 
+import { keysBeingSaved } from '../core/keyring.ts';
 import type { KeyringAccess } from '../core/keyring.ts';
-import { errorMessage } from '../model/error-message.ts';
 import type { Keyring, KeyringChange } from '../wire/keyring.ts';
-import { saveKeyringFile } from './keyring-file.ts';
+import type { KeyringWriter } from './keyring-writer.ts';
 
 /** The error messages for keyring queries. They match Serf's wording, because operators might search for that text. */
 const reasons = {
@@ -13,15 +13,16 @@ const reasons = {
 } as const;
 
 /**
- * Returns the operations that read and change a keyring. If `path` is given, each change is saved to that file.
+ * Returns the operations that read and change a keyring. If `file` is given, each change is saved there.
  *
- * If saving fails, the operation returns the error. As in Serf, the change is not undone, because other members might
- * already be using the key.
+ * As in Serf, a change is not undone if saving fails, because other members might already be using the key.
  */
-export function keyringAccess(keyring: Keyring, path?: string): KeyringAccess {
+export function keyringAccess(keyring: Keyring, file?: KeyringWriter): KeyringAccess {
   const changed = (change: KeyringChange): string | undefined => {
     if (!change.ok) return reasons[change.reason];
-    return path === undefined ? undefined : failureOfSaving(path, keyring.all);
+    if (file === undefined) return undefined;
+    file.write([...keyring.all]);
+    return keysBeingSaved;
   };
   return {
     install: (key) => changed(keyring.add(key)),
@@ -29,13 +30,4 @@ export function keyringAccess(keyring: Keyring, path?: string): KeyringAccess {
     remove: (key) => changed(keyring.remove(key)),
     list: () => keyring.all.map((key) => Buffer.from(key).toString('base64')),
   };
-}
-
-function failureOfSaving(path: string, keys: readonly Uint8Array[]): string | undefined {
-  try {
-    saveKeyringFile(path, keys);
-    return undefined;
-  } catch (error) {
-    return errorMessage(error);
-  }
 }

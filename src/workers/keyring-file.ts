@@ -42,14 +42,12 @@ export function parseKeyring(json: string, path: string): readonly Uint8Array[] 
  * Replaces the file atomically, so after a crash it holds either the old keys or the new keys. A new file is readable
  * only by its owner (0600). An existing file keeps its permissions.
  *
- * The write is synchronous, because keys rarely change and must be on disk before the change is reported.
- *
  * @throws FolkmootError `ERR_OPTION` if the file or its folder cannot be written.
  */
-export function saveKeyringFile(path: string, keys: readonly Uint8Array[]): void {
+export async function saveKeyringFile(path: string, keys: readonly Uint8Array[]): Promise<void> {
   const encoded = keys.map((key) => Buffer.from(key).toString('base64'));
   try {
-    replaceFile(path, JSON.stringify(encoded, null, 2));
+    await replaceFile(path, JSON.stringify(encoded, null, 2));
   } catch (error) {
     const remedy = 'the folder has to be writable too, since a new file takes the place of the old';
     throw bad(path, `cannot be written (${errorMessage(error)}); ${remedy}`, {}, error);

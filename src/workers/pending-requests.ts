@@ -12,20 +12,23 @@ interface PendingRequest<T, P> {
 /** The requests that await an answer of type `T`. `P` is the type of progress reports that may precede an answer. */
 export class PendingRequests<T, P = never> {
   readonly #waiting = new Map<number, PendingRequest<T, P>>();
+  /** The pending requests that do not count towards the limit. */
+  #unlimited = 0;
   #nextId = 1;
 
   /** Sends a request under a new id. Rejects with `ERR_OVERLOAD` if too many requests are pending. */
   ask(put: (id: number) => void, progress?: (progress: P) => void): Promise<T> {
-    if (this.#waiting.size >= requestsPendingMax) {
+    if (this.#waiting.size - this.#unlimited >= requestsPendingMax) {
       const text = `${requestsPendingMax} commands wait for their answer already: await some of them first.`;
       return Promise.reject(new FolkmootError('ERR_OVERLOAD', text, { requestsPendingMax }));
     }
-    return new Promise((resolve, reject) => {
-      const id = this.#nextId;
-      this.#nextId += 1;
-      this.#waiting.set(id, { resolve, reject, progress });
-      put(id);
-    });
+    return this.#send(put, progress);
+  }
+
+  /** Like {@link ask}, but the request neither counts towards the limit nor fails by it. Send only one at a time. */
+  askUnlimited(put: (id: number) => void): Promise<T> {
+    this.#unlimited += 1;
+    return this.#send(put, undefined).finally(() => (this.#unlimited -= 1));
   }
 
   progress(id: number, progress: P): void {
@@ -44,6 +47,15 @@ export class PendingRequests<T, P = never> {
   refuseAll(error: () => FolkmootError): void {
     for (const request of this.#waiting.values()) request.reject(error());
     this.#waiting.clear();
+  }
+
+  #send(put: (id: number) => void, progress: PendingRequest<T, P>['progress']): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const id = this.#nextId;
+      this.#nextId += 1;
+      this.#waiting.set(id, { resolve, reject, progress });
+      put(id);
+    });
   }
 
   #take(id: number): PendingRequest<T, P> | undefined {

@@ -15,6 +15,7 @@ import { rejoinTargets } from '../snapshot/rejoin.ts';
 import { openSnapshot, recoveryIntervalMs } from '../snapshot/snapshot-file.ts';
 import type { SnapshotFile, SnapshotStats } from '../snapshot/snapshot-file.ts';
 import { decodeText, encodeText } from '../wire/text.ts';
+import { lockFile } from '../system/lock-file.ts';
 import { within } from '../system/within.ts';
 
 /** The settings of the snapshot file. After a restart, a node restores its Lamport clocks and members from the file. */
@@ -136,6 +137,8 @@ export class SnapshotKeeper {
       flushIntervalMs,
       nodesMax,
       disk,
+      // Where locks do not work, go on without one, as Serf does.
+      lock: async (descriptor) => (await lockFile(descriptor)) !== 'taken',
       text,
       now: () => this.#options.now(),
       note: (note) => this.#note(note),

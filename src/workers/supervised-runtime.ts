@@ -161,7 +161,10 @@ export class SupervisedRuntime implements Runtime {
 
   async registrar(request: RegistrarRequest): Promise<RegistrarReply> {
     if (this.#state !== 'running') throw this.#unavailable();
-    return this.#registrar.ask((id) => this.#instance?.post({ kind: 'registrar', id, request }));
+    const put = (id: number): void => this.#instance?.post({ kind: 'registrar', id, request });
+    // One of these two is always pending in an agent. It must not take the place of a service's request.
+    const isForResults = request.kind === 'take-results' || request.kind === 'release-results';
+    return isForResults ? this.#registrar.askUnlimited(put) : this.#registrar.ask(put);
   }
 
   async recording(of: 'present' | 'lost'): Promise<Uint8Array | undefined> {

@@ -4,6 +4,7 @@
  */
 
 import type { Address } from '../model/address.ts';
+import type { Lack } from '../system/descriptors.ts';
 
 /** Why a connection failed. */
 export interface ConnectionFailure {
@@ -40,6 +41,8 @@ export interface TransportListener {
   packet(bytes: Uint8Array, from: Address): void;
   /** A peer opened a connection. Return a listener to accept the connection, or `undefined` to reject it. */
   accepted(connection: Connection): ConnectionListener | undefined;
+  /** The transport has closed a new connection, for which it has no room. */
+  refused?(lacking: Lack): void;
 }
 
 /** The counters of a transport; they only increase. */

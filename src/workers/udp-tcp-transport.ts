@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { Server, Socket as TcpSocket } from 'node:net';
 
-import { isAmongLast } from '../system/descriptors.ts';
+import { lackFor } from '../system/descriptors.ts';
 import { unmapIp } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
 import { bindError, systemCode } from './bind-error.ts';
@@ -164,8 +164,9 @@ export class UdpTcpTransport implements Transport {
   #accept(socket: TcpSocket, listener: TransportListener): void {
     this.#counters.reads += 1;
     const connection = new TcpConnection(socket, peerOf(socket), this.#counters);
-    const hasRoom = this.#connections.size < connectionsMax && !isAmongLast(socket);
-    const connectionListener = hasRoom ? listener.accepted(connection) : undefined;
+    const lacking = lackFor(socket, this.#connections.size >= connectionsMax);
+    if (lacking !== undefined) listener.refused?.(lacking);
+    const connectionListener = lacking === undefined ? listener.accepted(connection) : undefined;
     if (connectionListener === undefined) {
       this.#counters.acceptErrors += 1;
       socket.on('error', ignore);

@@ -20,7 +20,7 @@ describeWithPeers('a keyring file', (peer) => {
     try {
       await using crew = new Crew();
       const path = join(folder, 'keyring.json');
-      saveKeyringFile(path, [first, second]);
+      await saveKeyringFile(path, [first, second]);
       const config = { keyring_file: path };
       const one = crew.add(await startGoAgent({ peer, name: 'go-1', config }));
       const encrypt = base64(first);

@@ -90,6 +90,12 @@ export const ownKeys = asOwn({
     flag: 'data-dir',
     help: 'folder that stores registered services across restarts',
   },
+  disableSnapshotServices: {
+    name: 'disable_snapshot_services',
+    kind: 'bool',
+    flag: 'disable-snapshot-services',
+    help: 'without data_dir, do not store registrations and maintenance beside the snapshot',
+  },
   allowedCidrs: {
     name: 'allowed_cidrs',
     kind: 'texts',

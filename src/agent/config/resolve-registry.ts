@@ -54,10 +54,11 @@ export function resolveRegistry(
  * `.registrations`. The name must not end in `.json`, because `-config-dir` loads such files as configuration.
  */
 function statePlace({ config, origin }: MergedConfig): StatePlace | undefined {
-  const { dataDir, snapshotPath } = config;
+  const { dataDir, snapshotPath, disableSnapshotServices } = config;
   if (dataDir !== undefined) {
     return { path: join(dataDir, 'registrations'), dataDirOrigin: origin('dataDir') };
   }
+  if (disableSnapshotServices === true) return undefined;
   if (snapshotPath === undefined || snapshotPath === devNull) return undefined;
   return { path: `${snapshotPath}.registrations`, dataDirOrigin: undefined };
 }

@@ -2,24 +2,21 @@
 
 import { uptime } from 'node:os';
 
-import { filter } from 'rxjs';
-
 import { errorMessage } from '../../model/error-message.ts';
 import { nodeRecordService } from '../../model/service.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import type { Registration, ServiceInput, ServiceInstance } from '../../registry/api.ts';
+import type { Registration, ServiceInput } from '../../registry/api.ts';
 import { createRegistry } from '../../registry/create-registry.ts';
 import type { SavedService } from '../../registry/saved-service.ts';
-import type { ServiceChanges } from '../../registry/service-index.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import type { RegistryPlan } from '../config/resolve-registry.ts';
 import type { Closers } from './closers.ts';
 import { DeclaredServices, replace } from './declared-services.ts';
-import { isOfClient, keptServices, restorationOf } from './kept-services.ts';
+import { hasAllDeclared, isOfClient, keptServices, restorationOf } from './kept-services.ts';
 import type { KeptService } from './kept-services.ts';
 import { RegistrationsFile } from './registrations-file.ts';
-import { Saver } from './saver.ts';
+import { ServiceKeeper } from './service-keeper.ts';
 
 export { RegistrationsFile };
 
@@ -28,6 +25,9 @@ export { RegistrationsFile };
  * members keep the agent's services.
  */
 const restartGraceMs = 5_000;
+
+/** Maximum number of services that are restored in one step. The worker thread refuses too many pending requests. */
+const resumedAtOnceMax = 500;
 
 export interface ServicesSetting {
   readonly node: FolkmootNode;
@@ -57,10 +57,7 @@ export class AgentServices {
     if (file === undefined) {
       await services.declared.follow(plan);
       services.#warnOfForgetting();
-    } else {
-      await services.#restore(file);
-      services.#keepIn(file);
-    }
+    } else await services.#keepIn(file);
     return services;
   }
 
@@ -83,7 +80,19 @@ export class AgentServices {
     return replace(registry, input, this.#setting.plan.zone);
   }
 
-  async #restore(file: RegistrationsFile): Promise<void> {
+  async #keepIn(file: RegistrationsFile): Promise<void> {
+    const { node, log, closers } = this.#setting;
+    const present = (): readonly KeptService[] => this.#kept();
+    const keeper = new ServiceKeeper({ node, registry: this.registry, file, log, present });
+    closers.add(() => keeper.close());
+    const isComplete = await this.#restore(file);
+    const written = keeper.start(); // Never rejects.
+    // A slow disk delays the start only if something was dropped, which must not return after a crash.
+    if (!isComplete) await written;
+  }
+
+  /** Resolves to `false` if a service or a script check was refused. */
+  async #restore(file: RegistrationsFile): Promise<boolean> {
     const { plan, log } = this.#setting;
     const { savedAt, services } = file.take();
     const { declared, registered, scripts } = restorationOf(services, {
@@ -95,56 +104,63 @@ export class AgentServices {
       log.warn({ check: name }, 'a script check is not restored: enable_script_checks is not set');
     }
     this.registry.own.restartGraceMs = restartGraceMs;
-    const first = await this.#resume(declared);
+    // Register the configured services first, so that the clients' services cannot use up the registry's capacity.
+    const resumed = this.#resume(declared);
+    // But if possible, do not wait in between. Other members would get a list that lacks the clients' services.
+    const isOneStep = declared.length <= resumedAtOnceMax && hasAllDeclared(declared, plan);
+    const together = isOneStep ? this.#resume(registered) : undefined;
+    const first = await resumed;
     const hasNodeRecord = first.some(({ service }) => service === nodeRecordService);
     this.declared.adopt({ ...plan, ...(!hasNodeRecord && { nodeChecks: [] }) });
-    // Register the configured services first, so that the clients' services cannot use up the registry's capacity.
     await this.declared.follow(plan);
-    const others = await this.#resume(registered);
+    const others = await (together ?? this.#resume(registered));
     for (const registration of others) this.#restored.add(registration);
     if (others.length > 0) log.info({}, `Restored ${others.length} service(s) from ${file.path}`);
-    if (first.length + others.length < declared.length + registered.length) file.keepCopy();
+    this.#logRestored();
+    const hasAll = first.length + others.length === declared.length + registered.length;
+    if (!hasAll) file.keepCopy();
+    return hasAll && scripts.length === 0;
+  }
+
+  /** Logs what the configuration does not explain. Maintenance is a warning, because it keeps traffic away. */
+  #logRestored(): void {
+    const { log } = this.#setting;
+    for (const { input, added, maintenance: reason, declaredMode } of this.#kept()) {
+      const isOfNode = input.service === nodeRecordService;
+      const fields = isOfNode ? {} : { service: input.service, id: input.id };
+      const owner = isOfNode ? 'the node' : 'a service';
+      if (declaredMode === undefined)
+        log.info(fields, 'restored a service that a client registered');
+      else if (added.length > 0) {
+        log.info(
+          { ...fields, checks: added },
+          `restored the checks that clients added to ${owner}`,
+        );
+      }
+      if (reason !== undefined && declaredMode !== 'maintenance') {
+        log.warn({ ...fields, reason }, `restored the maintenance mode of ${owner}`);
+      }
+    }
   }
 
   /** Restores services, and resolves to the registrations that the registry accepted. */
   async #resume(services: readonly SavedService[]): Promise<readonly Registration[]> {
     const refused = new Map<string, string[]>();
-    const resumed = services.map((saved) =>
+    const resume = (saved: SavedService): Promise<Registration | void> =>
       this.registry.own.resume(saved).catch((error: unknown) => {
         const reason = errorMessage(error);
         refused.set(reason, [...(refused.get(reason) ?? []), saved.input.id]);
-      }),
-    );
-    const registrations = await Promise.all(resumed);
+      });
+    const registrations: (Registration | void)[] = [];
+    for (let at = 0; at < services.length; at += resumedAtOnceMax) {
+      const some = services.slice(at, at + resumedAtOnceMax);
+      registrations.push(...(await Promise.all(some.map(resume))));
+    }
     for (const [reason, [id, ...more]] of refused) {
       const fields = { id, ...(more.length > 0 && { more: more.length }), reason };
       this.#setting.log.warn(fields, 'a service is not restored');
     }
     return registrations.filter((registration) => registration !== undefined);
-  }
-
-  #keepIn(file: RegistrationsFile): void {
-    const { node, log, closers } = this.#setting;
-    let kept = this.#kept();
-    const write = (): void => {
-      // Once the node starts to leave, update the file only to remove deregistered services. Leaving resets the
-      // statuses of the checks, and the file must keep the earlier statuses.
-      const present = this.#kept();
-      const ids = new Set(present.map(({ input }) => input.id));
-      kept = node.state === 'alive' ? present : kept.filter(({ input }) => ids.has(input.id));
-      file.save(kept);
-    };
-    const saver = new Saver(file.path, write, log);
-    this.registry.own.onChange = async (isRenewal) => (isRenewal ? saver.soon() : saver.now());
-    const verdicts = this.registry.changed$
-      .pipe(filter((changes) => hasNewVerdict(changes, node.name)))
-      .subscribe(() => void saver.now()); // `now()` never rejects.
-    // Rewrite the file at start-up, to remove the services that were not restored. A later start must ignore them.
-    if (file.exists || kept.length > 0) saver.soon();
-    closers.add(() => {
-      verdicts.unsubscribe();
-      saver.close();
-    });
   }
 
   #warnOfForgetting(): void {
@@ -160,16 +176,4 @@ export class AgentServices {
   #kept(): readonly KeptService[] {
     return keptServices(this.registry.own.saved(), this.declared.present);
   }
-}
-
-/** Whether the changes include a new status for any health check of the node named `self`. */
-function hasNewVerdict(services: ServiceChanges, self: string): boolean {
-  const statuses = ({ checks }: ServiceInstance): string =>
-    checks.map(({ status }) => status).join();
-  return [...services.values()].some((changes) =>
-    changes.some(
-      ({ before, now }) =>
-        now?.node === self && before !== undefined && statuses(before) !== statuses(now),
-    ),
-  );
 }

@@ -1,18 +1,21 @@
 /** Starts an agent's parts in Serf's order: log, metrics, handlers, node, services, servers. Closes them in reverse. */
 
+import { dirname } from 'node:path';
+
 import { errorMessage } from '../../model/error-message.ts';
 import type { AgentActions } from '../../ports/consul-http/agent-actions.ts';
 import type { ConsulHttpServer } from '../../ports/consul-http/consul-http-server.ts';
 import type { DnsServer } from '../../ports/dns/dns-server.ts';
 import type { FolkmootNode } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import { withoutConsulTags } from '../../node/consul-option.ts';
+import { warnOfOpenPort } from '../../node/open-port.ts';
 import { parseTags } from '../../node/option-values.ts';
 import { resolveOptions } from '../../node/options.ts';
 import { startNode } from '../../node/running-node.ts';
 import { runtimeStarter } from '../../node/start-runtime.ts';
 import { parseLogLevel } from '../../ports/rpc/log-level.ts';
-import { demandListenable } from '../../ports/rpc/server/listening.ts';
 import { RpcServer } from '../../ports/rpc/server/rpc-server.ts';
 import type { RpcServerStats } from '../../ports/rpc/server/rpc-server.ts';
 import type { Mdns } from '../../seeds/mdns/mdns.ts';
@@ -26,9 +29,10 @@ import { logMembers } from '../log/serf-lines.ts';
 import { feedMetrics } from '../metrics/feed-metrics.ts';
 import { AgentBackend } from './agent-backend.ts';
 import type { AgentConsole, Banner } from './agent-console.ts';
-import type { AgentServices } from './agent-services.ts';
+import type { AgentServices, ServicesSetting } from './agent-services.ts';
 import { Closers } from './closers.ts';
 import { componentLogger } from './component-logger.ts';
+import { lockDataFolder } from './data-folder.ts';
 import { joinOnce, startSeeding, withSeeds } from './joining.ts';
 import { loadTagsFile, saveTagsFile, tagsFileWarning } from './tags-file.ts';
 
@@ -90,7 +94,6 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   closers.add(() => handlers.close());
   const openServices = await prepareServices(setting, own, closers);
   const logger = componentLogger(log.logger, 'serf');
-  await demandListenable(resolved.rpc.listen);
   own.info({}, 'Serf agent starting');
   const options = withSeeds(resolveOptions({ ...resolved.node, tags, logger }), resolved.join);
   node = await startNode(options, runtimeStarter(options, setting.host.pool));
@@ -101,6 +104,11 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
     own.info({}, 'shutdown complete');
   });
   signal.throwIfAborted();
+  const { shortages } = internalsOf(node);
+  setting.host.onOutputLoss((reason) =>
+    shortages.report('output', `log lines are lost (${reason})`),
+  );
+  warnOfOpenPort(options, node.bound);
   logMembers(node, logger);
   const fed = feedMetrics(node, metrics);
   closers.add(() => fed.unsubscribe());
@@ -176,7 +184,14 @@ async function prepareServices(
   if (plan === undefined) return async () => undefined;
   // Import on demand, because many agents have no registry.
   const { AgentServices, RegistrationsFile } = await import('./agent-services.ts');
-  const file = RegistrationsFile.open(plan.state, log);
+  const { state } = plan;
+  const open = (): ServicesSetting['file'] => RegistrationsFile.open(state, log);
+  // The lock of the snapshot also covers the file beside it. So read that file only when the node has started.
+  if (state?.dataDirOrigin === undefined) {
+    return (node) => AgentServices.open({ node, plan, file: open(), log, closers });
+  }
+  closers.add(await lockDataFolder(dirname(state.path), state.dataDirOrigin, log));
+  const file = open();
   return (node) => AgentServices.open({ node, plan, file, log, closers });
 }
 
@@ -218,10 +233,10 @@ async function openRpc(
     log: own,
     signal,
     ...(tagsFile !== undefined && {
-      beforeTags: (tags) => {
+      beforeTags: async (tags) => {
         // Validate before saving: `parseTags` throws if the tags are too large.
         // If the file held such tags, the agent could not start again.
-        saveTagsFile(tagsFile, withoutConsulTags(parseTags(tags), resolved.node.consul));
+        await saveTagsFile(tagsFile, withoutConsulTags(parseTags(tags), resolved.node.consul));
       },
     }),
     monitor: (level) => log.monitor(level),
@@ -256,6 +271,7 @@ async function openRpc(
       requested: () => metrics.count('agent.ipc.command'),
       wrongKey: (from) => ipc.warn({}, `Client showed a wrong auth key: ${from}`),
       refused: (from, reason) => ipc.warn({}, `Refused client: ${from}: ${reason}`),
+      overflowed: (lacking) => internalsOf(node).shortages.refused('RPC', lacking),
       dropped: (from) => ipc.warn({}, `Dropping event to ${from}`),
     },
   );

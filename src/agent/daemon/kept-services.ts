@@ -1,10 +1,11 @@
 /** Decides which registrations to store, and which of them to restore after a restart. Does no I/O. */
 
+import type { HeldResult } from '../../model/held-result.ts';
 import { nodeRecordId, nodeRecordService } from '../../model/service.ts';
 import type { ServiceMode } from '../../model/service.ts';
 import type { ServiceInput } from '../../registry/api.ts';
 import type { CheckInput } from '../../registry/check-input.ts';
-import type { SavedService } from '../../registry/saved-service.ts';
+import type { SavedService, SavedStatus } from '../../registry/saved-service.ts';
 import { byId } from '../config/judge-services.ts';
 import type { Declarations } from '../config/judge-services.ts';
 
@@ -32,6 +33,33 @@ export function keptServices(
     const checks = addedChecks(input, one);
     const added = checks.map(({ name = '' }) => name);
     return { ...one, input: { service, id, checks }, added, declaredMode: input.mode ?? 'serving' };
+  });
+}
+
+/** Puts the results that are not published yet into the services. A TTL check counts as renewed at the time `now`. */
+export function withResults(
+  services: readonly KeptService[],
+  results: readonly HeldResult[],
+  now: number,
+): readonly KeptService[] {
+  const held = new Map<string, readonly HeldResult[]>();
+  for (const result of results) held.set(result.id, [...(held.get(result.id) ?? []), result]);
+  return services.map((service) => {
+    const { input, reports, statuses = [] } = service;
+    const own = held.get(input.id);
+    if (own === undefined) return service;
+    const resultOf = ({ check }: SavedStatus): HeldResult | undefined =>
+      own.find((result) => result.check === check);
+    return {
+      ...service,
+      reports: reports.map((report) => {
+        const result = resultOf(report);
+        return result
+          ? { ...report, status: result.status, output: result.output, at: now }
+          : report;
+      }),
+      statuses: statuses.map((one) => ({ ...one, status: (resultOf(one) ?? one).status })),
+    };
   });
 }
 
@@ -85,6 +113,16 @@ export function restorationOf(kept: readonly KeptService[], rules: RestoreRules)
     else declared.push({ ...saved, input: { ...withAddedChecks(input, saved), id } });
   }
   return { declared: declared.filter((one) => !isEmptyNodeRecord(one)), registered, scripts };
+}
+
+/** Whether `saved` covers all services and checks of the configuration. */
+export function hasAllDeclared(
+  saved: readonly SavedService[],
+  declarations: Declarations,
+): boolean {
+  const ids = new Set(saved.map(({ input }) => input.id));
+  if (declarations.nodeChecks.length === 0) ids.add(nodeRecordId);
+  return [...declaredInputs(declarations).keys()].every((id) => ids.has(id));
 }
 
 /** Returns a configured service together with the checks that clients have added to it. */

@@ -48,6 +48,8 @@ export class RegistrationsFile {
   /** Caches each service's JSON. Encoding is the slowest part of a save, and most services do not change. */
   readonly #lines = new WeakMap<KeptService, string>();
   #kept: Kept;
+  /** The services as they were last written. */
+  #written: string | undefined;
 
   /**
    * Opens the file. If the file is damaged or has a newer format version, renames the file and logs an error.
@@ -91,19 +93,25 @@ export class RegistrationsFile {
     return kept;
   }
 
-  /** Replaces the file, and returns once the data is on disk. Throws if the file system reports an error. */
-  save(services: readonly KeptService[]): void {
+  /**
+   * Replaces the file, unless the services are unchanged. Resolves once the data is on disk, and rejects if the file
+   * system reports an error. Calls must not overlap.
+   */
+  async save(services: readonly KeptService[]): Promise<void> {
     const lines = services.map((service) => {
       const line = this.#lines.get(service) ?? JSON.stringify(service);
       this.#lines.set(service, line);
       return line;
     });
+    const body = lines.join(',\n');
+    if (body === this.#written) return;
     const head = `"format":"${format}","version":${version},"savedAt":${Date.now()}`;
-    const text = `{${head},"services":[\n${lines.join(',\n')}\n]}\n`;
+    const text = `{${head},"services":[\n${body}\n]}\n`;
     if (Buffer.byteLength(text) > registrationsFileBytesMax) {
       throw new Error(`it would have more than ${registrationsFileBytesMax} bytes`);
     }
-    replaceFile(this.path, text);
+    await replaceFile(this.path, text);
+    this.#written = body;
   }
 
   /** Backs up the file. Without a backup, the next save would lose the services that could not be restored. */

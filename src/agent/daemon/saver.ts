@@ -1,43 +1,54 @@
 /**
- * Schedules the writes of a file. `now()` writes at once. `soon()` waits up to a second, and is meant for frequent
- * changes such as renewals of TTL checks. A failed write is retried after a second.
+ * Schedules the writes of a file, one at a time. `now()` writes as soon as possible. `soon()` waits up to a second, and
+ * is meant for frequent changes such as renewals of TTL checks. A failed write is retried after a second.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { errorMessage } from '../../model/error-message.ts';
 import type { NodeLogger } from '../../node/logger.ts';
+import { within } from '../../system/within.ts';
 
 const lazyWriteMs = 1_000;
 
+/** The duration after which an unfinished write is reported. Closing waits no longer than this either. */
+export const writeMsMax = 5_000;
+
 export class Saver {
   readonly #path: string;
-  readonly #write: () => void;
+  readonly #write: () => Promise<void>;
   readonly #log: NodeLogger;
+  /** The write that has not begun yet. It will include every change up to its beginning. */
   #next: Promise<void> | undefined;
+  #last: Promise<void> = Promise.resolve();
   /** A one-second timer that starts after each write. {@link soon} does not write until this timer has fired. */
   #rest: NodeJS.Timeout | undefined;
   #isDirty = false;
   #isClosed = false;
   #failures = 0;
+  #fault: string | undefined;
 
-  /** The `write` callback must save the current state to the file at `path`, and throw if that fails. */
-  constructor(path: string, write: () => void, log: NodeLogger) {
+  /** The `write` callback must save the current state to the file at `path`, and reject if that fails. */
+  constructor(path: string, write: () => Promise<void>, log: NodeLogger) {
     this.#path = path;
     this.#write = write;
     this.#log = log;
   }
 
+  /** Says why the file is out of date; `undefined` if the disk keeps up. */
+  get fault(): string | undefined {
+    return this.#fault;
+  }
+
   /**
-   * Writes the current state, and resolves when done. Calls in the same turn of the event loop share one write. Never
+   * Writes the current state, and resolves when done. All calls during one write share the following write. Never
    * rejects, because registering a service should succeed even if the disk is full.
    */
   now(): Promise<void> {
+    if (this.#isClosed) return this.#last;
     this.#isDirty = true;
-    this.#next ??= nextTurn().then(() => {
-      this.#next = undefined;
-      this.#flush();
-    });
+    this.#next ??= this.#flushAfter(this.#last);
+    this.#last = this.#next;
     return this.#next;
   }
 
@@ -47,35 +58,49 @@ export class Saver {
     if (this.#rest === undefined) void this.now();
   }
 
-  /** Writes any pending change, and stops all further writes. */
-  close(): void {
-    this.#flush();
+  /** Writes any pending change, and stops all further writes. Never rejects. */
+  async close(): Promise<void> {
+    if (this.#isDirty) void this.now();
     this.#isClosed = true;
+    await within(writeMsMax, this.#last);
     clearTimeout(this.#rest);
   }
 
-  #flush(): void {
-    if (!this.#isDirty || this.#isClosed) return;
-    this.#isDirty = !this.#tryWrite();
+  async #flushAfter(earlier: Promise<void>): Promise<void> {
+    await earlier;
+    await nextTurn();
+    this.#next = undefined;
+    this.#isDirty = false;
+    if (!(await this.#tryWrite())) this.#isDirty = true;
     clearTimeout(this.#rest);
     this.#rest = setTimeout(() => {
       this.#rest = undefined;
-      this.#flush();
+      if (this.#isDirty) void this.now();
     }, lazyWriteMs).unref();
   }
 
-  #tryWrite(): boolean {
+  async #tryWrite(): Promise<boolean> {
+    let isSlow = false;
+    const slow = setTimeout(() => {
+      isSlow = true;
+      const text = `${this.#path} is not written after ${writeMsMax / 1_000} s: the disk is too slow. Clients that register wait for it.`;
+      if (this.#fault === undefined) this.#log.warn({}, text);
+      this.#fault = text;
+    }, writeMsMax).unref();
     try {
-      this.#write();
+      await this.#write();
     } catch (error) {
       this.#failures += 1;
-      const text = `${this.#path} cannot be written (${errorMessage(error)}). Until it can, a restart loses what clients register.`;
-      if (this.#failures === 1) this.#log.error({}, text);
+      this.#fault = `${this.#path} cannot be written (${errorMessage(error)}). Until it can, a restart loses what clients register.`;
+      if (this.#failures === 1) this.#log.error({}, this.#fault);
       return false;
+    } finally {
+      clearTimeout(slow);
     }
-    const failures = this.#failures;
-    if (failures > 0) this.#log.info({ failures }, `${this.#path} is written again`);
+    if (isSlow || this.#fault === undefined) return true;
+    this.#log.info({ failures: this.#failures }, `${this.#path} is written again`);
     this.#failures = 0;
+    this.#fault = undefined;
     return true;
   }
 }

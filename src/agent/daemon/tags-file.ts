@@ -50,10 +50,10 @@ export function parseTagsFile(text: string, path: string): Tags {
  *
  * @throws FolkmootError `ERR_OPTION` if the file or its folder cannot be written.
  */
-export function saveTagsFile(path: string, tags: Tags): void {
+export async function saveTagsFile(path: string, tags: Tags): Promise<void> {
   const sorted = [...withoutRegistry(tags)].sort(([a], [b]) => (a < b ? -1 : 1));
   try {
-    replaceFile(path, JSON.stringify(Object.fromEntries(sorted), null, 2));
+    await replaceFile(path, JSON.stringify(Object.fromEntries(sorted), null, 2));
   } catch (cause) {
     const remedy = 'The folder has to be writable too: a new file takes the place of the old.';
     throw bad(path, `it cannot be written (${errorMessage(cause)}). ${remedy}`, cause);

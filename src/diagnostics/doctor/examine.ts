@@ -19,6 +19,7 @@ import type { Examination } from './examination.ts';
 import { missingMax, watchMs } from './limits.ts';
 import { lookFor, missingFindings } from './missing.ts';
 import {
+  accessFindings,
   bufferFinding,
   freezeFindings,
   hasStrangers,
@@ -30,6 +31,7 @@ import {
 } from './own-findings.ts';
 import { peerFindings } from './peer-findings.ts';
 import { callByTcp, testPeer } from './peer-tests.ts';
+import { diskFindings, shortageFindings } from './resource-findings.ts';
 import { addressFindings, seedFindings } from './seed-findings.ts';
 import { sizeFindings } from './size-findings.ts';
 import type { NodeUsage } from './size-findings.ts';
@@ -57,6 +59,7 @@ export async function examine(subject: Subject): Promise<Examination> {
   // per second.
   if (hasStrangers(before)) await delay(watchMs);
   const after = await node.stats();
+  const { shortages } = internalsOf(node);
   const address = formatAddress(node.address);
   const members = Array.from(node.members.values());
   const nameOf = ({ name }: Member): string => name;
@@ -70,12 +73,15 @@ export async function examine(subject: Subject): Promise<Examination> {
     ...peerFindings(tests, address),
     advertiseFinding(tests, { address, ip: node.address.ip, ownIps: ownIps(), self }),
     ...addressFindings(after, node.address.ip),
+    ...accessFindings(after, node.bound),
     ...wireFindings({ before, after }),
     ...disputes.findings(processNow()),
     bufferFinding(after, receiveBufferBytesDefault),
     healthFinding(after),
     pauseFinding(after),
     ...restartFindings(after),
+    ...shortageFindings(shortages),
+    ...(await diskFindings(shortages, after)),
     ...sizeFindings(usageOf(subject, after)),
     ...(registry === undefined ? [] : freezeFindings(registry.freeze)),
   ];

@@ -1,6 +1,8 @@
 /** Derives findings about the network, the machine and other nodes from this node's own statistics. */
 
 import type { NodeStats } from '../../index.ts';
+import type { Address } from '../../model/address.ts';
+import { isReachable, openPortText } from '../../node/open-port.ts';
 import type { Freeze } from '../../registry/api.ts';
 import type { Finding } from './examination.ts';
 
@@ -55,6 +57,17 @@ export function wireFindings({ before, after }: Numbers): readonly Finding[] {
   const state = after.encrypted ? 'encrypted' : 'not encrypted';
   const text = `gossip is ${state}, and nobody was heard with another key or label`;
   return [{ check: 'keys', verdict: 'ok', text }];
+}
+
+/** Warns if other machines can join without a key. Otherwise returns no finding. */
+export function accessFindings(
+  { encrypted }: Pick<NodeStats, 'encrypted'>,
+  bound: Address,
+): readonly Finding[] {
+  if (encrypted || !isReachable(bound)) return [];
+  const remedy =
+    'give all members a key (folkmoot keygen, then -encrypt), or close the port to strangers';
+  return [{ check: 'access', verdict: 'warn', text: openPortText(bound), remedy }];
 }
 
 /** Checks that the UDP receive buffer has at least `wanted` bytes. If the size is unknown (0), the check passes. */

@@ -8,6 +8,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import type { Address } from '../../model/address.ts';
 import { optionError } from '../../node/option-values.ts';
 import { isAmongLast } from '../../system/descriptors.ts';
+import type { Lack } from '../../system/descriptors.ts';
 import { listen } from '../../system/listen.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 import { resolveServerTls } from './server-tls.ts';
@@ -18,6 +19,8 @@ export interface ServerSetting {
   /** The certificates; `undefined` for plain HTTP. */
   readonly tls: ServerTls | undefined;
   readonly connectionsMax: number;
+  /** Called when the server has no room for a new connection. */
+  readonly refused?: (lacking: Lack) => void;
 }
 
 /** The listen backlog. It is large, because all clients reconnect at once after a restart. The OS may cap it. */
@@ -33,6 +36,7 @@ export class ConsulHttpServer implements AsyncDisposable {
   readonly #server: Server | TlsServer;
   readonly #answer: RequestListener;
   readonly #closed: () => void;
+  readonly #refused: (lacking: Lack) => void;
   readonly #connectionsMax: number;
   readonly #tls: ServerTls | undefined;
   /** The connections that exceed the connection limit. The first request on such a connection gets a 429 response. */
@@ -41,13 +45,14 @@ export class ConsulHttpServer implements AsyncDisposable {
   #address: Address;
 
   constructor(
-    { listen: address, tls, connectionsMax }: ServerSetting,
+    { listen: address, tls, connectionsMax, refused = () => undefined }: ServerSetting,
     answer: RequestListener,
     closed: () => void,
   ) {
     this.#address = address;
     this.#answer = answer;
     this.#closed = closed;
+    this.#refused = refused;
     this.#connectionsMax = connectionsMax;
     this.#tls = tls;
     // These timeouts apply only to receiving the request. A blocking query may delay its response for much longer.
@@ -69,7 +74,9 @@ export class ConsulHttpServer implements AsyncDisposable {
     this.#server.maxConnections = connectionsMax + surplusMax;
     this.#server.on('connection', (socket: Socket) => {
       // Refuse the connection if the process is almost out of file descriptors. Gossip needs the last few descriptors.
-      if (isAmongLast(socket)) socket.destroy();
+      if (!isAmongLast(socket)) return;
+      socket.destroy();
+      refused('descriptors');
     });
     this.#server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) =>
       this.#count(socket),
@@ -139,6 +146,7 @@ export class ConsulHttpServer implements AsyncDisposable {
       this.#connections -= 1;
     });
     if (this.#connections <= this.#connectionsMax) return;
+    this.#refused('connections');
     this.#surplus.add(socket);
     socket.setTimeout(consulHttpLimits.headerMsMax, () => socket.destroy());
   }

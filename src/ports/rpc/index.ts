@@ -1,6 +1,7 @@
 /** The public exports of `folkmoot/rpc`: a client and a server for Serf's RPC protocol. */
 
 import type { FolkmootNode } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
 import { nodeExtensions } from './extensions/node-extensions.ts';
 import { NodeBackend } from './node-backend.ts';
 import type { NodeBackendOptions } from './node-backend.ts';
@@ -28,12 +29,28 @@ export async function serveRpc(
   const server: RpcServer = new RpcServer(
     new NodeBackend(node, resolved),
     { ...resolved, extensions },
-    log,
+    withShortages(node, log),
   );
   await server.open();
   // Close the server when the node shuts down. No `catch` is needed, because `closed` and `close` never reject.
   void node.closed.then(() => server.close());
   return server;
+}
+
+/** Makes the node log the connections that the server has no room for. */
+function withShortages(node: FolkmootNode, log: RpcServerLog = {}): RpcServerLog {
+  return {
+    accepted: (from) => log.accepted?.(from),
+    refused: (from, reason) => log.refused?.(from, reason),
+    requested: (from, command) => log.requested?.(from, command),
+    wrongKey: (from) => log.wrongKey?.(from),
+    dropped: (from) => log.dropped?.(from),
+    failed: (error) => log.failed?.(error),
+    overflowed: (lacking) => {
+      internalsOf(node).shortages.refused('RPC', lacking);
+      log.overflowed?.(lacking);
+    },
+  };
 }
 
 const withoutRegistry =

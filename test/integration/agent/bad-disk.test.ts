@@ -74,6 +74,10 @@ it.skipIf(!isRoot).each(faults)(
     );
     expect((await agent.view())['a']).toMatchObject({ status: 'alive' });
 
+    // The doctor looks at the disk of the snapshot.
+    const examination = await agent.rpc((client) => client.ask('folkmoot-doctor', {}));
+    expect(JSON.stringify(examination).includes(`the disk of ${folder} is full`)).toBe(hasSnapshot);
+
     await mend(folder);
     await agent.rpc((client) => client.updateTags({ role: 'newest' }));
     await agent.rpc((client) => client.installKey(third));

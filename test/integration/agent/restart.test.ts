@@ -1,12 +1,13 @@
 /** An agent remembers what clients have told it, also when it is killed. */
 
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { createRegistry } from 'folkmoot/registry';
 import { describe, expect, it } from 'vitest';
 
+import { systemClock } from '../../../src/registry/clock.ts';
+import { openRegistry } from '../../../src/registry/create-registry.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgentOptions } from '../../support/our-agent.ts';
 import { freePort } from '../../support/ports.ts';
@@ -76,12 +77,18 @@ describe.concurrent('an agent that restarts', () => {
       ]);
       await app.restart(signal);
       expect(await state()).toEqual(before);
+      await app.agent.says('restored a service that a client registered service=Web id=Web');
+      await app.agent.says(/WARN.*restored the maintenance mode of a service .*reason=upgrade/);
+      await app.agent.says(/WARN.*restored the maintenance mode of the node reason=disks/);
+      await app.agent.says('restored the checks that clients added to the node');
     },
   );
 
   it('never lets another member see a healthy service vanish', async () => {
     await using node = await embed('reader', { profile: 'lan', runtime: 'inline' });
-    const registry = await createRegistry(node);
+    // The promise holds for a restart within the grace period. How long a restart takes depends on the machine, so no
+    // time passes for the reader. The end of the period is tested in virtual time, in unit/registry/restarting.test.ts.
+    const registry = await openRegistry(node, {}, { ...systemClock, after: () => () => undefined });
     const check = { tcp: at(node), interval: '1s' };
     await using app = await start((folder) => ({
       snapshot_path: join(folder, 'snapshot'),
@@ -90,16 +97,36 @@ describe.concurrent('an agent that restarts', () => {
     }));
     await app.put('service/register', { Name: 'web', ID: 'registered', Port: 81, Check: check });
     const [{ epoch } = { epoch: 0 }] = await registry.waitFor('web', { min: 2 });
-    // The agent publishes a check's result before it stores the result.
-    await waitFor(async () => {
-      const stored = await readFile(join(app.folder, 'snapshot.registrations'), 'utf8');
-      return stored.match(/"passing"/g)?.length === 2;
-    });
     const counts: number[] = [];
     registry.watch('web').subscribe(({ instances }) => counts.push(instances.length));
     await app.restart();
     await waitFor(() => registry.resolve('web').filter((one) => one.epoch > epoch).length === 2);
     expect(new Set(counts)).toEqual(new Set([2]));
+  });
+
+  it('restores as many services as it may have', async () => {
+    await using app = await start(withDataDir);
+    await app.agent.kill();
+    const services = Array.from({ length: 1_024 }, (_, index) => ({
+      input: { service: 'web', id: `w${index}` },
+      added: [],
+      reports: [],
+    }));
+    const file = { format: 'folkmoot-registrations', version: 1, savedAt: Date.now(), services };
+    await writeFile(join(app.folder, 'registrations'), JSON.stringify(file));
+    await app.restart();
+    await app.agent.says('Restored 1024 service(s)');
+    // This changes all services at once.
+    await app.put('maintenance?enable=true');
+    expect(Object.keys(await app.get('services'))).toHaveLength(1_024);
+  });
+
+  it('keeps nothing beside its snapshot if that is turned off', async () => {
+    await using app = await start((folder) => ({ snapshot_path: join(folder, 'snapshot') }));
+    await app.put('service/register', { Name: 'web' });
+    await app.configure({ disable_snapshot_services: true });
+    await app.restart();
+    expect(await app.get('services')).toEqual({});
   });
 
   it('follows its configuration, and keeps what clients have added to it', async () => {

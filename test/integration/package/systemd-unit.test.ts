@@ -54,6 +54,11 @@ describe('the systemd unit', () => {
     expect(line).toMatch(/^<6>serf: EventMemberJoin: /);
   });
 
+  it('waits for as long as the agent takes to report that it is ready', () => {
+    const values = ['Type', 'NotifyAccess', 'TimeoutStartSec'].map(one);
+    expect(values).toEqual(['notify', 'all', 'infinity']);
+  });
+
   it('names nothing twice, and keeps what it writes where systemd lets it', () => {
     const keys = service.map(([key]) => key).filter((key) => key !== 'SystemCallFilter');
     expect(keys).toEqual([...new Set(keys)]);

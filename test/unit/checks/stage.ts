@@ -72,8 +72,10 @@ export class Stage {
   hrtimeNs = 0n;
   readonly registrar: Registrar;
 
-  constructor() {
+  constructor(more: Pick<RegistrarOptions, 'descriptorsMax'> = {}) {
     const options: RegistrarOptions = {
+      descriptorsMax: Infinity,
+      ...more,
       put: (services, awaitSpread) => {
         for (const { id, body } of services)
           this.puts.push({ text: textOf(id, body), awaitSpread });

@@ -30,6 +30,7 @@ import type { NodeInternals, RegistryFeed } from '../../../src/node/internals.ts
 import { silentLogger } from '../../../src/node/logger.ts';
 import { profiles } from '../../../src/node/profiles.ts';
 import { Readiness } from '../../../src/node/readiness.ts';
+import { Shortages } from '../../../src/node/shortages.ts';
 import { RequestTally } from '../../../src/node/request-tally.ts';
 import type { Registry } from '../../../src/registry/api.ts';
 import { openRegistry } from '../../../src/registry/create-registry.ts';
@@ -85,6 +86,7 @@ export class FakeNode implements RegistryNode {
     this.setMember('self', 'alive');
     this[internals] = {
       log: silentLogger,
+      shortages: new Shortages(silentLogger, () => 0),
       commands: {
         admit: async (what) => {
           await Promise.resolve();
@@ -238,6 +240,8 @@ export class FakeNode implements RegistryNode {
       }
       case 'report':
       case 'outputs':
+      case 'take-results':
+      case 'release-results':
       case 'watch-main':
         break;
       default:

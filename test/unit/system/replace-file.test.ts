@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fs, {
+import {
   mkdtempSync,
   readFileSync,
   readdirSync,
@@ -8,6 +8,7 @@ import fs, {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
+import fs from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,41 +17,41 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { replaceFile } from '../../../src/system/replace-file.ts';
 
-it.each(['pipe', 'link'])('what is no file is not replaced, by the name "%s"', (name) => {
+it.each(['pipe', 'link'])('what is no file is not replaced, by the name "%s"', async (name) => {
   const folder = mkdtempSync(join(tmpdir(), 'folkmoot-replace-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const pipe = join(folder, 'pipe');
   execFileSync('mkfifo', [pipe]);
   symlinkSync(pipe, join(folder, 'link'));
-  expect(() => replaceFile(join(folder, name), '{}')).toThrow('is not a regular file');
+  await expect(replaceFile(join(folder, name), '{}')).rejects.toThrow('is not a regular file');
   expect(statSync(pipe).isFIFO()).toBe(true);
   expect(readdirSync(folder)).toEqual(['link', 'pipe']);
 });
 
-const calls = [
-  'rmSync',
-  'openSync',
-  'writeFileSync',
-  'fsyncSync',
-  'chownSync',
-  'chmodSync',
-  'renameSync',
-] as const;
+type Calls = Record<string, (...args: unknown[]) => Promise<unknown>>;
 
 /** Replaces a file while the calls that `fails` chooses by number fail. A write that fails is torn. */
-function replaceOnBadDisk(path: string, fails: (call: number) => boolean) {
+async function replaceOnBadDisk(path: string, fails: (call: number) => boolean) {
   const made: string[] = [];
-  const spies = calls.map((name) => {
-    const real = fs[name] as (...args: unknown[]) => never;
-    return vi.spyOn(fs, name).mockImplementation((...args: unknown[]) => {
-      if (!fails(made.push(name) - 1)) return real(...args);
-      if (name === 'writeFileSync') real(args[0], 'n');
+  const handle = await fs.open(path);
+  await handle.close();
+  const spoil = (owner: Calls, name: string) => {
+    const real = owner[name];
+    return vi.spyOn(owner, name).mockImplementation(async function (this: unknown, ...args) {
+      if (!fails(made.push(name) - 1)) return real?.apply(this, args);
+      if (name === 'writeFile') await real?.call(this, 'n');
       throw new Error('bad disk');
     });
-  });
+  };
+  const spies = [
+    ...['rm', 'open', 'chown', 'chmod', 'rename'].map((name) =>
+      spoil(fs as unknown as Calls, name),
+    ),
+    ...['writeFile', 'sync'].map((name) => spoil(Object.getPrototypeOf(handle) as Calls, name)),
+  ];
   syncBuiltinESMExports();
   try {
-    replaceFile(path, 'new');
+    await replaceFile(path, 'new');
     return { made, said: 'done' };
   } catch (error) {
     return { made, said: (error as Error).message };
@@ -64,19 +65,20 @@ it.each([
   { fault: 'one call fails', lasts: false },
   // A process that is killed cannot clean up either.
   { fault: 'nothing works any more', lasts: true },
-])('the file is whole and the caller knows which it is, wherever $fault', ({ lasts }) => {
+])('the file is whole and the caller knows which it is, wherever $fault', async ({ lasts }) => {
   const folder = mkdtempSync(join(tmpdir(), 'folkmoot-replace-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const path = join(folder, 'file');
   writeFileSync(path, 'old');
-  const { made } = replaceOnBadDisk(path, () => false);
+  const { made } = await replaceOnBadDisk(path, () => false);
   // After a power failure, a file that was renamed before its sync may be empty.
-  expect(made.join()).toMatch(/writeFileSync,fsyncSync,.*renameSync,.*fsyncSync/);
-  const outcomes = made.map((_, at) => {
-    replaceFile(path, 'old');
+  expect(made.join()).toMatch(/writeFile,sync,.*rename,.*sync/);
+  const outcomes: string[] = [];
+  for (const at of made.keys()) {
+    await replaceFile(path, 'old');
     expect(readdirSync(folder)).toEqual(['file']);
-    const { said } = replaceOnBadDisk(path, (call) => call === at || (lasts && call > at));
-    return `${said}: ${readFileSync(path, 'utf8')}`;
-  });
+    const { said } = await replaceOnBadDisk(path, (call) => call === at || (lasts && call > at));
+    outcomes.push(`${said}: ${readFileSync(path, 'utf8')}`);
+  }
   expect(new Set(outcomes)).toEqual(new Set(['bad disk: old', 'done: new']));
 });

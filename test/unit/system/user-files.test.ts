@@ -3,6 +3,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -12,7 +13,7 @@ import { loadTagsFile } from '../../../src/agent/daemon/tags-file.ts';
 import { readConfigFiles } from '../../../src/agent/config/config-files.ts';
 import { parseTls } from '../../../src/registry/tls-input.ts';
 import { jsonDepthMax, parseJson } from '../../../src/system/parse-json.ts';
-import { decodeText, readTextFile } from '../../../src/system/read-text.ts';
+import { decodeText, loadTextFile, readTextFile } from '../../../src/system/read-text.ts';
 import { loadKeyringFile, saveKeyringFile } from '../../../src/workers/keyring-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'folkmoot-user-files-'));
@@ -101,6 +102,11 @@ describe('a named pipe', () => {
     expect(readTextFile(pipe, 100)).toBe('onetwo');
   });
 
+  it('can be read without blocking the thread, here the very thread that writes to it', async () => {
+    const [text] = await Promise.all([loadTextFile(pipe, 100), writeFile(pipe, 'one')]);
+    expect(text).toBe('one');
+  });
+
   it('is refused if nobody writes to it', () => {
     expect(() => loadTagsFile(pipe)).toThrow('it is a pipe, and no process writes to it');
   });
@@ -129,9 +135,9 @@ it('configuration files are refused if they are too large together', async () =>
   await expect(readConfigFiles(paths)).rejects.toThrow('have more than 33554432 bytes');
 });
 
-it("saving a file leaves the user's PATH.new alone", () => {
+it("saving a file leaves the user's PATH.new alone", async () => {
   writeFileSync(`${path}.new`, 'the next keys');
-  saveKeyringFile(path, [new Uint8Array(16)]);
+  await saveKeyringFile(path, [new Uint8Array(16)]);
   expect(readTextFile(`${path}.new`, 100)).toBe('the next keys');
 });
 

@@ -15,6 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { keysBeingSaved } from '../../../src/core/keyring.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { Keyring } from '../../../src/wire/keyring.ts';
 import { keyringAccess } from '../../../src/workers/keyring-access.ts';
@@ -23,6 +24,7 @@ import {
   loadKeyringFile,
   saveKeyringFile,
 } from '../../../src/workers/keyring-file.ts';
+import { KeyringWriter } from '../../../src/workers/keyring-writer.ts';
 
 const vector = new URL('../../vectors/keyring/after-install-use-remove.json', import.meta.url);
 
@@ -106,67 +108,73 @@ describe('loading a keyring file', () => {
 
 describe('saving a keyring file', () => {
   // Go: TestSerf_WriteKeyringFile
-  it('writes what a Go agent writes, byte for byte', () => {
-    saveKeyringFile(path, [keyOf(32, 0xa0, 1), keyOf(24, 0x40, 1)]);
+  it('writes what a Go agent writes, byte for byte', async () => {
+    await saveKeyringFile(path, [keyOf(32, 0xa0, 1), keyOf(24, 0x40, 1)]);
     expect(readFileSync(path, 'utf8')).toBe(readFileSync(vector, 'utf8'));
   });
 
-  it('makes a file for its owner only', () => {
-    saveKeyringFile(path, [keyOf(16, 1)]);
+  it('makes a file for its owner only', async () => {
+    await saveKeyringFile(path, [keyOf(16, 1)]);
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
-  it('keeps the permissions of a file that is there, and leaves nothing beside it', () => {
+  it('keeps the permissions of a file that is there, and leaves nothing beside it', async () => {
     writeFileSync(path, '[]');
     writeFileSync(`${path}.folkmoot.new`, 'left by one that was killed');
     chmodSync(path, 0o640);
-    saveKeyringFile(path, [keyOf(16, 1)]);
+    await saveKeyringFile(path, [keyOf(16, 1)]);
     expect(statSync(path).mode & 0o777).toBe(0o640);
     expect(readdirSync(folder)).toEqual(['keyring.json']);
   });
 
-  it('writes where a symbolic link says', () => {
+  it('writes where a symbolic link says', async () => {
     const target = join(folder, 'target.json');
     writeFileSync(target, '[]');
     symlinkSync('target.json', path);
-    saveKeyringFile(path, [keyOf(16, 1)]);
+    await saveKeyringFile(path, [keyOf(16, 1)]);
     expect(loadKeyringFile(target)).toEqual([keyOf(16, 1)]);
     expect(readdirSync(folder).toSorted()).toEqual(['keyring.json', 'target.json']);
   });
 
-  it('leaves the old file whole when the new one cannot be made', () => {
-    saveKeyringFile(path, [keyOf(16, 1)]);
+  it('leaves the old file whole when the new one cannot be made', async () => {
+    await saveKeyringFile(path, [keyOf(16, 1)]);
     mkdirSync(`${path}.folkmoot.new`);
-    expect(() => saveKeyringFile(path, [keyOf(16, 2)])).toThrow(/cannot be written/);
+    await expect(saveKeyringFile(path, [keyOf(16, 2)])).rejects.toThrow(/cannot be written/);
     expect(loadKeyringFile(path)).toEqual([keyOf(16, 1)]);
   });
 });
 
 describe('a keyring with a file', () => {
   // Go: TestSerf_WriteKeyringFile
-  it('is in the file after each change, the primary first', () => {
+  it('is in the file after each change, the primary first', async () => {
     const [one, two] = [keyOf(16, 1), keyOf(32, 2)];
-    const access = keyringAccess(new Keyring([one]), path);
-    expect(access.install(two)).toBeUndefined();
-    expect(loadKeyringFile(path)).toEqual([one, two]);
-    expect(access.use(two)).toBeUndefined();
-    expect(loadKeyringFile(path)).toEqual([two, one]);
-    expect(access.remove(one)).toBeUndefined();
-    expect(loadKeyringFile(path)).toEqual([two]);
+    const file = new KeyringWriter(path);
+    const access = keyringAccess(new Keyring([one]), file);
+    const written = async (): Promise<unknown> => (await file.written) ?? loadKeyringFile(path);
+    expect(access.install(two)).toBe(keysBeingSaved);
+    expect(await written()).toEqual([one, two]);
+    expect(access.use(two)).toBe(keysBeingSaved);
+    expect(await written()).toEqual([two, one]);
+    expect(access.remove(one)).toBe(keysBeingSaved);
+    expect(await written()).toEqual([two]);
     expect(access.list()).toEqual([Buffer.from(two).toString('base64')]);
   });
 
-  it('says why a change is refused, in Serf’s words, and leaves the file alone', () => {
-    const access = keyringAccess(new Keyring([keyOf(16, 1)]), path);
+  it('says why a change is refused, in Serf’s words, and leaves the file alone', async () => {
+    const file = new KeyringWriter(path);
+    const access = keyringAccess(new Keyring([keyOf(16, 1)]), file);
     expect(access.install(keyOf(15, 1))).toBe('key size must be 16, 24 or 32 bytes');
     expect(access.use(keyOf(16, 2))).toBe('requested key is not in the keyring');
     expect(access.remove(keyOf(16, 1))).toBe('removing the primary key is not allowed');
+    await file.written;
     expect(existsSync(path)).toBe(false);
   });
 
-  it('reports a file that cannot be written, and uses the key nevertheless', () => {
-    const access = keyringAccess(new Keyring([keyOf(16, 1)]), join(folder, 'nowhere', 'k.json'));
-    expect(access.install(keyOf(16, 2))).toContain('cannot be written');
+  it('reports a file that cannot be written, and uses the key nevertheless', async () => {
+    const file = new KeyringWriter(join(folder, 'nowhere', 'k.json'));
+    const access = keyringAccess(new Keyring([keyOf(16, 1)]), file);
+    access.install(keyOf(16, 2));
+    expect(await file.written).toContain('cannot be written');
     expect(access.list()).toHaveLength(2);
   });
 

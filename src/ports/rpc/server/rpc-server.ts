@@ -3,7 +3,7 @@
 import { createServer, isIP } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 
-import { isAmongLast } from '../../../system/descriptors.ts';
+import { lackFor } from '../../../system/descriptors.ts';
 import { formatAddress, isLoopback } from '../../../model/address.ts';
 import type { Address } from '../../../model/address.ts';
 import { FolkmootError } from '../../../model/error.ts';
@@ -73,6 +73,8 @@ export interface RpcServerLog {
   wrongKey?(from: string): void;
   /** Called when the server drops a stream record because the client is too slow. Called only once per client. */
   dropped?(from: string): void;
+  /** Called when the server closes a new connection, because of `connectionsMax` or too few file descriptors. */
+  overflowed?(lacking: 'connections' | 'descriptors'): void;
   /** Called when the server fails to accept a connection. */
   failed?(error: Error): void;
 }
@@ -166,8 +168,10 @@ export class RpcServer implements AsyncDisposable {
   #accept(socket: Socket): void {
     const { connectionsMax = rpcLimits.connectionsMax, authKey = '' } = this.#options;
     const from = `${socket.remoteAddress}:${socket.remotePort}`;
-    if (this.#connections.size >= connectionsMax || isAmongLast(socket)) {
+    const lacking = lackFor(socket, this.#connections.size >= connectionsMax);
+    if (lacking !== undefined) {
       this.#stats.overflowed += 1;
+      this.#log.overflowed?.(lacking);
       socket.destroy();
       return;
     }

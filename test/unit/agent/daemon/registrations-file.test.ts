@@ -48,9 +48,9 @@ afterEach(() => {
 const open = (at = path) => RegistrationsFile.open({ path: at, dataDirOrigin: '-data-dir' }, log);
 const modeOf = (at: string) => statSync(at).mode & 0o777;
 
-it('is made with its folder, for the owner only, and gives back what was saved', () => {
+it('is made with its folder, for the owner only, and gives back what was saved', async () => {
   const deep = join(folder, 'a', 'b', 'registrations');
-  open(deep)?.save(services);
+  await open(deep)?.save(services);
   expect([modeOf(join(deep, '..')), modeOf(deep)]).toEqual([0o700, 0o600]);
   expect(open(deep)?.take().services).toEqual(services);
 });

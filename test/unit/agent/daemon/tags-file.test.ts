@@ -36,7 +36,7 @@ describe('a tags file', () => {
       ['dc', 'east'],
       ['__proto__', 'x'],
     ]);
-    saveTagsFile(path, tags);
+    await saveTagsFile(path, tags);
     expect(loadTagsFile(path)).toEqual(tags);
     expect(await readFile(path, 'utf8')).toBe(
       '{\n  "__proto__": "x",\n  "dc": "east",\n  "role": "web"\n}',
@@ -47,12 +47,12 @@ describe('a tags file', () => {
   it('keeps the permissions that it has', async () => {
     await writeFile(path, '{}');
     await chmod(path, 0o644);
-    saveTagsFile(path, new Map([['a', 'b']]));
+    await saveTagsFile(path, new Map([['a', 'b']]));
     expect((await stat(path)).mode & 0o777).toBe(0o644);
   });
 
   it('never has the registry’s tag, which is of one life of a node', async () => {
-    saveTagsFile(
+    await saveTagsFile(
       path,
       new Map([
         ['rg', '1:abc'],
@@ -78,7 +78,7 @@ describe('a tags file', () => {
   it('that cannot be read or written says so', async () => {
     await mkdir(path);
     expect(() => loadTagsFile(path)).toThrow(/it cannot be read/);
-    expect(() => saveTagsFile(join(folder, 'none', 'tags.json'), new Map())).toThrow(
+    await expect(saveTagsFile(join(folder, 'none', 'tags.json'), new Map())).rejects.toThrow(
       /it cannot be written .*The folder has to be writable/,
     );
   });

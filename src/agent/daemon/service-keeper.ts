@@ -1,0 +1,121 @@
+/** Keeps the registrations file up to date. Stores each new status of a check before the status is published. */
+
+import { filter } from 'rxjs';
+
+import { Deferred } from '../../model/deferred.ts';
+import { errorCode } from '../../model/error-message.ts';
+import type { HeldResult } from '../../model/held-result.ts';
+import type { FolkmootNode } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import type { ServiceChanges } from '../../registry/service-index.ts';
+import type { ServiceRegistry } from '../../registry/service-registry.ts';
+import { withResults } from './kept-services.ts';
+import type { KeptService } from './kept-services.ts';
+import type { RegistrationsFile } from './registrations-file.ts';
+import { Saver } from './saver.ts';
+
+export interface KeeperSetting {
+  readonly node: FolkmootNode;
+  readonly registry: ServiceRegistry;
+  readonly file: RegistrationsFile;
+  readonly log: NodeLogger;
+  /** Returns the services with their published statuses. */
+  readonly present: () => readonly KeptService[];
+}
+
+export class ServiceKeeper {
+  readonly #setting: KeeperSetting;
+  readonly #saver: Saver;
+  readonly #started = new Deferred();
+  /** The new statuses that are not published yet. */
+  #held: readonly HeldResult[] = [];
+  #kept: readonly KeptService[] = [];
+
+  /** Create the keeper before the first check is registered, so that no result is published without being stored. */
+  constructor(setting: KeeperSetting) {
+    const { node, file, log } = setting;
+    this.#setting = setting;
+    this.#saver = new Saver(file.path, () => file.save(this.#toKeep()), log);
+    internalsOf(node).shortages.watchFile(file.path, () => this.#saver.fault);
+    void this.#storeResults(); // Never rejects.
+  }
+
+  /** Starts writing. Call this method only when all services are restored. Resolves after the first write. */
+  async start(): Promise<void> {
+    const { node, registry, file, present } = this.#setting;
+    const saver = this.#saver;
+    this.#kept = present();
+    registry.own.onChange = async (isRenewal) => (isRenewal ? saver.soon() : saver.now());
+    // A status is published without being stored if the disk is too slow. Store it afterwards.
+    registry.changed$
+      .pipe(filter((changes) => hasNewStatus(changes, node.name)))
+      .subscribe(() => void saver.now()); // `now()` never rejects.
+    this.#started.resolve();
+    // Rewrite the file, to remove the services that were not restored. A later start must ignore them.
+    if (file.exists || this.#kept.length > 0) await saver.now();
+  }
+
+  /** Writes any pending change. Never rejects. */
+  close(): Promise<void> {
+    return this.#saver.close();
+  }
+
+  #toKeep(): readonly KeptService[] {
+    const { node, present } = this.#setting;
+    const services = withResults(present(), this.#held, Date.now());
+    if (node.state === 'alive') this.#kept = services;
+    else {
+      // Once the node starts to leave, update the file only to remove deregistered services. Leaving resets the
+      // statuses of the checks, and the file must keep the earlier statuses.
+      const ids = new Set(services.map(({ input }) => input.id));
+      this.#kept = this.#kept.filter(({ input }) => ids.has(input.id));
+    }
+    return this.#kept;
+  }
+
+  /** Fetches the results that the registrar holds back, stores them, and has them published. Ends with the node. */
+  async #storeResults(): Promise<void> {
+    const { node, log } = this.#setting;
+    const { commands, runtime } = internalsOf(node);
+    for (;;) {
+      try {
+        await commands.admit('store the results of checks', undefined);
+        const reply = await runtime.registrar({ kind: 'take-results' });
+        if (!reply.ok) return;
+        this.#held = reply.held ?? [];
+        await this.#started.promise;
+        await this.#saver.now();
+        await runtime.registrar({ kind: 'release-results' });
+      } catch (error) {
+        // After a crash of the worker thread, go on with the next thread.
+        if (errorCode(error) === 'ERR_WORKER' && node.state !== 'shutdown') continue;
+        const text = 'the results of checks are no longer stored before they are published';
+        if (node.state === 'alive') log.warn({ err: error }, text);
+        return;
+      } finally {
+        this.#forgetHeld();
+      }
+    }
+  }
+
+  #forgetHeld(): void {
+    if (this.#held.length === 0) return;
+    this.#held = [];
+    // The published status can differ from the stored one, for example if the check was replaced meanwhile.
+    void this.#started.promise.then(() => this.#saver.now());
+  }
+}
+
+/** Whether the changes include a new status for any health check of the node named `self`. */
+function hasNewStatus(services: ServiceChanges, self: string): boolean {
+  const statuses = ({ checks }: ServiceInstance): string =>
+    checks.map(({ status }) => status).join();
+  return [...services.values()].some((changes) =>
+    changes.some(
+      ({ before, now }) =>
+        now?.node === self && before !== undefined && statuses(before) !== statuses(now),
+    ),
+  );
+}

@@ -1,0 +1,50 @@
+/** A data folder and a snapshot belong to one node at a time. */
+
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { describe, expect, it } from 'vitest';
+
+import { LogFile, FileTaken } from '../../../src/snapshot/log-file.ts';
+import { nodeDisk } from '../../../src/snapshot/node-disk.ts';
+import { lockFile } from '../../../src/system/lock-file.ts';
+import { Crew } from '../../support/crew.ts';
+import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
+import { findProgram } from '../../support/programs.ts';
+
+async function pathOf(crew: Crew): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-owner-'));
+  crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+  return join(folder, 'state');
+}
+
+describe.skipIf(findProgram('flock') === undefined).concurrent('a second owner', () => {
+  it.each([
+    ['-data-dir', 'another agent uses the folder'],
+    ['-snapshot', 'another node uses the snapshot file'],
+  ])('is refused the %s of a running agent, and gets it after kill -9', async (flag, text) => {
+    await using crew = new Crew();
+    const path = await pathOf(crew);
+    const flags = ['-registry', `${flag}=${path}`];
+    const first = crew.add(await startOurAgent({ flags }));
+    const second = crew.add(await launchOurAgent({ flags }));
+    expect(await second.exitCode()).toBe(1);
+    expect(second.text).toContain(`${text} ${path}`);
+    await first.rpc((client) => client.ask('folkmoot-register', { service: 'of-first' }));
+    await first.kill();
+    second.start();
+    await second.says('Restored 1 service(s)');
+  });
+
+  it('is refused a snapshot after a compaction too, until the file is closed', async () => {
+    await using crew = new Crew();
+    const lock = async (descriptor: number) => (await lockFile(descriptor, 0)) === 'locked';
+    const place = { disk: nodeDisk, path: await pathOf(crew), lock };
+    const first = await LogFile.open(place, 0o600);
+    await first.replace([]);
+    await expect(LogFile.open(place, 0o600)).rejects.toThrow(FileTaken);
+    await first.close();
+    await (await LogFile.open(place, 0o600)).close();
+  });
+});

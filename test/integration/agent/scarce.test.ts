@@ -1,0 +1,137 @@
+/** A slow or scarce resource stops nothing else in an agent, and the log and the doctor name it. */
+
+import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { Resolver } from 'node:dns/promises';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { connect, createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { describe, expect, it } from 'vitest';
+
+import type { Examination } from '../../../src/diagnostics/doctor/examination.ts';
+import { Crew } from '../../support/crew.ts';
+import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
+import type { OurAgent } from '../../support/our-agent.ts';
+import { freePort } from '../../support/ports.ts';
+import { waitFor } from '../../support/wait-for.ts';
+
+const stuckDisk = fileURLToPath(new URL('../../support/stuck-disk.cjs', import.meta.url));
+const shell = (script: string): readonly string[] => ['bash', '-c', script, 'bash'];
+const freeAddress = async (): Promise<string> => `127.0.0.1:${await freePort('127.0.0.1')}`;
+
+async function folderOf(crew: Crew): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-scarce-'));
+  crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+  return folder;
+}
+
+async function warnings(agent: OurAgent, check: string): Promise<string> {
+  const { findings } = (await agent.rpc((rpc) => rpc.ask('folkmoot-doctor', {}))) as Examination;
+  const found = findings.filter((one) => one.check === check && one.verdict === 'warn');
+  return found.map(({ text }) => text).join('\n');
+}
+
+describe.concurrent('an agent', () => {
+  it('serves and reports failures while its disk is stuck, and confirms changes only afterwards', async () => {
+    await using crew = new Crew();
+    const folder = await folderOf(crew);
+    const [gate, keyring] = [join(folder, 'gate'), join(folder, 'keyring')];
+    const [first, second] = [1, 2].map(() => randomBytes(16).toString('base64'));
+    await writeFile(keyring, JSON.stringify([first]));
+    const [http, dns] = [await freeAddress(), await freeAddress()];
+    const files = { data_dir: folder, keyring_file: keyring, tags_file: join(folder, 'tags') };
+    const agent = await startOurAgent({
+      config: { ...files, http_addr: http, dns_addr: dns },
+      environment: { NODE_OPTIONS: `--require=${JSON.stringify(stuckDisk)}`, STUCK_DISK: gate },
+    });
+    crew.add(agent);
+    const put = (path: string, body = {}): Promise<unknown> =>
+      fetch(`http://${http}/v1/agent/${path}`, { method: 'PUT', body: JSON.stringify(body) });
+    const resolver = new Resolver();
+    resolver.setServers([dns]);
+    const lookUp = (): Promise<unknown> =>
+      resolver.resolve4('web.service.folkmoot').catch(({ code }: NodeJS.ErrnoException) => code);
+    await put('service/register', { Name: 'web', Check: { TTL: '1h', Status: 'passing' } });
+
+    await writeFile(gate, '');
+    let confirmed = 0;
+    const confirming = (change: Promise<unknown>) => change.then(() => (confirmed += 1));
+    const registered = confirming(put('service/register', { Name: 'late' }));
+    const tagged = confirming(agent.rpc((client) => client.updateTags({ role: 'new' })));
+    await waitFor(() => existsSync(`${gate}.waits`));
+    expect(await lookUp()).toEqual(['127.0.0.1']);
+    const failed = confirming(put('check/fail/service:web'));
+    await waitFor(async () => (await lookUp()) === 'ENOTFOUND');
+    // The query for the key times out if the disk is stuck for long. The key is in use nevertheless.
+    const installed = agent.rpc((client) => client.installKey(second ?? '')).catch(() => undefined);
+    await waitFor(() => existsSync(`${keyring}.folkmoot.new`));
+    // The gossip thread answers this request.
+    await agent.rpc((client) => client.emit('heard', undefined, { coalesce: false }));
+    expect(confirmed).toBe(0);
+
+    await rm(gate);
+    await Promise.all([registered, tagged, failed, installed]);
+    expect(await readFile(join(folder, 'registrations'), 'utf8')).toMatch(/"critical".*"late"/s);
+    await waitFor(async () => (await readFile(keyring, 'utf8')).includes(second ?? ''));
+  });
+
+  it('goes on when the reader of its log has ended', async () => {
+    await using crew = new Crew();
+    const agent = crew.add(await startOurAgent());
+    agent.child.process.stdout?.destroy();
+    await waitFor(async () => (await warnings(agent, 'resources')).includes('log lines are lost'));
+    await agent.rpc((client) => client.leave());
+    expect(await agent.exitCode()).toBe(0);
+  });
+
+  it('ends although nobody reads its log any more', async () => {
+    await using crew = new Crew();
+    const pipe = join(await folderOf(crew), 'log');
+    execFileSync('mkfifo', [pipe]);
+    // The agent itself holds the other end of the pipe, which is full from the start.
+    const fill = `dd if=/dev/zero of='${pipe}' bs=4096 oflag=nonblock 2>/dev/null`;
+    const prefix = shell(`exec 9<>'${pipe}'; ${fill}; exec "$@" >'${pipe}'`);
+    const agent = crew.add(await launchOurAgent({ prefix }));
+    await waitFor(() => agent.view().catch(() => undefined));
+    agent.signal('SIGTERM');
+    expect(await agent.exitCode()).toBe(1);
+  });
+
+  it('keeps descriptors for its clients while checks hang, and says once what it refuses', async () => {
+    await using crew = new Crew();
+    const silent = createServer((socket) => socket.on('error', () => undefined).resume());
+    await once(silent.listen(0, '127.0.0.1').unref(), 'listening');
+    crew.add({ [Symbol.asyncDispose]: async () => void silent.close() });
+    const { port } = silent.address() as AddressInfo;
+    const checks = Array.from({ length: 5 }, () => ({
+      http: '/',
+      intervalMs: 60_000,
+      timeoutMs: 60_000,
+    }));
+    const services = Array.from({ length: 30 }, (_, at) => ({ service: `s${at}`, port, checks }));
+    const prefix = shell('ulimit -n 128; exec "$@"');
+    const agent = crew.add(await startOurAgent({ prefix, config: { services } }));
+    await agent.says('health checks run late');
+    expect(await warnings(agent, 'resources')).toContain('health checks run late');
+
+    const rpcPort = Number(agent.rpcAddress.split(':')[1]);
+    const crowd = Array.from({ length: 128 }, () =>
+      connect(rpcPort, '127.0.0.1')
+        .on('error', () => undefined)
+        .resume(),
+    );
+    await waitFor(() => crowd.filter(({ destroyed }) => destroyed).length > 16);
+    for (const socket of crowd) socket.destroy();
+    const text = 'the RPC port refuses connections, because it has run out of descriptors';
+    expect(await waitFor(() => warnings(agent, 'resources').catch(() => ''))).toContain(text);
+    await agent.says(text);
+    expect(agent.text.split(text)).toHaveLength(2);
+    expect(agent.text).not.toContain('EMFILE');
+  });
+});

@@ -1,0 +1,72 @@
+/** What reaches an agent while it starts is not lost, and what waits for the agent learns when it is ready. */
+
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { describe, expect, it } from 'vitest';
+
+import { Crew } from '../../support/crew.ts';
+import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
+import type { OurAgent } from '../../support/our-agent.ts';
+import { waitFor } from '../../support/wait-for.ts';
+
+async function folderOf(crew: Crew): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-starting-'));
+  crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+  return folder;
+}
+
+/** Resolves as soon as `pkill folkmoot` would find the agent. */
+function named({ pid }: OurAgent): Promise<unknown> {
+  return waitFor(() => readFileSync(`/proc/${pid}/comm`, 'utf8') === 'folkmoot\n', { everyMs: 1 });
+}
+
+describe.concurrent('an agent that is starting', () => {
+  it.skipIf(process.platform !== 'linux')('reloads after an early SIGHUP', async () => {
+    await using agent = await launchOurAgent({});
+    await named(agent);
+    agent.signal('SIGHUP');
+    agent.signal('SIGUSR2');
+    await agent.says('configuration reloaded');
+    expect(agent.hasEnded).toBe(false);
+  });
+
+  it.skipIf(process.platform !== 'linux')('ends on an early SIGTERM, by itself', async () => {
+    await using agent = await launchOurAgent({});
+    await named(agent);
+    agent.signal('SIGTERM');
+    expect(await agent.exitCode()).toBe(1);
+    expect(agent.text).toContain('Caught signal: terminated');
+  });
+
+  it('ends on a SIGINT that arrives while it reads its configuration', async () => {
+    await using crew = new Crew();
+    const pipe = join(await folderOf(crew), 'config');
+    execFileSync('mkfifo', [pipe]);
+    const agent = crew.add(await launchOurAgent({ flags: [`-config-file=${pipe}`] }));
+    // Opening a pipe for writing waits for its reader.
+    const writer = await open(pipe, 'w');
+    agent.signal('SIGINT');
+    await writer.writeFile('{}');
+    await writer.close();
+    expect(await agent.exitCode()).toBe(1);
+    expect(agent.text).toContain('Caught signal: interrupt');
+  });
+
+  it('tells systemd that it is ready only when it knows its cluster', async () => {
+    await using crew = new Crew();
+    const folder = await folderOf(crew);
+    const told = join(folder, 'told');
+    const script = `#!/bin/sh\necho "$NOTIFY_SOCKET $*" >'${told}'\n`;
+    await writeFile(join(folder, 'systemd-notify'), script, { mode: 0o755 });
+    const environment = { NOTIFY_SOCKET: '@unit', PATH: `${folder}:${process.env['PATH']}` };
+    const agent = crew.add(await startOurAgent({ environment, flags: ['-min-members=2'] }));
+    const other = crew.add(await startOurAgent());
+    expect(existsSync(told)).toBe(false);
+    await other.rpc((client) => client.join([agent.address]));
+    expect(await waitFor(() => readFile(told, 'utf8').catch(() => ''))).toBe('@unit --ready\n');
+  });
+});
