@@ -43,8 +43,8 @@ export class ServiceOutput {
 
   /** Returns the function that writes to a stream. */
   to(stream: Stream): (text: string) => void {
-    // Node.js already writes to pipes in the background, but buffers without a limit. The same goes for the terminals of
-    // Windows, which also need Node.js to convert the text.
+    // Node.js already writes to pipes in the background, but buffers without a limit. The same goes for terminals
+    // on Windows, which also need Node.js to convert the text.
     const isPipe = stream instanceof Socket && (!stream.isTTY || process.platform === 'win32');
     stream.on('error', (error) => this.#failed(error));
     return (text) => {

@@ -25,8 +25,8 @@ export type RegistrarRequest =
   /** Asks for the latest outputs of the checks of a local instance. */
   | { readonly kind: 'outputs'; readonly id: string }
   /**
-   * Waits for new statuses of checks, and returns them before they are published. After the first such request, each new
-   * status waits for a limited time, so that the main thread can store it.
+   * Waits for new statuses of checks, and returns them before they are published. After the first such request, each
+   * new status waits for a limited time, so that the main thread can store it.
    */
   | { readonly kind: 'take-results' }
   /** Publishes the statuses that `take-results` has returned. */

@@ -11,7 +11,7 @@ export const keysBeingSaved = 'the keyring file is being written';
  * keyring file.
  */
 export interface KeyringAccess {
-  /** Adds a key. Like `use` and `remove`, this method returns an error message, {@link keysBeingSaved}, or `undefined`. */
+  /** Adds a key. Like `use` and `remove`, it returns an error message, {@link keysBeingSaved}, or `undefined`. */
   install(key: Uint8Array): string | undefined;
   /** Makes an installed key the primary key. The primary key encrypts everything that this node sends. */
   use(key: Uint8Array): string | undefined;

@@ -21,8 +21,8 @@ export function descriptorsMax(): number {
 }
 
 /**
- * Says what a server lacks to keep a new connection, or returns `undefined` if it can keep it. `isFull` says whether the
- * server has reached its own limit.
+ * Says what a server lacks to keep a new connection, or returns `undefined` if it can keep it. `isFull` says whether
+ * the server has reached its own limit.
  */
 export function lackFor(socket: Socket, isFull: boolean): Lack | undefined {
   if (isFull) return 'connections';

@@ -20,7 +20,7 @@ export interface ServerSetting {
   readonly tls: ServerTls | undefined;
   readonly connectionsMax: number;
   /** Called when the server has no room for a new connection. */
-  readonly refused?: (lacking: Lack) => void;
+  readonly refused?: (lacking: 'connections' | 'descriptors') => void;
 }
 
 /** The listen backlog. It is large, because all clients reconnect at once after a restart. The OS may cap it. */
