@@ -226,6 +226,19 @@ const sections: Sections = {
       },
     },
     {
+      seen: 'An agent publishes the status although it is not stored yet',
+      bounds: {
+        'checks/held-results.ts': [
+          '{worseHeldMsMax} for storing a worse status of a check',
+          '{betterHeldMsMax} for storing a better status of a check',
+        ],
+      },
+    },
+    {
+      seen: 'An agent drops log lines',
+      bounds: { 'agent/service-output.ts': ['{outputBytesMax} of output that is not written yet'] },
+    },
+    {
       seen: 'The check waits for its normal interval',
       bounds: {
         'checks/check-host.ts': [
@@ -308,6 +321,12 @@ const sections: Sections = {
         'node/seeding/seed-pace.ts': [
           '{dialsPerLookUpMax} dials after one look-up, for a node that is already in a cluster',
         ],
+      },
+    },
+    {
+      seen: 'The node does not start',
+      bounds: {
+        'system/lock-file.ts': ['{lockWaitMsMax} for the lock of a snapshot or a data folder'],
       },
     },
     {

@@ -156,6 +156,10 @@ export class Driver {
     const bound = await this.#transport.open(this.#options.bind, {
       packet: (bytes, from) => this.#receive(bytes, from),
       accepted: (connection) => this.#accept(connection),
+      refused: (lacking) => {
+        const text = `the gossip port refuses connections, because it has run out of ${lacking}`;
+        this.#listener.note({ level: 'warn', text, fields: { lacking } });
+      },
     });
     if (whenBound !== undefined) await whenBound();
     this.#engine = this.#options.createEngine(bound, this.#tick());

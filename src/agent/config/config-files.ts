@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { errorCode, errorMessage } from '../../model/error-message.ts';
 import { isEmptyJson } from '../../system/parse-json.ts';
-import { readTextFile } from '../../system/read-text.ts';
+import { loadTextFile } from '../../system/read-text.ts';
 import { configError } from './config-error.ts';
 import type { ConfigSource } from './config-source.ts';
 import { decodeConfig } from './decode-config.ts';
@@ -36,7 +36,7 @@ export async function readConfigFiles(
       if (sources.length === configFilesMax) {
         throw configError(path, `there are more than ${configFilesMax} files of configuration.`);
       }
-      const text = await reading(file, () => readTextFile(file, configFileBytesMax));
+      const text = await reading(file, () => loadTextFile(file, configFileBytesMax));
       bytes += Buffer.byteLength(text);
       if (bytes > configBytesMax) {
         throw configError(path, `the configuration files have more than ${configBytesMax} bytes.`);

@@ -85,7 +85,7 @@ export async function resolveConfig(
     discovery: resolveDiscovery(merged, () => interfaceOf(addresses, network)),
     registry: resolveRegistry(merged, warnings),
     dns: resolveDns(merged, addresses.dns),
-    http: resolveHttp(merged, addresses.http),
+    http: await resolveHttp(merged, addresses.http),
     /** The file that keeps tags across restarts. */
     tagsFile: config.tagsFile,
     tags,

@@ -5,7 +5,7 @@ import type { ConsulApiOptions } from '../../ports/consul-http/open-consul-http.
 import { resolveServerTls } from '../../ports/consul-http/server-tls.ts';
 import type { ServerTls, ServerTlsOptions } from '../../ports/consul-http/server-tls.ts';
 import type { Address } from '../../model/address.ts';
-import { readBytes } from '../../system/read-text.ts';
+import { loadBytes } from '../../system/read-text.ts';
 import { configError, named } from './config-error.ts';
 import { configFileBytesMax } from './config-files.ts';
 import type { MergedConfig } from './config-source.ts';
@@ -19,10 +19,10 @@ export interface HttpPlan {
 }
 
 /** @throws FolkmootError `ERR_OPTION`, naming the file, variable or flag that has the invalid value. */
-export function resolveHttp(
+export async function resolveHttp(
   merged: MergedConfig,
   listen: Address | undefined,
-): HttpPlan | undefined {
+): Promise<HttpPlan | undefined> {
   if (listen === undefined) return undefined;
   const {
     httpReadToken: readToken = '',
@@ -48,7 +48,7 @@ export function resolveHttp(
   }
   return {
     listen,
-    tls: resolveTls(merged),
+    tls: await resolveTls(merged),
     consul: {
       ...named(merged, 'datacenter', () => datacenterOf(datacenter)),
       ...access,
@@ -60,15 +60,22 @@ export function resolveHttp(
 const tlsFiles = ['httpCertFile', 'httpKeyFile', 'httpCaFile'] as const;
 
 /** Reads the TLS certificates of the HTTP API. Returns `undefined` if none are configured. */
-function resolveTls(merged: MergedConfig): ServerTls | undefined {
+async function resolveTls(merged: MergedConfig): Promise<ServerTls | undefined> {
   const first = tlsFiles.find((name) => merged.config[name] !== undefined);
   if (first === undefined) return undefined;
-  const [cert, key, ca] = tlsFiles.map((name) => {
+  const load = async (name: (typeof tlsFiles)[number]): Promise<Buffer | undefined> => {
     const path = merged.config[name];
-    return path === undefined
-      ? undefined
-      : named(merged, name, () => readBytes(path, configFileBytesMax));
-  });
+    try {
+      return path === undefined ? undefined : await loadBytes(path, configFileBytesMax);
+    } catch (error) {
+      return named(merged, name, () => {
+        throw error;
+      });
+    }
+  };
+  const cert = await load('httpCertFile');
+  const key = await load('httpKeyFile');
+  const ca = await load('httpCaFile');
   const options = { cert, key, ...(ca !== undefined && { ca }) };
   // The cast is safe: `resolveServerTls` itself throws if the certificate or the key is missing.
   return named(merged, first, () => resolveServerTls(options as ServerTlsOptions));

@@ -108,7 +108,9 @@ export async function openConsulHttp(
   }
   const handler = consulHandler(node, options, actions);
   const { connectionsMax } = consulHttpLimits;
-  const setting = { listen, tls, connectionsMax };
+  const { shortages } = internalsOf(node);
+  const refused = shortages.refused.bind(shortages, 'HTTP');
+  const setting = { listen, tls, connectionsMax, refused };
   const server = new ConsulHttpServer(setting, handler, () => handler.close());
   try {
     await server.open();

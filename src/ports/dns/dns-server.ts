@@ -5,7 +5,8 @@ import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 
 import type { Address } from '../../model/address.ts';
-import { isAmongLast } from '../../system/descriptors.ts';
+import { lackFor } from '../../system/descriptors.ts';
+import type { Lack } from '../../system/descriptors.ts';
 import { listen } from '../../system/listen.ts';
 import { dnsLimits, queryBytesMax } from './dns-limits.ts';
 import type { DnsLimits } from './dns-limits.ts';
@@ -36,6 +37,7 @@ export interface DnsStats {
 type Answering = (question: DnsQuestion) => DnsAnswer | Promise<DnsAnswer>;
 
 export class DnsServer implements AsyncDisposable {
+  readonly #refused: (lacking: Lack) => void;
   readonly #answer: Answering;
   readonly #limits: DnsLimits;
   readonly #responded: (rcode: Rcode) => void;
@@ -50,11 +52,13 @@ export class DnsServer implements AsyncDisposable {
     answer: Answering,
     limits: DnsLimits = dnsLimits,
     responded: (rcode: Rcode) => void = () => undefined,
+    refused: (lacking: 'connections' | 'descriptors') => void = () => undefined,
   ) {
     this.#address = address;
     this.#answer = answer;
     this.#limits = limits;
     this.#responded = responded;
+    this.#refused = refused;
   }
 
   /** The address that the server listens on. Once the server is open, port 0 is replaced by the actual port. */
@@ -119,7 +123,9 @@ export class DnsServer implements AsyncDisposable {
   }
 
   #accept(socket: Socket): void {
-    if (this.#connections.size >= this.#limits.connectionsMax || isAmongLast(socket)) {
+    const lacking = lackFor(socket, this.#connections.size >= this.#limits.connectionsMax);
+    if (lacking !== undefined) {
+      this.#refused(lacking);
       this.#stats.refused += 1;
       socket.destroy();
       return;

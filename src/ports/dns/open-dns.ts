@@ -38,8 +38,12 @@ export async function openDns(
       now: Date.now(),
     });
   const answerWhenReady = whenReady(() => registry() ?? node, answer);
-  const server = new DnsServer(listen, answerWhenReady, dnsLimits, (rcode) =>
-    internals.requests.answered('dns', rcode),
+  const server = new DnsServer(
+    listen,
+    answerWhenReady,
+    dnsLimits,
+    (rcode) => internals.requests.answered('dns', rcode),
+    (lacking) => internals.shortages.refused('DNS', lacking),
   );
   await server.open();
   // Neither `closed` nor `close()` rejects, so no `catch` is needed.
