@@ -13,6 +13,7 @@ import { receiveBufferBytesDefault } from '../../node/profiles.ts';
 import { restingCost } from '../../node/sizing.ts';
 import type { Registry } from '../../registry/api.ts';
 import { advertiseFinding } from './advertise.ts';
+import { cutOffFindings } from './cut-off.ts';
 import type { Disputes } from './disputes.ts';
 import { worstOf } from './examination.ts';
 import type { Examination } from './examination.ts';
@@ -77,6 +78,7 @@ export async function examine(subject: Subject): Promise<Examination> {
     ...wireFindings({ before, after }),
     ...disputes.findings(processNow()),
     bufferFinding(after, receiveBufferBytesDefault),
+    ...cutOffFindings(after),
     healthFinding(after),
     pauseFinding(after),
     ...restartFindings(after),
