@@ -20,6 +20,7 @@ const laterSuites = ['trixie', 'forky', 'sid'];
 /** `isLong`: only `npm run test:long` needs the package. */
 const systemPackages = [
   { program: 'ip', packageName: 'iproute2' },
+  { program: 'tini', packageName: 'tini' },
   { program: 'zsh', packageName: 'zsh' },
   { program: 'fish', packageName: 'fish' },
   { program: 'chromium', packageName: 'chromium' },
