@@ -9,10 +9,10 @@ import { experimental, Metadata } from '@grpc/grpc-js';
 import { ranks } from '../standing.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ChannelInstances } from './channel-instances.ts';
+import { withCreateCall } from './grpc-internals.ts';
+import type { RealSubchannel, Subchannel } from './grpc-internals.ts';
 import { WatchedCall } from './watched-call.ts';
-import type { RealSubchannel } from './watched-call.ts';
 
-type Subchannel = experimental.SubchannelInterface;
 type AddressUpdate = Parameters<experimental.LoadBalancer['updateAddressList']>;
 
 /** A list of balancers, like gRPC's `loadBalancingConfig`. grpc-js uses the first entry that it supports. */
@@ -131,20 +131,23 @@ class LossBalancer implements experimental.LoadBalancer {
     return picked.subchannel !== null && rankOf(picked, this.#channel) < ranks.suspected;
   }
 
-  /** Wraps a subchannel to monitor its calls. The subchannel is not modified, since other channels may share it. */
+  /** Wraps a subchannel to monitor its calls. */
   #watch(subchannel: Subchannel, channel: ChannelInstances): Subchannel {
     const real = subchannel.getRealSubchannel();
-    const createCall: RealSubchannel['createCall'] = (metadata, host, method, listener, id) => {
-      const instance = channel.at(real.getAddress()) ?? this.#firstInstances.get(real);
-      if (instance === undefined) return real.createCall(metadata, host, method, listener, id);
-      return new WatchedCall(instance, channel, listener).start(real, metadata, host, method, id);
-    };
-    const watchedReal = Object.create(real, {
-      createCall: { value: createCall },
-    }) as RealSubchannel;
-    const watched = Object.create(subchannel, {
-      getRealSubchannel: { value: () => watchedReal },
-    }) as Subchannel;
+    const watched = withCreateCall(
+      subchannel,
+      (create) => (metadata, host, method, listener, id) => {
+        const instance = channel.at(real.getAddress()) ?? this.#firstInstances.get(real);
+        if (instance === undefined) return create(metadata, host, method, listener, id);
+        return new WatchedCall(instance, channel, listener).start(
+          create,
+          metadata,
+          host,
+          method,
+          id,
+        );
+      },
+    );
     this.#watched.set(subchannel, watched);
     return watched;
   }

@@ -1,7 +1,7 @@
 /** Monitors a gRPC call, to detect that its service instance has died, is slow or returns errors. */
 
 import { status } from '@grpc/grpc-js';
-import type { experimental, Metadata, StatusObject } from '@grpc/grpc-js';
+import type { Metadata, StatusObject } from '@grpc/grpc-js';
 
 import { InFlight } from '../in-flight.ts';
 import type { Trial, TrialResult } from '../outlier-detector.ts';
@@ -11,11 +11,8 @@ import type { ServiceInstance } from '../../registry/api.ts';
 import { beginOperation, runIn } from '../../system/operations.ts';
 import type { ObservedOperation, OperationInfo, Outcome } from '../../system/operations.ts';
 import type { ChannelInstances } from './channel-instances.ts';
-
-export type RealSubchannel = ReturnType<experimental.SubchannelInterface['getRealSubchannel']>;
-type CallArguments = Parameters<RealSubchannel['createCall']>;
-type CallListener = CallArguments[3];
-type Call = ReturnType<RealSubchannel['createCall']>;
+import { endAsUnavailable, onMessageSent } from './grpc-internals.ts';
+import type { Call, CallListener, CreateCall } from './grpc-internals.ts';
 
 /** The gRPC status codes that count as server faults. Envoy maps them to an HTTP status of 500 or above. */
 const faults: ReadonlySet<status> = new Set([
@@ -53,7 +50,7 @@ export class WatchedCall extends InFlight implements CallListener {
   }
 
   start(
-    subchannel: RealSubchannel,
+    createCall: CreateCall,
     metadata: Metadata,
     host: string,
     method: string,
@@ -61,10 +58,10 @@ export class WatchedCall extends InFlight implements CallListener {
   ): Call {
     const isMovable = this.#channel.isRetried(method, metadata);
     this.#operation = beginOperation(() => callInfo(method, this.instance));
-    const call = runIn(this.#operation, () =>
-      subchannel.createCall(metadata, host, method, this, id),
-    );
-    if (isMovable) this.#countBytes(call);
+    const call = runIn(this.#operation, () => createCall(metadata, host, method, this, id));
+    if (isMovable && onMessageSent(call, (bytes) => (this.#movableBytes -= bytes))) {
+      this.#movableBytes = movedBytesMax;
+    }
     this.#call = call;
     this.#channel.silences.add(this);
     return call;
@@ -77,7 +74,7 @@ export class WatchedCall extends InFlight implements CallListener {
   }
 
   lost({ message }: FolkmootError): void {
-    this.#call?.cancelWithStatus(status.UNAVAILABLE, message);
+    if (this.#call !== undefined) endAsUnavailable(this.#call, message);
   }
 
   onReceiveMetadata(metadata: Metadata): void {
@@ -96,15 +93,6 @@ export class WatchedCall extends InFlight implements CallListener {
     this.#trial?.end(resultOf(ended));
     this.#operation?.end(callOutcome(ended));
     this.#listener.onReceiveStatus(ended);
-  }
-
-  #countBytes(call: Call): void {
-    const send = call.sendMessageWithContext.bind(call);
-    this.#movableBytes = movedBytesMax;
-    call.sendMessageWithContext = (context, message) => {
-      this.#movableBytes -= message.length;
-      send(context, message);
-    };
   }
 }
 
