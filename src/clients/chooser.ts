@@ -164,6 +164,19 @@ export class Chooser {
     return new FolkmootError('ERR_NO_INSTANCE', message, details, { cause });
   }
 
+  /**
+   * Like {@link noInstance}, but the error has the class and the fields of the last attempt's error. Retry libraries
+   * decide by codes such as `ECONNREFUSED`.
+   */
+  unreached(attempts: readonly FailedAttempt[]): Error {
+    const summary = this.noInstance(attempts);
+    const { cause, message, details } = summary;
+    if (errorCode(cause) === undefined || FolkmootError.is(cause)) return summary;
+    // The original is copied, because undici passes one error object to all requests that waited for a connection.
+    const error = Object.assign(new Error(message, { cause }), cause, { message, details });
+    return Object.setPrototypeOf(error, Object.getPrototypeOf(cause) as object) as Error;
+  }
+
   async #waitForInstance(signal: AbortSignal): Promise<void> {
     const { registry, options } = this.#shared;
     const over = new AbortController();

@@ -40,7 +40,10 @@ export interface ClientOptions extends Pick<
    * yet, the request first waits up to `connectTimeoutMs` for the registry.
    */
   readonly waitMs?: number;
-  /** The timeout for connecting to an instance, in milliseconds. Default 3,000. */
+  /**
+   * The timeout for connecting to an instance, in milliseconds. By default, the client tries another instance after
+   * 3,000 ms, and keeps trying the same instance if there is no other.
+   */
   readonly connectTimeoutMs?: number;
   /**
    * Aborts a request if the instance's node has failed and no data was exchanged for this many milliseconds. Default
@@ -80,6 +83,8 @@ export interface ResolvedClientOptions extends StandingOptions {
   readonly ejectMs: number;
   readonly waitMs: number;
   readonly connectTimeoutMs: number;
+  /** Whether the user has set `connectTimeoutMs`. Only then does one timeout rule out the last instance. */
+  readonly isConnectTimeoutSet: boolean;
   readonly retryBudget: ResolvedRetryBudget | undefined;
   /** The options that select which instances are used. */
   readonly selection: Pick<ResolveOptions, 'hasPort' | 'healthy' | 'minHealthy' | 'zone'>;
@@ -120,6 +125,7 @@ export function resolveClientOptions(options: ClientOptions): ResolvedClientOpti
     connectTimeoutMs: parseInteger('connectTimeoutMs', options.connectTimeoutMs ?? 3_000, {
       min: 1,
     }),
+    isConnectTimeoutSet: options.connectTimeoutMs !== undefined,
     retryBudget: resolveRetryBudget(options.retryBudget),
     selection: {
       hasPort: true,

@@ -10,6 +10,7 @@ import type { SharedState } from './chooser.ts';
 import { askedForOptions, demandRegistry } from './client-options.ts';
 import type { ResolvedClientOptions, ServiceReader } from './client-options.ts';
 import { Ejections } from './ejections.ts';
+import { PollGate } from './poll-gate.ts';
 import { parseServiceHost } from './service-host.ts';
 import { SilenceWatch } from './silence-watch.ts';
 
@@ -19,6 +20,7 @@ const choosersMax = 1_024;
 export class Router {
   readonly silences: SilenceWatch;
   readonly ejections: Ejections;
+  readonly gate: PollGate;
   readonly #shared: SharedState;
   readonly #choosers = new BoundedMap<string, Chooser>(choosersMax);
 
@@ -36,6 +38,7 @@ export class Router {
     });
     this.silences = new SilenceWatch(registry, options.silenceMs, now);
     this.ejections = new Ejections(options.ejectMs, now);
+    this.gate = new PollGate(now);
     const { silences, ejections } = this;
     this.#shared = { registry, options, now, random, silences, ejections, waiting: 0 };
   }

@@ -1,70 +1,48 @@
-/** A connection of Node's HTTP client to an instance. It carries one request at a time. */
+/** One TCP or TLS connection of Node's HTTP client to an instance. */
 
-import { Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 
-import type { Chooser } from '../chooser.ts';
 import { InFlight } from '../in-flight.ts';
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 
-export class Connection extends InFlight {
-  readonly socket: Duplex;
-  readonly chooser: Chooser;
-  /** Whether the agent may keep the connection for further requests. */
-  isReusable = false;
-  /** Whether the connection is in the agent's pool of idle connections. */
-  isIdle = false;
-  isConnecting = true;
-  /** The value of {@link received} when the previous request on this connection ended. */
-  receivedBefore = 0;
-  /** Resends the current request to another service instance, if that is possible. */
-  move: (() => void) | undefined;
+export interface ConnectionOwner {
+  /** Called when the connection is ready for a request. With TLS, the certificate has been verified by then. */
+  established(connection: Connection): void;
+  failed(connection: Connection, error: Error): void;
+  unreachable(connection: Connection): void;
+}
 
-  constructor(socket: Duplex, instance: ServiceInstance, chooser: Chooser) {
+export class Connection extends InFlight {
+  readonly socket: Socket;
+  isEstablished = false;
+  readonly #owner: ConnectionOwner;
+
+  constructor(socket: Socket, instance: ServiceInstance, owner: ConnectionOwner) {
     super(instance);
     this.socket = socket;
-    this.chooser = chooser;
+    this.#owner = owner;
+    socket.on('error', (error) => owner.failed(this, error));
+    socket.once(socket instanceof TLSSocket ? 'secureConnect' : 'connect', () => {
+      this.isEstablished = true;
+      owner.established(this);
+    });
   }
 
   get received(): number {
-    return this.socket instanceof Socket ? this.socket.bytesRead : 0;
+    return this.socket.bytesRead;
   }
 
   get sent(): number {
-    const { socket } = this;
-    return socket instanceof Socket ? socket.bytesWritten - socket.writableLength : 0;
+    return this.socket.bytesWritten - this.socket.writableLength;
   }
 
   unreachable(): void {
-    this.move?.();
+    this.#owner.unreachable(this);
   }
 
   lost(error: FolkmootError): void {
     this.socket.destroy(error);
-  }
-
-  /** Resolves when the connection is established, including TLS. */
-  async established(timeoutMs: number): Promise<void> {
-    const { socket } = this;
-    const timer = setTimeout(() => {
-      socket.destroy(new Error(`No connection within ${timeoutMs} ms.`));
-    }, timeoutMs);
-    try {
-      await new Promise((resolve, reject) => {
-        // Keep this listener after connecting. It is the only error handler until a request gets the socket.
-        socket.on('error', reject);
-        socket.once('encrypted' in socket ? 'secureConnect' : 'connect', resolve);
-      });
-    } finally {
-      clearTimeout(timer);
-      this.isConnecting = false;
-    }
-  }
-
-  /** Closes the connection: at once if it is idle, or else when its request is over. */
-  retire(): void {
-    this.isReusable = false;
-    if (this.isIdle) this.socket.destroy();
   }
 }

@@ -15,4 +15,4 @@ export type { RetryBudgetOptions } from '../retry-budget.ts';
 export type { HedgedGetOptions } from './hedged-get.ts';
 export type { RegistryAgentOptions } from './registry-agent.ts';
 export type { RegistryHttpsAgentOptions } from './registry-https-agent.ts';
-export type { ServiceSocketOptions } from './service-sockets.ts';
+export type { ServiceSocketOptions } from './agent-options.ts';

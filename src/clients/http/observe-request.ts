@@ -1,17 +1,21 @@
 /** Reports a `node:http` request to tracers and other observers, without affecting the request. */
 
 import { errorMonitor } from 'node:events';
-import type { ClientRequest, IncomingMessage } from 'node:http';
+import type { ClientRequest } from 'node:http';
+import type { Duplex } from 'node:stream';
 
 import { requestInfo, requestOutcome } from '../request-operation.ts';
 import type { ServiceHost } from '../service-host.ts';
 import { beginOperation } from '../../system/operations.ts';
+import { onStatus } from './response-head.ts';
+import type { ServiceLink } from './service-link.ts';
 
 /** Calls `send`, and reports the request to tracers and other observers, if any are subscribed. */
 export function observeRequest(
   request: ClientRequest,
   target: ServiceHost,
   send: () => void,
+  linkOf: (socket: Duplex) => ServiceLink | undefined,
 ): void {
   const operation = beginOperation(() => requestInfo(request.method, target));
   if (operation === undefined) {
@@ -19,20 +23,17 @@ export function observeRequest(
     return;
   }
   let error: Error | undefined;
-  let peer: { readonly address: string; readonly port: number } | undefined;
-  request.once('socket', ({ remoteAddress: address, remotePort: port }) => {
-    if (address !== undefined && port !== undefined) peer = { address, port };
-  });
+  let status: number | undefined;
+  let link: ServiceLink | undefined;
+  request.once('socket', (socket) => (link = linkOf(socket)));
+  onStatus(request, (code) => (status = code));
   // Use `errorMonitor`, which only observes errors. An `error` listener would count as handling the error. Node would
   // then not throw an error that the user has left unhandled.
   request.once(errorMonitor, (reason: Error) => {
     error = reason;
   });
   request.once('close', () => {
-    // Read the response from Node's undeclared property `res`. Do not add a `response` listener. With such a listener,
-    // Node would stop discarding a response that nobody reads.
-    const { res } = request as ClientRequest & { readonly res?: IncomingMessage | null };
-    operation.end(requestOutcome({ error, status: res?.statusCode, peer }));
+    operation.end(requestOutcome({ error, status, peer: link?.instance }));
   });
   operation.run(send);
 }

@@ -2,18 +2,17 @@
 
 import { Agent } from 'node:http';
 import type { AgentOptions, ClientRequest, ClientRequestArgs } from 'node:http';
+import { connect } from 'node:net';
+import type { TcpNetConnectOpts } from 'node:net';
 import type { Duplex } from 'node:stream';
 
 import type { ServiceReader } from '../client-options.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { nodeOptionsOf, resolveAgentOptions } from './agent-options.ts';
+import type { ServiceSocketOptions } from './agent-options.ts';
 import { poolKeyOf } from './chosen-instance.ts';
-import { answer } from './connection-slot.ts';
-import type { OnSocket } from './connection-slot.ts';
 import { ServiceSockets } from './service-sockets.ts';
-import type { ServiceSocketOptions } from './service-sockets.ts';
-
-/** The same defaults as in Node's global agent. Without `timeout`, Node would ignore a server's `Keep-Alive` header. */
-export const agentDefaults: AgentOptions = { keepAlive: true, timeout: 5_000 };
+import type { OnSocket } from './service-sockets.ts';
 
 export interface RegistryAgentOptions extends ServiceSocketOptions, AgentOptions {}
 
@@ -27,14 +26,15 @@ export class RegistryAgent extends Agent {
 
   /** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
   constructor(registry: ServiceReader, options: RegistryAgentOptions = {}) {
+    const resolved = resolveAgentOptions(options);
     // Plain HTTP needs no TLS server name. Without the empty `servername`, Node would compute a name for each request.
-    super({ ...agentDefaults, servername: '', ...options } as AgentOptions);
-    this.#sockets = new ServiceSockets(this, registry, options);
+    super({ servername: '', ...nodeOptionsOf(options, resolved) } as AgentOptions);
+    this.#sockets = new ServiceSockets(this, registry, resolved);
   }
 
   /** Called by Node for each request. */
-  addRequest(request: ClientRequest, options: ClientRequestArgs): void {
-    this.#sockets.addRequest(request, options);
+  addRequest(request: ClientRequest, options: ClientRequestArgs, ...legacy: unknown[]): void {
+    this.#sockets.addRequest(request, options, legacy);
   }
 
   /** @internal Chooses the instance for the next request of `hedgedGet`, skipping the instances in `asked`. */
@@ -48,17 +48,13 @@ export class RegistryAgent extends Agent {
 
   override createConnection(
     options: ClientRequestArgs,
-    callback?: OnSocket,
+    ...rest: [callback?: OnSocket]
   ): Duplex | null | undefined {
-    const chooser = this.#sockets.chooserOf(options.host);
-    if (chooser === undefined || callback === undefined) {
-      return super.createConnection(options, callback);
-    }
-    const connecting = this.#sockets.connect(chooser, options, ({ address, port }) =>
-      super.createConnection({ ...options, host: address, port }),
+    const chooser = this.#sockets.chooserOf(options);
+    if (chooser === undefined) return super.createConnection(options, ...rest);
+    return this.#sockets.connect(chooser, options, false, ({ address: host, port }) =>
+      connect({ ...(options as TcpNetConnectOpts), host, port, timeout: 0, allowHalfOpen: true }),
     );
-    answer(this, options, connecting, callback);
-    return undefined;
   }
 
   override keepSocketAlive(socket: Duplex): boolean | void {

@@ -3,16 +3,18 @@
 import type { ClientRequest } from 'node:http';
 import { Agent } from 'node:https';
 import type { AgentOptions, RequestOptions } from 'node:https';
+import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { checkServerIdentity } from 'node:tls';
+import type { PeerCertificate } from 'node:tls';
 
 import type { ServiceReader } from '../client-options.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { nodeOptionsOf, resolveAgentOptions } from './agent-options.ts';
+import type { ServiceSocketOptions } from './agent-options.ts';
 import { poolKeyOf } from './chosen-instance.ts';
-import { answer } from './connection-slot.ts';
-import type { OnSocket } from './connection-slot.ts';
-import { agentDefaults } from './registry-agent.ts';
 import { ServiceSockets } from './service-sockets.ts';
-import type { ServiceSocketOptions } from './service-sockets.ts';
+import type { OnSocket } from './service-sockets.ts';
 
 /** Options of the HTTPS agent. Certificates are verified against `servername` (default: the URL's host name). */
 export interface RegistryHttpsAgentOptions extends ServiceSocketOptions, AgentOptions {}
@@ -20,16 +22,20 @@ export interface RegistryHttpsAgentOptions extends ServiceSocketOptions, AgentOp
 /** An agent for `node:https` that sends requests to service instances. It works like `RegistryAgent`. */
 export class RegistryHttpsAgent extends Agent {
   readonly #sockets: ServiceSockets;
+  /** Opens the connections to instances, and caches their TLS sessions. It has no proxy. */
+  readonly #direct: Agent;
 
   /** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
   constructor(registry: ServiceReader, options: RegistryHttpsAgentOptions = {}) {
-    super({ ...agentDefaults, ...options });
-    this.#sockets = new ServiceSockets(this, registry, options);
+    const resolved = resolveAgentOptions(options);
+    super(nodeOptionsOf(options, resolved));
+    this.#direct = new Agent({ maxCachedSessions: options.maxCachedSessions });
+    this.#sockets = new ServiceSockets(this, registry, resolved);
   }
 
   /** Called by Node for each request. */
-  addRequest(request: ClientRequest, options: RequestOptions): void {
-    this.#sockets.addRequest(request, options);
+  addRequest(request: ClientRequest, options: RequestOptions, ...legacy: unknown[]): void {
+    this.#sockets.addRequest(request, options, legacy);
   }
 
   /** @internal Chooses the instance for the next request of `hedgedGet`, skipping the instances in `asked`. */
@@ -43,18 +49,27 @@ export class RegistryHttpsAgent extends Agent {
 
   override createConnection(
     options: RequestOptions,
-    callback?: OnSocket,
+    ...rest: [callback?: OnSocket]
   ): Duplex | null | undefined {
-    const chooser = this.#sockets.chooserOf(options.host);
-    if (chooser === undefined || callback === undefined) {
-      return super.createConnection(options, callback);
-    }
-    const servername = options.servername ?? chooser.target.host;
-    const connecting = this.#sockets.connect(chooser, options, ({ address, port }) =>
-      super.createConnection({ ...options, host: address, port, servername }),
+    const chooser = this.#sockets.chooserOf(options);
+    if (chooser === undefined) return super.createConnection(options, ...rest);
+    const { servername = chooser.target.host, checkServerIdentity: check = checkServerIdentity } =
+      options;
+    const tls = {
+      ...options,
+      servername,
+      // Without a server name, Node would verify the certificate against the instance's address.
+      checkServerIdentity: (_: string, certificate: PeerCertificate) =>
+        check(servername || chooser.target.host, certificate),
+      timeout: 0,
+      allowHalfOpen: true,
+    };
+    return this.#sockets.connect(
+      chooser,
+      options,
+      true,
+      ({ address: host, port }) => this.#direct.createConnection({ ...tls, host, port }) as Socket,
     );
-    answer(this, options, connecting, callback);
-    return undefined;
   }
 
   override keepSocketAlive(socket: Duplex): boolean | void {

@@ -1,263 +1,171 @@
-/** Connections to services, for the agents of `node:http` and `node:https`. */
+/** Sockets to services, for the agents of `node:http` and `node:https`. */
 
-import { Agent } from 'node:http';
-import type { ClientRequest, ClientRequestArgs } from 'node:http';
-import { Socket } from 'node:net';
+import type { Agent, ClientRequest, ClientRequestArgs } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-import { addressOf } from '../address-of.ts';
-import type { Chooser, FailedAttempt } from '../chooser.ts';
-import { clientOptions, resolveClientOptions } from '../client-options.ts';
-import type { ClientOptions, ResolvedClientOptions, ServiceReader } from '../client-options.ts';
+import type { Chooser } from '../chooser.ts';
+import type { ServiceReader } from '../client-options.ts';
 import { Departures } from '../departures.ts';
 import { Router } from '../router.ts';
-import { unreachableError } from '../silence-watch.ts';
 import { FolkmootError } from '../../model/error.ts';
-import { refuseMistyped } from '../../model/known-options.ts';
-import { optionError } from '../../model/option-error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import type { ResolvedAgentOptions } from './agent-options.ts';
 import type { ChosenOptions } from './chosen-instance.ts';
-import { isFull } from './connection-slot.ts';
-import { Connection } from './connection.ts';
-import { judgeRequest } from './judge-request.ts';
 import { limitRequest } from './limit-request.ts';
+import { addToNodeAgent } from './node-internals.ts';
 import { observeRequest } from './observe-request.ts';
-import { resend, resendableHead } from './resend.ts';
+import { RelaySocket } from './relay-socket.ts';
+import { ServiceLink } from './service-link.ts';
+import type { Departing, Dial, LinkContext } from './service-link.ts';
 
-/** Maximum number of connections that one agent may be establishing at a time. Further requests fail. */
-const connectingMax = 4_096;
+export type OnSocket = (error: Error | null, socket: Duplex) => void;
 
-export interface ServiceSocketOptions extends ClientOptions {
-  /** The key for rendezvous hashing. All requests of the agent use the same key. */
-  readonly rendezvousKey?: string;
-}
-
-type Open = (instance: ServiceInstance) => Duplex | null | undefined;
-
-/** Node's agent prototype, cast to include `addRequest`. Node's type declarations omit that method. */
-const nodeAgent = Agent.prototype as Agent & {
-  addRequest(request: ClientRequest, options: ClientRequestArgs): void;
-};
-
-/** Establishes connections to instances, keeps track of them, and closes those whose instance has disappeared. */
+/** Creates the sockets of one agent, and closes those whose instance has disappeared. */
 export class ServiceSockets {
   readonly #agent: Agent;
-  readonly #options: ResolvedClientOptions;
-  readonly #key: string | undefined;
-  readonly #router: Router;
-  readonly #departures: Departures<Connection>;
-  readonly #connections = new Map<Duplex, Connection>();
-  readonly #closed = new AbortController();
-  /** The number of requests that wait for an instance or for a new connection. */
-  #connecting = 0;
+  readonly #context: LinkContext;
+  readonly #links = new Map<Duplex | null, ServiceLink>();
+  /** The listeners that every request gets. They are shared, because closures for each request would cost more. */
+  readonly #onSocket: (this: ClientRequest, socket: Duplex) => void;
+  readonly #onClose: (this: ClientRequest) => void;
+  /** The requests that wait for the event loop to poll. */
+  readonly #held = new Set<ClientRequest>();
 
-  constructor(agent: Agent, registry: ServiceReader, options: ServiceSocketOptions) {
-    refuseMistyped(options, [...clientOptions, 'rendezvousKey']);
-    if ('hedging' in options) {
-      throw optionError(
-        'hedging',
-        options.hedging,
-        'Give it to hedgedGet: an agent does not hedge requests.',
-      );
-    }
-    const { rendezvousKey } = options;
-    if (rendezvousKey !== undefined && typeof rendezvousKey !== 'string') {
-      throw optionError(
-        'rendezvousKey',
-        rendezvousKey,
-        'Give a string: the key to map to an instance.',
-      );
-    }
+  constructor(agent: Agent, registry: ServiceReader, resolved: ResolvedAgentOptions) {
+    const router = new Router(registry, resolved.options);
+    const departures = new Departures<Departing>(registry, ({ link }) => link.retire());
+    const links = this.#links;
     this.#agent = agent;
-    this.#options = resolveClientOptions(options);
-    this.#key = rendezvousKey;
-    this.#router = new Router(registry, this.#options);
-    this.#departures = new Departures(registry, (connection) => connection.retire());
+    this.#context = { ...resolved, router, departures };
+    this.#onSocket = function (socket) {
+      links.get(socket)?.begin(this);
+    };
+    this.#onClose = function () {
+      links.get(this.socket)?.end();
+    };
   }
 
-  /** Returns the object that picks instances for a host name, or `undefined` if the name is not a service. */
-  chooserOf(host: string | null | undefined): Chooser | undefined {
-    return typeof host === 'string' ? this.#router.chooserOf(host) : undefined;
+  /** Returns the object that picks instances for a request, or `undefined` if the request is not for a service. */
+  chooserOf({ host, socketPath }: ClientRequestArgs): Chooser | undefined {
+    return typeof host === 'string' && !socketPath
+      ? this.#context.router.chooserOf(host)
+      : undefined;
   }
 
   /** Chooses the instance for a request, and passes the request on to Node's agent. */
-  addRequest(request: ClientRequest, options: ChosenOptions): void {
-    const chooser = this.chooserOf(options.host);
-    if (chooser === undefined) {
-      nodeAgent.addRequest.call(this.#agent, request, options);
-      return;
-    }
-    const given = options.folkmootInstance;
-    // Modify the caller's options temporarily, because a copy would cost more. The field is restored below. The change
-    // is safe, because Node's agent makes its own copy synchronously.
-    options.folkmootInstance = given ?? this.#idleIfFull(chooser) ?? chooser.first(this.#key);
+  addRequest(request: ClientRequest, options: ChosenOptions, legacy: readonly unknown[]): void {
+    const chooser = this.chooserOf(options);
+    if (chooser === undefined) return addToNodeAgent(this.#agent, request, options, ...legacy);
+    const { gate } = this.#context.router;
     this.#follow(request, chooser);
-    observeRequest(request, chooser.target, () =>
-      nodeAgent.addRequest.call(this.#agent, request, options),
-    );
-    options.folkmootInstance = given;
+    if (gate.isOpen() || !this.#hasIdleSocket()) return this.#assign(request, options, chooser);
+    this.#held.add(request);
+    gate.hold(() => {
+      this.#held.delete(request);
+      try {
+        this.#assign(request, options, chooser);
+      } catch (error) {
+        request.destroy().emit('error', error);
+      }
+    });
   }
 
   /** Chooses an instance that is not in `asked`. Each choice after the first counts against the retry budget. */
   chooseBeside(host: string, asked: readonly ServiceInstance[]): ServiceInstance | undefined {
-    const chooser = this.chooserOf(host);
-    return asked.length === 0 ? chooser?.first(this.#key) : chooser?.beside(asked, this.#key);
+    const { router, key } = this.#context;
+    const chooser = router.chooserOf(host);
+    return asked.length === 0 ? chooser?.first(key) : chooser?.beside(asked, key);
   }
 
-  /**
-   * Connects to the chosen instance, and tries other instances if that fails. Rejects with `ERR_NO_INSTANCE` if no
-   * instance accepts, and with `ERR_OVERLOAD` if too many connections are being established.
-   */
-  connect(chooser: Chooser, options: ChosenOptions, open: Open): Promise<Duplex> {
-    this.#connecting += 1;
-    return this.#connectToAny(chooser, options.folkmootInstance, open).finally(() => {
-      this.#connecting -= 1;
-    });
+  /** Returns a socket at once. It connects to the chosen instance, or to another one if that fails. */
+  connect(chooser: Chooser, options: ChosenOptions, isTls: boolean, dial: Dial): Duplex {
+    const chosen = options.folkmootInstance;
+    const socket = new RelaySocket(isTls, options);
+    const link = new ServiceLink(this.#context, chooser, socket, chosen, dial);
+    // The request may have waited in the agent's queue, so the chosen instance may no longer be a good choice.
+    const isGood = chosen !== undefined && !this.#isAvoided(chosen);
+    link.start(isGood ? chosen : chooser.first(this.#context.key));
+    if (options.timeout) socket.setTimeout(options.timeout);
+    this.#links.set(socket, link);
+    socket.once('close', () => this.#links.delete(socket));
+    return socket;
   }
 
-  /** Called when a request is over. Returns whether its connection may be kept for the next request. */
+  /** Called when a request is over. Returns whether its socket may be kept for the next request. */
   release(socket: Duplex): boolean {
-    const connection = this.#connections.get(socket);
-    if (connection === undefined) return true;
-    this.#router.silences.delete(connection);
-    connection.receivedBefore = connection.received;
-    connection.isIdle = connection.isReusable;
-    return connection.isReusable;
+    const link = this.#links.get(socket);
+    if (link === undefined) return true;
+    link.isIdle = link.isReusable;
+    return link.isReusable;
   }
 
-  /** Called when an idle connection is used again. */
+  /** Called when an idle socket is used again. */
   reuse(socket: Duplex): void {
-    const connection = this.#connections.get(socket);
-    if (connection === undefined) return;
-    connection.isIdle = false;
-    this.#router.silences.add(connection);
+    const link = this.#links.get(socket);
+    if (link !== undefined) link.isIdle = false;
   }
 
-  /** Stops watching the registry. Cancels all waits for an instance and all connection attempts. */
+  /** Ends the requests that have no connection yet, and stops watching the registry until the next request. */
   close(): void {
-    const message = 'The agent is destroyed. Make a new one.';
-    const reason = new FolkmootError('ERR_STATE', message, { state: 'destroyed' });
-    this.#closed.abort(reason);
-    for (const connection of this.#connections.values()) {
-      if (connection.isConnecting) connection.socket.destroy(reason);
+    const queued = Object.values(this.#agent.requests).flat() as unknown as ClientRequest[];
+    for (const request of [...this.#held, ...queued]) {
+      if (this.chooserOf({ host: request.host }) !== undefined) request.destroy(destroyedError());
     }
-    this.#departures.close();
-    this.#router.silences.close();
+    for (const { isEstablished, socket } of this.#links.values()) {
+      if (!isEstablished) socket.on('error', () => undefined).destroy(destroyedError());
+    }
+    this.#context.departures.close();
+    this.#context.router.silences.close();
   }
 
-  /** Applies the deadline, and reports the request to the retry budget and to outlier detection. */
-  #follow(request: ClientRequest, { target, budget, standing }: Chooser): void {
+  #assign(request: ClientRequest, options: ChosenOptions, chooser: Chooser): void {
+    const given = options.folkmootInstance;
+    // Modify the caller's options temporarily, because a copy would cost more. The field is restored below. The change
+    // is safe, because Node's agent makes its own copy synchronously.
+    options.folkmootInstance =
+      given ?? this.#idleIfFull(chooser) ?? chooser.first(this.#context.key);
+    observeRequest(
+      request,
+      chooser.target,
+      () => addToNodeAgent(this.#agent, request, options),
+      (socket) => this.#links.get(socket),
+    );
+    options.folkmootInstance = given;
+  }
+
+  #hasIdleSocket(): boolean {
+    for (const { isIdle } of this.#links.values()) if (isIdle) return true;
+    return false;
+  }
+
+  /** Applies the deadline, and reports the request to its link and to the retry budget. */
+  #follow(request: ClientRequest, { target, budget }: Chooser): void {
+    request.on('socket', this.#onSocket).on('close', this.#onClose);
     limitRequest(request, target.host);
-    if (budget !== undefined) {
-      budget.begin();
-      request.on('close', () => budget.end());
-    }
-    if (this.#options.outlierDetection === undefined) return;
-    judgeRequest(request, (socket) => {
-      const instance = this.#connections.get(socket)?.instance;
-      return instance && standing.begin(instance);
-    });
+    if (budget === undefined) return;
+    budget.begin();
+    request.on('close', () => budget.end());
   }
 
-  /** If the agent is at its connection limit, returns an instance that has an idle connection. */
+  /** If the agent has reached `maxTotalSockets`, returns an instance that has an idle socket. */
   #idleIfFull(chooser: Chooser): ServiceInstance | undefined {
-    if (!isFull(this.#agent)) return undefined;
-    for (const { isIdle, instance, chooser: owner } of this.#connections.values()) {
-      if (isIdle && owner === chooser && !this.#isAvoided(instance)) return instance;
+    const { maxTotalSockets, sockets, freeSockets } = this.#agent;
+    if (maxTotalSockets === Infinity) return undefined;
+    const all = [...Object.values(sockets), ...Object.values(freeSockets)].flat();
+    if (all.length < maxTotalSockets) return undefined;
+    for (const { isIdle, instance, chooser: owner } of this.#links.values()) {
+      if (isIdle && owner === chooser && instance && !this.#isAvoided(instance)) return instance;
     }
     return undefined;
   }
 
   #isAvoided(instance: ServiceInstance): boolean {
-    return this.#router.ejections.has(instance) || this.#router.silences.isAvoided(instance);
+    const { ejections, silences } = this.#context.router;
+    return ejections.has(instance) || silences.isAvoided(instance);
   }
+}
 
-  async #connectToAny(
-    chooser: Chooser,
-    chosen: ServiceInstance | undefined,
-    open: Open,
-  ): Promise<Duplex> {
-    if (this.#connecting > connectingMax) {
-      const message = `${connectingMax} connections are already being established. Send fewer requests, or reuse connections (keepAlive).`;
-      throw new FolkmootError('ERR_OVERLOAD', message, {
-        limit: 'connectingMax',
-        max: connectingMax,
-      });
-    }
-    // Confirm that the chosen instance is still usable, because the request may have waited in a queue.
-    let instance =
-      chosen !== undefined && !this.#isAvoided(chosen) ? chosen : chooser.first(this.#key);
-    if (instance === undefined) {
-      await chooser.wait(this.#closed.signal);
-      instance = chooser.first(this.#key);
-    }
-    const failures: FailedAttempt[] = [];
-    while (instance !== undefined) {
-      const tried = instance;
-      let other: ServiceInstance | undefined;
-      try {
-        const connection = this.#open(chooser, tried, open);
-        // Node's agent pools this connection under the address of `chosen`. After a failover, the connection leads to a
-        // different instance, so the agent must not reuse the connection.
-        connection.isReusable = chosen !== undefined && addressOf(chosen) === addressOf(tried);
-        connection.move = () => {
-          other ??= chooser.instead(tried, failures, this.#key);
-          if (other !== undefined) connection.lost(unreachableError(tried));
-        };
-        await connection.established(this.#options.connectTimeoutMs);
-        connection.move = () => this.#resend(connection, open);
-        this.#router.ejections.delete(tried);
-        this.#departures.add(connection);
-        return connection.socket;
-      } catch (error) {
-        this.#closed.signal.throwIfAborted();
-        if (other === undefined) this.#router.ejections.add(tried);
-        chooser.standing.begin(tried)?.end('failure');
-        failures.push({
-          instance: tried,
-          failure: other === undefined ? 'refused' : 'broken',
-          error,
-        });
-        instance = other ?? chooser.retry(failures, this.#key);
-      }
-    }
-    throw chooser.noInstance(failures);
-  }
-
-  /** Resends a read-only request to a second instance, unless the first instance has begun to respond. */
-  #resend(connection: Connection, open: Open): void {
-    const { socket, chooser, instance, received, receivedBefore } = connection;
-    if (!(socket instanceof Socket) || received !== receivedBefore) return;
-    const head = resendableHead(socket);
-    const other = head === undefined ? undefined : chooser.instead(instance, [], this.#key);
-    if (head === undefined || other === undefined) return;
-    // Prevent a second resend. The value -1 never equals `received`, so the next call of this method returns early.
-    // `release` resets `receivedBefore` after the request.
-    connection.receivedBefore = -1;
-    try {
-      const spare = this.#open(chooser, other, open);
-      resend(socket, spare.socket, head, () => this.#router.silences.delete(connection));
-    } catch {
-      // The second connection could not be opened, so the request keeps waiting for the original instance.
-    }
-  }
-
-  #open(chooser: Chooser, instance: ServiceInstance, open: Open): Connection {
-    this.#closed.signal.throwIfAborted();
-    const socket = open(instance);
-    if (socket === null || socket === undefined) throw new Error('The agent made no connection.');
-    const connection = new Connection(socket, instance, chooser);
-    this.#connections.set(socket, connection);
-    this.#router.silences.add(connection);
-    const forget = (): void => {
-      this.#connections.delete(socket);
-      this.#router.silences.delete(connection);
-      this.#departures.delete(connection);
-    };
-    socket.once('close', forget);
-    // Stop watching the socket after an upgrade, for example to WebSocket.
-    // The user owns an upgraded socket, and long silences on it are normal.
-    socket.once('agentRemove', forget);
-    return connection;
-  }
+function destroyedError(): FolkmootError {
+  const message = 'The agent was destroyed before the request had a connection.';
+  return new FolkmootError('ERR_STATE', message, { state: 'destroyed' });
 }

@@ -1,24 +1,27 @@
 /** One attempt of a request. The subclasses in `attempt-handlers.ts` receive undici's events for it. */
 
-import { Readable } from 'node:stream';
-
 import type { Dispatcher } from 'undici';
 
 import { InFlight } from '../in-flight.ts';
 import type { Trial, TrialResult } from '../outlier-detector.ts';
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { ReplayableBody } from './replayable-body.ts';
+import { isStream, ReplayableBody } from './replayable-body.ts';
 import type { AttemptControl, RequestControl } from './request-control.ts';
+
+/** Undici 7 calls `onRequestSent`, but its types do not declare it. */
+type Handler = Dispatcher.DispatchHandler & { onRequestSent?(): void };
 
 /** The request to which an attempt belongs. */
 export interface AttemptOwner {
   /** The handler of the caller. */
-  readonly handler: Dispatcher.DispatchHandler;
+  readonly handler: Handler;
   readonly control: RequestControl;
   readonly body: unknown;
   /** Called when a response begins. Returns whether this response is passed on to the caller. */
   answered(attempt: Attempt, status: number): boolean;
+  /** Called when an attempt has written its `count`th body chunk. Returns whether no earlier attempt got as far. */
+  progressed(count: number): boolean;
   upgraded(attempt: Attempt): void;
   /** Called when the response is complete. `forward` is a function that notifies the caller's handler. */
   ended(forward: () => void): void;
@@ -42,6 +45,8 @@ export abstract class Attempt extends InFlight {
   readonly trial: Trial | undefined;
   /** Whether undici is done with the attempt, so that nothing is left to abort. */
   #hasEnded = false;
+  /** The number of body chunks that undici has reported as written. */
+  #written = 0;
   #streamed = 0;
   #isCounting = false;
 
@@ -63,7 +68,7 @@ export abstract class Attempt extends InFlight {
   get sent(): number {
     const { body } = this.owner;
     if (body instanceof ReplayableBody) return body.taken;
-    if (body instanceof Readable) this.#countStream(body);
+    if (isStream(body)) this.#countStream(body);
     return this.#streamed;
   }
 
@@ -83,6 +88,21 @@ export abstract class Attempt extends InFlight {
     this.abandonedWith ??= reason;
     this.trial?.end(result);
     if (!this.#hasEnded) this.controller?.abort(reason);
+  }
+
+  onBodySent(...chunk: Parameters<NonNullable<Handler['onBodySent']>>): void {
+    this.#written += 1;
+    if (this.isRunning && this.owner.progressed(this.#written)) {
+      this.owner.handler.onBodySent?.(...chunk);
+    }
+  }
+
+  onRequestSent(): void {
+    if (this.isRunning && this.owner.progressed(Infinity)) this.owner.handler.onRequestSent?.();
+  }
+
+  onResponseStarted(): void {
+    if (this.isRunning) this.owner.handler.onResponseStarted?.();
   }
 
   protected connected(controller: AttemptControl): void {
@@ -106,11 +126,11 @@ export abstract class Attempt extends InFlight {
     if (this.isRunning) this.owner.failed(this, this.lostError ?? error);
   }
 
-  #countStream(body: Readable): void {
+  #countStream(body: NodeJS.ReadableStream): void {
     // Pretend to make progress while undici is still connecting, so that the attempt is not aborted as stalled.
     // An abort would fail the whole request, because a request with a stream body cannot be retried.
     if (!this.isSent) this.#streamed += 1;
-    else if (!this.#isCounting && body.readableFlowing !== null) {
+    else if (!this.#isCounting && Reflect.get(body, 'readableFlowing') !== null) {
       // A `data` listener is safe here. Undici is already reading the stream, so undici still gets every chunk.
       this.#isCounting = true;
       body.on('data', () => (this.#streamed += 1));

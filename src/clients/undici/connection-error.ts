@@ -4,9 +4,7 @@ import { errorCode } from '../../model/error-message.ts';
 
 /** Undici's error codes for connections that could not be established, or were lost. */
 const connectionCodes: ReadonlySet<string> = new Set([
-  'UND_ERR_CLOSED',
   'UND_ERR_CONNECT_TIMEOUT',
-  'UND_ERR_DESTROYED',
   'UND_ERR_INFO',
   'UND_ERR_SOCKET',
 ]);

@@ -1,15 +1,18 @@
 /** Sends one request to a service instance, and fails over to another instance if the first is unreachable or slow. */
 
+import { AsyncResource } from 'node:async_hooks';
+
 import type { Dispatcher } from 'undici';
 
 import type { Chooser, FailedAttempt, Failure } from '../chooser.ts';
 import { currentDeadline, restoreDeadline, withoutDeadline } from '../deadline.ts';
 import type { Deadline } from '../deadline.ts';
-import { isRead, scheduleHedges } from '../hedging.ts';
+import { scheduleHedges } from '../hedging.ts';
 import type { TrialResult } from '../outlier-detector.ts';
 import { requestInfo, requestOutcome } from '../request-operation.ts';
 import type { Router } from '../router.ts';
 import { unreachableError } from '../silence-watch.ts';
+import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { beginOperation, runIn } from '../../system/operations.ts';
@@ -18,24 +21,15 @@ import { CurrentAttempt, LegacyAttempt } from './attempt-handlers.ts';
 import type { Attempt, AttemptOwner } from './attempt.ts';
 import { isBrokenConnection, isConnectError, isTimeout } from './connection-error.ts';
 import { isLegacy } from './legacy-handlers.ts';
-import { canMove, canSend, discard, replayable } from './replayable-body.ts';
+import { canMove, canResend, discard, isStream, replayable } from './replayable-body.ts';
 import { RequestControl } from './request-control.ts';
+import { isSafe, mayHedge } from './request-kind.ts';
+import type { OpenRequest, OpenRequests } from './open-requests.ts';
 import type { ResolvedServiceOptions } from './service-options.ts';
 import type { InstanceOptions, ServiceOrigin } from './service-origin.ts';
 
 type Handler = Dispatcher.DispatchHandler;
 type Options = Dispatcher.DispatchOptions;
-
-/** The idempotent HTTP methods (RFC 9110, 9.2.2), plus the read-only method QUERY. */
-const idempotentMethods: ReadonlySet<string> = new Set([
-  'DELETE',
-  'GET',
-  'HEAD',
-  'OPTIONS',
-  'PUT',
-  'QUERY',
-  'TRACE',
-]);
 
 /** Sends one attempt of a request to an instance. `options.origin` is the instance's address. */
 export type Send = (
@@ -48,12 +42,16 @@ export type Send = (
 export interface Client {
   readonly options: ResolvedServiceOptions;
   readonly router: Router;
-  /** The number of requests in flight. */
+  /** The number of requests to services that are in flight. */
   requests: number;
+  readonly open: OpenRequests;
+  /** Emits `drain`. Only a dispatcher with `connectionsMax` has this function, and asks its caller to wait. */
+  readonly drained: ((origin: Options['origin']) => void) | undefined;
 }
 
 /** Manages all attempts of one request. The caller sees only the attempt that gets a response. */
-export class Failover implements AttemptOwner {
+export class Failover implements AttemptOwner, OpenRequest {
+  position = -1;
   readonly handler: Handler;
   readonly control: RequestControl = new RequestControl(this);
   readonly body: unknown;
@@ -65,6 +63,8 @@ export class Failover implements AttemptOwner {
   /** The key for rendezvous hashing. */
   readonly #key: string | undefined;
   readonly #deadline: Deadline | undefined = currentDeadline();
+  /** The caller's async context. Interceptors and tracers see it for every attempt. */
+  readonly #scope = new AsyncResource('Failover');
   readonly #operation: ObservedOperation | undefined;
   readonly #failures: FailedAttempt[] = [];
   /** The attempts of this request. Attempts run concurrently only while a hedged request waits for its response. */
@@ -75,6 +75,9 @@ export class Failover implements AttemptOwner {
   #waiting: AbortController | undefined;
   #answered: Attempt | undefined;
   #status: number | undefined;
+  /** How many body chunks the caller has been told about. `Infinity` once the whole request was sent. */
+  #progress = 0;
+  #isDispatching = false;
   /** Whether the request no longer counts as in flight. */
   #isOver = false;
   /** Whether the caller has been told that the request has ended. */
@@ -88,12 +91,16 @@ export class Failover implements AttemptOwner {
     handler: Handler,
   ) {
     this.handler = handler;
-    this.body = replayable(options.body, client.options.replayBytesMax);
     this.#client = client;
     this.#origin = origin;
     this.#chooser = origin.chooser;
     this.#options = options;
     this.#send = send;
+    const { retryNonIdempotent, replayBytesMax } = client.options;
+    this.body = replayable(
+      options.body,
+      retryNonIdempotent || isSafe(this.#options) ? replayBytesMax : 0,
+    );
     this.#key = origin.keyOf(options);
     this.#operation = beginOperation(() => requestInfo(options.method, origin.chooser.target));
   }
@@ -103,21 +110,39 @@ export class Failover implements AttemptOwner {
     const { handler, control } = this;
     const max = this.#client.options.requestsMax;
     this.#client.requests += 1;
+    this.#client.open.add(this);
     this.#chooser.budget?.begin();
     try {
       if (this.#client.requests > max) throw overloadError(max);
       // Let the caller abort the request from here on, even before the request has an instance or a connection.
       if (isLegacy(handler)) handler.onConnect?.((reason) => control.abort(reason));
-      else handler.onRequestStart?.(control, {});
+      else handler.onRequestStart?.(control, undefined);
       if (!this.#isNotified) this.#watchDeadline();
       if (this.#isNotified) return true;
-      const instance = this.#chooser.first(this.#key);
-      if (instance !== undefined) return this.#sendFirst(instance);
-      // `#sendLater` never rejects.
-      void this.#sendLater();
+      this.#watchBody();
+      const { router, drained } = this.#client;
+      if (router.gate.isOpen()) return this.#choose();
+      router.gate.hold(() => {
+        if (this.#isNotified || this.#choose()) drained?.(this.#options.origin);
+      });
+      return drained === undefined;
     } catch (error) {
       this.#fail(error);
+      return true;
     }
+  }
+
+  abort(reason: Error): void {
+    this.control.abort(reason);
+  }
+
+  cancelWait(reason: Error): void {
+    if (this.#waiting !== undefined && this.#attempts.length === 0) this.abort(reason);
+  }
+
+  progressed(count: number): boolean {
+    if (count <= this.#progress) return false;
+    this.#progress = count;
     return true;
   }
 
@@ -164,11 +189,10 @@ export class Failover implements AttemptOwner {
 
   /**
    * Called when the instance's node does not answer pings. Moves the request to another instance, if that is safe. A
-   * non-idempotent request is never moved after it was sent, even with `retryNonIdempotent`. The first instance might
-   * just be paused, and both instances could then process the request.
+   * write is never moved after it was sent, even with `retryNonIdempotent`. The first instance might just be paused.
    */
   unreachable(attempt: Attempt): void {
-    if (!canMove(this.body) || (attempt.isSent && !this.#isIdempotent)) return;
+    if (!canMove(this.body, attempt.isSent) || (attempt.isSent && !isSafe(this.#options))) return;
     const { instance } = attempt;
     try {
       const other = this.#chooser.instead(instance, this.#failures, this.#key);
@@ -187,8 +211,8 @@ export class Failover implements AttemptOwner {
     return restoreDeadline(this.#deadline, forward);
   }
 
-  get #isIdempotent(): boolean {
-    return this.#options.idempotent ?? idempotentMethods.has(this.#options.method);
+  get #wasSent(): boolean {
+    return this.#attempts.some((attempt) => attempt.isSent);
   }
 
   #hasOther(attempt: Attempt): boolean {
@@ -198,13 +222,38 @@ export class Failover implements AttemptOwner {
   /** Returns how an attempt failed. Returns `undefined` if the request must not be retried. */
   #failureOf({ isSent, lostError }: Attempt, error: Error): Failure | undefined {
     if (this.control.aborted || this.#answered !== undefined) return undefined;
-    if (!isSent) return lostError !== undefined || isConnectError(error) ? 'refused' : undefined;
-    return lostError !== undefined || isBrokenConnection(error) ? 'broken' : undefined;
+    if (isSent) return lostError !== undefined || isBrokenConnection(error) ? 'broken' : undefined;
+    // Undici refuses some invalid requests at once, with an error that has no code.
+    if (this.#isDispatching && errorCode(error) === undefined) return undefined;
+    return lostError !== undefined || isConnectError(error) ? 'refused' : undefined;
   }
 
   #mayRetry(failure: Failure): boolean {
-    if (!canSend(this.body)) return false;
-    return failure === 'refused' || this.#client.options.retryNonIdempotent || this.#isIdempotent;
+    if (!this.#wasSent) return true;
+    const { retryNonIdempotent } = this.#client.options;
+    return (
+      canResend(this.body) && (failure === 'refused' || retryNonIdempotent || isSafe(this.#options))
+    );
+  }
+
+  /** Undici notices an error of a stream only during an attempt, and would report it as a failure to connect. */
+  #watchBody(): void {
+    if (!isStream(this.body)) return;
+    this.body.on('error', (error: Error) => {
+      if (!this.#wasSent) this.abort(error);
+    });
+  }
+
+  #choose(): boolean {
+    try {
+      const instance = this.#chooser.first(this.#key);
+      if (instance !== undefined) return this.#sendFirst(instance);
+      // `#sendLater` never rejects.
+      void this.#sendLater();
+    } catch (error) {
+      this.#fail(error);
+    }
+    return true;
   }
 
   #watchDeadline(): void {
@@ -218,6 +267,7 @@ export class Failover implements AttemptOwner {
   async #sendLater(): Promise<void> {
     this.#waiting = new AbortController();
     try {
+      if (this.#client.open.closedWith !== undefined) throw this.#client.open.closedWith;
       await this.#chooser.wait(this.#waiting.signal);
       if (this.#isNotified) return;
       // The wait is over, but the instance may already be gone again. In that case, fail instead of waiting again.
@@ -240,13 +290,21 @@ export class Failover implements AttemptOwner {
   #retry(): void {
     const failures = this.#failures;
     try {
-      const instance = this.#chooser.retry(failures, this.#key);
-      const isUnsent = failures.every(({ failure }) => failure === 'refused');
+      const instance = this.#chooser.retry(this.#ruledOut(), this.#key);
+      const isUnsent = !this.#wasSent;
       if (instance !== undefined) this.#sendTo(instance);
-      else this.#fail(isUnsent ? this.#chooser.noInstance(failures) : failures.at(-1)?.error);
+      else this.#fail(isUnsent ? this.#chooser.unreached(failures) : failures.at(-1)?.error);
     } catch (error) {
       this.#fail(error);
     }
+  }
+
+  /** The default timeout for connecting is shorter than undici's, so it alone must not rule out an instance. */
+  #ruledOut(): readonly FailedAttempt[] {
+    if (this.#client.options.isConnectTimeoutSet) return this.#failures;
+    return this.#failures.map((one) =>
+      errorCode(one.error) === 'UND_ERR_CONNECT_TIMEOUT' ? { ...one, failure: 'broken' } : one,
+    );
   }
 
   #hedge(): void {
@@ -260,6 +318,11 @@ export class Failover implements AttemptOwner {
   }
 
   #sendTo(instance: ServiceInstance): boolean {
+    if (this.#attempts.length === 0) return this.#dispatch(instance);
+    return this.#scope.runInAsyncScope(() => this.#dispatch(instance));
+  }
+
+  #dispatch(instance: ServiceInstance): boolean {
     const options = this.#origin.optionsFor(instance, this.#options, this.body, this.#deadline);
     const trial = this.#chooser.standing.begin(instance);
     const attempt = isLegacy(this.handler)
@@ -267,6 +330,7 @@ export class Failover implements AttemptOwner {
       : new CurrentAttempt(this, instance, trial);
     this.#attempts.push(attempt);
     this.#client.router.silences.add(attempt);
+    this.#isDispatching = true;
     try {
       // Send without the deadline. Otherwise a new connection would inherit the deadline through its async context,
       // and would apply the deadline to later requests.
@@ -274,8 +338,10 @@ export class Failover implements AttemptOwner {
         runIn(this.#operation, () => this.#send(options, attempt, instance)),
       );
     } catch (error) {
-      this.#abandon(attempt, 'unknown', asError(error));
+      this.#abandon(attempt, 'unknown', error as Error);
       throw error;
+    } finally {
+      this.#isDispatching = false;
     }
   }
 
@@ -296,7 +362,8 @@ export class Failover implements AttemptOwner {
     if (this.#isNotified) return;
     this.#isNotified = true;
     const { handler, control } = this;
-    const reason = asError(error);
+    // As in undici, the reason of an abort reaches the caller unchanged, even if it is not an `Error`.
+    const reason = error as Error;
     for (const attempt of this.#attempts) this.#abandon(attempt, resultOf(reason), reason);
     this.#waiting?.abort(reason);
     this.#end(reason);
@@ -318,16 +385,13 @@ export class Failover implements AttemptOwner {
     this.#stopHedging?.();
     clearTimeout(this.#deadlineTimer);
     this.#client.requests -= 1;
+    this.#client.open.delete(this);
     this.#chooser.budget?.end();
     if (this.#answered !== undefined) this.#client.router.silences.delete(this.#answered);
     discard(this.body);
     const peer = (this.#answered ?? this.#attempts.at(-1))?.instance;
     this.#operation?.end(requestOutcome({ error, status: this.#status, peer }));
   }
-}
-
-function mayHedge({ method, body, upgrade, idempotent }: Options): boolean {
-  return isRead(method) && idempotent !== false && (body ?? upgrade ?? null) === null;
 }
 
 function overloadError(max: number): FolkmootError {
@@ -337,8 +401,4 @@ function overloadError(max: number): FolkmootError {
 
 function resultOf(error: Error): TrialResult {
   return isTimeout(error) ? 'failure' : 'unknown';
-}
-
-function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error), { cause: error });
 }

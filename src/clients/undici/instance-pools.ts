@@ -1,6 +1,6 @@
 /** A pool of connections for each instance. A pool is closed when its instance disappears. */
 
-import { Pool } from 'undici';
+import type { Pool } from 'undici';
 
 import type { ServiceReader } from '../client-options.ts';
 import { Departures } from '../departures.ts';
@@ -16,21 +16,24 @@ interface InstancePool {
   readonly instance: ServiceInstance;
   readonly origin: string;
   readonly servername: string | undefined;
+  /** `false` if the request forbids HTTP/2, as `fetch` of Node.js does through undici 8. */
+  readonly allowH2: boolean | undefined;
   /** The sequence number of the last request that used the pool. */
   usedBy: number;
 }
 
+type CreatePool = (origin: string, allowH2: boolean | undefined) => Pool;
+
 export class InstancePools {
-  readonly #options: Pool.Options;
+  readonly #create: CreatePool;
   readonly #pools = new Map<string, InstancePool>();
   /** Caches the pool that each instance used last, to avoid building a key for each request. */
   #recent = new WeakMap<ServiceInstance, InstancePool>();
   readonly #departures: Departures<InstancePool>;
   #requests = 0;
-  #isClosed = false;
 
-  constructor(registry: ServiceReader, options: Pool.Options) {
-    this.#options = options;
+  constructor(registry: ServiceReader, create: CreatePool) {
+    this.#create = create;
     this.#departures = new Departures(registry, (entry) => this.#drop(entry));
   }
 
@@ -38,68 +41,47 @@ export class InstancePools {
     return this.#pools.size;
   }
 
-  /** The pool for a request to this instance. After `close`, the result is a pool that refuses requests. */
-  for(instance: ServiceInstance, { origin, servername }: InstanceOptions): Pool {
+  /** Undici's statistics of each pool, by the origin of its instance. */
+  get stats(): Record<string, Pool.PoolStats> {
+    const entries = [...this.#pools.values()].map(({ origin, pool }) => [origin, pool.stats]);
+    return Object.fromEntries(entries) as Record<string, Pool.PoolStats>;
+  }
+
+  /** The pool for a request to this instance. */
+  for(instance: ServiceInstance, { origin, servername, allowH2 }: InstanceOptions): Pool {
     let entry = this.#recent.get(instance);
-    if (entry?.origin !== origin || entry.servername !== servername) {
+    if (entry?.origin !== origin || entry.servername !== servername || entry.allowH2 !== allowH2) {
       // The key includes the TLS server name, because a connection for one name cannot be used for another.
-      const key = `${instance.service} ${origin} ${servername ?? ''}`;
-      entry = this.#pools.get(key) ?? this.#open({ key, instance, origin, servername });
+      const key = `${instance.service} ${origin} ${servername ?? ''} ${allowH2 ?? ''}`;
+      entry = this.#pools.get(key) ?? this.#open({ key, instance, origin, servername, allowH2 });
       this.#recent.set(instance, entry);
     }
     entry.usedBy = this.#requests++;
     return entry.pool;
   }
 
-  /** Closes all pools once their running requests have finished. */
-  async close(): Promise<void> {
-    await Promise.all(this.#forget().map((pool) => pool.close()));
-  }
-
   async destroy(reason: Error | null): Promise<void> {
-    await Promise.all(this.#forget().map((pool) => pool.destroy(reason)));
+    const pools = [...this.#pools.values()];
+    this.#pools.clear();
+    this.#departures.close();
+    await Promise.all(pools.map(({ pool }) => pool.destroy(reason)));
   }
 
   #open(place: Omit<InstancePool, 'pool' | 'usedBy'>): InstancePool {
-    const { key, instance, origin, servername } = place;
-    const entry = {
-      key,
-      instance,
-      origin,
-      servername,
-      pool: new Pool(origin, this.#options),
-      usedBy: 0,
-    };
-    if (this.#isClosed) {
-      closeWhenIdle(entry.pool);
-      return entry;
-    }
+    const entry = { ...place, pool: this.#create(place.origin, place.allowH2), usedBy: 0 };
     if (this.#pools.size >= poolsMax) {
       this.#drop([...this.#pools.values()].reduce((a, b) => (a.usedBy < b.usedBy ? a : b)));
     }
-    this.#pools.set(key, entry);
+    this.#pools.set(entry.key, entry);
     this.#departures.add(entry);
     return entry;
-  }
-
-  #forget(): readonly Pool[] {
-    this.#isClosed = true;
-    const pools = [...this.#pools.values()].map(({ pool }) => pool);
-    this.#pools.clear();
-    this.#departures.close();
-    return pools;
   }
 
   #drop(entry: InstancePool): void {
     this.#pools.delete(entry.key);
     this.#recent = new WeakMap();
     this.#departures.delete(entry);
-    closeWhenIdle(entry.pool);
+    // The pool closes once its requests have finished. An error is ignored, because each request reports its own.
+    entry.pool.close().catch(() => undefined);
   }
-}
-
-/** Closes a pool once its running requests have finished. */
-function closeWhenIdle(pool: Pool): void {
-  // An error on closing is ignored, because each failed request reports its own error.
-  pool.close().catch(() => undefined);
 }

@@ -1,27 +1,30 @@
 /** An undici dispatcher that finds services in the registry. It works with `fetch` and all other undici APIs. */
 
-import { Agent, Dispatcher } from 'undici';
-import type { Pool } from 'undici';
+import type { EventEmitter } from 'node:events';
+
+import { Agent, Dispatcher, errors, getGlobalDispatcher, Pool } from 'undici';
 
 import type { ServiceReader } from '../client-options.ts';
 import { optionError } from '../../model/option-error.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import { InstancePools } from './instance-pools.ts';
 import { acceptLegacyHandlers } from './legacy-handlers.ts';
+import { sendTracked } from './open-requests.ts';
 import { resolveServiceOptions } from './service-options.ts';
 import type { RegistryInterceptorOptions, ResolvedServiceOptions } from './service-options.ts';
 import { ServiceRequests } from './service-requests.ts';
 
+type Handler = Dispatcher.DispatchHandler;
 type Interceptor = Dispatcher.DispatcherComposeInterceptor;
 
 export interface RegistryDispatcherOptions extends RegistryInterceptorOptions {
-  /** Maximum number of connections to one instance. Further requests wait for a free connection. Default 64. */
+  /** Maximum number of connections to one instance. Further requests wait for a free connection. Default: none. */
   readonly connectionsMax?: number;
   /** Undici's options for the connections to instances: TLS (`connect`), timeouts, HTTP/2. */
   readonly pool?: Omit<Pool.Options, 'connections' | 'connectTimeout' | 'factory'>;
   /**
    * The dispatcher for requests to hosts that are not services. Folkmoot never closes a dispatcher that you pass.
-   * Default: a new `Agent`, which is closed together with the registry dispatcher.
+   * Default: undici's global dispatcher at the time of this call, with its proxy and other settings.
    */
   readonly others?: Dispatcher;
 }
@@ -40,34 +43,60 @@ export function registryDispatcher(
   return new RegistryDispatcher(registry, options);
 }
 
-/** The dispatcher that {@link registryDispatcher} returns. */
-export class RegistryDispatcher extends Dispatcher {
+/** The events of undici's `Pool`, which the dispatcher emits as undici's `Agent` does. */
+const poolEvents = ['connect', 'disconnect', 'connectionError', 'drain'];
+
+/** A request on its way through `Agent#dispatch`. The agent sees a single origin, and so creates a single dispatcher. */
+interface Envelope extends Dispatcher.DispatchOptions {
+  readonly request: Dispatcher.DispatchOptions;
+}
+
+/**
+ * The dispatcher that {@link registryDispatcher} returns. It is an undici `Agent`, so it validates handlers, closes,
+ * and limits WebSockets as an `Agent` does.
+ */
+export class RegistryDispatcher extends Agent {
   readonly #pools: InstancePools;
+  readonly #requests: ServiceRequests;
   readonly #others: Dispatcher;
-  readonly #isOwn: boolean;
-  readonly #dispatch: Dispatcher['dispatch'];
 
   /** @internal Use {@link registryDispatcher}. */
   constructor(registry: ServiceReader, options: RegistryDispatcherOptions) {
-    super();
-    const resolved = resolveServiceOptions(options, ['connectionsMax', 'pool', 'others']);
-    const { pool = {}, others } = options;
-    if (typeof pool !== 'object') {
-      throw optionError('pool', pool, "Give an object of undici's options for a Pool.");
-    }
-    if (others !== undefined && typeof others?.compose !== 'function') {
-      throw optionError('others', others, 'Give a dispatcher of undici, such as new Agent().');
-    }
-    this.#pools = new InstancePools(registry, poolOptions(options, resolved));
-    this.#isOwn = options.others === undefined;
-    this.#others = options.others ?? new Agent();
-    this.#dispatch = new ServiceRequests(registry, resolved).dispatcher(
-      (at, attempt, instance) => this.#pools.for(instance, at).dispatch(at, attempt),
-      (request, handler) => this.#others.dispatch(request, handler),
+    const resolved = resolveDispatcherOptions(options);
+    const pool = poolOptions(options, resolved);
+    const inner = new Dispatcher();
+    super({ ...options.pool, factory: () => inner });
+    const others = options.others ?? RegistryDispatcher.#outer(getGlobalDispatcher());
+    const drained = (origin: unknown): void =>
+      void (this as EventEmitter).emit('drain', origin, [this]);
+    const requests = new ServiceRequests(
+      registry,
+      resolved,
+      pool.connections ? drained : undefined,
     );
+    const pools = new InstancePools(registry, (origin, allowH2) =>
+      this.#adopt(new Pool(origin, allowH2 === undefined ? pool : { ...pool, allowH2 })),
+    );
+    const dispatch = requests.dispatcher(
+      (at, attempt, instance) => pools.for(instance, at).dispatch(at, attempt),
+      (request, handler) => sendTracked(requests.open, others, request, handler),
+    );
+    Object.assign(inner, {
+      dispatch: ({ request }: Envelope, handler: Handler) => dispatch(request, handler),
+      close: () => requests.open.close(new errors.ClientClosedError()),
+      destroy: () => Promise.resolve(),
+    });
+    [this.#pools, this.#requests, this.#others] = [pools, requests, others];
+    Object.defineProperty(this, 'stats', { get: () => pools.stats });
+    inheritSettings(this, others, options.pool);
     // `compose` returns a proxy of this object, and a proxy cannot read private fields. So these methods are bound.
     this.close = this.close.bind(this);
     this.destroy = this.destroy.bind(this);
+  }
+
+  /** If the global dispatcher is an earlier registry dispatcher, skips it, because it may be closed soon. */
+  static #outer(global: Dispatcher): Dispatcher {
+    return #others in global ? global.#others : global;
   }
 
   /** The number of open connection pools. There is one for each instance that was used recently. */
@@ -75,12 +104,13 @@ export class RegistryDispatcher extends Dispatcher {
     return this.#pools.size;
   }
 
-  override dispatch(
-    options: Dispatcher.DispatchOptions,
-    handler: Dispatcher.DispatchHandler,
-  ): boolean {
-    return this.#dispatch(options, handler);
+  override dispatch(request: Dispatcher.DispatchOptions, handler: Handler): boolean {
+    return this.#enter(request, handler);
   }
+
+  readonly #enter = acceptLegacyHandlers((request, handler) =>
+    super.dispatch({ origin: 'registry', request } as Envelope, handler),
+  );
 
   /** Works like undici's `compose`. The result also works with the built-in `fetch` of every Node.js version. */
   override compose(
@@ -89,48 +119,65 @@ export class RegistryDispatcher extends Dispatcher {
     return super.compose([...interceptors.flat(), acceptLegacyHandlers]);
   }
 
-  /** Stops accepting requests. Resolves when all running requests have finished. */
-  override close(listener: () => void): void;
-  override close(): Promise<void>;
-  override close(listener?: () => void): Promise<void> | void {
-    const closing = Promise.all([this.#pools.close(), this.#isOwn && this.#others.close()]);
-    return notified(closing, listener);
-  }
-
   /** Closes the dispatcher, and aborts the running requests. */
   override destroy(reason: Error | null, listener: () => void): void;
   override destroy(listener: () => void): void;
   override destroy(reason: Error | null): Promise<void>;
   override destroy(): Promise<void>;
-  override destroy(
-    first?: Error | null | (() => void),
-    listener?: () => void,
-  ): Promise<void> | void {
-    const reason = first instanceof Error ? first : null;
-    const destroying = Promise.all([
-      this.#pools.destroy(reason),
-      this.#isOwn && this.#others.destroy(reason),
-    ]);
-    return notified(destroying, typeof first === 'function' ? first : listener);
+  override destroy(first?: Error | null | (() => void), second?: () => void): Promise<void> | void {
+    const [given, listener] = typeof first === 'function' ? [null, first] : [first, second];
+    // Undici refuses a listener that is not a function.
+    if (listener !== undefined && typeof listener !== 'function')
+      return super.destroy(null, listener);
+    const reason = given ?? new errors.ClientDestroyedError();
+    const destroyed = new Promise<void>((resolve) => super.destroy(reason, resolve));
+    this.#requests.open.abort(reason);
+    const ended = Promise.all([destroyed, this.#pools.destroy(reason)]).then(() => undefined);
+    if (listener === undefined) return ended;
+    // As in undici, the listener is called whether closing succeeds or fails.
+    ended.then(listener, listener);
+  }
+
+  #adopt(pool: Pool): Pool {
+    const [from, to] = [pool as EventEmitter, this as EventEmitter];
+    for (const name of poolEvents) {
+      from.on(name, (origin: URL, targets: readonly Dispatcher[], ...rest: unknown[]) =>
+        to.emit(name, origin, [this, ...targets], ...rest),
+      );
+    }
+    return pool;
   }
 }
 
+function resolveDispatcherOptions(options: RegistryDispatcherOptions): ResolvedServiceOptions {
+  const resolved = resolveServiceOptions(options, ['connectionsMax', 'pool', 'others']);
+  const { pool = {}, others } = options;
+  if (typeof pool !== 'object') {
+    throw optionError('pool', pool, "Give an object of undici's options for a Pool.");
+  }
+  if (others !== undefined && typeof others?.compose !== 'function') {
+    throw optionError('others', others, 'Give a dispatcher of undici, such as new Agent().');
+  }
+  const tls = pool?.connect as { readonly servername?: string } | undefined;
+  return { ...resolved, servername: resolved.servername ?? tls?.servername };
+}
+
 function poolOptions(
-  { connectionsMax = 64, pool }: RegistryDispatcherOptions,
+  { connectionsMax: max, pool }: RegistryDispatcherOptions,
   { connectTimeoutMs }: ResolvedServiceOptions,
 ): Pool.Options {
   return {
     ...pool,
-    connections: parseInteger('connectionsMax', connectionsMax, { min: 1 }),
+    connections: max === undefined ? null : parseInteger('connectionsMax', max, { min: 1 }),
     connectTimeout: connectTimeoutMs,
   };
 }
 
-function notified(
-  ending: Promise<unknown>,
-  listener: (() => void) | undefined,
-): Promise<void> | void {
-  if (listener === undefined) return ending.then(() => undefined);
-  // As in undici, the listener is called whether closing succeeds or fails.
-  ending.then(listener, listener);
+/** Undici's `WebSocket` and `EventSource` read their limits from the dispatcher. Unless `pool` sets them, they stay. */
+function inheritSettings(dispatcher: Dispatcher, others: Dispatcher, pool: object = {}): void {
+  for (const option of ['webSocket', 'eventSource']) {
+    const value: unknown = Reflect.get(others, `${option}Options`);
+    if (value === undefined || Object.hasOwn(pool ?? {}, option)) continue;
+    Object.defineProperty(dispatcher, `${option}Options`, { value });
+  }
 }

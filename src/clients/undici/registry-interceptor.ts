@@ -3,6 +3,7 @@
 import type { Dispatcher } from 'undici';
 
 import type { ServiceReader } from '../client-options.ts';
+import { acceptLegacyHandlers } from './legacy-handlers.ts';
 import { resolveServiceOptions } from './service-options.ts';
 import type { RegistryInterceptorOptions } from './service-options.ts';
 import { ServiceRequests } from './service-requests.ts';
@@ -18,5 +19,6 @@ export function registryInterceptor(
   options: RegistryInterceptorOptions = {},
 ): Dispatcher.DispatcherComposeInterceptor {
   const requests = new ServiceRequests(registry, resolveServiceOptions(options));
-  return (dispatch) => requests.dispatcher((at, attempt) => dispatch(at, attempt), dispatch);
+  return (dispatch) =>
+    acceptLegacyHandlers(requests.dispatcher((at, attempt) => dispatch(at, attempt), dispatch));
 }

@@ -1,7 +1,5 @@
 /** Request bodies that a second attempt can send again. */
 
-import { isErrored, Readable } from 'node:stream';
-
 type Chunk = Uint8Array | string;
 
 /**
@@ -9,7 +7,9 @@ type Chunk = Uint8Array | string;
  * `keptBytesMax`, so that a retry can send the body from the beginning.
  */
 export class ReplayableBody implements AsyncIterable<Chunk> {
-  readonly #source: AsyncIterator<Chunk> | Iterator<Chunk>;
+  readonly #body: AsyncIterable<Chunk> | Iterable<Chunk>;
+  /** The body's iterator. A body that no attempt reads stays untouched, so that the caller can still use it. */
+  #source: AsyncIterator<Chunk> | Iterator<Chunk> | undefined;
   readonly #keptBytesMax: number;
   /**
    * The chunks read so far. After more than `keptBytesMax` bytes, only the latest chunk is kept. `#keptFrom` is the
@@ -20,11 +20,12 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   #keptBytes = 0;
   #taken = 0;
   #isDone = false;
+  /** Whether the body has thrown an error or was discarded. What was read of it is then not the whole body. */
+  #isCut = false;
   #pull: Promise<void> | undefined;
 
-  constructor(source: AsyncIterable<Chunk> | Iterable<Chunk>, keptBytesMax: number) {
-    this.#source =
-      Symbol.asyncIterator in source ? source[Symbol.asyncIterator]() : source[Symbol.iterator]();
+  constructor(body: AsyncIterable<Chunk> | Iterable<Chunk>, keptBytesMax: number) {
+    this.#body = body;
     this.#keptBytesMax = keptBytesMax;
   }
 
@@ -34,7 +35,7 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   }
 
   get canReplay(): boolean {
-    return this.#keptBytes <= this.#keptBytesMax;
+    return !this.#isCut && this.#keptBytes <= this.#keptBytesMax;
   }
 
   /**
@@ -42,16 +43,15 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
    * and could then not be replayed.
    */
   get isAtRest(): boolean {
-    return this.#taken === 0 || this.#isDone;
+    return this.#source === undefined || this.#isDone;
   }
 
   /** Iterates from the first chunk. This is safe even while an earlier, failed attempt is still reading the body. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Chunk, void, undefined> {
     for (let at = 0; ; at += 1) {
-      while (at >= this.#taken && !this.#isDone) await this.#next();
-      // A body larger than `keptBytesMax` loses its early chunks. Throw, so that a truncated body is never sent.
-      if (at < this.#keptFrom)
-        throw new Error('The body is too long to be sent again. Raise replayBytesMax.');
+      while (at >= this.#taken && !this.#isDone && !this.#isCut) await this.#next();
+      // Throw, because undici would end a truncated body as if it were complete.
+      if (this.#isCut || at < this.#keptFrom) throw new Error('The body cannot be sent again.');
       const chunk = this.#kept[at - this.#keptFrom];
       if (chunk === undefined) return;
       yield chunk;
@@ -61,7 +61,8 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   /** Closes the original body. Call this when no attempt of the request needs the body any more. */
   async discard(): Promise<void> {
     this.#kept = [];
-    if (!this.#isDone) await this.#source.return?.();
+    this.#isCut = true;
+    if (!this.#isDone) await this.#source?.return?.();
   }
 
   /** Reads the next chunk. If a read is already running, waits for that read instead. */
@@ -73,17 +74,30 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   }
 
   async #take(): Promise<void> {
-    const { done, value } = await this.#source.next();
-    if (done === true) {
-      this.#isDone = true;
-      return;
+    const body = this.#body;
+    try {
+      this.#source ??=
+        Symbol.asyncIterator in body ? body[Symbol.asyncIterator]() : body[Symbol.iterator]();
+      const { done, value } = await this.#source.next();
+      if (done === true) this.#isDone = true;
+      // As in `for await`, a synchronous iterable may yield promises.
+      else this.#keep(await Promise.resolve(value));
+    } catch (error) {
+      this.#isCut = true;
+      throw error;
     }
+  }
+
+  #keep(chunk: Chunk): void {
     this.#taken += 1;
-    this.#keptBytes += typeof value === 'string' ? Buffer.byteLength(value) : value.byteLength;
-    this.#kept.push(value);
-    if (this.#keptBytes <= this.#keptBytesMax) return;
-    this.#kept = [value];
-    this.#keptFrom = this.#taken - 1;
+    this.#keptBytes += Buffer.byteLength(chunk);
+    if (this.#keptBytes <= this.#keptBytesMax) {
+      // Copy the bytes, because the source may fill the same buffer again.
+      this.#kept.push(chunk instanceof Uint8Array ? Buffer.from(chunk) : chunk);
+    } else {
+      this.#kept = [chunk];
+      this.#keptFrom = this.#taken - 1;
+    }
   }
 }
 
@@ -92,23 +106,24 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
  * `ReplayableBody`. Node.js streams are the exception: they are never wrapped.
  */
 export function replayable(body: unknown, keptBytesMax: number): unknown {
-  if (isOnceOnly(body) && !isStream(body)) return new ReplayableBody(body, keptBytesMax);
-  return body;
+  return isOnceOnly(body) ? new ReplayableBody(body, keptBytesMax) : body;
 }
 
-/** Whether the body can be sent from its beginning now. */
-export function canSend(body: unknown): boolean {
-  if (body instanceof ReplayableBody) return body.canReplay;
-  // A stream can be sent only if nothing has been read from it yet.
-  return !isStream(body) || (!Readable.isDisturbed(body) && !isErrored(body));
+/**
+ * Whether a body that an attempt has begun to send would be the same in another attempt. A stream need not tell how
+ * much was read from it, and undici encodes a form with a new boundary each time.
+ */
+export function canResend(body: unknown): boolean {
+  return body instanceof ReplayableBody ? body.canReplay : !isStream(body) && !isForm(body);
 }
 
 /**
  * Whether the body could be sent again after aborting the current attempt. A Node.js stream cannot be sent again,
  * because undici destroys the stream on abort.
  */
-export function canMove(body: unknown): boolean {
-  return body instanceof ReplayableBody ? body.canReplay && body.isAtRest : !isStream(body);
+export function canMove(body: unknown, isSent: boolean): boolean {
+  if (body instanceof ReplayableBody) return body.canReplay && body.isAtRest;
+  return isSent ? canResend(body) : !isStream(body);
 }
 
 /** Releases a `ReplayableBody` that is no longer needed. Does nothing for a stream, because undici closes streams. */
@@ -117,13 +132,18 @@ export function discard(body: unknown): void {
   if (body instanceof ReplayableBody) body.discard().catch(() => undefined);
 }
 
-function isStream(body: unknown): body is NodeJS.ReadableStream {
-  return typeof body === 'object' && body !== null && 'pipe' in body;
+/** Whether undici treats the body as a Node.js stream. */
+export function isStream(body: unknown): body is NodeJS.ReadableStream {
+  const stream = body as Partial<NodeJS.ReadableStream> | null | undefined;
+  return typeof stream?.pipe === 'function' && typeof stream.on === 'function';
+}
+
+function isForm(body: unknown): boolean {
+  return (body as Partial<FormData> | null | undefined)?.append !== undefined;
 }
 
 function isOnceOnly(body: unknown): body is AsyncIterable<Chunk> | Iterable<Chunk> {
   if (typeof body !== 'object' || body === null || ArrayBuffer.isView(body)) return false;
-  // FormData is iterable too, but needs no wrapper, because undici encodes it again for each attempt.
-  if (Symbol.toStringTag in body && body[Symbol.toStringTag] === 'FormData') return false;
+  if (isStream(body) || isForm(body)) return false;
   return Symbol.asyncIterator in body || Symbol.iterator in body;
 }

@@ -1,5 +1,6 @@
 /** The undici controller with which a caller aborts, pauses or resumes a request, across all its attempts. */
 
+import { errors } from 'undici';
 import type { Dispatcher } from 'undici';
 
 type Controller = Dispatcher.DispatchController;
@@ -64,7 +65,7 @@ export class RequestControl implements Controller {
 
   abort(reason?: Error): void {
     if (this.#reason !== null) return;
-    this.#reason = reason ?? new DOMException('The request was aborted.', 'AbortError');
+    this.#reason = reason ?? new errors.RequestAbortedError();
     if (this.#attempt !== undefined) this.#attempt.abort(this.#reason);
     this.#request.aborted(this.#reason);
   }

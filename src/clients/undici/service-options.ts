@@ -21,8 +21,8 @@ export interface RegistryInterceptorOptions extends ClientOptions {
     | { readonly header: string }
     | ((request: Dispatcher.DispatchOptions, service: string) => string | undefined);
   /**
-   * Whether to resend a non-idempotent request (POST, PATCH) if its connection breaks. The first instance might have
-   * received the request already, so the request could be processed twice. Default false.
+   * Whether to resend a write (such as POST, PUT or DELETE) if its connection breaks or its instance is lost. The first
+   * instance might still process the request, even after later requests. Default false.
    */
   readonly retryNonIdempotent?: boolean;
   /**
@@ -36,12 +36,12 @@ export interface RegistryInterceptorOptions extends ClientOptions {
    */
   readonly host?:
     'service' | 'instance' | ((instance: ServiceInstance, url: ServiceHost) => string);
-  /** The name against which certificates are verified. Default: the host name in the URL. */
+  /** The name against which certificates are verified. Default: as in undici, the name in the `Host` header. */
   readonly servername?:
     string | ((instance: ServiceInstance, url: ServiceHost) => string | undefined);
   /** Maximum number of bytes kept for a retry, if the request body can be read only once. Default 65,536. */
   readonly replayBytesMax?: number;
-  /** Maximum number of concurrent requests. Further requests fail with `ERR_OVERLOAD`. Default 10,000. */
+  /** Maximum number of concurrent requests. Further requests fail with `ERR_OVERLOAD`. Default: no limit. */
   readonly requestsMax?: number;
 }
 
@@ -78,7 +78,7 @@ export function resolveServiceOptions(
 ): ResolvedServiceOptions {
   refuseUnknown('', options, [...serviceOptions, ...others]);
   demandForms(options);
-  const { hedging = false } = options;
+  const { hedging = false, requestsMax } = options;
   return {
     ...resolveClientOptions(options),
     rendezvousKey: options.rendezvousKey,
@@ -88,7 +88,8 @@ export function resolveServiceOptions(
     host: options.host ?? 'service',
     servername: options.servername,
     replayBytesMax: parseInteger('replayBytesMax', options.replayBytesMax ?? 65_536, { min: 0 }),
-    requestsMax: parseInteger('requestsMax', options.requestsMax ?? 10_000, { min: 1 }),
+    requestsMax:
+      requestsMax === undefined ? Infinity : parseInteger('requestsMax', requestsMax, { min: 1 }),
   };
 }
 

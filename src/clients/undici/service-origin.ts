@@ -1,5 +1,7 @@
 /** Represents a service origin such as `http://log.service.folkmoot`, and builds the requests to its instances. */
 
+import { isIP } from 'node:net';
+
 import type { Dispatcher } from 'undici';
 
 import { addressOf } from '../address-of.ts';
@@ -12,8 +14,8 @@ import type { ResolvedServiceOptions } from './service-options.ts';
 
 type Options = Dispatcher.DispatchOptions;
 
-/** The options of a request to an instance. Undici supports `servername`, but its types do not declare it. */
-export type InstanceOptions = Options & { origin: string; servername?: string };
+/** The options of a request to an instance. Undici's types do not declare `servername` and `allowH2`. */
+export type InstanceOptions = Options & { origin: string; servername?: string; allowH2?: boolean };
 
 export class ServiceOrigin {
   readonly chooser: Chooser;
@@ -37,17 +39,16 @@ export class ServiceOrigin {
     return key && headerOf(request.headers, key.header.toLowerCase());
   }
 
-  /** The options for one attempt. `body` replaces the body of the request. */
+  /** The options for one attempt. `request` comes from `snapshotOf`. `body` replaces the body of the request. */
   optionsFor(
     instance: ServiceInstance,
     request: Options,
     body: unknown,
     deadline: Deadline | undefined,
   ): InstanceOptions {
-    const { host, servername } = this.#options;
+    const { host } = this.#options;
     const { target } = this.chooser;
-    // `Object.assign` is used because V8 is slow to add properties to an object created with spread syntax.
-    const options = Object.assign({}, request) as InstanceOptions;
+    const options = { ...request } as InstanceOptions;
     options.origin = this.#originOf(instance);
     if (body !== request.body) options.body = body as NonNullable<Options['body']>;
     if (deadline !== undefined) {
@@ -57,11 +58,23 @@ export class ServiceOrigin {
       const authority = host === 'service' ? this.#authority : host(instance, target);
       options.headers = withHost(options.headers, authority);
     }
-    const name =
-      this.#isTls && typeof servername === 'function' ? servername(instance, target) : servername;
     // Sets a server name even for plain HTTP. Otherwise undici wastes time deriving the name from the `Host` header.
-    options.servername = this.#isTls && typeof name === 'string' ? name : target.host;
+    options.servername = (this.#isTls && this.#servernameOf(instance, request)) || target.host;
     return options;
+  }
+
+  /** The name for the certificate, if it is not the host name in the URL. A request's own choice comes first. */
+  #servernameOf(
+    instance: ServiceInstance,
+    request: Options & { servername?: string },
+  ): string | undefined {
+    const { servername } = this.#options;
+    const name =
+      request.servername ||
+      (typeof servername === 'function' ? servername(instance, this.chooser.target) : servername);
+    if (name) return name;
+    const host = headerOf(request.headers, 'host')?.replace(/:\d*$/, '');
+    return host?.startsWith('[') || isIP(host ?? '') !== 0 ? undefined : host;
   }
 
   #originOf(instance: ServiceInstance): string {

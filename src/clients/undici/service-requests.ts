@@ -7,7 +7,8 @@ import type { ServiceReader } from '../client-options.ts';
 import { Router } from '../router.ts';
 import { Failover } from './failover.ts';
 import type { Client, Send } from './failover.ts';
-import { acceptLegacyHandlers } from './legacy-handlers.ts';
+import { OpenRequests } from './open-requests.ts';
+import { snapshotOf } from './request-headers.ts';
 import type { ResolvedServiceOptions } from './service-options.ts';
 import { ServiceOrigin } from './service-origin.ts';
 
@@ -17,21 +18,27 @@ type Dispatch = Dispatcher['dispatch'];
 const originsMax = 1_024;
 
 export class ServiceRequests {
+  readonly open = new OpenRequests();
   readonly #client: Client;
   /** Caches parsed URL origins. `null` marks an origin that is not a service. */
   readonly #origins = new BoundedMap<string, ServiceOrigin | null>(originsMax);
 
-  constructor(registry: ServiceReader, options: ResolvedServiceOptions) {
-    this.#client = { options, router: new Router(registry, options), requests: 0 };
+  constructor(
+    registry: ServiceReader,
+    options: ResolvedServiceOptions,
+    drained?: Client['drained'],
+  ) {
+    const router = new Router(registry, options);
+    this.#client = { options, router, requests: 0, open: this.open, drained };
   }
 
   /** Returns a `dispatch` function. Requests to services go through `send`, and all other requests go to `others`. */
   dispatcher(send: Send, others: Dispatch): Dispatch {
-    return acceptLegacyHandlers((options, handler) => {
-      const origin = this.#originOf(String(options.origin));
+    return (options, handler) => {
+      const origin = this.#originOf(String(options?.origin));
       if (origin === null) return others(options, handler);
-      return new Failover(this.#client, origin, send, options, handler).start();
-    });
+      return new Failover(this.#client, origin, send, snapshotOf(options), handler).start();
+    };
   }
 
   #originOf(origin: string): ServiceOrigin | null {
@@ -39,7 +46,9 @@ export class ServiceRequests {
     if (known !== undefined) return known;
     const { router, options } = this.#client;
     const url = URL.canParse(origin) ? new URL(origin) : undefined;
-    const chooser = url && router.chooserOf(url.hostname);
+    // Undici refuses other protocols. Otherwise a `wss:` request would be sent in clear text.
+    const isHttp = url?.protocol === 'http:' || url?.protocol === 'https:';
+    const chooser = isHttp ? router.chooserOf(url.hostname) : undefined;
     const parsed = url && chooser ? new ServiceOrigin(url, chooser, options) : null;
     this.#origins.set(origin, parsed);
     return parsed;

@@ -1,19 +1,16 @@
 /** Requests by node:http and node:https to services, over real connections. */
 
 import { once } from 'node:events';
-import { Agent, get } from 'node:http';
+import { get } from 'node:http';
 import { createServer as createTlsServer, get as getByTls } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 
 import { afterEach, describe, expect, it } from 'vitest';
 
-import type { Chooser } from '../../../src/clients/chooser.ts';
 import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
 import type { RegistryAgentOptions } from '../../../src/clients/http/index.ts';
-import { ServiceSockets } from '../../../src/clients/http/service-sockets.ts';
-import type { FolkmootError } from '../../../src/model/error.ts';
-import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
+import { FakeRegistry } from '../../support/fake-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { testCertificate, testKey } from './certificate.ts';
 import { deadInstance, served, testServer } from './servers.ts';
@@ -80,21 +77,14 @@ describe('an agent for node:http', () => {
     const registry = new FakeRegistry();
     registry.set([dead]);
     await expect(ask(agentOf(registry))).rejects.toMatchObject({
-      code: 'ERR_NO_INSTANCE',
+      code: 'ECONNREFUSED',
+      details: { service: 'log', known: 1 },
       message: expect.stringContaining(`127.0.0.1:${dead.port} ECONNREFUSED`) as string,
     });
     await expect(ask(agentOf(new FakeRegistry()))).rejects.toMatchObject({
       code: 'ERR_NO_INSTANCE',
       details: { known: 0 },
     });
-  });
-
-  it('gives up an instance that does not answer to a connection', async () => {
-    // Reserved for documentation: nobody is there, and where somebody says so it is refused as well.
-    const registry = new FakeRegistry();
-    const one = await start('one');
-    registry.set([instanceAt({ address: '192.0.2.1', port: 9 }), one.instance]);
-    expect(await ask(agentOf(registry, { connectTimeoutMs: 50 }))).toBe('one');
   });
 
   it('asks all in turn though one connection would do, and keeps one to each', async () => {
@@ -201,7 +191,7 @@ describe('an agent for node:http', () => {
     const error: unknown = await ask(agentOf(registry, { retryBudget: none })).catch(
       (reason: unknown) => reason,
     );
-    expect(error).toMatchObject({ code: 'ERR_NO_INSTANCE' });
+    expect(error).toMatchObject({ code: 'ECONNREFUSED' });
     const agent = agentOf(registry, {
       retryBudget: { budgetPercent: 100, minRetries: 0 },
     });
@@ -235,13 +225,14 @@ describe('an agent for node:http', () => {
     const mute = await start('mute', () => undefined);
     registry.set([mute.instance, well.instance]);
     const agent = agentOf(registry, { outlierDetection });
-    const giveUp = (how: 'timeout' | 'socket'): Promise<unknown> => {
+    const giveUp = (how: 'timeout' | 'arrival'): Promise<unknown> => {
       const request = get(url, { agent, ...(how === 'timeout' && { timeout: 10 }) });
-      request.once(how, () => setImmediate(() => request.destroy()));
+      if (how === 'timeout') request.once('timeout', () => request.destroy());
+      else mute.server.once('request', () => request.destroy());
       return once(request, 'error').catch(() => undefined);
     };
     // That its caller gives a request up says nothing about the instance.
-    for (let count = 0; count < 3; count += 1) await giveUp('socket');
+    for (let count = 0; count < 3; count += 1) await giveUp('arrival');
     expect(mute.requests.length).toBeGreaterThan(0);
     await giveUp('timeout');
     await giveUp('timeout');
@@ -259,18 +250,6 @@ describe('an agent for node:http', () => {
       code: 'ERR_INSTANCE_LOST',
       details: { service: 'log', node: 'hung', address: `127.0.0.1:${hung.port}` },
     });
-  });
-
-  it('takes requests however many could not be connected before', async () => {
-    const registry = new FakeRegistry();
-    const sockets = new ServiceSockets(new Agent(), registry.asRegistry(), {});
-    const chooser = sockets.chooserOf('log.service.folkmoot') as Chooser;
-    const codes = new Set<unknown>();
-    for (let count = 0; count <= 4_096; count += 1) {
-      const refused = sockets.connect(chooser, {}, () => undefined);
-      codes.add(await refused.catch(({ code }: FolkmootError) => code));
-    }
-    expect([...codes]).toEqual(['ERR_NO_INSTANCE']);
   });
 
   it('leaves an upgraded connection alone, however silent it is when the node of its instance fails', async () => {
@@ -310,19 +289,6 @@ describe('an agent for node:http', () => {
     agent.destroy();
     await expect(refused).rejects.toMatchObject({ code: 'ERR_STATE' });
   });
-
-  it('ends connections that are being made when it is destroyed', async () => {
-    const registry = new FakeRegistry();
-    registry.set([instanceAt({ address: '192.0.2.1', port: 9 })]);
-    const agent = agentOf(registry, { connectTimeoutMs: 60_000 });
-    const refused = ask(agent);
-    // Unless the network refuses at once: an answer too.
-    await waitFor(() => registry.resolved.length === 1, { describe: 'it connects' });
-    agent.destroy();
-    await expect(refused).rejects.toMatchObject({
-      code: expect.stringMatching(/^ERR_(?:STATE|NO_INSTANCE)$/) as string,
-    });
-  });
 });
 
 describe('an agent for node:https', () => {
@@ -347,10 +313,10 @@ describe('an agent for node:https', () => {
     expect(await askByTls({ ca: testCertificate })).toBe('secret');
     await expect(askByTls({ ca: testCertificate, servername: 'other.name' })).rejects.toMatchObject(
       {
-        code: 'ERR_NO_INSTANCE',
+        code: 'ERR_TLS_CERT_ALTNAME_INVALID',
         message: expect.stringContaining('ERR_TLS_CERT_ALTNAME_INVALID') as string,
       },
     );
-    await expect(askByTls({})).rejects.toMatchObject({ code: 'ERR_NO_INSTANCE' });
+    await expect(askByTls({})).rejects.toMatchObject({ code: 'DEPTH_ZERO_SELF_SIGNED_CERT' });
   });
 });

@@ -82,6 +82,7 @@ const ofOne: Readonly<Record<string, readonly (readonly [Options, RegExp])[]>> =
     [{ others: {} }, /others is not valid: an object\. Give a dispatcher/],
   ],
   RegistryAgent: [
+    [{ resendReads: 'no' }, /resendReads is not valid: 'no'\. Give true or/],
     [{ atemptsMax: 1 }, /no option atemptsMax\. Did you mean 'attemptsMax'/],
     [{ rendezvousKey: { header: 'x' } }, /rendezvousKey is not valid: an object\. Give a string/],
   ],

@@ -5,7 +5,7 @@ import type { IncomingMessage, RequestListener, Server } from 'node:http';
 import { createServer as createTcpServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 
-import { instanceAt } from '../../support/fake-registry.ts';
+import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 
 export interface TestServer extends AsyncDisposable {
@@ -83,6 +83,13 @@ export async function served(
     kill,
     [Symbol.asyncDispose]: kill,
   };
+}
+
+/** A registry that lists the instances of these servers, in this order. */
+export function registryOf(...servers: readonly TestServer[]): FakeRegistry {
+  const registry = new FakeRegistry();
+  registry.set(servers.map(({ instance }) => instance));
+  return registry;
 }
 
 /** An instance at a port where nobody listens: whoever connects is refused. */

@@ -50,7 +50,7 @@ describe('when an instance cannot be reached', () => {
     registry.set([dead]);
     const dispatcher = dispatcherOf(registry);
     const error = await causeOf(get(dispatcher));
-    expect(error).toMatchObject({ code: 'ERR_NO_INSTANCE', details: { service: 'log', known: 1 } });
+    expect(error).toMatchObject({ code: 'ECONNREFUSED', details: { service: 'log', known: 1 } });
     expect(error.message).toContain(`127.0.0.1:${dead.port} ECONNREFUSED`);
     expect(error.cause).toMatchObject({ code: 'ECONNREFUSED' });
     const server = createServer((_request, response) => response.end('back'));
@@ -66,7 +66,7 @@ describe('when an instance cannot be reached', () => {
     const registry = new FakeRegistry();
     registry.set([await deadInstance('a'), await deadInstance('b'), one.instance]);
     const error = await causeOf(get(dispatcherOf(registry, { attemptsMax: 2 })));
-    expect(error.code).toBe('ERR_NO_INSTANCE');
+    expect(error.code).toBe('ECONNREFUSED');
     expect(error.details['failures']).toHaveLength(2);
     expect(one.requests).toEqual([]);
   });
@@ -93,13 +93,13 @@ describe('when a connection breaks before the answer', () => {
       incoming.on('end', () => incoming.socket.destroy());
     });
 
-  it('an idempotent request goes to the next instance, its body too', async () => {
+  it('a read goes to the next instance, its body too', async () => {
     const [broken, one] = [await breaking('broken'), await start('one')];
     const registry = new FakeRegistry();
     registry.set([broken.instance, one.instance]);
     const dispatcher = dispatcherOf(registry);
     expect(await get(dispatcher)).toBe('one');
-    const response = await undiciFetch(url, { dispatcher, method: 'PUT', body: 'again' });
+    const response = await undiciFetch(url, { dispatcher, method: 'QUERY', body: 'again' });
     expect(await response.text()).toBe('one');
     expect(one.bodies).toEqual(['', 'again']);
     expect(broken.requests).toHaveLength(2);
@@ -109,7 +109,7 @@ describe('when a connection breaks before the answer', () => {
     const [broken, one] = [await breaking('broken'), await start('one')];
     const registry = new FakeRegistry();
     registry.set([broken.instance, one.instance]);
-    const dispatcher = dispatcherOf(registry, { replayBytesMax: 3 });
+    const dispatcher = dispatcherOf(registry, { replayBytesMax: 3, retryNonIdempotent: true });
     const body = 'longer';
     const error = await causeOf(undiciFetch(url, { dispatcher, method: 'PUT', body }));
     expect(error).toMatchObject({ code: 'UND_ERR_SOCKET' });
@@ -119,21 +119,24 @@ describe('when a connection breaks before the answer', () => {
     expect(one.requests).toEqual([]);
   });
 
-  it('a POST is not doubled, unless that is asked for', async () => {
-    const [broken, one] = [await breaking('broken'), await start('one')];
-    const registry = new FakeRegistry();
-    registry.set([broken.instance, one.instance]);
-    const post = { method: 'POST', body: 'once' };
-    const dispatcher = dispatcherOf(registry);
-    const error = await causeOf(undiciFetch(url, { dispatcher, ...post }));
-    expect(error).toMatchObject({ code: 'UND_ERR_SOCKET' });
-    expect([broken.requests.length, one.requests.length]).toEqual([1, 0]);
+  it.each(['POST', 'PUT', 'DELETE'])(
+    'a %s is not doubled, unless that is asked for',
+    async (method) => {
+      const [broken, one] = [await breaking('broken'), await start('one')];
+      const registry = new FakeRegistry();
+      registry.set([broken.instance, one.instance]);
+      const post = { method, body: 'once' };
+      const dispatcher = dispatcherOf(registry);
+      const error = await causeOf(undiciFetch(url, { dispatcher, ...post }));
+      expect(error).toMatchObject({ code: 'UND_ERR_SOCKET' });
+      expect([broken.requests.length, one.requests.length]).toEqual([1, 0]);
 
-    const doubling = dispatcherOf(registry, { retryNonIdempotent: true });
-    expect(await (await undiciFetch(url, { dispatcher: doubling, ...post })).text()).toBe('one');
-    const marked = await request(url, { dispatcher, method: 'POST', body: 'x', idempotent: true });
-    expect(await marked.body.text()).toBe('one');
-  });
+      const doubling = dispatcherOf(registry, { retryNonIdempotent: true });
+      expect(await (await undiciFetch(url, { dispatcher: doubling, ...post })).text()).toBe('one');
+      const marked = await request(url, { dispatcher, method, body: 'x', idempotent: true });
+      expect(await marked.body.text()).toBe('one');
+    },
+  );
 
   it('the same instance is asked again if there is no other: it may have closed an idle connection', async () => {
     let count = 0;
@@ -182,7 +185,7 @@ describe('when the node of an instance fails, and nothing comes from it', () => 
     const dispatcher = dispatcherOf(registry, { silenceMs: 10, connectionsMax: 1 });
     // The second one waits for the connection of the first: it was never sent.
     const asked = [
-      undiciFetch(url, { dispatcher, method: 'PUT', body: 'again' }),
+      undiciFetch(url, { dispatcher, method: 'QUERY', body: 'again' }),
       undiciFetch(url, { dispatcher, method: 'POST', body: 'first' }),
     ];
     await waitFor(() => hung.requests.length === 1, { describe: 'the first one arrives' });

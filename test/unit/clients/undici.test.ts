@@ -224,7 +224,7 @@ describe('a request by https', () => {
     expect(await get(dispatcherOf(registry, { pool }), secure)).toBe('secret');
     const other = dispatcherOf(registry, { pool, servername: 'other.name' });
     const error = await causeOf(get(other, secure));
-    expect(error.code).toBe('ERR_NO_INSTANCE');
+    expect(error.code).toBe('ERR_TLS_CERT_ALTNAME_INVALID');
     expect(error.message).toContain('ERR_TLS_CERT_ALTNAME_INVALID');
   });
 });
@@ -263,7 +263,7 @@ describe('a dispatcher', () => {
     expect(await answer).toBe('done');
     await closed;
     expect(registry.watches).toBe(0);
-    expect(await causeOf(get(dispatcher))).toMatchObject({ code: 'ERR_NO_INSTANCE' });
+    expect(await causeOf(get(dispatcher))).toMatchObject({ code: 'UND_ERR_DESTROYED' });
   });
 
   it('can be composed further', async () => {

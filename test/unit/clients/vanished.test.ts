@@ -12,6 +12,7 @@ import { fetch } from 'undici';
 import { afterEach, describe, expect, it } from 'vitest';
 
 import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
+import type { RegistryAgentOptions } from '../../../src/clients/http/index.ts';
 import type { RegistryDispatcherOptions } from '../../../src/clients/undici/index.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeRegistry } from '../../support/fake-registry.ts';
@@ -76,11 +77,11 @@ async function twoTlsInstances() {
 }
 
 describe('undici', () => {
-  it('sends idempotent requests again, and avoids the instance until its node answers', async () => {
+  it('sends reads again, and avoids the instance until its node answers', async () => {
     const { gone, well, held, wake, cluster } = await twoInstances();
     const dispatcher = dispatcherOf(cluster);
-    const put = fetch(url, { dispatcher, method: 'PUT', body: 'record' });
-    expect(await Promise.all([get(dispatcher), (await put).text()])).toEqual(['well', 'well']);
+    const query = fetch(url, { dispatcher, method: 'QUERY', body: 'record' });
+    expect(await Promise.all([get(dispatcher), (await query).text()])).toEqual(['well', 'well']);
     expect(well.bodies).toContain('record');
     const asked = gone.requests.length;
     for (let count = 0; count < 5; count += 1) expect(await get(dispatcher)).toBe('well');
@@ -94,6 +95,8 @@ describe('undici', () => {
   const staying: readonly [string, string, RegistryDispatcherOptions][] = [
     ['is not idempotent', 'POST', {}],
     ['is not idempotent, even with retryNonIdempotent', 'POST', { retryNonIdempotent: true }],
+    ['is a PUT, which could undo a later write', 'PUT', {}],
+    ['is a DELETE', 'DELETE', {}],
     ['has no attempt left', 'GET', { attemptsMax: 1 }],
     ['has no retry budget', 'GET', { retryBudget: { budgetPercent: 0, minRetries: 0 } }],
   ];
@@ -175,8 +178,8 @@ describe('node:http', () => {
     expect([await first, gone.requests.length]).toEqual(['gone', 1]);
   });
 
-  function read(cluster: Cluster): Promise<IncomingMessage> {
-    const agent = new RegistryAgent(cluster.asRegistry());
+  function read(cluster: Cluster, options?: RegistryAgentOptions): Promise<IncomingMessage> {
+    const agent = new RegistryAgent(cluster.asRegistry(), options);
     open.push({ [Symbol.asyncDispose]: async () => agent.destroy() });
     return new Promise((resolve, reject) => {
       httpRequest(url, { agent, headers: { 'x-tenant': 'ä' } }, resolve)
@@ -218,6 +221,17 @@ describe('node:http', () => {
     expect(await text(await answer)).toBe('gone');
     await waitFor(() => other.connections.open.size === 0);
     expect(other.requests).toHaveLength(1);
+  });
+
+  it('sends a GET only once with resendReads: false', async () => {
+    const { well, held, wake, cluster } = await twoInstances();
+    cluster.isGone = false;
+    const answer = read(cluster, { resendReads: false });
+    await waitFor(() => held.length === 1);
+    cluster.isGone = true;
+    await cluster.pingTimedOut();
+    wake();
+    expect([await text(await answer), well.connections.taken]).toEqual(['gone', 0]);
   });
 
   it('reports a response of the second instance that breaks off', async () => {

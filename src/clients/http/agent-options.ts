@@ -1,0 +1,62 @@
+/** The options of the agents, and the options that they pass on to Node's `Agent`. */
+
+import type { AgentOptions } from 'node:http';
+
+import { clientOptions, resolveClientOptions } from '../client-options.ts';
+import type { ClientOptions, ResolvedClientOptions } from '../client-options.ts';
+import { refuseMistyped } from '../../model/known-options.ts';
+import { optionError } from '../../model/option-error.ts';
+import { parseBoolean } from '../../model/parse-option.ts';
+
+export interface ServiceSocketOptions extends ClientOptions {
+  /** The key for rendezvous hashing. All requests of the agent use the same key. */
+  readonly rendezvousKey?: string;
+  /**
+   * Whether a GET, HEAD or OPTIONS request is also sent to a second instance, if the node of the first instance does
+   * not answer pings. With `false`, the agent never sends a request twice. Default `true`.
+   */
+  readonly resendReads?: boolean;
+}
+
+export interface ResolvedAgentOptions {
+  readonly options: ResolvedClientOptions;
+  /** The key for rendezvous hashing. */
+  readonly key: string | undefined;
+  readonly resendReads: boolean;
+}
+
+/** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
+export function resolveAgentOptions(given: ServiceSocketOptions): ResolvedAgentOptions {
+  refuseMistyped(given, [...clientOptions, 'rendezvousKey', 'resendReads']);
+  if ('hedging' in given) {
+    const remedy = 'Give it to hedgedGet: an agent does not hedge requests.';
+    throw optionError('hedging', given.hedging, remedy);
+  }
+  const { rendezvousKey: key, resendReads = true } = given;
+  if (key !== undefined && typeof key !== 'string') {
+    throw optionError('rendezvousKey', key, 'Give a string: the key to map to an instance.');
+  }
+  return {
+    options: resolveClientOptions(given),
+    key,
+    resendReads: parseBoolean('resendReads', resendReads),
+  };
+}
+
+/** The same defaults as in Node's global agent. Without `timeout`, Node would ignore a server's `Keep-Alive` header. */
+const agentDefaults: AgentOptions = { keepAlive: true, timeout: 5_000 };
+
+/**
+ * Returns the options for Node's `Agent`. Service names are exempt from the proxy of the option `proxyEnv`. Otherwise
+ * Node would address their requests to the proxy, and would send the proxy's credentials to an instance.
+ */
+export function nodeOptionsOf<Options extends AgentOptions>(
+  given: Options,
+  { options: { suffix } }: ResolvedAgentOptions,
+): Options {
+  const { proxyEnv } = given as { readonly proxyEnv?: NodeJS.ProcessEnv | null };
+  if (typeof proxyEnv !== 'object' || proxyEnv === null) return { ...agentDefaults, ...given };
+  const exempt = [proxyEnv['no_proxy'] || proxyEnv['NO_PROXY'], `.${suffix}`, `.${suffix}.`];
+  const env = { ...proxyEnv, no_proxy: exempt.filter(Boolean).join(',') };
+  return { ...agentDefaults, ...given, proxyEnv: env };
+}

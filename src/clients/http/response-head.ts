@@ -1,0 +1,24 @@
+/**
+ * Reports the beginning of a response to a `node:http` request. It uses a diagnostics channel instead of a `response`
+ * listener. With such a listener, Node would stop discarding the responses that nobody reads.
+ */
+
+import { subscribe } from 'node:diagnostics_channel';
+import type { ClientRequest, IncomingMessage } from 'node:http';
+
+/** Despite its name, this channel fires when the headers arrive. */
+const channel = 'http.client.response.finish';
+const answered = Symbol('answered');
+let isSubscribed = false;
+
+/** Calls `listener` with the status of the response. */
+export function onStatus(request: ClientRequest, listener: (status: number) => void): void {
+  if (!isSubscribed) subscribe(channel, announce);
+  isSubscribed = true;
+  request.on(answered, listener);
+}
+
+function announce(message: unknown): void {
+  const { request, response } = message as { request: ClientRequest; response: IncomingMessage };
+  request.emit(answered, response.statusCode ?? 0);
+}

@@ -1,0 +1,260 @@
+/**
+ * Leads one socket of an agent to an instance of a service. While it connects, a link fails over to other instances.
+ * Once it is connected, it carries one request at a time.
+ */
+
+import type { ClientRequest } from 'node:http';
+import { isIP } from 'node:net';
+import type { Socket } from 'node:net';
+
+import { addressOf } from '../address-of.ts';
+import type { Chooser, FailedAttempt, Failure } from '../chooser.ts';
+import type { Departures } from '../departures.ts';
+import { isRead } from '../hedging.ts';
+import type { Trial } from '../outlier-detector.ts';
+import type { Router } from '../router.ts';
+import { unreachableError } from '../silence-watch.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import type { ResolvedAgentOptions } from './agent-options.ts';
+import { Connection } from './connection.ts';
+import type { ConnectionOwner } from './connection.ts';
+import { judgeRequest } from './judge-request.ts';
+import type { RelaySocket } from './relay-socket.ts';
+
+/** The state that all links of one agent share. */
+export interface LinkContext extends ResolvedAgentOptions {
+  readonly router: Router;
+  readonly departures: Departures<Departing>;
+}
+
+export interface Departing {
+  readonly instance: ServiceInstance;
+  readonly link: ServiceLink;
+}
+
+export type Dial = (instance: ServiceInstance) => Socket;
+
+export class ServiceLink implements ConnectionOwner {
+  readonly socket: RelaySocket;
+  readonly chooser: Chooser;
+  /** Whether the agent may keep the socket for further requests. */
+  isReusable = false;
+  /** Whether the socket is in the agent's pool of idle sockets. */
+  isIdle = false;
+  readonly #context: LinkContext;
+  readonly #dial: Dial;
+  /** The instance under whose address Node's agent pools the socket. */
+  readonly #chosen: ServiceInstance | undefined;
+  readonly #failures: FailedAttempt[] = [];
+  #connection: Connection | undefined;
+  /** A connection to a second instance, which gets a copy of the current request. */
+  #spare: Connection | undefined;
+  #departing: Departing | undefined;
+  #connectTimer: NodeJS.Timeout | undefined;
+  #waiting: AbortController | undefined;
+  #request: ClientRequest | undefined;
+  /** How many bytes the connection had received when the current request began. */
+  #receivedBefore = 0;
+  #trial: Trial | undefined;
+
+  constructor(
+    context: LinkContext,
+    chooser: Chooser,
+    socket: RelaySocket,
+    chosen: ServiceInstance | undefined,
+    dial: Dial,
+  ) {
+    this.socket = socket;
+    this.chooser = chooser;
+    this.#context = context;
+    this.#chosen = chosen;
+    this.#dial = dial;
+    socket.once('close', () => this.#close());
+  }
+
+  get instance(): ServiceInstance | undefined {
+    return this.#connection?.instance;
+  }
+
+  get isEstablished(): boolean {
+    return this.#connection?.isEstablished === true;
+  }
+
+  /** Connects to `instance`, or waits for an instance if there is none. */
+  start(instance: ServiceInstance | undefined): void {
+    if (instance !== undefined) this.#connect(instance);
+    else this.#connectLater().catch((error: Error) => this.socket.destroy(error));
+  }
+
+  /** Called when a request gets the socket. */
+  begin(request: ClientRequest): void {
+    this.socket.begin();
+    this.isIdle = false;
+    this.#request = request;
+    if (this.#connection !== undefined) this.#watch(this.#connection);
+  }
+
+  /** Called when a request is over. After an upgrade the user owns the socket, and long silences on it are normal. */
+  end(): void {
+    this.socket.head = undefined;
+    this.#request = undefined;
+    this.#trial = undefined;
+    if (this.#connection !== undefined) this.#context.router.silences.delete(this.#connection);
+    this.#spare?.socket.destroy();
+    this.#spare = undefined;
+  }
+
+  /** Closes the socket: at once if it is idle, or else when its request is over. */
+  retire(): void {
+    this.isReusable = false;
+    if (this.isIdle) this.socket.destroy();
+  }
+
+  established(connection: Connection): void {
+    if (connection !== this.#connection) return;
+    const { instance } = connection;
+    const { router, departures } = this.#context;
+    clearTimeout(this.#connectTimer);
+    router.ejections.delete(instance);
+    // After a failover, the socket leads to another instance than its pool key says.
+    this.isReusable = this.#chosen !== undefined && addressOf(this.#chosen) === addressOf(instance);
+    this.#departing = { instance, link: this };
+    departures.add(this.#departing);
+    this.socket.open(connection.socket);
+  }
+
+  /** Handles an error while connecting. `RelaySocket` passes later errors on to the request. */
+  failed(connection: Connection, error: Error): void {
+    if (connection !== this.#connection || connection.isEstablished) return;
+    this.#failOver(() => {
+      this.#abandon(connection, 'refused', error);
+      const next = this.chooser.retry(this.#failures, this.#context.key);
+      if (next === undefined) throw this.chooser.unreached(this.#failures);
+      this.#connect(next);
+    });
+  }
+
+  unreachable(connection: Connection): void {
+    if (connection.isEstablished) this.#failOver(() => this.#resend(connection));
+    else this.#move(connection, 'broken', unreachableError(connection.instance));
+  }
+
+  async #connectLater(): Promise<void> {
+    this.#waiting = new AbortController();
+    await this.chooser.wait(this.#waiting.signal);
+    if (this.socket.destroyed) return;
+    const instance = this.chooser.first(this.#context.key);
+    if (instance === undefined) throw this.chooser.noInstance([]);
+    this.#connect(instance);
+  }
+
+  #connect(instance: ServiceInstance): void {
+    const socket = this.#dial(instance);
+    this.socket.follow(socket);
+    const connection = new Connection(socket, instance, this);
+    this.#connection = connection;
+    // If the event loop was blocked, the connection may already be there. So let the loop poll once before giving up.
+    const expire = (): void => void setImmediate(() => this.#timedOut(connection));
+    this.#connectTimer = setTimeout(expire, this.#context.options.connectTimeoutMs).unref();
+    this.#watch(connection);
+  }
+
+  #timedOut(connection: Connection): void {
+    if (connection !== this.#connection || connection.isEstablished) return;
+    const { connectTimeoutMs, isConnectTimeoutSet } = this.#context.options;
+    const message = `No connection within ${connectTimeoutMs} ms.`;
+    const error = Object.assign(new Error(message), { code: 'ETIMEDOUT' });
+    // Node's own agent has no such timeout. So by default, the last possible attempt keeps waiting.
+    if (isConnectTimeoutSet) this.failed(connection, error);
+    else this.#move(connection, 'refused', error);
+  }
+
+  /** Gives up a connection attempt, but only if another instance can be tried instead. */
+  #move(connection: Connection, failure: Failure, error: Error): void {
+    this.#failOver(() => {
+      const other = this.chooser.instead(connection.instance, this.#failures, this.#context.key);
+      if (other === undefined) return;
+      this.#abandon(connection, failure, error);
+      this.#connect(other);
+    });
+  }
+
+  #abandon(connection: Connection, failure: Failure, error: Error): void {
+    const { instance } = connection;
+    const { ejections, silences } = this.#context.router;
+    clearTimeout(this.#connectTimer);
+    silences.delete(connection);
+    connection.socket.destroy();
+    if (failure === 'refused') ejections.add(instance);
+    (this.#trial ?? this.chooser.standing.begin(instance))?.end('failure');
+    this.#failures.push({ instance, failure, error });
+  }
+
+  #failOver(step: () => void): void {
+    try {
+      if (!this.socket.destroyed) step();
+    } catch (error) {
+      this.socket.destroy(error as Error);
+    }
+  }
+
+  #watch(connection: Connection): void {
+    const request = this.#request;
+    if (request === undefined) return;
+    this.#receivedBefore = connection.received;
+    this.#context.router.silences.add(connection);
+    this.#trial = this.chooser.standing.begin(connection.instance);
+    if (this.#trial !== undefined) judgeRequest(request, this.socket, this.#trial);
+    if (!connection.isEstablished) process.nextTick(() => this.#announce(connection.instance));
+  }
+
+  /** Emits `lookup`, as a socket does that connects to a name. Libraries such as got start their timeouts then. */
+  #announce({ address }: ServiceInstance): void {
+    const family = isIP(address);
+    if (family === 0 || !this.socket.connecting || this.socket.destroyed) return;
+    this.socket.emit('lookup', null, address, family, this.chooser.target.host);
+  }
+
+  /** Sends a copy of a read to a second instance. The request gets the response that begins first. */
+  #resend(first: Connection): void {
+    const isUnanswered = (): boolean => first.received === this.#receivedBefore;
+    if (!this.#context.resendReads || this.#spare !== undefined || !isUnanswered()) return;
+    const head = this.#wholeRead();
+    const other = head && this.chooser.instead(first.instance, [], this.#context.key);
+    if (!head || !other) return;
+    const spare = new Connection(this.#dial(other), other, this);
+    this.#spare = spare;
+    spare.socket.write(head, 'latin1');
+    spare.socket.once('data', (chunk: Buffer) => {
+      if (!isUnanswered() || this.socket.destroyed) {
+        spare.socket.destroy();
+        return;
+      }
+      this.#context.router.silences.delete(first);
+      this.#spare = undefined;
+      this.#connection = spare;
+      this.isReusable = false;
+      this.#context.router.silences.add(spare);
+      this.socket.open(spare.socket, chunk);
+      first.socket.destroy();
+    });
+  }
+
+  /** Returns the text of the current request, if the request is a read that consists only of its headers. */
+  #wholeRead(): string | undefined {
+    const { head } = this.socket;
+    const request = this.#request;
+    if (typeof head !== 'string' || !request?.writableEnded || !isRead(request.method)) {
+      return undefined;
+    }
+    const hasMore = /\r\n(?:content-length|transfer-encoding|upgrade):/i.test(head);
+    return hasMore || head.indexOf('\r\n\r\n') !== head.length - 4 ? undefined : head;
+  }
+
+  #close(): void {
+    this.end();
+    clearTimeout(this.#connectTimer);
+    this.#waiting?.abort();
+    if (this.#departing !== undefined) this.#context.departures.delete(this.#departing);
+  }
+}
