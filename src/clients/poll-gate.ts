@@ -15,7 +15,7 @@ const turns = 3;
 
 export class PollGate {
   readonly #now: () => number;
-  #polledAt: number | undefined;
+  #polledAt: number;
   /** How many turns of the event loop the current poll still needs. 0 if there is no poll. */
   #turnsLeft = 0;
   /** The time at which the current poll began. */
@@ -24,14 +24,18 @@ export class PollGate {
 
   constructor(now: () => number) {
     this.#now = now;
+    this.#polledAt = now();
   }
 
-  /** Whether a request may be sent at once. If not, pass it to {@link hold}. */
-  isOpen(): boolean {
+  /**
+   * Whether a request may be sent at once. If not, pass it to {@link hold}. `isRepeatable` means that the client sends
+   * the request again if its connection turns out to be closed.
+   */
+  isOpen(isRepeatable: boolean): boolean {
     // Requests keep their order.
     if (this.#held.length > 0) return false;
-    const now = this.#now();
-    const ageMs = now - (this.#polledAt ??= now);
+    if (isRepeatable) return true;
+    const ageMs = this.#now() - this.#polledAt;
     // Start early, so that the requests of a busy client never wait.
     if (ageMs > trustedMs / 2 && this.#turnsLeft === 0) this.#poll();
     return ageMs <= trustedMs;

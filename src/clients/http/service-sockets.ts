@@ -58,7 +58,8 @@ export class ServiceSockets {
     if (chooser === undefined) return addToNodeAgent(this.#agent, request, options, ...legacy);
     const { gate } = this.#context.router;
     this.#follow(request, chooser);
-    if (gate.isOpen() || !this.#hasIdleSocket()) return this.#assign(request, options, chooser);
+    if (gate.isOpen(false) || !this.#hasIdleSocket())
+      return this.#assign(request, options, chooser);
     this.#held.add(request);
     gate.hold(() => {
       this.#held.delete(request);

@@ -121,7 +121,8 @@ export class Failover implements AttemptOwner, OpenRequest {
       if (this.#isNotified) return true;
       this.#watchBody();
       const { router, drained } = this.#client;
-      if (router.gate.isOpen()) return this.#choose();
+      const isRepeatable = (this.body ?? null) === null && isSafe(this.#options);
+      if (router.gate.isOpen(isRepeatable)) return this.#choose();
       router.gate.hold(() => {
         if (this.#isNotified || this.#choose()) drained?.(this.#options.origin);
       });
