@@ -36,8 +36,10 @@ export class RelaySocket extends Socket {
   /** The latest call of each method that configures a socket. A new connection gets these calls too. */
   readonly #settings = new Map<string, (target: Socket) => void>();
   #hasRef = true;
-  /** The async context of the current request, in which events are emitted. */
-  #scope = new AsyncResource('RelaySocket');
+  /** Whether the connection's timer has fired since it was last set. */
+  #hasTimedOut = false;
+  /** The async context of the current request, in which events are emitted. An idle socket has none. */
+  #scope: AsyncResource | undefined = new AsyncResource('RelaySocket');
 
   constructor(isTls: boolean, options: object) {
     const { highWaterMark } = options as { readonly highWaterMark?: number };
@@ -54,6 +56,11 @@ export class RelaySocket extends Socket {
   begin(): void {
     this.head = undefined;
     this.#scope = new AsyncResource('RelaySocket');
+  }
+
+  /** Called when the agent is about to keep this socket for a later request. */
+  rest(): void {
+    this.#scope = undefined;
   }
 
   /** Shows a connection attempt to the request. The attempt's errors are not passed on. */
@@ -87,7 +94,14 @@ export class RelaySocket extends Socket {
 
   override setTimeout(timeoutMs: number, listener?: () => void): this {
     if (!this.#isOpen || this.destroyed) return super.setTimeout(timeoutMs, listener);
-    this.#target?.setTimeout(timeoutMs);
+    // After each response, Node turns the timeout off, and then on again for the idle socket. The connection's timer
+    // keeps running instead, because a new timer for each request is costly.
+    const isKept =
+      this.#scope === undefined && !this.#hasTimedOut && this.#target?.timeout === timeoutMs;
+    if (timeoutMs !== 0 && !isKept) {
+      this.#target?.setTimeout(timeoutMs);
+      this.#hasTimedOut = false;
+    }
     this.timeout = timeoutMs;
     if (listener === undefined) return this;
     return timeoutMs === 0 ? this.off('timeout', listener) : this.once('timeout', listener);
@@ -182,7 +196,7 @@ export class RelaySocket extends Socket {
   }
 
   #set(name: string, apply: (target: Socket) => void): this {
-    this.#settings.set(name, apply);
+    if (!this.#isOpen) this.#settings.set(name, apply);
     if (this.#target !== undefined) apply(this.#target);
     return this;
   }
@@ -195,6 +209,11 @@ export class RelaySocket extends Socket {
     this.emit('ready');
   }
 
+  #timedOut(): void {
+    this.#hasTimedOut = true;
+    if (this.timeout !== 0) this.emit('timeout');
+  }
+
   #secured(): void {
     this.emit('secureConnect');
     this.emit('secure');
@@ -202,20 +221,28 @@ export class RelaySocket extends Socket {
 
   #listen(target: Socket): void {
     const receive = (chunk: Buffer): void => {
-      if (!this.push(chunk)) target.pause();
+      // If `push` would only emit the chunk, skip it, because it also schedules a further read.
+      if (
+        this.readableFlowing &&
+        this.readableLength === 0 &&
+        this.readableEncoding === null &&
+        this.listenerCount('data') > 0
+      ) {
+        this.emit('data', chunk);
+      } else if (!this.push(chunk)) target.pause();
     };
     target.on('data', (chunk: Buffer) => this.#tell(target, receive, chunk));
     target.on('end', () => this.#tell(target, () => this.push(null)));
-    target.on('timeout', () => this.#tell(target, () => this.emit('timeout')));
+    target.on('timeout', () => this.#tell(target, () => this.#timedOut()));
     target.on('error', (error) => this.#tell(target, () => this.destroy(error)));
     target.on('close', () => this.#tell(target, () => target.readableEnded || this.destroy()));
   }
 
   /** Runs `action` in the request's async context, unless `source` has been replaced by another connection. */
   #tell<Value>(source: Socket, action: (value: Value) => unknown, value?: Value): void {
-    if (source === this.#target && !this.destroyed) {
-      this.#scope.runInAsyncScope(action, undefined, value);
-    }
+    if (source !== this.#target || this.destroyed) return;
+    if (this.#scope === undefined) action(value as Value);
+    else this.#scope.runInAsyncScope(action, undefined, value);
   }
 }
 

@@ -96,6 +96,7 @@ export class ServiceSockets {
   release(socket: Duplex): boolean {
     const link = this.#links.get(socket);
     if (link === undefined) return true;
+    link.socket.rest();
     link.isIdle = link.isReusable;
     return link.isReusable;
   }
