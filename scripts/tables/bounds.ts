@@ -52,9 +52,6 @@ const sections: Sections = {
           '{registrationCallsMax} pending calls on one registration',
         ],
         'clients/chooser.ts': ['{waitingMax} client requests that wait for an instance'],
-        'clients/http/service-sockets.ts': [
-          '{connectingMax} connections that one `node:http` agent is opening at once',
-        ],
         'ports/rpc/limits.ts': ['{requestsWaitingMax} pending requests of an RPC client'],
         'workers/port-protocol.ts': ['{requestsPendingMax} pending commands of a node'],
       },
