@@ -9,11 +9,11 @@ import type { Arbitrary } from 'fast-check';
 import { optionError } from '../node/option-values.ts';
 import type { Fault } from './servers/fault.ts';
 import { FaultModel } from './servers/fault-model.ts';
-import type { FaultKind, Wish } from './servers/fault-model.ts';
+import type { ChangeKind, FaultKind, Wish } from './servers/fault-model.ts';
 import { namesOf as serversNamed } from './servers/names.ts';
 import { Schedule } from './servers/schedule.ts';
 
-export type { FaultKind };
+export type { ChangeKind, FaultKind };
 
 /** Options of `startCluster` for a generated cluster. */
 export interface ClusterSetup {
@@ -27,8 +27,8 @@ export interface ClusterConstraints {
 }
 
 export interface FaultConstraints {
-  /** The kinds of faults that may occur. Default: all. */
-  readonly kinds?: readonly FaultKind[];
+  /** The kinds of faults and planned changes that may occur. Default: all faults, but neither `stop` nor `add`. */
+  readonly kinds?: readonly (FaultKind | ChangeKind)[];
   /** Names of actions that servers perform between faults. `play` needs a function for each name. Default: none. */
   readonly actions?: readonly string[];
 }
@@ -42,7 +42,8 @@ export interface ScheduleConstraints extends ClusterConstraints, FaultConstraint
   readonly runningMin?: number;
 }
 
-const allKinds: readonly FaultKind[] = ['cut', 'crash', 'pause', 'disturb'];
+const faultKinds: readonly FaultKind[] = ['cut', 'crash', 'pause', 'disturb'];
+const allKinds: readonly (FaultKind | ChangeKind)[] = [...faultKinds, 'stop', 'add'];
 
 /** Generates the setup of a cluster: the server names and a seed. The seed determines all randomness in a run. */
 export function clusters({
@@ -93,7 +94,7 @@ export function schedules(constraints: ScheduleConstraints = {}): Arbitrary<Sche
     });
 }
 
-function wishes({ kinds = allKinds, actions = [] }: FaultConstraints): Arbitrary<Wish> {
+function wishes({ kinds = faultKinds, actions = [] }: FaultConstraints): Arbitrary<Wish> {
   const unknown = kinds.find((kind) => !allKinds.includes(kind));
   if (unknown !== undefined || kinds.length + actions.length === 0) {
     throw optionError('kinds', unknown ?? kinds, `Give one or more of ${allKinds.join(', ')}.`);

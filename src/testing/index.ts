@@ -30,12 +30,12 @@ export type { FailureContext } from './simulation-error.ts';
 export type { TraceMode } from './trace.ts';
 export type { CheckMode, DriverStyle, EngineFactory, SimulatedEngine } from './world.ts';
 export { startCluster } from './servers/test-cluster.ts';
+export type { TestCluster } from './servers/test-cluster.ts';
 export type {
   SettleOptions,
-  TestCluster,
   TestClusterOptions,
   UntilOptions,
-} from './servers/test-cluster.ts';
+} from './servers/test-cluster-options.ts';
 export type { Fault } from './servers/fault.ts';
 export { Schedule } from './servers/schedule.ts';
 export type { ScheduleInput } from './servers/schedule.ts';

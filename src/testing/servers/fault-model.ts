@@ -1,16 +1,20 @@
 /** Turns the random choices of a test generator into a sequence of faults that can really happen. */
 
 import type { Fault, FaultState } from './fault.ts';
+import { nextName } from './names.ts';
 
 /** The kinds of faults. `cut` is a network partition. `disturb` is packet loss and delay. */
 export type FaultKind = 'cut' | 'disturb' | 'crash' | 'pause';
+
+/** The planned changes of a cluster. `stop` is a graceful stop and a later restart. `add` adds a server. */
+export type ChangeKind = 'stop' | 'add';
 
 /**
  * The random choices for one fault. Smaller numbers give simpler faults. The chosen fault may be impossible in the
  * cluster's current state, so {@link FaultModel.grant} decides what really happens.
  */
 export interface Wish {
-  readonly kind: FaultKind | 'do';
+  readonly kind: FaultKind | ChangeKind | 'do';
   /** Whether to end an active fault of this kind. If no such fault is active, a new fault starts instead. */
   readonly isEnd: boolean;
   /** Selects the affected server. For a network cut, the number is a bit mask that selects several servers. */
@@ -23,7 +27,7 @@ export interface Wish {
 
 /** Tracks the effects of the faults so far, to decide which faults are possible next. */
 export class FaultModel implements FaultState {
-  readonly #nodes: readonly string[];
+  readonly #nodes: string[];
   readonly #runningMin: number;
   readonly #down = new Set<string>();
   readonly #paused = new Set<string>();
@@ -32,8 +36,12 @@ export class FaultModel implements FaultState {
 
   /** `runningMin` is the minimum number of servers that must be running at all times. */
   constructor(nodes: readonly string[], runningMin: number) {
-    this.#nodes = nodes;
+    this.#nodes = [...nodes];
     this.#runningMin = runningMin;
+  }
+
+  has(node: string): boolean {
+    return this.#nodes.includes(node);
   }
 
   isRunning(node: string): boolean {
@@ -67,6 +75,7 @@ export class FaultModel implements FaultState {
         return;
       case 'restart':
         this.#down.delete(fault.node);
+        if (fault.isNew === true) this.#nodes.push(fault.node);
         return;
       case 'pause':
         this.#paused.add(fault.node);
@@ -93,12 +102,14 @@ export class FaultModel implements FaultState {
       }
       case 'disturb':
         return this.isDisturbed ? undefined : { kind, lossRate, delayMs };
-      case 'crash': {
-        const node = pick(running, who);
-        return node === undefined || running.length <= this.#runningMin
-          ? undefined
-          : { kind, node };
+      case 'crash':
+      case 'stop': {
+        const node = pick(kind === 'crash' ? running : active, who);
+        if (node === undefined || running.length <= this.#runningMin) return undefined;
+        return kind === 'crash' ? { kind, node } : { kind: 'crash', node, isGraceful: true };
       }
+      case 'add':
+        return { kind: 'restart', node: nextName(this.#nodes), isNew: true };
       case 'pause': {
         const node = pick(active, who);
         return node === undefined ? undefined : { kind, node };
@@ -118,7 +129,8 @@ export class FaultModel implements FaultState {
         return this.isCut ? { kind: 'heal' } : undefined;
       case 'disturb':
         return this.isDisturbed ? { kind: 'calm' } : undefined;
-      case 'crash': {
+      case 'crash':
+      case 'stop': {
         const node = pick([...this.#down], who);
         return node === undefined ? undefined : { kind: 'restart', node };
       }
@@ -126,6 +138,7 @@ export class FaultModel implements FaultState {
         const node = pick([...this.#paused], who);
         return node === undefined ? undefined : { kind: 'resume', node };
       }
+      case 'add':
       case 'do':
         return undefined;
       default:

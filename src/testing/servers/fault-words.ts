@@ -16,9 +16,9 @@ export function describeFault(fault: Fault): string {
     case 'calm':
       return 'packets arrive as before';
     case 'crash':
-      return `${fault.node} crashes`;
+      return `${fault.node} ${fault.isGraceful === true ? 'stops' : 'crashes'}`;
     case 'restart':
-      return `${fault.node} starts again`;
+      return `${fault.node} ${fault.isNew === true ? 'is added' : 'starts again'}`;
     case 'pause':
       return `${fault.node} stands still`;
     case 'resume':
@@ -70,6 +70,8 @@ const clauses: readonly (readonly [RegExp, (groups: Groups) => Fault])[] = [
   [/^(?<node>.+?) is to (?<what>.+)$/, ({ node = '', what = '' }) => ({ kind: 'do', node, what })],
   [/^(?<node>.+) crashes$/, ({ node = '' }) => ({ kind: 'crash', node })],
   [/^(?<node>.+) starts again$/, ({ node = '' }) => ({ kind: 'restart', node })],
+  [/^(?<node>.+) stops$/, ({ node = '' }) => ({ kind: 'crash', node, isGraceful: true })],
+  [/^(?<node>.+) is added$/, ({ node = '' }) => ({ kind: 'restart', node, isNew: true })],
   [/^(?<node>.+) stands still$/, ({ node = '' }) => ({ kind: 'pause', node })],
   [/^(?<node>.+) goes on$/, ({ node = '' }) => ({ kind: 'resume', node })],
 ];

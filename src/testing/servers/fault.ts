@@ -13,10 +13,10 @@ export type Fault =
   | { readonly kind: 'disturb'; readonly lossRate: number; readonly delayMs: number }
   /** Ends packet loss and delay. Network cuts stay in effect. */
   | { readonly kind: 'calm' }
-  /** The process ends as with `kill -9`. */
-  | { readonly kind: 'crash'; readonly node: string }
-  /** A server that is down starts again in a new process. */
-  | { readonly kind: 'restart'; readonly node: string }
+  /** The process ends as with `kill -9`. With `isGraceful`, it first stops its node, as after SIGTERM. */
+  | { readonly kind: 'crash'; readonly node: string; readonly isGraceful?: boolean }
+  /** A server that is down starts again in a new process. With `isNew`, the server is added to the cluster. */
+  | { readonly kind: 'restart'; readonly node: string; readonly isNew?: boolean }
   /** The process is paused, as with SIGSTOP. */
   | { readonly kind: 'pause'; readonly node: string }
   | { readonly kind: 'resume'; readonly node: string }
@@ -26,6 +26,7 @@ export type Fault =
 
 /** The part of a cluster's state that determines which faults are possible. */
 export interface FaultState {
+  has(node: string): boolean;
   isRunning(node: string): boolean;
   isPaused(node: string): boolean;
   readonly isCut: boolean;
@@ -46,7 +47,7 @@ export function isPossible(fault: Fault, state: FaultState): boolean {
     case 'crash':
       return state.isRunning(fault.node);
     case 'restart':
-      return !state.isRunning(fault.node);
+      return fault.isNew === true ? !state.has(fault.node) : !state.isRunning(fault.node);
     case 'pause':
     case 'do':
       return state.isRunning(fault.node) && !state.isPaused(fault.node);

@@ -5,6 +5,13 @@ import { optionError } from '../../node/option-values.ts';
 /** Maximum number of servers. Without this limit, a mistyped number could use up all memory. */
 const serversMax = 1_000;
 
+/** Returns the name for one more server: the first free name of the form `n4`, counted from the number of servers. */
+export function nextName(names: readonly string[]): string {
+  let number = names.length + 1;
+  while (names.includes(`n${number}`)) number += 1;
+  return `n${number}`;
+}
+
 /** Returns the given names, or `n1`, `n2`, … if `nodes` is a number. Throws `ERR_OPTION` for invalid input. */
 export function namesOf(nodes: number | readonly string[]): readonly string[] {
   const count = typeof nodes === 'number' ? nodes : nodes.length;

@@ -2,8 +2,9 @@
 
 import type { Address } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
-import type { FolkmootNode } from '../../node/api.ts';
+import type { FolkmootNode, StopOptions } from '../../node/api.ts';
 import { startNode } from '../../node/running-node.ts';
+import { stopTimeoutOf } from '../../node/stopping.ts';
 import type { Cluster } from '../cluster.ts';
 import { forkRandom } from '../fork-random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
@@ -37,14 +38,13 @@ export interface ServerParts<App> {
   readonly address: Address;
   readonly options: ServerNodeOptions;
   readonly code: ServerCode<App>;
-  /** The functions of `ProcessWorld` that all servers share. */
-  readonly world: Pick<ProcessWorld, 'lookUp' | 'running'>;
+  /** The parts of `ProcessWorld` that come from the cluster. */
+  readonly world: Pick<ProcessWorld, 'lookUp' | 'running' | 'tcp'>;
   readonly others: () => readonly string[];
-  /**
-   * A function that returns the name of another server to join. `tried` is the number of earlier attempts. Without this
-   * function, the server does not join the cluster automatically.
-   */
-  readonly seed: ((tried: number) => string | undefined) | undefined;
+  /** Returns the names of the servers to join. Without this function, the server does not join automatically. */
+  readonly seeds: (() => readonly string[]) | undefined;
+  /** Whether the server was added to a running cluster. */
+  readonly isLate: boolean;
   readonly crashed: (error: unknown) => void;
 }
 
@@ -53,15 +53,19 @@ interface ServerProcess<App> {
   readonly process: VirtualProcess;
   node?: FolkmootNode;
   app?: { readonly value: App };
+  isStopping?: boolean;
 }
 
 export class Server<App> {
   readonly #parts: ServerParts<App>;
   #current: ServerProcess<App> | undefined;
   #starts = 0;
+  /** Whether the other servers may not look for this server, because it is new or has left the cluster. */
+  #isUnexpected: boolean;
 
   constructor(parts: ServerParts<App>) {
     this.#parts = parts;
+    this.#isUnexpected = parts.isLate;
   }
 
   get name(): string {
@@ -75,6 +79,16 @@ export class Server<App> {
   /** Whether the server's process is running or starting. */
   get isRunning(): boolean {
     return this.#current !== undefined && !this.#current.process.isOver;
+  }
+
+  /** Whether {@link stop} has been called, and the process has not ended yet. */
+  get isStopping(): boolean {
+    return this.#current?.isStopping === true;
+  }
+
+  /** Whether the server is down, or its own code has shut its node down. */
+  get canStart(): boolean {
+    return !this.isRunning || (this.#current?.node?.state === 'shutdown' && !this.isStopping);
   }
 
   /** Whether the server's code has returned a result. */
@@ -103,7 +117,11 @@ export class Server<App> {
 
   /** Starts the server's process. The process becomes ready only after some virtual time has passed. */
   start(): void {
-    if (this.isRunning) throw stateError(this.name, 'runs');
+    if (!this.canStart) throw stateError(this.name, 'runs');
+    if (this.isRunning) {
+      this.#isUnexpected = true;
+      this.crash(false);
+    }
     const { cluster, machine, crashed } = this.#parts;
     this.#starts += 1;
     machine.clock.forget(cluster.now);
@@ -112,7 +130,10 @@ export class Server<App> {
     const current: ServerProcess<App> = { process };
     this.#current = current;
     process.run(() => {
-      this.#boot(current).catch(crashed);
+      this.#boot(current).catch((error: unknown) => {
+        // A stop may interrupt the start-up, whose next call to the node then throws.
+        if (current.isStopping !== true) crashed(error);
+      });
     });
   }
 
@@ -124,6 +145,18 @@ export class Server<App> {
     if (isThreadOnly) return;
     process.end();
     this.#current = undefined;
+  }
+
+  /** Begins a graceful stop, as `stopOnSignals` does at SIGTERM. The process ends when its node has stopped. */
+  stop(options: StopOptions): void {
+    const current = this.#running();
+    const { process, node } = current;
+    if (node === undefined) return this.crash(false);
+    stopTimeoutOf(options);
+    current.isStopping = true;
+    this.#isUnexpected = true;
+    const exit = (): void => void process.setImmediate(() => this.crash(false));
+    process.tick(() => void node.stop(options).then(exit, this.#parts.crashed));
   }
 
   /**
@@ -138,13 +171,13 @@ export class Server<App> {
   }
 
   async #boot(current: ServerProcess<App>): Promise<void> {
-    const { cluster, machine, address, options, code, others, seed } = this.#parts;
+    const { cluster, machine, address, options, code, others, seeds } = this.#parts;
     const { process } = current;
     const resolved = resolveServerOptions(options, machine.id, address);
     const running = await startNode(resolved, simulatedRuntime({ cluster, machine, process }));
     const node = nodeInProcess(running, process);
     current.node = node;
-    if (seed !== undefined) void joinAny(running, seed, process); // Never rejects.
+    if (seeds !== undefined) void join(running, seeds, process, this.#isUnexpected); // Never rejects.
     current.app = { value: await code(node, { others: others(), restarts: this.#starts - 1 }) };
   }
 
@@ -171,23 +204,29 @@ export class Server<App> {
   }
 }
 
-/** Joins the cluster. Tries the other servers in turn, and stops at the first successful join. */
-async function joinAny(
+/**
+ * Joins the cluster. Tries the seeds in turn, and stops at the first successful join. With `needsAll`, goes on until
+ * the node knows every seed. Otherwise the node could stay on one side of a cut that has long been mended.
+ */
+async function join(
   node: FolkmootNode,
-  seed: (tried: number) => string | undefined,
+  seeds: () => readonly string[],
   process: VirtualProcess,
+  needsAll: boolean,
 ): Promise<void> {
   for (let tried = 0; node.state === 'alive' || node.state === 'restarting'; tried += 1) {
-    const name = seed(tried);
+    const names = seeds().filter((seed) => !needsAll || !node.members.has(seed));
+    const name = names[tried % names.length];
     if (name === undefined) return;
     try {
       await node.join([name]);
-      return;
+      if (!needsAll) return;
     } catch {
-      await new Promise<void>((resolve) => {
-        process.setTimer(resolve, joinAgainMs);
-      });
+      // The next attempt goes to another seed.
     }
+    await new Promise<void>((resolve) => {
+      process.setTimer(resolve, joinAgainMs);
+    });
   }
 }
 

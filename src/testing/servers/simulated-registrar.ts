@@ -1,11 +1,12 @@
-/** Runs the health checks of a simulated node. It refuses checks that need a real network or a child process. */
+/** Runs the health checks of a simulated node. Of the checks that use the network, it runs only that of `serve`. */
 
-import type { RegistrationSpec } from '../../checks/check-spec.ts';
+import type { CheckProbe, RegistrationSpec } from '../../checks/check-spec.ts';
 import type { RegistrarReply } from '../../checks/registrar-protocol.ts';
 import { Registrar } from '../../checks/registrar.ts';
 import type { RegistrarOptions } from '../../checks/registrar.ts';
 import { isFrom } from '../../model/check-kinds.ts';
 import { FolkmootError } from '../../model/error.ts';
+import { ownCheckHeader } from '../../serving/health.ts';
 import type { DrivenRegistrar } from '../../workers/registrar-host.ts';
 
 export function simulatedRegistrar(options: RegistrarOptions): Promise<DrivenRegistrar> {
@@ -21,8 +22,16 @@ export function simulatedRegistrar(options: RegistrarOptions): Promise<DrivenReg
   });
 }
 
+/** Whether this is the check by which `serve` asks its own server, over plain HTTP/1. */
+function isOfServe(probe: CheckProbe): boolean {
+  if (probe.kind !== 'http' || probe.http2 === true) return false;
+  return probe.url.startsWith('http:') && ownCheckHeader in probe.headers;
+}
+
 function refusal({ checks }: RegistrationSpec): RegistrarReply | undefined {
-  const check = checks.find(({ probe }) => isFrom(probe, 'network', 'process'));
+  const check = checks.find(
+    ({ probe }) => isFrom(probe, 'network', 'process') && !isOfServe(probe),
+  );
   if (check === undefined) return undefined;
   const { kind } = check.probe;
   const text = `A simulated node has no ${kind} checks, because it has no real network and starts no processes. Give a function check (run) or a TTL.`;

@@ -2,7 +2,7 @@
 
 import { gossipPort } from '../../model/default-ports.ts';
 import { errorMessage } from '../../model/error-message.ts';
-import type { FolkmootNode } from '../../node/api.ts';
+import type { FolkmootNode, StopOptions } from '../../node/api.ts';
 import { optionError } from '../../node/option-values.ts';
 import { receiveBufferBytesDefault } from '../../node/profiles.ts';
 import { Cluster } from '../cluster.ts';
@@ -10,16 +10,17 @@ import { ConvergenceCheck } from '../convergence.ts';
 import { Faults } from '../faults.ts';
 import { defaultConditions } from '../link.ts';
 import type { LinkConditions } from '../link.ts';
-import type { TraceMode } from '../trace.ts';
 import { isPossible } from './fault.ts';
 import type { Fault } from './fault.ts';
 import { describeFault } from './fault-words.ts';
-import { namesOf } from './names.ts';
+import { namesOf, nextName } from './names.ts';
+import { Player } from './player.ts';
 import { Pump } from './pump.ts';
 import type { Schedule } from './schedule.ts';
 import { Server } from './server.ts';
 import type { ServerAction, ServerCode } from './server.ts';
-import type { ServerNodeOptions } from './server-options.ts';
+import { TcpNetwork } from './tcp-network.ts';
+import type { SettleOptions, TestClusterOptions, UntilOptions } from './test-cluster-options.ts';
 
 const startWithinMs = 60_000;
 const waitWithinMsDefault = 60_000;
@@ -27,38 +28,6 @@ const settleWithinMsDefault = 600_000;
 const quietMsDefault = 10_000;
 /** The interval between two checks of whether the servers agree on the members, in virtual ms. */
 const compareEveryMs = 500;
-
-export interface TestClusterOptions {
-  /** A list of server names, or the number of servers. With a number, the servers are named `n1`, `n2`, … */
-  readonly nodes: number | readonly string[];
-  /** Determines all randomness: the same seed and code give the same run. Default 1. */
-  readonly seed?: number;
-  /** Options for `createNode`, or a function that takes a server's name and returns the options. Default: none. */
-  readonly node?: ServerNodeOptions | ((name: string) => ServerNodeOptions);
-  /** Whether each server joins the others by itself when it starts. Default true. */
-  readonly join?: boolean;
-  /** The network conditions while there is no fault. Default: 0.25 to 1 ms of latency, no loss. */
-  readonly network?: Partial<LinkConditions>;
-  /** How much of the protocol trace is kept. With `full`, `traceLines()` returns all of it. Default `off`. */
-  readonly trace?: TraceMode;
-}
-
-export interface UntilOptions {
-  /** Maximum time to wait, in virtual ms. After that time, the wait fails. Default 60,000. */
-  readonly withinMs?: number;
-  /** Describes the awaited condition in the error message. */
-  readonly what?: string;
-}
-
-export interface SettleOptions {
-  /** Maximum time to wait, in virtual ms. After that time, the wait fails. Default 600,000. */
-  readonly withinMs?: number;
-  /**
-   * How long to keep running after the servers agree on the members, in virtual ms. This gives the servers' code time
-   * to react. Default 10,000.
-   */
-  readonly quietMs?: number;
-}
 
 /**
  * Starts the servers, and lets time pass until they know each other. Each server has its own node and runs `code`.
@@ -87,6 +56,10 @@ export class TestCluster<App> {
   /** Maps each server's name to its IP address. */
   readonly #addresses = new Map<string, string>();
   readonly #pump: Pump;
+  readonly #player: Player<App>;
+  readonly #tcp: TcpNetwork | undefined;
+  readonly #options: TestClusterOptions;
+  readonly #code: ServerCode<App>;
   #crash: { readonly name: string; readonly error: unknown } | undefined;
 
   /** For internal use. Call {@link startCluster} instead. */
@@ -104,7 +77,12 @@ export class TestCluster<App> {
   }
 
   private constructor(options: TestClusterOptions, code: ServerCode<App>) {
-    const { seed = 1, network = {}, trace = 'off' } = options;
+    const { seed = 1, network = {}, trace = 'off', sockets = 'simulated' } = options;
+    if (!['simulated', 'real'].includes(sockets)) {
+      throw optionError('sockets', sockets, 'Give simulated or real.');
+    }
+    this.#options = options;
+    this.#code = code;
     this.#network = { ...defaultConditions, ...network };
     this.#cluster = new Cluster({
       seed,
@@ -118,7 +96,17 @@ export class TestCluster<App> {
     });
     this.#pump = new Pump(this.#cluster, () => this.#codeHasRun());
     this.faults = new Faults(this.#cluster, (name) => this.#server(name).machine);
-    for (const name of namesOf(options.nodes)) this.#add(name, options, code);
+    this.#tcp = sockets === 'real' ? undefined : new TcpNetwork(this.#cluster);
+    this.#player = new Player({
+      faults: this.faults,
+      network: this.#network,
+      names: () => this.names,
+      server: (name) => this.#server(name),
+      add: (name) => this.add(name),
+      isCut: () => this.#isCut(),
+      run: (forMs) => this.run(forMs),
+    });
+    for (const name of namesOf(options.nodes)) this.#add(name, false);
   }
 
   get seed(): number {
@@ -166,8 +154,31 @@ export class TestCluster<App> {
   }
 
   /**
-   * Starts a server that is down. A new process runs the server's code again. Throws `ERR_STATE` if the server is
-   * already running.
+   * Stops a server gracefully, as `stopOnSignals` does at SIGTERM: calls `node.stop(options)`, and then ends the
+   * process. Lets time pass until then.
+   *
+   * @throws FolkmootError `ERR_STATE` if the server is not running; SimulationError if it stays paused.
+   */
+  async stop(name: string, options: StopOptions = {}): Promise<void> {
+    const server = this.#server(name);
+    server.stop(options);
+    const withinMs = (options.timeoutMs ?? 0) + waitWithinMsDefault;
+    await this.until(() => !server.isStopping, { withinMs, what: `the end of ${name}` });
+  }
+
+  /**
+   * Starts one more server, and returns its name. By default, the server after `n3` is named `n4`. Throws `ERR_OPTION`
+   * if the name is taken.
+   */
+  add(name: string = nextName(this.names)): string {
+    if (this.#servers.has(name)) throw optionError('name', name, 'Give a name that no server has.');
+    this.#add(name, true).start();
+    return name;
+  }
+
+  /**
+   * Starts a server that is down, or whose code has shut its node down. A new process runs the server's code again.
+   * Throws `ERR_STATE` for any other server.
    */
   restart(name: string): void {
     this.#server(name).start();
@@ -223,20 +234,22 @@ export class TestCluster<App> {
 
   /** Whether a fault is possible at the moment. */
   can(fault: Fault): boolean {
-    const { network } = this.#cluster;
     const { lossRate, delay } = this.#network;
-    const { conditions } = network;
+    const { conditions } = this.#cluster.network;
     return isPossible(fault, {
-      isRunning: (name) => this.isRunning(name),
+      has: (name) => this.#servers.has(name),
+      isRunning: (name) =>
+        fault.kind === 'restart' ? !this.#server(name).canStart : this.isRunning(name),
       isPaused: (name) => this.isPaused(name),
-      isCut: network.rules.some((rule) => rule.conditions.isBlocked === true),
+      isCut: this.#isCut(),
       isDisturbed: conditions.lossRate !== lossRate || conditions.delay !== delay,
     });
   }
 
   /**
    * Applies the faults in order, and skips those that are impossible at that point. `actions` maps the action names in
-   * the schedule to functions. These functions are called, but not awaited.
+   * the schedule to functions. These functions are called, but not awaited. A graceful stop goes on during the
+   * next faults, but a restart of that server waits for it.
    */
   async play(
     { steps }: Pick<Schedule, 'steps'>,
@@ -252,7 +265,11 @@ export class TestCluster<App> {
     }
     this.#cluster.script = steps.map((step) => `  ${describeFault(step)}`).join('\n');
     for (const step of steps) {
-      if (this.can(step)) await this.#apply(step, actions);
+      const server = step.kind === 'restart' ? this.#servers.get(step.node) : undefined;
+      if (server?.isStopping === true && !server.machine.isPaused) {
+        await this.until(() => !server.isStopping, { what: `the end of ${server.name}` });
+      }
+      if (this.can(step)) await this.#player.apply(step, actions);
     }
   }
 
@@ -294,38 +311,6 @@ export class TestCluster<App> {
     return this.#cluster.trace.lines();
   }
 
-  async #apply(fault: Fault, actions: Readonly<Record<string, ServerAction<App>>>): Promise<void> {
-    const { faults } = this;
-    switch (fault.kind) {
-      case 'cut':
-        return cut(faults, this.names, fault);
-      case 'heal':
-        return faults.heal();
-      case 'disturb': {
-        const { lossRate, delayMs: maxMs } = fault;
-        return faults.network({ lossRate, delay: { kind: 'uniform', minMs: 0.25, maxMs } });
-      }
-      case 'calm':
-        return faults.network(this.#network);
-      case 'crash':
-        return this.crash(fault.node);
-      case 'restart':
-        return this.restart(fault.node);
-      case 'pause':
-        return faults.pause(fault.node);
-      case 'resume':
-        return faults.resume(fault.node);
-      case 'do': {
-        const action = actions[fault.what];
-        return action && this.#server(fault.node).do(action);
-      }
-      case 'pass':
-        return this.run(fault.ms);
-      default:
-        return fault satisfies never;
-    }
-  }
-
   /** Lets time pass until `problem` returns `undefined`. */
   async #until(problem: () => string | undefined, withinMs: number): Promise<void> {
     const end = this.now + withinMs;
@@ -339,10 +324,15 @@ export class TestCluster<App> {
   }
 
   #unready(): string | undefined {
-    for (const { name, isRunning, isReady } of this.#servers.values()) {
+    for (const { name, isRunning, isReady, isStopping } of this.#servers.values()) {
+      if (isStopping) return `${name} has not stopped`;
       if (isRunning && !isReady) return `the code of ${name} has not returned`;
     }
     return undefined;
+  }
+
+  #isCut(): boolean {
+    return this.#cluster.network.rules.some((rule) => rule.conditions.isBlocked === true);
   }
 
   #difference(): string | undefined {
@@ -367,7 +357,8 @@ export class TestCluster<App> {
     throw optionError('name', name, `Give one of ${this.names.join(', ')}.`);
   }
 
-  #add(name: string, { node = {}, join = true }: TestClusterOptions, code: ServerCode<App>): void {
+  #add(name: string, isLate: boolean): Server<App> {
+    const { node = {}, join = true } = this.#options;
     const index = this.#servers.size + 1;
     const ip = `10.0.${index >> 8}.${index & 0xff}`;
     const machine = this.#cluster.add({
@@ -377,39 +368,29 @@ export class TestCluster<App> {
       receiveBufferBytes: receiveBufferBytesDefault,
       eventsKept: 0,
     });
+    const tcp = this.#tcp && { network: this.#tcp, machine: { name, ip, index: machine.index } };
+    tcp?.network.add(tcp.machine);
+    const others = (): readonly string[] => this.names.filter((other) => other !== name);
     const server = new Server<App>({
       cluster: this.#cluster,
       machine,
       address: { ip, port: gossipPort },
       options: typeof node === 'function' ? node(name) : node,
-      code,
+      code: this.#code,
       world: {
+        tcp,
         lookUp: (host) => this.#addresses.get(host),
         running: () => this.#pump.running(),
       },
-      others: () => this.names.filter((other) => other !== name),
-      seed: join ? (tried) => this.#seedOf(name, tried) : undefined,
+      others,
+      seeds: join ? () => others().filter((other) => this.isRunning(other)) : undefined,
+      isLate,
       crashed: (error) => {
         this.#crash ??= { name, error };
       },
     });
     this.#addresses.set(name, ip);
     this.#servers.set(name, server);
+    return server;
   }
-
-  /** Picks another running server to join. Successive attempts pick different servers. */
-  #seedOf(name: string, tried: number): string | undefined {
-    const others = this.names.filter((other) => other !== name && this.isRunning(other));
-    return others[tried % others.length];
-  }
-}
-
-function cut(
-  faults: Faults,
-  names: readonly string[],
-  { nodes, way }: Extract<Fault, { kind: 'cut' }>,
-): void {
-  const others = names.filter((name) => !nodes.includes(name));
-  if (way === 'to') faults.partition(others, nodes, { isOneWay: true });
-  else faults.partition(nodes, others, { isOneWay: way === 'from' });
 }

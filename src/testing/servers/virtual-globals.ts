@@ -1,9 +1,12 @@
 /**
- * Replaces the timers, clocks and random numbers of Node.js while simulated processes run. Code inside a simulated
- * process gets the virtual versions. All other code gets the originals.
+ * Replaces the timers, clocks, random numbers and sockets of Node.js while simulated processes run. Code inside a
+ * simulated process gets the virtual versions. All other code gets the originals.
  */
 
+import http from 'node:http';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
+import { Server, Socket } from 'node:net';
+import { join, sep } from 'node:path';
 import type * as Crypto from 'node:crypto';
 import type * as Dns from 'node:dns/promises';
 import type * as Timers from 'node:timers';
@@ -17,7 +20,10 @@ import {
   virtualHrtime,
   virtualPerformanceNow,
 } from './virtual-clocks.ts';
+import { virtualAddRequest, virtualFetch, virtualUndiciTimers } from './virtual-http.ts';
+import type { UndiciTimers } from './virtual-http.ts';
 import { virtualLookUp } from './virtual-look-up.ts';
+import { virtualConnect, virtualListen } from './virtual-net.ts';
 import { currentProcess } from './virtual-process.ts';
 import { virtualTimers } from './virtual-timers.ts';
 import { virtualTimersPromises } from './virtual-timers-promises.ts';
@@ -38,6 +44,8 @@ const lingerMs = 20;
 
 /** Built-in modules can be patched only through `require`. `syncBuiltinESMExports` then updates their ES exports. */
 const require = createRequire(import.meta.url);
+
+const undiciTimersPath = join(sep, 'undici', 'lib', 'util', 'timers.js');
 
 const globals = new ReplacedProperties();
 let users = 0;
@@ -80,9 +88,37 @@ function install(): void {
     globals.replace(promises, key, value);
   }
   globals.replace(dns, 'lookup', virtualLookUp(dns.lookup));
+  replaceUndiciTimers();
   replaceClocks();
   replaceRandom();
+  replaceSockets();
   syncBuiltinESMExports();
+}
+
+function replaceSockets(): void {
+  globals.replace(
+    Socket.prototype,
+    'connect',
+    virtualConnect(Reflect.get(Socket.prototype, 'connect')),
+  );
+  globals.replace(
+    Server.prototype,
+    'listen',
+    virtualListen(Reflect.get(Server.prototype, 'listen')),
+  );
+  globals.replace(http.globalAgent, 'addRequest', virtualAddRequest(http.globalAgent));
+  globals.replace(globalThis, 'fetch', virtualFetch(globalThis.fetch));
+}
+
+/** Finds undici among the loaded modules, because a program can have no copy of that package, or several. */
+function replaceUndiciTimers(): void {
+  for (const path of Object.keys(require.cache)) {
+    if (!path.endsWith(undiciTimersPath)) continue;
+    const timers = require.cache[path]?.exports as UndiciTimers;
+    for (const [key, value] of Object.entries(virtualUndiciTimers(timers))) {
+      globals.replace(timers, key, value);
+    }
+  }
 }
 
 function replaceClocks(): void {

@@ -6,6 +6,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 import type { Random } from '../../model/random.ts';
+import type { TcpMachine, TcpNetwork } from './tcp-network.ts';
 import { VirtualTimer } from './virtual-timer.ts';
 
 /** Maximum number of event loop ticks at one virtual time. Above this limit, Folkmoot assumes an endless loop. */
@@ -23,6 +24,8 @@ export interface ProcessWorld {
   isPaused(): boolean;
   /** Returns the IP address of the machine with this name. */
   lookUp(host: string): string | undefined;
+  /** The network of the process's sockets. `undefined` if the process uses real sockets. */
+  readonly tcp: { readonly network: TcpNetwork; readonly machine: TcpMachine } | undefined;
   /** Calls `run` after `afterMs` virtual ms, as a separate step of the simulation. */
   plan(afterMs: number, run: () => void): void;
   /** Called when the process is about to run code. Time must not pass until that code finishes or waits. */
@@ -94,24 +97,26 @@ export class VirtualProcess {
 
   /** Continues after a pause. Callbacks that became due during the pause run now, in their original order. */
   resume(): void {
-    for (const call of this.#due.splice(0)) this.world.plan(0, () => this.#tick(call));
+    for (const call of this.#due.splice(0)) this.world.plan(0, () => this.tick(call));
   }
 
-  /** Ends the process as `kill -9` does. Its pending timers and callbacks never run. */
+  /** Ends the process as `kill -9` does. Its pending timers and callbacks never run, and its connections close. */
   end(): void {
     this.#isOver = true;
     this.#due = [];
+    this.world.tcp?.network.closeAll(this);
   }
 
   #arm(timer: VirtualTimer, afterMs: number): void {
     if (this.#isOver) return;
     const { arming } = timer;
     this.world.plan(afterMs, () => {
-      this.#tick(() => timer.ring(arming));
+      this.tick(() => timer.ring(arming));
     });
   }
 
-  #tick(call: () => void): void {
+  /** Runs `call` as one turn of the event loop. A paused process runs it later, and an ended process never. */
+  tick(call: () => void): void {
     if (this.#isOver) return;
     if (this.world.isPaused()) {
       this.#due.push(call);

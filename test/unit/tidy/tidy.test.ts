@@ -128,7 +128,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'types:registry',
   ],
   observer: ['system', 'model', 'types:coordinates', 'wire', 'streams', 'node', 'registry', 'rpc'],
-  testing: [...onTop, 'seeds', 'node', 'index'],
+  testing: [...onTop, 'seeds', 'node', 'serving', 'index'],
 };
 
 /** Packages that the pure folders may use: they read no clock and know no host. */

@@ -1,0 +1,183 @@
+/** One end of a simulated TCP connection. It delivers in order, retransmits across a cut, and has a send window. */
+
+import type { Address } from '../../model/address.ts';
+import type { VirtualProcess } from './virtual-process.ts';
+
+/** Maximum number of written bytes that the other end has not read. A writer above this limit has to wait. */
+const windowBytes = 256 * 1024;
+
+/** The retransmission timeouts of Linux. They double, so that a connection gives up after about 15 minutes. */
+const retransmission = { firstMs: 200, longestMs: 120_000, attemptsMax: 15 } as const;
+
+export type TcpFailure = 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT';
+
+/** What arrives at an end: data, the answer to a connection attempt, the end of the data, or a failure. */
+export type Segment = Buffer | 'accepted' | 'fin' | TcpFailure;
+
+/** The socket that uses an end. All calls happen in the end's process. */
+export interface EndListener {
+  /** Returns whether the socket wants more. If not, the end waits for {@link TcpEnd.read}. */
+  received(segment: Segment): boolean;
+}
+
+/** What an end needs from the network. */
+export interface TcpPath {
+  now(): number;
+  plan(afterMs: number, run: () => void): void;
+  /** The latency to the other end, or `undefined` if the link is cut. */
+  flight(): number | undefined;
+  /** Asks for a call of {@link TcpEnd.flush} at the current virtual time. */
+  flushSoon(end: TcpEnd): void;
+  closed(end: TcpEnd): void;
+  trace(action: string, detail: string): void;
+}
+
+export interface TcpEndParts {
+  /** The ends of a cluster are numbered in the order of their creation. */
+  readonly id: number;
+  readonly process: VirtualProcess;
+  readonly local: Address;
+  readonly remote: Address;
+  readonly path: TcpPath;
+}
+
+export class TcpEnd {
+  readonly id: number;
+  readonly process: VirtualProcess;
+  readonly local: Address;
+  readonly remote: Address;
+  readonly #path: TcpPath;
+  #peer: TcpEnd | undefined;
+  #listener: EndListener | undefined;
+  #outbox: Segment[] = [];
+  #inbox: Segment[] = [];
+  /** When the latest segment reaches the other end. No later segment may overtake it. */
+  #arrivesAt = 0;
+  #retransmissions = 0;
+  #unreadBytes = 0;
+  #onWritable: (() => void) | undefined;
+  #onClosed: (() => void) | undefined;
+  #isReading = true;
+  #isClosed = false;
+
+  constructor({ id, process, local, remote, path }: TcpEndParts) {
+    this.id = id;
+    this.process = process;
+    this.local = local;
+    this.remote = remote;
+    this.#path = path;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Completes the connection that `client` has asked for. */
+  accept(client: TcpEnd): void {
+    this.#peer = client;
+    client.#peer = this;
+    this.#send('accepted');
+    if (client.#isClosed) this.arrive(['fin']);
+  }
+
+  attach(listener: EndListener): void {
+    this.#listener = listener;
+    this.read();
+  }
+
+  /** Sends data, and calls `onWritable` as soon as the window has room for more. */
+  write(data: Buffer, onWritable: () => void): void {
+    this.#unreadBytes += data.length;
+    if (data.length > 0) this.#send(data);
+    if (this.#unreadBytes <= windowBytes) onWritable();
+    else this.#onWritable = onWritable;
+  }
+
+  /** Tells the other end that no more data follows. */
+  shutDown(): void {
+    this.#send('fin');
+  }
+
+  read(): void {
+    this.#isReading = true;
+    if (this.#inbox.length > 0) this.process.setImmediate(() => this.#deliver());
+  }
+
+  /** Closes this end. Data that was written is still delivered, as it is after the death of a real process. */
+  close(last: 'fin' | 'ECONNRESET', onClosed?: () => void): void {
+    this.#isClosed = true;
+    this.#onClosed = onClosed;
+    const hasUnread = this.#inbox.splice(0).some((segment) => typeof segment !== 'string');
+    this.#send(hasUnread ? 'ECONNRESET' : last);
+    this.#path.closed(this);
+  }
+
+  /** Called when segments reach the machine. Its kernel takes them even while the process is paused. */
+  arrive(segments: readonly Segment[]): void {
+    if (this.#isClosed) {
+      if (segments.some((segment) => typeof segment !== 'string')) this.#send('ECONNRESET');
+      return;
+    }
+    this.#inbox.push(...segments);
+    this.process.tick(() => this.#deliver());
+  }
+
+  flush(): void {
+    if (this.#retransmissions === 0) this.#transmit();
+    const onClosed = this.#onClosed;
+    this.#onClosed = undefined;
+    if (onClosed !== undefined) this.process.tick(onClosed);
+  }
+
+  #send(segment: Segment): void {
+    this.#outbox.push(segment);
+    this.#path.flushSoon(this);
+  }
+
+  #transmit(): void {
+    const [peer, path] = [this.#peer, this.#path];
+    if (peer === undefined || this.#outbox.length === 0) return;
+    const flightMs = path.flight();
+    if (flightMs === undefined) return this.#retransmit();
+    const segments = this.#outbox;
+    this.#outbox = [];
+    this.#retransmissions = 0;
+    this.#arrivesAt = Math.max(this.#arrivesAt, path.now() + flightMs);
+    path.trace('socket', segments.map(describe).join(' '));
+    path.plan(this.#arrivesAt - path.now(), () => peer.arrive(segments));
+  }
+
+  #retransmit(): void {
+    const { firstMs, longestMs, attemptsMax } = retransmission;
+    this.#path.trace('lost', '(cut)');
+    if (this.#retransmissions > attemptsMax) return this.arrive(['ETIMEDOUT']);
+    const afterMs = Math.min(longestMs, firstMs * 2 ** this.#retransmissions);
+    this.#retransmissions += 1;
+    this.#path.plan(afterMs, () => this.#transmit());
+  }
+
+  #deliver(): void {
+    while (this.#isReading && this.#listener !== undefined) {
+      const segment = this.#inbox.shift();
+      if (segment === undefined) return;
+      if (typeof segment !== 'string' && this.#peer !== undefined) {
+        this.#peer.#wasRead(segment.length);
+      }
+      // The socket may call `read` before it returns, and that call must count.
+      this.#isReading = false;
+      if (this.#listener.received(segment)) this.#isReading = true;
+    }
+  }
+
+  #wasRead(bytes: number): void {
+    this.#unreadBytes -= bytes;
+    const onWritable = this.#onWritable;
+    if (onWritable === undefined || this.#unreadBytes > windowBytes) return;
+    this.#onWritable = undefined;
+    this.process.setImmediate(onWritable);
+  }
+}
+
+function describe(segment: Segment): string {
+  return typeof segment === 'string' ? segment : `(${segment.length} B)`;
+}

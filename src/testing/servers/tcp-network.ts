@@ -1,0 +1,193 @@
+/** The TCP connections that the servers' own code opens. They use the same links as Folkmoot's traffic. */
+
+import { formatAddress } from '../../model/address.ts';
+import type { Address } from '../../model/address.ts';
+import type { Random } from '../../model/random.ts';
+import type { Cluster } from '../cluster.ts';
+import { forkRandom } from '../fork-random.ts';
+import { TcpEnd } from './tcp-end.ts';
+import type { TcpPath } from './tcp-end.ts';
+import type { VirtualProcess } from './virtual-process.ts';
+
+/** Linux repeats a connection attempt after 1 s, doubles the wait each time, and gives up after 127 s. */
+const connecting = { firstMs: 1_000, attemptsMax: 7 } as const;
+
+/** The latency within one machine. No fault affects this traffic. */
+const loopbackMs = 1 / 16;
+
+const ephemeralPorts = { min: 32_768, count: 28_000 } as const;
+
+export interface TcpMachine {
+  readonly name: string;
+  readonly index: number;
+  readonly ip: string;
+}
+
+export interface TcpListener {
+  readonly process: VirtualProcess;
+  /** Whether only connections to a loopback address reach the listener. */
+  readonly isLoopback: boolean;
+  /** Called in the listener's process. */
+  accepted(end: TcpEnd): void;
+}
+
+/** Where a connection leads. */
+export interface Destination {
+  readonly machine: TcpMachine;
+  readonly address: Address;
+}
+
+export function isLoopbackHost(host: string): boolean {
+  return host === 'localhost' || host === '::1' || /^127(?:\.\d+){3}$/.test(host);
+}
+
+export class TcpNetwork {
+  readonly #cluster: Cluster;
+  /** The machines by name and by IP address. */
+  readonly #machines = new Map<string, TcpMachine>();
+  /** For each port, the machines that have ever listened on it, and their current listeners. */
+  readonly #ports = new Map<number, Map<TcpMachine, TcpListener | undefined>>();
+  readonly #open = new Set<TcpEnd>();
+  readonly #toFlush = new Set<TcpEnd>();
+  /** The sockets have their own random numbers, so that they do not change the fate of Folkmoot's packets. */
+  readonly #random: Random;
+  #ends = 0;
+  #portsGiven = 0;
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+    this.#random = forkRandom(cluster.seed, 'sockets');
+  }
+
+  add(machine: TcpMachine): void {
+    // A URL turns a host name into lower case.
+    this.#machines.set(machine.name.toLowerCase(), machine).set(machine.ip, machine);
+  }
+
+  /**
+   * Returns where a connection from the machine `from` leads, or `undefined` if it leaves the simulation. A loopback
+   * address can lead to another server, as it does when several servers run on a developer's computer.
+   */
+  find(from: TcpMachine, host: string, port: number): Destination | undefined {
+    if (!isLoopbackHost(host)) {
+      const machine = this.#machines.get(host.toLowerCase());
+      return machine && { machine, address: { ip: machine.ip, port } };
+    }
+    const users = [...(this.#ports.get(port)?.keys() ?? [])];
+    const machine = users.includes(from) ? from : users[0];
+    return machine && { machine, address: { ip: '127.0.0.1', port } };
+  }
+
+  /** Opens a port, or any free port for 0. Returns the port, or `undefined` if it is in use. */
+  listen(machine: TcpMachine, wanted: number, listener: TcpListener): number | undefined {
+    const port = wanted === 0 ? this.#freePort() : wanted;
+    const listeners = this.#ports.get(port) ?? new Map<TcpMachine, TcpListener | undefined>();
+    if (listeners.get(machine)?.process.isOver === false) return undefined;
+    this.#ports.set(port, listeners.set(machine, listener));
+    return port;
+  }
+
+  stopListening(machine: TcpMachine, port: number): void {
+    this.#ports.get(port)?.set(machine, undefined);
+  }
+
+  /** Starts to connect. The first segment that the returned end receives tells the outcome. */
+  connect(from: TcpMachine, process: VirtualProcess, to: Destination): TcpEnd {
+    const local = {
+      ip: isLoopbackHost(to.address.ip) ? to.address.ip : from.ip,
+      port: this.#freePort(),
+    };
+    const client = this.#end(process, { machine: from, address: local }, to);
+    const attempt = (count: number): void => {
+      if (client.isClosed) return;
+      if (count === connecting.attemptsMax) return client.arrive(['ETIMEDOUT']);
+      const [thereMs, backMs] = [this.#flight(from, to.machine), this.#flight(to.machine, from)];
+      const isCut = thereMs === undefined || backMs === undefined;
+      this.#trace(from, to, isCut ? 'lost' : 'socket', isCut ? '(cut)' : 'connect');
+      if (isCut) this.#plan(connecting.firstMs * 2 ** count, () => attempt(count + 1));
+      else this.#plan(thereMs, () => this.#answer(client, from, to, backMs));
+    };
+    attempt(0);
+    return client;
+  }
+
+  /** Closes the connections of a process that has ended, as its kernel would. */
+  closeAll(process: VirtualProcess): void {
+    for (const end of this.#open) {
+      if (end.process === process) end.close('fin');
+    }
+  }
+
+  #answer(client: TcpEnd, from: TcpMachine, to: Destination, backMs: number): void {
+    const listener = this.#listenerAt(to);
+    if (listener === undefined) return this.#plan(backMs, () => client.arrive(['ECONNREFUSED']));
+    const end = this.#end(listener.process, to, { machine: from, address: client.local });
+    end.accept(client);
+    listener.process.tick(() => {
+      if (this.#listenerAt(to) === listener) listener.accepted(end);
+      else end.close('ECONNRESET');
+    });
+  }
+
+  #listenerAt({ machine, address }: Destination): TcpListener | undefined {
+    const listener = this.#ports.get(address.port)?.get(machine);
+    if (listener === undefined || listener.process.isOver) return undefined;
+    return listener.isLoopback && !isLoopbackHost(address.ip) ? undefined : listener;
+  }
+
+  #end(process: VirtualProcess, here: Destination, there: Destination): TcpEnd {
+    const path: TcpPath = {
+      now: () => this.#cluster.now,
+      plan: (afterMs, run) => this.#plan(afterMs, run),
+      flight: () => this.#flight(here.machine, there.machine),
+      flushSoon: (end) => this.#flushSoon(end),
+      closed: (end) => this.#open.delete(end),
+      trace: (action, detail) => this.#trace(here.machine, there, action, detail),
+    };
+    this.#ends += 1;
+    const [local, remote] = [here.address, there.address];
+    const end = new TcpEnd({ id: this.#ends, process, local, remote, path });
+    this.#open.add(end);
+    return end;
+  }
+
+  /**
+   * Flushes the ends in the order of their ids, not of their calls. Node's HTTP server closes idle connections in the
+   * order of their memory addresses, which differs from run to run.
+   */
+  #flushSoon(end: TcpEnd): void {
+    if (this.#toFlush.size === 0) {
+      this.#plan(0, () => {
+        const ends = [...this.#toFlush].toSorted((a, b) => a.id - b.id);
+        this.#toFlush.clear();
+        for (const each of ends) each.flush();
+      });
+    }
+    this.#toFlush.add(end);
+  }
+
+  #flight(from: TcpMachine, to: TcpMachine): number | undefined {
+    if (from === to) return loopbackMs;
+    return this.#cluster.network.flight({ from: from.index, to: to.index }, this.#random);
+  }
+
+  #freePort(): number {
+    for (;;) {
+      const port = ephemeralPorts.min + (this.#portsGiven % ephemeralPorts.count);
+      this.#portsGiven += 1;
+      const listeners = [...(this.#ports.get(port)?.values() ?? [])];
+      if (listeners.every((listener) => listener?.process.isOver !== false)) return port;
+    }
+  }
+
+  #plan(afterMs: number, run: () => void): void {
+    this.#cluster.schedule({ kind: 'plan', run, time: this.#cluster.now + afterMs, sequence: 0 });
+  }
+
+  #trace(from: TcpMachine, to: Destination, action: string, detail: string): void {
+    const { trace, now } = this.#cluster;
+    if (!trace.isOn) return;
+    const address = formatAddress({ ip: to.machine.name, port: to.address.port });
+    trace.add(now, from.name, action, `-> ${address} ${detail}`);
+  }
+}

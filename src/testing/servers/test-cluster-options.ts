@@ -1,0 +1,39 @@
+/** The options of `startCluster`, and of the methods that let time pass. */
+
+import type { LinkConditions } from '../link.ts';
+import type { TraceMode } from '../trace.ts';
+import type { ServerNodeOptions } from './server-options.ts';
+
+export interface TestClusterOptions {
+  /** A list of server names, or the number of servers. With a number, the servers are named `n1`, `n2`, … */
+  readonly nodes: number | readonly string[];
+  /** Determines all randomness: the same seed and code give the same run. Default 1. */
+  readonly seed?: number;
+  /** Options for `createNode`, or a function that takes a server's name and returns the options. Default: none. */
+  readonly node?: ServerNodeOptions | ((name: string) => ServerNodeOptions);
+  /** Whether each server joins the others by itself when it starts. Default true. */
+  readonly join?: boolean;
+  /** The network conditions while there is no fault. Default: 0.25 to 1 ms of latency, no loss. */
+  readonly network?: Partial<LinkConditions>;
+  /** With `real`, the servers' own code uses real sockets, which no fault reaches. Default `simulated`. */
+  readonly sockets?: 'simulated' | 'real';
+  /** How much of the protocol trace is kept. With `full`, `traceLines()` returns all of it. Default `off`. */
+  readonly trace?: TraceMode;
+}
+
+export interface UntilOptions {
+  /** Maximum time to wait, in virtual ms. After that time, the wait fails. Default 60,000. */
+  readonly withinMs?: number;
+  /** Describes the awaited condition in the error message. */
+  readonly what?: string;
+}
+
+export interface SettleOptions {
+  /** Maximum time to wait, in virtual ms. After that time, the wait fails. Default 600,000. */
+  readonly withinMs?: number;
+  /**
+   * How long to keep running after the servers agree on the members, in virtual ms. This gives the servers' code time
+   * to react. Default 10,000.
+   */
+  readonly quietMs?: number;
+}

@@ -1,0 +1,148 @@
+/** `listen` and `connect` of `node:net` for simulated processes. All other code gets the original methods. */
+
+import { Socket } from 'node:net';
+import type { AddressInfo, Server } from 'node:net';
+import { clearInterval } from 'node:timers';
+
+import { FolkmootError } from '../../model/error.ts';
+import { isWildcard } from '../../node/option-values.ts';
+import type { TcpEnd } from './tcp-end.ts';
+import { isLoopbackHost } from './tcp-network.ts';
+import { currentProcess } from './virtual-process.ts';
+import type { VirtualProcess } from './virtual-process.ts';
+import { virtualSocket } from './virtual-socket.ts';
+
+type Method<This> = (this: This, ...args: unknown[]) => This;
+
+/** The fields by which the methods of Node's `Server` know its address and its connections. */
+interface ServerFields {
+  _handle: {
+    close(): void;
+    getsockname(out: AddressInfo): void;
+    ref(): void;
+    unref(): void;
+  } | null;
+  _connections: number;
+  _emitCloseIfDrained(): void;
+  readonly allowHalfOpen: boolean;
+  readonly pauseOnConnect: boolean;
+}
+
+interface Endpoint {
+  readonly host: string | undefined;
+  readonly port: number;
+  readonly signal: AbortSignal | undefined;
+  readonly callback: (() => void) | undefined;
+}
+
+export function virtualConnect(before: Method<Socket>): Method<Socket> {
+  return function connect(...args) {
+    const process = currentProcess();
+    const tcp = process?.world.tcp;
+    // `net.connect` passes its arguments in one array.
+    const endpoint = tcp && endpointOf(Array.isArray(args[0]) ? args[0] : args);
+    const to =
+      endpoint && tcp.network.find(tcp.machine, endpoint.host ?? 'localhost', endpoint.port);
+    if (!process || !tcp || !endpoint || !to) return before.apply(this, args);
+    if ('encrypted' in this) {
+      const text = `Simulated servers cannot use TLS. Connect to ${to.machine.name} without it.`;
+      throw new FolkmootError('ERR_OPTION', text, { option: 'tls' });
+    }
+    if (endpoint.callback !== undefined) this.once('connect', endpoint.callback);
+    virtualSocket(this, tcp.network.connect(tcp.machine, process, to), { isConnecting: true });
+    return this;
+  };
+}
+
+export function virtualListen(before: Method<Server>): Method<Server> {
+  return function listen(...args) {
+    const process = currentProcess();
+    const endpoint = process?.world.tcp && endpointOf(args);
+    // For a server that already listens, Node's own method throws the right error.
+    if (!process || !endpoint || this.listening) return before.apply(this, args);
+    const { callback, signal } = endpoint;
+    if (callback !== undefined) this.once('listening', callback);
+    signal?.addEventListener('abort', () => this.close(), { once: true });
+    const error = open(this as Server & ServerFields, process, endpoint);
+    globalThis.process.nextTick(() => {
+      if (error !== undefined) this.emit('error', error);
+      else if (this.listening) announce(this);
+    });
+    return this;
+  };
+}
+
+/** Reads the arguments of `listen` or `connect`. Returns `undefined` unless they name a valid TCP port. */
+function endpointOf(args: readonly unknown[]): Endpoint | undefined {
+  const [first, second] = args;
+  const isOptions = typeof first === 'object' && first !== null;
+  const options: Record<string, unknown> = isOptions
+    ? { ...first }
+    : { port: typeof first === 'function' ? 0 : first, host: second };
+  const port = Number(options['port'] ?? 0);
+  if (!('port' in options) || options['path'] || !Number.isInteger(port)) return undefined;
+  if (port < 0 || port > 65_535) return undefined;
+  const { host, signal } = options;
+  return {
+    port,
+    host: typeof host === 'string' && host !== '' ? host : undefined,
+    signal: signal instanceof AbortSignal ? signal : undefined,
+    callback: args.find((arg): arg is () => void => typeof arg === 'function'),
+  };
+}
+
+/** Opens the server's port. Returns the error that the server must emit if that fails. */
+function open(
+  server: Server & ServerFields,
+  process: VirtualProcess,
+  { host = '0.0.0.0', port: wanted }: Endpoint,
+): Error | undefined {
+  const { tcp } = process.world;
+  if (tcp === undefined) return undefined;
+  const { network, machine } = tcp;
+  const isLoopback = isLoopbackHost(host);
+  const isOwn = host === machine.ip || host === machine.name;
+  if (!isLoopback && !isOwn && !isWildcard(host)) return listenError('EADDRNOTAVAIL', host, wanted);
+  const accepted = (end: TcpEnd): void => accept(server, end);
+  const port = network.listen(machine, wanted, { process, isLoopback, accepted });
+  if (port === undefined) return listenError('EADDRINUSE', host, wanted);
+  const anyOrOwn = isOwn ? machine.ip : '0.0.0.0';
+  const address = isLoopback ? '127.0.0.1' : anyOrOwn;
+  server._handle = {
+    close: () => network.stopListening(machine, port),
+    getsockname: (out) => void Object.assign(out, { address, family: 'IPv4', port }),
+    ref: () => undefined,
+    unref: () => undefined,
+  };
+  return undefined;
+}
+
+function announce(server: Server): void {
+  server.emit('listening');
+  // An HTTP server has now started a real interval that looks for slow requests. The interval would act at an
+  // arbitrary virtual time, and would keep the whole cluster in memory.
+  for (const key of Object.getOwnPropertySymbols(server)) {
+    if (key.description?.endsWith('connectionsCheckingInterval') !== true) continue;
+    clearInterval(Reflect.get(server, key) as NodeJS.Timeout);
+  }
+}
+
+function accept(server: Server & ServerFields, end: TcpEnd): void {
+  if (server._connections >= (server.maxConnections ?? Infinity)) return end.close('fin');
+  const socket = Object.assign(new Socket({ allowHalfOpen: server.allowHalfOpen }), { server });
+  server._connections += 1;
+  virtualSocket(socket, end, {
+    isConnecting: false,
+    onClosed: () => {
+      server._connections -= 1;
+      server._emitCloseIfDrained();
+    },
+  });
+  if (server.pauseOnConnect) socket.pause();
+  server.emit('connection', socket);
+}
+
+function listenError(code: string, address: string, port: number): Error {
+  const details = { code, syscall: 'listen', address, port };
+  return Object.assign(new Error(`listen ${code} ${address}:${port}`), details);
+}

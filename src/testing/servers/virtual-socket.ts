@@ -1,0 +1,171 @@
+/**
+ * Connects a `net.Socket` to a simulated TCP connection. The socket keeps its class and gets no native handle, so
+ * `node:http` and other packages use it through the methods of a stream.
+ */
+
+import { Buffer } from 'node:buffer';
+import type { Socket } from 'node:net';
+
+import { formatAddress } from '../../model/address.ts';
+import type { EndListener, Segment, TcpEnd, TcpFailure } from './tcp-end.ts';
+import { currentProcess } from './virtual-process.ts';
+import type { VirtualTimer } from './virtual-timer.ts';
+
+type Done = (error?: Error | null) => void;
+
+export interface SocketSetup {
+  readonly isConnecting: boolean;
+  readonly onClosed?: () => void;
+}
+
+export function virtualSocket(socket: Socket, end: TcpEnd, setup: SocketSetup): void {
+  end.attach(new VirtualSocket(socket, end, setup));
+}
+
+class VirtualSocket implements EndListener {
+  readonly #socket: Socket;
+  readonly #end: TcpEnd;
+  readonly #onClosed: (() => void) | undefined;
+  #hasEnded = false;
+  #idleTimer: VirtualTimer | undefined;
+  #bytesRead = 0;
+  #bytesSent = 0;
+  #last: 'fin' | 'ECONNRESET' = 'fin';
+
+  constructor(socket: Socket, end: TcpEnd, { isConnecting, onClosed }: SocketSetup) {
+    this.#onClosed = onClosed;
+    this.#socket = socket;
+    this.#end = end;
+    // `net.connect({ timeout })` has already started a real timer.
+    const { timeout = 0 } = socket;
+    if (timeout > 0) socket.setTimeout(0);
+    Object.assign(socket, { connecting: isConnecting });
+    for (const members of [this.#streamMethods(), this.#socketMembers()]) {
+      Object.defineProperties(socket, Object.getOwnPropertyDescriptors(members));
+    }
+    this.#define('bytesRead', () => this.#bytesRead);
+    this.#define('bytesWritten', () => this.#bytesSent + socket.writableLength);
+    this.#define('pending', () => socket.connecting || socket.destroyed);
+    if (timeout > 0) socket.setTimeout(timeout);
+  }
+
+  #define(key: string, get: () => unknown): void {
+    Object.defineProperty(this.#socket, key, { get, configurable: true });
+  }
+
+  #streamMethods(): Partial<Socket> {
+    return {
+      _read: () => this.#end.read(),
+      _write: (chunk: Buffer | string, encoding, done) => this.#write([{ chunk, encoding }], done),
+      _writev: (chunks, done) => this.#write(chunks, done),
+      _final: (done) =>
+        this.#whenConnected(() => {
+          this.#end.shutDown();
+          done();
+        }),
+      _destroy: (error, done) => this.#destroy(error, done),
+    };
+  }
+
+  #socketMembers(): Partial<Socket> {
+    const socket = this.#socket;
+    const { local, remote } = this.#end;
+    return {
+      localAddress: local.ip,
+      localPort: local.port,
+      localFamily: 'IPv4',
+      remoteAddress: remote.ip,
+      remotePort: remote.port,
+      remoteFamily: 'IPv4',
+      address: () => ({ address: local.ip, family: 'IPv4', port: local.port }),
+      ref: () => socket,
+      unref: () => socket,
+      setTimeout: (ms, listener) => this.#setTimeout(ms, listener),
+      resetAndDestroy: () => {
+        this.#last = 'ECONNRESET';
+        return socket.destroy();
+      },
+    };
+  }
+
+  received(segment: Segment): boolean {
+    const socket = this.#socket;
+    this.#idleTimer?.refresh();
+    if (typeof segment !== 'string') {
+      this.#bytesRead += segment.length;
+      return socket.push(segment);
+    }
+    if (segment === 'accepted') {
+      Object.assign(socket, { connecting: false });
+      socket.emit('connect');
+      socket.emit('ready');
+    } else if (segment === 'fin') {
+      if (!this.#hasEnded) socket.push(null);
+      this.#hasEnded = true;
+      // Lets the socket emit `end` even if nobody reads it, as a real socket does.
+      socket.read(0);
+    } else socket.destroy(this.#errorOf(segment));
+    return true;
+  }
+
+  #write(
+    chunks: readonly { chunk: Buffer | string; encoding: BufferEncoding }[],
+    done: Done,
+  ): void {
+    const { process } = this.#end;
+    if ((currentProcess() ?? process) !== process) {
+      const text =
+        'it wrote to a connection of another process. Simulated servers share module variables, such as a global dispatcher or agent. Give each server its own.';
+      currentProcess()?.world.crashed(new Error(text));
+    }
+    const data = Buffer.concat(
+      chunks.map(({ chunk, encoding }) =>
+        typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk,
+      ),
+    );
+    this.#whenConnected(() => {
+      this.#idleTimer?.refresh();
+      this.#end.write(data, () => {
+        this.#bytesSent += data.length;
+        done();
+      });
+    });
+  }
+
+  #whenConnected(work: () => void): void {
+    if (this.#socket.connecting) this.#socket.once('connect', work);
+    else work();
+  }
+
+  #setTimeout(ms: number, listener: (() => void) | undefined): Socket {
+    const socket = this.#socket;
+    if (socket.destroyed) return socket;
+    Object.assign(socket, { timeout: ms });
+    this.#idleTimer?.close();
+    this.#idleTimer = undefined;
+    if (ms > 0) this.#idleTimer = this.#end.process.setTimer(() => socket.emit('timeout'), ms);
+    if (listener === undefined) return socket;
+    return ms > 0 ? socket.once('timeout', listener) : socket.off('timeout', listener);
+  }
+
+  #destroy(error: Error | null, done: Done): void {
+    const socket = this.#socket;
+    this.#idleTimer?.close();
+    Object.assign(socket, { connecting: false });
+    // As on a real socket, an error is emitted at once, and `close` in a later turn of the event loop.
+    done(error);
+    this.#end.close(this.#last, () => {
+      socket.emit('close', error !== null);
+      this.#onClosed?.();
+    });
+  }
+
+  #errorOf(code: TcpFailure): Error {
+    if (!this.#socket.connecting) {
+      return Object.assign(new Error(`read ${code}`), { code, syscall: 'read' });
+    }
+    const { remote } = this.#end;
+    const details = { code, syscall: 'connect', address: remote.ip, port: remote.port };
+    return Object.assign(new Error(`connect ${code} ${formatAddress(remote)}`), details);
+  }
+}
