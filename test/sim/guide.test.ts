@@ -1,9 +1,11 @@
 /** Runs the examples of docs/SIMULATOR.md, and checks that the page shows the same code. */
 
 import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
 import type { FolkmootNode } from '../../src/index.ts';
+import { createRegistry } from '../../src/registry/index.ts';
 import { schedules } from '../../src/testing/fast-check.ts';
 import { createSimulation, runScenario, startCluster } from '../../src/testing/index.ts';
 import type { Scenario } from '../../src/testing/index.ts';
@@ -50,6 +52,18 @@ describe('the guide to the simulator', () => {
     await cluster.settle();
   });
 
+  it('shows a call that a cut reaches', async () => {
+    const cluster = await startCluster({ nodes: 3 }, async (node) => {
+      const registry = await createRegistry(node);
+      const server = createServer((_request, response) => response.end(node.name));
+      await registry.serve('web', server.listen(80));
+    });
+    const ask = () => fetch('http://n2/', { signal: AbortSignal.timeout(1_000) });
+    expect((await cluster.call('n1', ask)).status).toBe(200);
+    cluster.faults.isolate(['n2']);
+    await expect(cluster.call('n1', ask)).rejects.toThrow('timeout');
+  });
+
   it('shows nodes with tags, events and a clock that is wrong', () => {
     const sim = createSimulation({ seed: 7, profile: 'local' });
     sim.start({ id: 'seed' });
@@ -94,7 +108,7 @@ describe('the guide to the simulator', () => {
     const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
     const tests = read('guide.test.ts').replaceAll(/^ +/gm, '');
     const examples = [...read('../../docs/SIMULATOR.md').matchAll(/```ts\n(.*?)```/gs)];
-    expect(examples).toHaveLength(5);
+    expect(examples).toHaveLength(6);
     for (const [, example = ''] of examples) {
       expect(tests).toContain(example.replaceAll(/^ +/gm, ''));
     }

@@ -20,7 +20,8 @@ import {
   virtualHrtime,
   virtualPerformanceNow,
 } from './virtual-clocks.ts';
-import { virtualAddRequest, virtualFetch, virtualUndiciTimers } from './virtual-http.ts';
+import { virtualFetch } from './virtual-fetch.ts';
+import { virtualAddRequest, virtualUndiciTimers } from './virtual-http.ts';
 import type { UndiciTimers } from './virtual-http.ts';
 import { virtualLookUp } from './virtual-look-up.ts';
 import { virtualConnect, virtualListen } from './virtual-net.ts';

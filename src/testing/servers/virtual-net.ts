@@ -35,7 +35,7 @@ interface Endpoint {
   readonly callback: (() => void) | undefined;
 }
 
-export function virtualConnect(before: Method<Socket>): Method<Socket> {
+export function virtualConnect(before: Socket['connect']): Method<Socket> {
   return function connect(...args) {
     const process = currentProcess();
     const tcp = process?.world.tcp;
@@ -43,7 +43,7 @@ export function virtualConnect(before: Method<Socket>): Method<Socket> {
     const endpoint = tcp && endpointOf(Array.isArray(args[0]) ? args[0] : args);
     const to =
       endpoint && tcp.network.find(tcp.machine, endpoint.host ?? 'localhost', endpoint.port);
-    if (!process || !tcp || !endpoint || !to) return before.apply(this, args);
+    if (!process || !tcp || !endpoint || !to) return Reflect.apply(before, this, args) as Socket;
     if ('encrypted' in this) {
       const text = `Simulated servers cannot use TLS. Connect to ${to.machine.name} without it.`;
       throw new FolkmootError('ERR_OPTION', text, { option: 'tls' });
@@ -54,12 +54,12 @@ export function virtualConnect(before: Method<Socket>): Method<Socket> {
   };
 }
 
-export function virtualListen(before: Method<Server>): Method<Server> {
+export function virtualListen(before: Server['listen']): Method<Server> {
   return function listen(...args) {
     const process = currentProcess();
     const endpoint = process?.world.tcp && endpointOf(args);
     // For a server that already listens, Node's own method throws the right error.
-    if (!process || !endpoint || this.listening) return before.apply(this, args);
+    if (!process || !endpoint || this.listening) return Reflect.apply(before, this, args) as Server;
     const { callback, signal } = endpoint;
     if (callback !== undefined) this.once('listening', callback);
     signal?.addEventListener('abort', () => this.close(), { once: true });

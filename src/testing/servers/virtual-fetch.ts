@@ -1,0 +1,124 @@
+/**
+ * The global `fetch` for simulated processes. It sends requests for simulated servers through `node:http`, because all
+ * processes would share the connections and the timer of Node's own copy of undici.
+ */
+
+import { Buffer } from 'node:buffer';
+import { request } from 'node:http';
+import type { Agent, IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http';
+import { pipeline } from 'node:stream';
+
+import { agentOf } from './virtual-http.ts';
+import { currentProcess } from './virtual-process.ts';
+import type { VirtualProcess } from './virtual-process.ts';
+
+/** What `fetch` passes to a dispatcher. */
+interface FetchRequest {
+  readonly origin: string;
+  readonly path: string;
+  readonly method: string;
+  readonly headers: OutgoingHttpHeaders;
+  readonly body: AsyncIterable<Uint8Array> | null;
+}
+
+interface Controller {
+  rawHeaders: Buffer[];
+  abort(this: void, reason: Error): void;
+  pause(this: void): void;
+  resume(this: void): void;
+}
+
+/** How the `fetch` of undici 8 takes a response. */
+interface Handler {
+  onRequestStart(controller: Controller): void;
+  onResponseStart(
+    controller: Controller,
+    status: number,
+    headers: IncomingHttpHeaders,
+    text: string,
+  ): void;
+  onResponseData(controller: Controller, chunk: Buffer): void;
+  onResponseEnd(controller: Controller): void;
+  onResponseError(controller: Controller, error: Error): void;
+}
+
+/** How the `fetch` of earlier versions takes a response. */
+interface LegacyHandler {
+  onConnect(abort: (reason: Error) => void): void;
+  onHeaders(status: number, headers: Buffer[], resume: () => void, text: string): unknown;
+  onData(chunk: Buffer): boolean | undefined;
+  onComplete(trailers: Buffer[]): void;
+  onError(error: Error): void;
+}
+
+export function virtualFetch(before: typeof fetch): typeof fetch {
+  return (input, init) => {
+    const process = currentProcess();
+    const url = input instanceof Request ? input.url : String(input);
+    if (process === undefined || init?.dispatcher !== undefined || !isSimulated(process, url)) {
+      return before(input, init);
+    }
+    const dispatcher = {
+      dispatch: (sent: FetchRequest, handler: Handler | LegacyHandler) =>
+        send(agentOf(process), sent, 'onRequestStart' in handler ? handler : modern(handler)),
+    };
+    return before(input, { ...init, dispatcher } as unknown as RequestInit);
+  };
+}
+
+function isSimulated({ world: { tcp } }: VirtualProcess, url: string): boolean {
+  if (tcp === undefined || !URL.canParse(url)) return false;
+  const { protocol, hostname, port } = new URL(url);
+  const host = hostname.replace(/^\[|\]$/g, '');
+  return (
+    protocol === 'http:' && tcp.network.find(tcp.machine, host, Number(port || 80)) !== undefined
+  );
+}
+
+function send(agent: Agent, sent: FetchRequest, handler: Handler): boolean {
+  const { origin, path, method, headers, body } = sent;
+  const outgoing = request(origin, { agent, path, method, headers });
+  let incoming: NodeJS.ReadableStream | undefined;
+  let isOver = false;
+  const abort = (error: Error): void => {
+    if (isOver) return;
+    isOver = true;
+    outgoing.destroy(error);
+    handler.onResponseError(controller, error);
+  };
+  const controller: Controller = {
+    rawHeaders: [],
+    abort,
+    pause: () => void incoming?.pause(),
+    resume: () => void incoming?.resume(),
+  };
+  outgoing.on('error', abort).on('response', (response) => {
+    const { statusCode = 0, statusMessage = '', rawHeaders } = response;
+    incoming = response;
+    controller.rawHeaders = rawHeaders.map((text) => Buffer.from(text, 'latin1'));
+    response.on('error', abort).on('end', () => {
+      if (isOver) return;
+      isOver = true;
+      handler.onResponseEnd(controller);
+    });
+    handler.onResponseStart(controller, statusCode, response.headers, statusMessage);
+    response.on('data', (chunk: Buffer) => handler.onResponseData(controller, chunk));
+  });
+  handler.onRequestStart(controller);
+  if (body === null) outgoing.end();
+  else pipeline(body, outgoing, (error) => error && abort(error));
+  return true;
+}
+
+function modern(legacy: LegacyHandler): Handler {
+  return {
+    onRequestStart: ({ abort }) => legacy.onConnect(abort),
+    onResponseStart: ({ rawHeaders, resume }, status, _headers, text) =>
+      void legacy.onHeaders(status, rawHeaders, resume, text),
+    onResponseData: ({ pause }, chunk) => {
+      if (legacy.onData(chunk) === false) pause();
+    },
+    onResponseEnd: () => legacy.onComplete([]),
+    onResponseError: (_controller, error) => legacy.onError(error),
+  };
+}
