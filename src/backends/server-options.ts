@@ -12,6 +12,7 @@ import type { NodeLogger } from '../node/logger.ts';
 import { parseInteger } from '../model/parse-option.ts';
 import { isWildcard, parseName } from '../node/option-values.ts';
 import type { CheckTlsInput } from '../registry/check-input.ts';
+import { unnamed } from '../registry/identity.ts';
 import { parseTls } from '../registry/tls-input.ts';
 import { resolveRegistryOptions } from '../registry/registry-options.ts';
 import type { RegistryOptions, ResolvedRegistryOptions } from '../registry/registry-options.ts';
@@ -81,7 +82,7 @@ export function resolveServerOptions(options: ServerRegistryOptions): ResolvedSe
   const { zone, limits, minHealthy, services, tls } = options;
   const { ttlMs, connectTimeoutMs } = { ...serverDefaults, ...options };
   return {
-    name: parseName(options.name ?? `${hostname()}-${randomBytes(3).toString('hex')}`),
+    name: parseName(options.name ?? unnamed(hostname(), randomBytes(3).toString('hex'))),
     address: options.address === undefined ? undefined : parseAddress(options.address),
     ttlMs: parseInteger('ttlMs', ttlMs, { min: 1_000, max: timerMsMax }),
     tls: tls === undefined ? undefined : parseTls('tls', tls),

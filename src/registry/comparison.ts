@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { nameKey } from '../model/service.ts';
 import type { ServiceInstance } from './api.ts';
+import { mirrorIdMark, mirrorMark } from './identity.ts';
 
 /** The two values of a field: `from` in the first registry, and `to` in the second. */
 export interface FieldDifference {
@@ -24,9 +25,6 @@ export interface Difference {
   /** The fields that differ, by name. Empty unless `kind` is `differs`. */
   readonly fields: Readonly<Record<string, FieldDifference>>;
 }
-
-/** The metadata key that marks an instance as a copy made by `folkmoot mirror`. The value is the source node's name. */
-export const mirrorMark = 'mirrored-from';
 
 /** The name of the service that each `folkmoot mirror` registers, so that mirrors can find each other. */
 export const mirrorService = 'folkmoot-mirror';
@@ -144,7 +142,7 @@ function comparedFields(instance: ServiceInstance) {
   const { mode, status, tags, meta, weight, zone } = instance;
   const warningWeight = instance.warningWeight === weight ? undefined : instance.warningWeight;
   const taggedAddresses = { ...instance.taggedAddresses };
-  const texts = Object.entries(meta).filter(([key]) => key !== mirrorMark);
+  const texts = Object.entries(meta).filter(([key]) => key !== mirrorMark && key !== mirrorIdMark);
   return {
     mode,
     status,

@@ -62,8 +62,8 @@ export class PreparedQuery {
   #refresh(): void {
     const listed = this.#target.read();
     if (listed === this.#listed) return;
-    const { selection, minHealthy } = this.#request;
-    const { fit, fitCount, others } = ranked(listed, selection);
+    const { minHealthy } = this.#request;
+    const { fit, fitCount, others } = ranked(listed, this.#request);
     const levels = minHealthy > fitCount ? [...fit, ...others] : fit;
     this.#listed = listed;
     this.#instances = new Array<ServiceInstance>().concat(...levels);

@@ -1,7 +1,8 @@
 /** Filters a service's instances and groups them by reliability. Caches the result until the service changes. */
 
 import type { ServiceInstance } from './api.ts';
-import { doubt, isFit, isMeant, mayFillUp } from './selection.ts';
+import type { ResolveRequest } from './resolve-request.ts';
+import { doubt, doubtForKey, isFit, isMeant, mayFillUp } from './selection.ts';
 import type { Selection } from './selection.ts';
 
 /** Instances grouped by reliability. The most reliable group comes first. No group is empty. */
@@ -23,17 +24,18 @@ const rankings = new WeakMap<readonly unknown[], Map<string, Ranking<unknown>>>(
 
 export function ranked<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
-  selection: Selection,
+  { selection, strategy }: Pick<ResolveRequest, 'selection' | 'strategy'>,
 ): Ranking<T> {
+  const isByKey = strategy === 'rendezvous';
   const { healthy, zone, hasPort, tags } = selection;
-  const key = JSON.stringify([healthy, zone, hasPort, ...tags]);
+  const key = JSON.stringify([isByKey, healthy, zone, hasPort, ...tags]);
   const known = rankings.get(instances) ?? new Map<string, Ranking<unknown>>();
   rankings.set(instances, known);
   const found = known.get(key);
   // The cast is safe, because the cached ranking was made from this same array.
   if (found !== undefined) return found as Ranking<T>;
   if (known.size >= rankingsMax) known.clear();
-  const ranking = rank(instances, selection);
+  const ranking = rank(instances, selection, isByKey ? doubtForKey : doubt);
   known.set(key, ranking);
   return ranking;
 }
@@ -41,16 +43,20 @@ export function ranked<T extends ServiceInstance<unknown>>(
 function rank<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   selection: Selection,
+  rate: typeof doubt,
 ): Ranking<T> {
   const meant = instances.filter((instance) => isMeant(instance, selection));
   const fit = meant.filter((instance) => isFit(instance, selection));
   const others = meant.filter((instance) => !isFit(instance, selection) && mayFillUp(instance));
-  return { fit: byDoubt(fit), fitCount: fit.length, others: byDoubt(others) };
+  return { fit: byDoubt(fit, rate), fitCount: fit.length, others: byDoubt(others, rate) };
 }
 
-function byDoubt<T extends ServiceInstance<unknown>>(instances: readonly T[]): Levels<T> {
+function byDoubt<T extends ServiceInstance<unknown>>(
+  instances: readonly T[],
+  rate: typeof doubt,
+): Levels<T> {
   const levels: T[][] = [];
-  for (const instance of instances) (levels[doubt(instance)] ??= []).push(instance);
+  for (const instance of instances) (levels[rate(instance)] ??= []).push(instance);
   // A level without instances is a hole in the array. `flat(0)` removes the holes.
   return levels.flat(0);
 }

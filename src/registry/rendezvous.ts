@@ -1,6 +1,10 @@
 /** Maps keys to instances by weighted rendezvous hashing (highest random weight, Thaler and Ravishankar 1998). */
 
 import type { ServiceInstance } from './api.ts';
+import { identityOf } from './identity.ts';
+import type { Identified } from './identity.ts';
+
+type Weighted = Identified & Pick<ServiceInstance, 'weight'>;
 
 /** The initial values and the multipliers of two 32-bit hashes. The first hash uses the constants of FNV-1a. */
 const offsets = [0x811c9dc5, 0x9e3779b9] as const;
@@ -15,7 +19,7 @@ const range = 2 ** 52;
  *
  * Never change the hash: nodes with different versions of Folkmoot must get the same order.
  */
-export function byRendezvous<T extends Pick<ServiceInstance, 'node' | 'id' | 'weight'>>(
+export function byRendezvous<T extends Weighted>(
   instances: readonly T[],
   key: string,
 ): readonly T[] {
@@ -30,8 +34,10 @@ export function byRendezvous<T extends Pick<ServiceInstance, 'node' | 'id' | 'we
  * With this formula, an instance's share of all keys is proportional to its weight.
  * An instance of weight 0 gets a negative score, so it ranks last.
  */
-function score({ node, id, weight }: Pick<ServiceInstance, 'node' | 'id' | 'weight'>, key: string) {
-  const share = rendezvousHash([key, node, id]);
+function score(instance: Weighted, key: string): number {
+  const { weight } = instance;
+  const [owner, id] = identityOf(instance);
+  const share = rendezvousHash([key, owner, id]);
   return weight > 0 ? weight / -Math.log(share) : share - 1;
 }
 

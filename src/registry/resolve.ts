@@ -33,7 +33,7 @@ export function resolve<T extends ServiceInstance<unknown>>(
   tools: ResolveTools,
 ): readonly T[] {
   const request = resolveRequest(options);
-  const { fit, fitCount, others } = ranked(instances, request.selection);
+  const { fit, fitCount, others } = ranked(instances, request);
   const missing = request.minHealthy - fitCount;
   if (fitCount === 0 && missing <= 0) return [];
   const context = orderContext(service, request, tools);
@@ -53,7 +53,7 @@ export function pick<T extends ServiceInstance<unknown>>(
   tools: ResolveTools,
 ): T | undefined {
   const request = resolveRequest(options);
-  const { fit, others } = ranked(instances, request.selection);
+  const { fit, others } = ranked(instances, request);
   const level = fit[0] ?? (request.minHealthy > 0 ? others[0] : undefined);
   if (level === undefined) return undefined;
   return firstInOrder(request.strategy, level, orderContext(service, request, tools));

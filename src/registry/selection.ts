@@ -76,3 +76,13 @@ export function doubt(instance: ServiceInstance<unknown>): number {
   if (isCritical) return 3;
   return instance.nodeStatus === 'alive' ? 0 : 1;
 }
+
+/**
+ * Like {@link doubt}, for a look-up by key. It ignores suspicion and staleness. Each node has its own opinion of those,
+ * so the nodes would disagree about the key's owner.
+ */
+export function doubtForKey(instance: ServiceInstance<unknown>): number {
+  if (isHealthy(instance)) return instance.nodeStatus === 'leaving' ? 1 : 0;
+  const level = doubt(instance);
+  return level === 4 ? 3 : level;
+}

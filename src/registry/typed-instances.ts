@@ -2,6 +2,7 @@
 
 import type { NodeLogger } from '../node/logger.ts';
 import type { ServiceInstance } from './api.ts';
+import { withIdentityOf } from './identity.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 
 type AnyDefinition = ServiceDefinition<never, unknown>;
@@ -71,7 +72,8 @@ export class TypedInstances {
     instance: ServiceInstance,
   ): ServiceInstance<Meta> | undefined {
     try {
-      return Object.freeze({ ...instance, meta: definition.parseMeta(instance.meta) });
+      const meta = definition.parseMeta(instance.meta);
+      return withIdentityOf(instance, Object.freeze({ ...instance, meta }));
     } catch (error) {
       const { service, node, id } = instance;
       this.#refused += 1;

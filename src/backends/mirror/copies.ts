@@ -6,11 +6,9 @@ import type { CheckSummary } from '../../model/service.ts';
 import { isOfNode, writtenChecks } from '../../model/service-node-check.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';
-import { byEndpoint, endpointKey, isCopy, mirrorMark } from '../../registry/comparison.ts';
+import { byEndpoint, endpointKey, isCopy } from '../../registry/comparison.ts';
+import { copyIdPrefix, mirrorIdMark, mirrorMark } from '../../registry/identity.ts';
 import { candidateNames } from './candidates.ts';
-
-/** The prefix of each copied service's id. Such an id starts with `mirror-<name of the mirror>/`. */
-const idPrefix = 'mirror-';
 
 /**
  * Returns the copies that the target registry should have, keyed by id. Skips any instance that is registered directly
@@ -40,7 +38,7 @@ export function replacedCopies(
   active: string | undefined,
 ): ReadonlySet<string> {
   const copiesOf = (name: string): readonly ServiceInstance[] =>
-    target.filter((copy) => isCopy(copy) && copy.id.startsWith(`${idPrefix}${name}/`));
+    target.filter((copy) => isCopy(copy) && copy.id.startsWith(`${copyIdPrefix}${name}/`));
   const replacements = byEndpoint(active === undefined ? [] : copiesOf(active));
   const replaced = copiesOf(mirror).filter((copy) => replacements.has(endpointKey(copy)));
   return new Set(replaced.map(({ id }) => id));
@@ -51,7 +49,7 @@ export function replacedCopies(
  * {@link endpointKey}. Until these copies expire, they count towards the registry's limits and may block new copies.
  */
 export function orphanedCopies(target: readonly ServiceInstance[]): ReadonlyMap<string, string> {
-  const prefixes = candidateNames(target).map((name) => `${idPrefix}${name}/`);
+  const prefixes = candidateNames(target).map((name) => `${copyIdPrefix}${name}/`);
   const orphans = target.filter(
     (copy) => isCopy(copy) && !prefixes.some((prefix) => copy.id.startsWith(prefix)),
   );
@@ -64,7 +62,7 @@ const idBytesMax = 128;
 /** Builds a copy's id from the original's `node` and `id`. Hashes those two fields if the result would be too long. */
 function copyId(mirror: string, { node, id }: ServiceInstance): string {
   const original = `${node}/${id}`;
-  const prefix = `${idPrefix}${mirror}/`;
+  const prefix = `${copyIdPrefix}${mirror}/`;
   if (Buffer.byteLength(prefix + original) <= idBytesMax) {
     return prefix + original;
   }
@@ -74,13 +72,14 @@ function copyId(mirror: string, { node, id }: ServiceInstance): string {
 function copyOf(instance: ServiceInstance, id: string): ServiceInput {
   const { service, address, port, tags, meta, weight, zone, mode, node } = instance;
   const { taggedAddresses, warningWeight, enableTagOverride } = instance;
+  const isHashed = !id.endsWith(`/${node}/${instance.id}`);
   return {
     service,
     id,
     address,
     port,
     tags,
-    meta: { ...meta, [mirrorMark]: node },
+    meta: { ...meta, [mirrorMark]: node, ...(isHashed && { [mirrorIdMark]: instance.id }) },
     weight,
     zone,
     mode,

@@ -80,7 +80,7 @@ describe('resolve', () => {
   });
 
   it.each(['suspect', 'leaving'] as const)(
-    'puts a %s member last, whatever the strategy',
+    'puts a %s member last, in every order that does not depend on a key',
     async (status) => {
       const { node, registry } = await three();
       node.setMember('a', status);
@@ -89,7 +89,6 @@ describe('resolve', () => {
         { strategy: 'round-robin' },
         { strategy: 'weighted' },
         { strategy: 'least-rtt' },
-        { strategy: 'rendezvous', key: 'k' },
         { strategy: 'zone-first' },
         { near: 'a' },
       ];
