@@ -192,7 +192,8 @@ export interface Registration extends AsyncDisposable {
   maintenance(isOn: boolean, reason?: string): Promise<void>;
   /**
    * Takes this instance out of the results of `resolve` on all nodes. The promise resolves `graceMs` after the change
-   * has been broadcast, so that running requests can finish. The service stays registered.
+   * has been broadcast, so that running requests can finish. If the instance holds partitions, the promise also waits
+   * until they are handed over. The service stays registered.
    */
   drain(options?: DrainOptions): Promise<void>;
   /**

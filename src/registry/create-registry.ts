@@ -8,7 +8,7 @@ import { abortable } from '../node/abort.ts';
 import { internalsOf } from '../node/internals.ts';
 import type { NodeInternals } from '../node/internals.ts';
 import { unmapIp } from '../model/address.ts';
-import type { Registry } from './api.ts';
+import type { RegistryWithPartitions } from './partitions/api.ts';
 import { CatalogueReadiness } from './catalogue-readiness.ts';
 import { CheckRuns } from './check-runs.ts';
 import { systemClock } from './clock.ts';
@@ -46,7 +46,7 @@ export type RegistryNode = Pick<
 export async function createRegistry(
   node: RegistryNode,
   options: RegistryOptions = {},
-): Promise<Registry> {
+): Promise<RegistryWithPartitions> {
   return openRegistry(node, options, systemClock);
 }
 
@@ -55,7 +55,7 @@ export async function openRegistry(
   node: RegistryNode,
   options: RegistryOptions,
   clock: Clock,
-): Promise<Registry> {
+): Promise<RegistryWithPartitions> {
   const internals = internalsOf(node);
   const resolved = resolveRegistryOptions(options);
   const catalogue = catalogueOf(internals);

@@ -1,6 +1,7 @@
 /** Declares a service: its name, and the schema of its metadata. */
 
 import { parseInteger } from '../model/parse-option.ts';
+import { partitionsMetaKey } from '../model/partitions-meta.ts';
 import { optionError, refuseUnknown } from '../node/option-values.ts';
 import { checkedBySchema } from '../node/payload-codec.ts';
 import type { StandardSchema } from '../node/payload-codec.ts';
@@ -40,7 +41,12 @@ export function defineService(
     kind: 'service',
     name: parseServiceName(name),
     minHealthy: parseInteger('minHealthy', minHealthy, { min: 0, max: instancesMax }),
-    parseMeta: (meta) => (schema === undefined ? meta : checkedBySchema(schema, { ...meta })),
+    parseMeta: (meta) => {
+      if (schema === undefined) return meta;
+      // A strict schema would refuse the key that Folkmoot adds.
+      const { [partitionsMetaKey]: _partitions, ...own } = { ...meta };
+      return checkedBySchema(schema, own);
+    },
   };
 }
 

@@ -27,8 +27,12 @@ import type {
   WaitForOptions,
   WatchOptions,
 } from './api.ts';
+import { systemClock } from './clock.ts';
 import { compareInstances } from './comparison.ts';
 import type { Difference } from './comparison.ts';
+import type { Partitions, PartitionsOptions, RegistryWithPartitions } from './partitions/api.ts';
+import { ServicePartitions } from './partitions/service-partitions.ts';
+import type { PartitionsHost } from './partitions/service-partitions.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 
 export interface DualRegistryOptions {
@@ -63,7 +67,7 @@ export interface DualRegistry extends Registry {
 type Target = string | ServiceDefinition<never, unknown>;
 
 /** @throws FolkmootError `ERR_OPTION`. */
-export function dualRegistry(options: DualRegistryOptions): DualRegistry {
+export function dualRegistry(options: DualRegistryOptions): DualRegistry & RegistryWithPartitions {
   refuseUnknown('', options, ['read', 'shadow']);
   for (const name of ['read', 'shadow'] as const) {
     if (typeof options[name]?.resolve === 'function') continue;
@@ -72,9 +76,10 @@ export function dualRegistry(options: DualRegistryOptions): DualRegistry {
   return new TwoRegistries(options);
 }
 
-class TwoRegistries implements DualRegistry {
+class TwoRegistries implements DualRegistry, RegistryWithPartitions {
   readonly #read: Registry;
   readonly #shadow: Registry;
+  readonly #partitionsHost: PartitionsHost;
   readonly #disagreements = new Subject<Disagreement>();
   readonly #registrations = new Map<string, Registration>();
   readonly registrations: ReadonlyMap<string, Registration> = new ReadOnlyMap(this.#registrations);
@@ -85,6 +90,7 @@ class TwoRegistries implements DualRegistry {
   constructor({ read, shadow }: DualRegistryOptions) {
     this.#read = read;
     this.#shadow = shadow;
+    this.#partitionsHost = { registries: [read, shadow], clock: systemClock, owning: new Set() };
     this.follow = ((...given: Parameters<Registry['follow']>) =>
       read.follow(...given)) as Registry['follow'];
     this[lifetimes] = [...lifetimesOf(read), ...lifetimesOf(shadow)];
@@ -152,6 +158,11 @@ class TwoRegistries implements DualRegistry {
     options?: ServeOptions,
   ): Promise<Served> {
     return serve(this, target, server, options);
+  }
+
+  /** The holders come from `read`. This process publishes its own partitions in both registries. */
+  partitions(service: string, options: PartitionsOptions): Partitions {
+    return new ServicePartitions(this.#partitionsHost, service, options);
   }
 
   /** Stops both registries. */

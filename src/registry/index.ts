@@ -44,6 +44,7 @@ export type {
   WaitForOptions,
   WatchOptions,
 } from './api.ts';
+export type { PartitionState } from '../machines/partition-machine.ts';
 export type { CheckResult } from '../model/check-result.ts';
 export type { Follower, Following, PeerHandler } from '../node/follow.ts';
 export type { Health } from '../serving/health.ts';
@@ -52,6 +53,14 @@ export type { CheckInput, CheckOptions, CheckTlsInput, Pem } from './check-input
 export type { Difference, FieldDifference } from './comparison.ts';
 export type { RegistryNode } from './create-registry.ts';
 export type { Disagreement, DualRegistry, DualRegistryOptions } from './dual-registry.ts';
+export type {
+  HoldersChange,
+  OwnOptions,
+  Partitions,
+  PartitionsOptions,
+  PartitionTransition,
+  RegistryWithPartitions,
+} from './partitions/api.ts';
 export type { RegistryLimits, RegistryOptions } from './registry-options.ts';
 export type { DefineServiceOptions, ServiceDefinition } from './service-definition.ts';
 export type { Strategy } from './strategy.ts';

@@ -5,6 +5,7 @@ import type { CheckOutcome } from '../machines/check-machine.ts';
 import { checkStatusOf } from '../model/check-result.ts';
 import { errorCode } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
+import { isObject } from '../model/is-object.ts';
 import { nodeRecordService } from '../model/service.ts';
 import type { CheckStatus, ServiceMode } from '../model/service.ts';
 import { abortable, admitSignal } from '../node/abort.ts';
@@ -17,6 +18,7 @@ import type {
   ServiceChange,
   ServiceInput,
   ServiceInstance,
+  ServiceMeta,
 } from './api.ts';
 import { timerMsMax } from '../model/timer.ts';
 import { callQueue } from '../node/call-queue.ts';
@@ -94,6 +96,14 @@ export interface Edit extends CheckChanges {
   readonly mode?: ServiceMode | undefined;
 }
 
+/** What the partitions of an instance add to its registration. */
+export interface Attachment {
+  /** Published beside the user's metadata. The user's `update` keeps it, and it is not saved for a restart. */
+  readonly meta: ServiceMeta;
+  /** Awaited by `drain`, after the drain has been broadcast. */
+  handOver(signal: AbortSignal | undefined): Promise<void>;
+}
+
 export class LocalRegistration implements Registration {
   readonly service: string;
   readonly id: string;
@@ -116,6 +126,7 @@ export class LocalRegistration implements Registration {
     return new FolkmootError('ERR_OVERLOAD', message, { bound: 'registrationCallsMax' });
   });
   #deregistration: Promise<void> | undefined;
+  #attachment: Attachment | undefined;
 
   constructor(input: ServiceInput, setting: RegistrationSetting) {
     this.#setting = setting;
@@ -128,6 +139,10 @@ export class LocalRegistration implements Registration {
 
   get instance(): ServiceInstance | undefined {
     return this.#hasEnded ? undefined : this.#setting.instance(this.id);
+  }
+
+  get isDraining(): boolean {
+    return this.#mode.isDraining;
   }
 
   get specs(): readonly CheckSpec[] {
@@ -224,6 +239,21 @@ export class LocalRegistration implements Registration {
     await this.#setting.changed(false);
   }
 
+  /** Replaces the attachment, and publishes its metadata. If that fails, the earlier attachment stays. */
+  async attach(attachment: Attachment | undefined): Promise<void> {
+    await this.#inOrder(async () => {
+      this.#demandLive('update');
+      const before = this.#attachment;
+      this.#attachment = attachment;
+      try {
+        await this.#register(this.#input, this.#resolve(this.#input, this.specs), {});
+      } catch (error) {
+        this.#attachment = before;
+        throw error;
+      }
+    });
+  }
+
   async maintenance(isOn: boolean, reason = ''): Promise<void> {
     const maintenance = parseMaintenance(isOn, reason);
     const { service, id } = this;
@@ -258,7 +288,7 @@ export class LocalRegistration implements Registration {
     });
     const spread = begun.then((sent) => sent.spread);
     await abortable(spread, signal);
-    await this.#setting.pause(graceMs, signal);
+    await Promise.all([this.#setting.pause(graceMs, signal), this.#attachment?.handOver(signal)]);
   }
 
   async report(check: string, said: CheckStatus, output = ''): Promise<void> {
@@ -339,7 +369,8 @@ export class LocalRegistration implements Registration {
   #resolve(input: ServiceInput, before: readonly CheckSpec[]): ResolvedService {
     const { checkIds, restartGraceMs } = this.#setting;
     const hasDefault = restartGraceMs !== undefined && input.restartGraceMs === undefined;
-    const resolved = this.#setting.resolve(hasDefault ? { ...input, restartGraceMs } : input);
+    const whole = withMeta(input, this.#attachment?.meta);
+    const resolved = this.#setting.resolve(hasDefault ? { ...whole, restartGraceMs } : whole);
     return checkIds.identified(resolved, input.checks ?? [], before);
   }
 
@@ -433,6 +464,12 @@ export class LocalRegistration implements Registration {
     const message = `Cannot ${what} ${this.service} (${this.id}): it is deregistered. Register it again.`;
     throw new FolkmootError('ERR_STATE', message, { state: 'deregistered' });
   }
+}
+
+/** Metadata that is not an object stays as it is, so that the validation refuses it. */
+function withMeta(input: ServiceInput, added: ServiceMeta | undefined): ServiceInput {
+  if (added === undefined || !isObject(input.meta ?? {})) return input;
+  return { ...input, meta: { ...input.meta, ...added } };
 }
 
 function watchesMain({ specs }: ResolvedService): boolean {

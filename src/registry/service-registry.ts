@@ -38,6 +38,9 @@ import { timerMsMax } from '../model/timer.ts';
 import { instancesMax, isText } from './service-values.ts';
 import { positionOf } from './instance-list.ts';
 import { OwnRegistrations } from './own-registrations.ts';
+import type { Partitions, PartitionsOptions, RegistryWithPartitions } from './partitions/api.ts';
+import { ServicePartitions } from './partitions/service-partitions.ts';
+import type { PartitionsHost } from './partitions/service-partitions.ts';
 import { PreparedQuery } from './prepared-query.ts';
 import { Reader } from './reader.ts';
 import type { ReadTarget } from './reader.ts';
@@ -51,12 +54,13 @@ import { waitUntil } from './wait-for.ts';
 
 type Definition<Meta> = ServiceDefinition<never, Meta>;
 
-export class ServiceRegistry implements Registry {
+export class ServiceRegistry implements RegistryWithPartitions {
   /** Manages this node's services and checks. Used by servers that accept registrations, such as the Consul API. */
   readonly own: OwnRegistrations;
   readonly #parts: RegistryParts;
   readonly #reader: Reader;
   readonly #summaries: ServiceSummaries;
+  readonly #partitionsHost: PartitionsHost;
   readonly [lifetimes]: readonly [Lifetime];
   #closing: Promise<void> | undefined;
 
@@ -67,6 +71,7 @@ export class ServiceRegistry implements Registry {
     const judge = (input: ServiceInput): void => this.judge(input);
     this[lifetimes] = [new Lifetime({ ...parts.host, judge, close: () => this.close() })];
     this.#summaries = new ServiceSummaries(parts.view.index, parts.view.changed$);
+    this.#partitionsHost = { registries: [this], clock: parts.clock, owning: new Set() };
   }
 
   get limits(): Registry['limits'] {
@@ -185,6 +190,10 @@ export class ServiceRegistry implements Registry {
         node === this.#parts.tools.node && this.registrations.has(id),
     };
     return followService(service, follower, options);
+  }
+
+  partitions(service: string, options: PartitionsOptions): Partitions {
+    return new ServicePartitions(this.#partitionsHost, service, options);
   }
 
   stop(options?: StopOptions): Promise<void> {

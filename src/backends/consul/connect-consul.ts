@@ -12,6 +12,7 @@ import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { Registry } from '../../registry/api.ts';
+import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
 import { CatalogBackend } from './catalog-backend.ts';
 import type { CatalogOwner } from './catalog-backend.ts';
 import { ConsulBackend } from './consul-backend.ts';
@@ -58,7 +59,7 @@ export const consulDefaults = Object.freeze({ url: 'http://127.0.0.1:8500', conn
  * @throws FolkmootError `ERR_OPTION` for an invalid option, `ERR_BACKEND` if Consul refuses a request, or
  * `ERR_BACKEND_CONNECTION` if Consul cannot be reached.
  */
-export async function connectConsul(options: ConsulOptions = {}): Promise<Registry> {
+export async function connectConsul(options: ConsulOptions = {}): Promise<RegistryWithPartitions> {
   refuseUnknown('', options, consulOptions);
   const { node } = options;
   const owner = node === undefined ? undefined : ownerOf(node);

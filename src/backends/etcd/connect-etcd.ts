@@ -9,7 +9,7 @@ import {
 import type { ServerRegistryOptions } from '../server-options.ts';
 import { parseLogin, parseUrls } from '../access-options.ts';
 import { optionError, refuseUnknown } from '../../node/option-values.ts';
-import type { Registry } from '../../registry/api.ts';
+import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
 import { EtcdBackend } from './etcd-backend.ts';
 import { EtcdClient } from './etcd-client.ts';
 
@@ -50,7 +50,7 @@ export const etcdDefaults = Object.freeze({
  * @throws FolkmootError `ERR_OPTION` for an invalid option, `ERR_BACKEND` if etcd refuses a request, or
  * `ERR_BACKEND_CONNECTION` if etcd cannot be reached.
  */
-export async function connectEtcd(options: EtcdOptions = {}): Promise<Registry> {
+export async function connectEtcd(options: EtcdOptions = {}): Promise<RegistryWithPartitions> {
   refuseUnknown('', options, etcdOptions);
   const resolved = resolveServerOptions(options);
   const { url, prefix, grpcPrefix } = { ...etcdDefaults, ...options };

@@ -7,7 +7,7 @@ import { parseLogin } from '../access-options.ts';
 import { privateAddress } from '../../node/advertise.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { optionError, refuseUnknown } from '../../node/option-values.ts';
-import type { Registry } from '../../registry/api.ts';
+import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
 import { ZkClient } from './zk-client.ts';
 import type { ZkServer } from './zk-client.ts';
 import { ZooKeeperBackend } from './zookeeper-backend.ts';
@@ -55,7 +55,9 @@ const defaultPort = 2_181;
  * @throws FolkmootError `ERR_OPTION` for an invalid option, `ERR_BACKEND` if ZooKeeper refuses a request, or
  * `ERR_BACKEND_CONNECTION` if ZooKeeper cannot be reached.
  */
-export async function connectZooKeeper(options: ZooKeeperOptions = {}): Promise<Registry> {
+export async function connectZooKeeper(
+  options: ZooKeeperOptions = {},
+): Promise<RegistryWithPartitions> {
   refuseUnknown('', options, zooKeeperOptions);
   const resolved = resolveServerOptions(options);
   const { servers: input, path, curatorPath } = { ...zooKeeperDefaults, ...options };

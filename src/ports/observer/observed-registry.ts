@@ -3,7 +3,7 @@
 import type { CoordinateView } from '../../coordinates/proximity.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { CheckOutput } from '../../model/service.ts';
-import type { Registry } from '../../registry/api.ts';
+import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
 import { systemClock } from '../../registry/clock.ts';
 import { Registrations } from '../../registry/registrations.ts';
 import { RoundRobin } from '../../registry/round-robin.ts';
@@ -16,7 +16,7 @@ import type { ResolvedObserverOptions } from './observer-options.ts';
 
 /** The read-only methods of a registry. Folkmoot's service clients accept this type in place of a full registry. */
 export type ObservedRegistry = Pick<
-  Registry,
+  RegistryWithPartitions,
   | 'isReady'
   | 'ready'
   | 'resolve'
@@ -24,6 +24,7 @@ export type ObservedRegistry = Pick<
   | 'watch'
   | 'waitFor'
   | 'follow'
+  | 'partitions'
   | 'outputs'
   | 'services'
   | 'services$'

@@ -1,0 +1,71 @@
+/** Computes how many copies of partitions each instance would hold in a perfectly even placement. */
+
+export interface Sharer {
+  /** The instances of one node have the same number. */
+  readonly node: number;
+  /** The instances of one zone have the same number. */
+  readonly zone: number;
+  /** Greater than 0. */
+  readonly weight: number;
+}
+
+interface Bounded {
+  readonly weight: number;
+  readonly min: number;
+  readonly max: number;
+}
+
+/**
+ * Divides `count * copies` in proportion to the weights, as far as the rules of placement allow: a node holds a
+ * partition at most once, and a zone holds it twice only if every zone holds it. `copies` must not exceed the number of
+ * nodes.
+ */
+export function fairShares<T extends Sharer>(
+  sharers: readonly T[],
+  count: number,
+  copies: number,
+): ReadonlyMap<T, number> {
+  const zones = groups(sharers, 'zone').map((zone) => groups(zone, 'node'));
+  const spare = Math.max(0, copies - zones.length);
+  const ofZones = divide(
+    count * copies,
+    zones.map((nodes) => ({
+      weight: weightOf(nodes.flat()),
+      min: zones.length <= copies ? count : 0,
+      max: count * Math.min(1 + spare, nodes.length),
+    })),
+  );
+  const shares = new Map<T, number>();
+  for (const [zone, nodes] of zones.entries()) {
+    const bounds = nodes.map((node) => ({ weight: weightOf(node), min: 0, max: count }));
+    for (const [index, share] of divide(ofZones[zone] as number, bounds).entries()) {
+      const node = nodes[index] as readonly T[];
+      for (const one of node) shares.set(one, (share * one.weight) / weightOf(node));
+    }
+  }
+  return shares;
+}
+
+/** Divides `total` in proportion to the weights, within each part's bounds (water-filling, by bisection). */
+function divide(total: number, parts: readonly Bounded[]): readonly number[] {
+  const at = (level: number): readonly number[] =>
+    parts.map(({ weight, min, max }) => Math.min(max, Math.max(min, level * weight)));
+  let [low, high] = [0, total];
+  for (let step = 0; step < 60; step += 1) {
+    const middle = (low + high) / 2;
+    if (at(middle).reduce((sum, share) => sum + share, 0) < total) low = middle;
+    else high = middle;
+  }
+  return at(high);
+}
+
+function groups<T extends Sharer>(sharers: readonly T[], by: 'node' | 'zone'): readonly T[][] {
+  const found: T[][] = [];
+  for (const sharer of sharers) (found[sharer[by]] ??= []).push(sharer);
+  // The array has a hole for each number that does not occur. `flat(0)` removes the holes.
+  return found.flat(0);
+}
+
+function weightOf(sharers: readonly Sharer[]): number {
+  return sharers.reduce((sum, { weight }) => sum + weight, 0);
+}

@@ -1,0 +1,105 @@
+/** The holders of each partition, as their instances have published them. */
+
+import type { ServiceInstance } from '../api.ts';
+import { rendezvousHash } from '../rendezvous.ts';
+import type { Claim } from './claim.ts';
+import type { Candidate } from './placement.ts';
+
+/** An instance that takes part in placement. Immutable: a change of the instance creates a new object. */
+export interface Peer extends Candidate {
+  /** The instance's identity, as one string. */
+  readonly key: string;
+  readonly instance: ServiceInstance;
+  readonly claim: Claim;
+  /** Whether the instance should get requests: it is neither critical nor in maintenance. */
+  readonly isUsable: boolean;
+}
+
+/** One instance's copy of one partition. */
+export interface Copy {
+  readonly peer: Peer;
+  /** Whether the instance will give the copy up. */
+  readonly isSurplus: boolean;
+  /** The lowest rank is the best copy. */
+  readonly rank: number;
+}
+
+const none: readonly never[] = Object.freeze([]);
+
+export class HolderTable {
+  readonly #copies: (readonly Copy[])[];
+  readonly #holders: (readonly ServiceInstance[])[];
+  #peers: ReadonlyMap<string, Peer> = new Map();
+
+  constructor(count: number) {
+    this.#copies = Array.from({ length: count }, () => none);
+    this.#holders = Array.from({ length: count }, () => none);
+  }
+
+  /** The listed instances, by identity. */
+  get peers(): ReadonlyMap<string, Peer> {
+    return this.#peers;
+  }
+
+  /** All copies of a partition, best first. */
+  copiesOf(partition: number): readonly Copy[] {
+    return this.#copies[partition] ?? none;
+  }
+
+  /** The usable holders of a partition, best first. */
+  holdersOf(partition: number): readonly ServiceInstance[] {
+    return this.#holders[partition] ?? none;
+  }
+
+  /** Replaces the listed instances. Returns the partitions whose usable holders are other processes than before. */
+  update(peers: ReadonlyMap<string, Peer>): readonly number[] {
+    const touched = new Map<number, Copy[]>();
+    const copiesIn = (partition: number): Copy[] => {
+      const copies =
+        touched.get(partition) ??
+        this.copiesOf(partition).filter(({ peer }) => peers.get(peer.key) === peer);
+      touched.set(partition, copies);
+      return copies;
+    };
+    for (const [key, peer] of this.#peers) {
+      if (peers.get(key) === peer) continue;
+      for (const partition of [...peer.claim.held, ...peer.claim.surplus]) copiesIn(partition);
+    }
+    for (const [key, peer] of peers) {
+      if (this.#peers.get(key) === peer) continue;
+      for (const one of peer.claim.held) copiesIn(one).push(copyOf(peer, one, false));
+      for (const one of peer.claim.surplus) copiesIn(one).push(copyOf(peer, one, true));
+    }
+    this.#peers = peers;
+    const changed: number[] = [];
+    for (const [partition, copies] of touched) {
+      const before = this.holdersOf(partition);
+      this.#copies[partition] = copies.sort((a, b) => a.rank - b.rank);
+      const now = copies.filter(({ peer }) => peer.isUsable).map(({ peer }) => peer.instance);
+      this.#holders[partition] = Object.freeze(now);
+      const isSame = (one: ServiceInstance, at: number): boolean => isSameProcess(one, before[at]);
+      if (now.length !== before.length || !now.every(isSame)) changed.push(partition);
+    }
+    return changed;
+  }
+}
+
+/** Whether two records come from the same run of the same instance. */
+export function isSameProcess(a: ServiceInstance, b: ServiceInstance | undefined): boolean {
+  return (
+    a.node === b?.node &&
+    a.id === b.id &&
+    a.epoch === b.epoch &&
+    a.address === b.address &&
+    a.port === b.port
+  );
+}
+
+/**
+ * A copy that stays ranks before one that will be given up, and a hash orders the rest. The rank ignores suspicions and
+ * freezes, because only some nodes see those, and all nodes should send a key to the same holder.
+ */
+function copyOf(peer: Peer, partition: number, isSurplus: boolean): Copy {
+  const rank = Number(isSurplus) + rendezvousHash([String(partition), peer.node, peer.id]);
+  return { peer, isSurplus, rank };
+}

@@ -1,0 +1,119 @@
+/** Runs at most one job for each partition, a limited number at a time. Retries failed jobs, and aborts obsolete ones. */
+
+import { backOffMs } from '../../model/back-off.ts';
+import type { Clock } from '../clock.ts';
+
+export type Job = 'acquire' | 'sync' | 'hand-over' | 'release';
+
+export interface JobQueueOptions {
+  readonly clock: Clock;
+  /** The limit for each kind of job. The kinds do not share it, so that hanging calls of one kind starve no other. */
+  readonly concurrency: number;
+  run(partition: number, job: Job, signal: AbortSignal): unknown;
+  succeeded(partition: number, job: Job): void;
+  /** `failures` counts the failures in a row. */
+  failed(partition: number, job: Job, failure: { error: unknown; failures: number }): void;
+}
+
+interface Wanted {
+  readonly job: Job;
+  failures: number;
+  /** Set while the job waits for its delay or its back-off. */
+  cancelWait: (() => void) | undefined;
+}
+
+const retries = { firstMs: 100, maxMs: 5_000 };
+
+export class JobQueue {
+  readonly #options: JobQueueOptions;
+  readonly #wanted = new Map<number, Wanted>();
+  readonly #running = new Map<number, AbortController>();
+  readonly #lanes = new Map<Job, { readonly due: Set<number>; running: number }>();
+
+  constructor(options: JobQueueOptions) {
+    this.#options = options;
+  }
+
+  /** Sets the job that a partition needs, and aborts any other job of it. A new job waits for `delayMs`. */
+  want(partition: number, job: Job | undefined, delayMs = 0): void {
+    const before = this.#wanted.get(partition);
+    if (before?.job === job) return;
+    if (before !== undefined) {
+      before.cancelWait?.();
+      this.#laneOf(before.job).due.delete(partition);
+      this.#wanted.delete(partition);
+    }
+    if (job !== undefined) {
+      const wanted = { job, failures: 0, cancelWait: undefined };
+      this.#wanted.set(partition, wanted);
+      this.#enqueue(partition, wanted, delayMs);
+    }
+    this.interrupt(partition);
+  }
+
+  /** Aborts a partition's running call. If its job is still wanted, the job runs again when the call has ended. */
+  interrupt(partition: number): void {
+    this.#running.get(partition)?.abort();
+  }
+
+  /** Starts as many due jobs as the limit allows. */
+  startDue(): void {
+    for (const lane of this.#lanes.values()) {
+      for (const partition of lane.due) {
+        if (lane.running >= this.#options.concurrency) break;
+        if (this.#running.has(partition)) continue;
+        lane.due.delete(partition);
+        void this.#run(partition, this.#wanted.get(partition) as Wanted); // Never rejects.
+      }
+    }
+  }
+
+  /** Aborts and forgets all jobs. */
+  clear(): void {
+    for (const partition of this.#wanted.keys()) this.want(partition, undefined);
+  }
+
+  #enqueue(partition: number, wanted: Wanted, delayMs: number): void {
+    const { due } = this.#laneOf(wanted.job);
+    if (delayMs === 0) return void due.add(partition);
+    wanted.cancelWait = this.#options.clock.after(delayMs, () => {
+      due.add(partition);
+      this.startDue();
+    });
+  }
+
+  async #run(partition: number, wanted: Wanted): Promise<void> {
+    const { job } = wanted;
+    const lane = this.#laneOf(job);
+    const controller = new AbortController();
+    this.#running.set(partition, controller);
+    lane.running += 1;
+    const call = async (): Promise<unknown> => this.#options.run(partition, job, controller.signal);
+    const failure = await call().then(
+      () => undefined,
+      (error: unknown) => ({ error }),
+    );
+    this.#running.delete(partition);
+    lane.running -= 1;
+    if (controller.signal.aborted) {
+      // An aborted call may have returned early, so its success does not count.
+      if (this.#wanted.get(partition) === wanted) lane.due.add(partition);
+    } else if (failure === undefined) {
+      this.#wanted.delete(partition);
+      this.#options.succeeded(partition, job);
+    } else {
+      // The call may have left requests running.
+      controller.abort();
+      wanted.failures += 1;
+      this.#enqueue(partition, wanted, backOffMs(wanted.failures, retries, Math.random));
+      this.#options.failed(partition, job, { ...failure, failures: wanted.failures });
+    }
+    this.startDue();
+  }
+
+  #laneOf(job: Job): { readonly due: Set<number>; running: number } {
+    const lane = this.#lanes.get(job) ?? { due: new Set(), running: 0 };
+    this.#lanes.set(job, lane);
+    return lane;
+  }
+}

@@ -1,0 +1,177 @@
+/** Ties the partitions of this process to its registration: publishes them, and hands them over before a stop. */
+
+import { Subscription } from 'rxjs';
+
+import { backOffMs } from '../../model/back-off.ts';
+import { Deferred } from '../../model/deferred.ts';
+import { errorCode } from '../../model/error-message.ts';
+import { partitionsMetaKey } from '../../model/partitions-meta.ts';
+import { nameKey } from '../../model/service.ts';
+import { abortable } from '../../node/abort.ts';
+import { lifetimesOf } from '../../serving/lifetime.ts';
+import type { Registry } from '../api.ts';
+import { LocalRegistration } from '../local-registration.ts';
+import { encodeClaim } from './claim.ts';
+import { Keeper } from './keeper.ts';
+import type { KeeperOptions } from './keeper.ts';
+import { identify } from './partition-view.ts';
+
+export interface OwnershipOptions extends KeeperOptions {
+  /** The registry that the view reads, and then any other registry that gets the same registrations. */
+  readonly registries: readonly Registry[];
+  readonly count: number;
+  readonly id: string | undefined;
+}
+
+/** The claim that one registration carries. */
+interface Published {
+  text: string | undefined;
+  isBusy: boolean;
+  failures: number;
+}
+
+/** Changes within this time are handled together, so that a burst causes one placement and one write. */
+const batchMs = 20;
+const retries = { firstMs: 500, maxMs: 30_000 };
+
+export class Ownership {
+  readonly keeper: Keeper;
+  readonly #options: OwnershipOptions;
+  readonly #published = new Map<LocalRegistration, Published>();
+  readonly #subscription = new Subscription();
+  /** Set while a drain waits for the hand-over. */
+  #handedOver: Deferred<void> | undefined;
+  #cancelReview: (() => void) | undefined;
+
+  constructor(options: OwnershipOptions) {
+    const { registries, service, view } = options;
+    this.#options = options;
+    this.keeper = new Keeper({
+      ...options,
+      changed: (transition) => {
+        this.#schedule();
+        options.changed(transition);
+      },
+    });
+    const schedule = (): void => this.#schedule();
+    this.#subscription.add(view.changed$.subscribe(schedule));
+    for (const registry of registries.slice(1)) {
+      this.#subscription.add(registry.watch(service, { healthy: false }).subscribe(schedule));
+    }
+    // `serve` drains its own service. An instance from `register` needs somebody to drain it.
+    const server = {
+      status: 'ready',
+      stopBy: (deadline: AbortSignal) => this.#drain(deadline),
+    } as const;
+    for (const lifetime of registries.flatMap(lifetimesOf)) {
+      this.#subscription.add(lifetime.addServer(server));
+    }
+    this.#schedule();
+  }
+
+  /** Aborts all calls, and withdraws the claim. */
+  close(): void {
+    this.#subscription.unsubscribe();
+    this.#cancelReview?.();
+    this.keeper.review(undefined);
+    this.#handedOver?.resolve();
+    for (const registration of this.#published.keys()) {
+      // This fails if the service is deregistered, which has withdrawn the claim too.
+      registration.attach(undefined).catch(() => undefined);
+    }
+    this.#published.clear();
+  }
+
+  #schedule(): void {
+    if (this.#subscription.closed) return;
+    this.#cancelReview ??= this.#options.clock.after(batchMs, () => {
+      this.#cancelReview = undefined;
+      this.#review();
+    });
+  }
+
+  #review(): void {
+    const { count, copies } = this.#options;
+    const registrations = this.#registrations();
+    const [own] = registrations;
+    const instance = own?.instance;
+    const isDraining = own?.isDraining ?? false;
+    this.keeper.review(instance && { key: identify(instance).key, isDraining });
+    if (this.#subscription.closed) return;
+    const text = encodeClaim({ count, copies, ...this.keeper.claim });
+    for (const known of this.#published.keys()) {
+      if (!registrations.includes(known)) this.#published.delete(known);
+    }
+    for (const registration of registrations) {
+      if (registration?.instance !== undefined) void this.#publish(registration, text); // Never rejects.
+    }
+    if (!isDraining || this.#toHandOver().length === 0) {
+      this.#handedOver?.resolve();
+      this.#handedOver = undefined;
+    }
+  }
+
+  /** This process's instance in each registry. */
+  #registrations(): readonly (LocalRegistration | undefined)[] {
+    const { registries, service, id } = this.#options;
+    return registries.map(({ registrations }) =>
+      [...registrations.values()]
+        .filter((one) => one instanceof LocalRegistration)
+        .filter((one) => nameKey(one.service) === nameKey(service))
+        .find((one) => id === undefined || one.input.id === id),
+    );
+  }
+
+  async #publish(registration: LocalRegistration, text: string): Promise<void> {
+    const { service, clock, log } = this.#options;
+    const published = this.#published.get(registration) ?? {
+      text: undefined,
+      isBusy: false,
+      failures: 0,
+    };
+    this.#published.set(registration, published);
+    if (published.isBusy || published.text === text) return;
+    const next = (): void => {
+      published.isBusy = false;
+      this.#schedule();
+    };
+    published.isBusy = true;
+    try {
+      await registration.attach({
+        meta: { [partitionsMetaKey]: text },
+        handOver: (signal) => this.#handOver(signal),
+      });
+      Object.assign(published, { text, failures: 0 });
+      next();
+    } catch (error) {
+      const level = errorCode(error) === 'ERR_STATE' ? 'debug' : 'error';
+      log[level]({ service, err: error }, 'the partitions of an instance could not be published');
+      published.failures += 1;
+      clock.after(backOffMs(published.failures, retries), next);
+    }
+  }
+
+  /** The partitions that a drain waits for. The last server has nobody to wait for. */
+  #toHandOver(): readonly number[] {
+    if (this.#options.view.owners[0]?.length === 0) return [];
+    return this.keeper.inStates(['held', 'surplus', 'replaced', 'handing-over', 'releasing']);
+  }
+
+  async #handOver(signal: AbortSignal | undefined): Promise<void> {
+    if (this.#subscription.closed) return;
+    this.#handedOver ??= new Deferred();
+    this.#schedule();
+    await abortable(this.#handedOver.promise, signal);
+  }
+
+  async #drain(deadline: AbortSignal): Promise<void> {
+    const { service, log } = this.#options;
+    const drains = this.#registrations().map(async (one) =>
+      one?.drain({ graceMs: 0, signal: deadline }),
+    );
+    await Promise.allSettled(drains);
+    const partitions = this.#toHandOver();
+    if (partitions.length === 0) return;
+    log.warn({ service, partitions }, 'stopping without having handed all partitions over');
+  }
+}

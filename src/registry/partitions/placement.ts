@@ -1,0 +1,223 @@
+/**
+ * Decides which instances should own each partition. The result depends only on the arguments.
+ *
+ * Each instance has its own pseudo-random order of the partitions, as in Maglev (Eisenbud et al. 2016). All instances go
+ * through their orders at once, at speeds that match their shares. An instance takes each partition that still lacks a
+ * copy, until its load reaches a bound. This is rendezvous hashing with bounded loads, but it needs no score for each
+ * pair of partition and instance, and its loads vary less, so that the bound rarely displaces a partition.
+ *
+ * Never change the result: nodes with different versions of Folkmoot must agree on it.
+ */
+
+import { byNodeAndId } from '../instance-list.ts';
+import { rendezvousHash } from '../rendezvous.ts';
+import { fairShares } from './fair-shares.ts';
+import type { Sharer } from './fair-shares.ts';
+
+/** What placement needs to know of an instance. `node` and `id` are the instance's identity. */
+export interface Candidate {
+  readonly node: string;
+  readonly id: string;
+  readonly weight: number;
+  readonly zone: string;
+}
+
+/** The number of partitions, and the number of copies of each. */
+export interface Layout {
+  readonly count: number;
+  readonly copies: number;
+}
+
+/** How far a load may exceed its fair share: by this fraction, or by `slackMin` partitions if that is more. */
+const slackShare = 0.15;
+const slackMin = 3;
+
+/** Maximum number of partitions that an instance skips at once. More would mostly be looked at in vain. */
+const skipsMax = 64;
+
+/** Returns the owners of each partition. An instance of weight 0 owns nothing. */
+export function place<T extends Candidate>(
+  candidates: readonly T[],
+  layout: Layout,
+): readonly (readonly T[])[] {
+  const { count } = layout;
+  const { sharers, nodes, zones } = numbered(candidates);
+  const copies = Math.min(layout.copies, nodes);
+  const weights = sharers.reduce((sum, { weight }) => sum + weight, 0);
+  const takers = Array.from(fairShares(sharers, count, copies), ([sharer, share]) => {
+    const bound = boundOf(share, (count * copies * sharer.weight) / weights);
+    return new Taker(sharer, share, bound, count);
+  });
+  const table = new Table<T>(count, copies, zones);
+  // A sorted array is a valid heap.
+  const heap = takers.toSorted((a, b) => a.time - b.time);
+  while (table.missing > 0 && heap.length > 0) {
+    const taker = heap[0] as Taker<T>;
+    if (table.admits(taker.partition, taker)) table.add(taker.partition, taker);
+    if (!taker.advance(table)) {
+      const last = heap.pop() as Taker<T>;
+      if (last !== taker) heap[0] = last;
+    }
+    siftDown(heap);
+  }
+  table.fillUp(takers);
+  return table.owners.map((owners) => owners.map(({ candidate }) => candidate));
+}
+
+/**
+ * The bound on an instance's load. `share` respects the zones, and `evenShare` only the weights. Where a small zone
+ * raises the share, the bound stays near the even share for as long as that leaves some slack.
+ */
+function boundOf(share: number, evenShare: number): number {
+  const aim = Math.min(share, evenShare);
+  return Math.max(aim * (1 + slackShare), aim + slackMin, share * (1 + slackShare / 5) + 1);
+}
+
+interface Numbered<T> extends Sharer {
+  readonly candidate: T;
+}
+
+/** Numbers the nodes and zones. A node is in the zone of its first instance. */
+function numbered<T extends Candidate>(candidates: readonly T[]) {
+  const nodes = new Map<string, Pick<Sharer, 'node' | 'zone'>>();
+  const zones = new Map<string, number>();
+  const sharers: Numbered<T>[] = [];
+  for (const candidate of candidates.filter(({ weight }) => weight > 0).sort(byNodeAndId)) {
+    let numbers = nodes.get(candidate.node);
+    if (numbers === undefined) {
+      numbers = { node: nodes.size, zone: zones.get(candidate.zone) ?? zones.size };
+      nodes.set(candidate.node, numbers);
+      zones.set(candidate.zone, numbers.zone);
+    }
+    sharers.push({ ...numbers, weight: candidate.weight, candidate });
+  }
+  return { sharers, nodes: nodes.size, zones: zones.size };
+}
+
+/** One instance on its way through its order of the partitions. */
+class Taker<T extends Candidate> {
+  readonly candidate: T;
+  readonly node: number;
+  readonly zone: number;
+  readonly share: number;
+  load = 0;
+  /** The next partition in the instance's order, and when the instance reaches it. */
+  partition = 0;
+  time = 0;
+  readonly #loadMax: number;
+  readonly #seed: number;
+  /** The state of a lazy Fisher–Yates shuffle. An entry is a partition plus 1, or 0 if it is still in its place. */
+  readonly #order: Uint16Array;
+  #rank = -1;
+
+  constructor(sharer: Numbered<T>, share: number, bound: number, count: number) {
+    const { node, id } = sharer.candidate;
+    this.candidate = sharer.candidate;
+    this.node = sharer.node;
+    this.zone = sharer.zone;
+    this.share = share;
+    this.#order = new Uint16Array(count);
+    this.#seed = Math.floor(rendezvousHash([node, id]) * 2 ** 32) | 0;
+    // Each instance rounds its bound at another point. Otherwise one more server could lower all bounds at once.
+    this.#loadMax = Math.floor(bound - this.#random(-1));
+    this.#draw();
+    this.#schedule();
+  }
+
+  /** Moves on in the order. Returns `false` if the instance is full, or has been through all partitions. */
+  advance(table: Table<T>): boolean {
+    if (this.load >= this.#loadMax) return false;
+    // A partition that refuses an instance now always will. Skipping it spares the heap, and changes no result.
+    for (let skips = 0; skips <= skipsMax; skips += 1) {
+      if (this.#rank + 1 === this.#order.length) return false;
+      this.#draw();
+      if (table.admits(this.partition, this)) break;
+    }
+    this.#schedule();
+    return true;
+  }
+
+  #draw(): void {
+    const order = this.#order;
+    const rank = (this.#rank += 1);
+    const drawn = rank + Math.floor(this.#random(2 * rank) * (order.length - rank));
+    this.partition = (order[drawn] || drawn + 1) - 1;
+    order[drawn] = order[rank] || rank + 1;
+  }
+
+  /** The times are exponentially distributed, so an instance comes first in proportion to its share. */
+  #schedule(): void {
+    const passed = (this.#rank + this.#random(2 * this.#rank + 1)) / this.#order.length;
+    this.time = -Math.log(1 - passed) / this.share;
+  }
+
+  /** The number at `index` in the instance's SplitMix32 sequence: from 0 up to, but not including, 1. */
+  #random(index: number): number {
+    const state = (this.#seed + Math.imul(index, 0x9e3779b9)) | 0;
+    let bits = Math.imul(state ^ (state >>> 16), 0x21f0aaad);
+    bits = Math.imul(bits ^ (bits >>> 15), 0x735a2d97);
+    return ((bits ^ (bits >>> 15)) >>> 0) / 2 ** 32;
+  }
+}
+
+/** The owners found so far. */
+class Table<T extends Candidate> {
+  readonly owners: Taker<T>[][];
+  /** The number of copies that have no owner yet. */
+  missing: number;
+  readonly #copies: number;
+  /** For each partition, how many more copies may go to a zone that already has one. */
+  readonly #spare: Uint8Array;
+
+  constructor(count: number, copies: number, zones: number) {
+    this.owners = Array.from({ length: count }, () => []);
+    this.missing = count * copies;
+    this.#copies = copies;
+    this.#spare = new Uint8Array(count).fill(Math.max(0, copies - zones));
+  }
+
+  admits(partition: number, { node, zone }: Taker<T>): boolean {
+    const owners = this.owners[partition] as Taker<T>[];
+    if (owners.length === this.#copies) return false;
+    const hasSpare = this.#spare[partition] !== 0;
+    for (const owner of owners) {
+      if (owner.node === node || (owner.zone === zone && !hasSpare)) return false;
+    }
+    return true;
+  }
+
+  add(partition: number, taker: Taker<T>): void {
+    const owners = this.owners[partition] as Taker<T>[];
+    if (owners.some(({ zone }) => zone === taker.zone)) (this.#spare[partition] as number) -= 1;
+    owners.push(taker);
+    taker.load += 1;
+    this.missing -= 1;
+  }
+
+  /** Places the copies that only full instances may take. Each goes to the instance that is least overloaded. */
+  fillUp(takers: readonly Taker<T>[]): void {
+    const fullness = ({ load, share }: Taker<T>): number => (load + 1) / share;
+    for (const [partition, owners] of this.owners.entries()) {
+      while (owners.length < this.#copies) {
+        const admitted = takers.filter((taker) => this.admits(partition, taker));
+        const best = admitted.reduce((a, b) => (fullness(b) < fullness(a) ? b : a));
+        this.add(partition, best);
+      }
+    }
+  }
+}
+
+/** Restores a binary min-heap whose first entry has changed. */
+function siftDown<T extends { readonly time: number }>(heap: T[]): void {
+  const moved = heap[0];
+  if (moved === undefined) return;
+  let at = 0;
+  for (let child = 1; child < heap.length; child = 2 * at + 1) {
+    if (child + 1 < heap.length && (heap[child + 1] as T).time < (heap[child] as T).time)
+      child += 1;
+    if ((heap[child] as T).time >= moved.time) break;
+    heap[at] = heap[child] as T;
+    at = child;
+  }
+  heap[at] = moved;
+}

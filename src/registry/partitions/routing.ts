@@ -1,0 +1,54 @@
+/** Presents the holders of a key to the HTTP clients as the result of a look-up by that key. */
+
+import type { FolkmootError } from '../../model/error.ts';
+import { nameKey } from '../../model/service.ts';
+import type { Registry, ResolveOptions, ServiceInstance, WaitForOptions } from '../api.ts';
+import type { PreparedQuery } from '../prepared-query.ts';
+import { isMeant, selectionOf } from '../selection.ts';
+import { waitUntil } from '../wait-for.ts';
+import type { Partitions } from './api.ts';
+
+type Reader = Registry & { prepare?(service: string, options: ResolveOptions): PreparedQuery };
+
+/** Look-ups without a key, and those of other services, go to the registry. */
+export function routingOf(
+  registry: Reader,
+  partitions: Omit<Partitions, 'routing'>,
+  ended: () => FolkmootError,
+): Partitions['routing'] {
+  const service = nameKey(partitions.service);
+  const isPartitioned = (target: unknown): boolean =>
+    typeof target === 'string' && nameKey(target) === service;
+  const isComplete = (): boolean => {
+    for (let partition = 0; partition < partitions.count; partition += 1) {
+      if (partitions.holdersOfPartition(partition).length === 0) return false;
+    }
+    return true;
+  };
+  const resolve = (target: string, options: ResolveOptions = {}): readonly ServiceInstance[] => {
+    if (options.key === undefined || !isPartitioned(target))
+      return registry.resolve(target, options);
+    const selection = selectionOf(options);
+    return partitions.holdersOf(options.key).filter((holder) => isMeant(holder, selection));
+  };
+  // A client that waits for an instance does not say for which key, so it waits until every key has a holder.
+  const waitFor = async (target: string, options: WaitForOptions = {}) => {
+    if (isPartitioned(target) && !isComplete()) {
+      const attempt = (): true | undefined => isComplete() || undefined;
+      await waitUntil({ changed$: partitions.holders$, attempt, ended }, options.signal);
+    }
+    return registry.waitFor(target, options);
+  };
+  return {
+    // The casts are safe, because a service definition is passed on to the registry.
+    resolve: resolve as Registry['resolve'],
+    waitFor: waitFor as Registry['waitFor'],
+    watch: registry.watch.bind(registry),
+    ready: (options) => registry.ready(options),
+    reachability: registry.reachability,
+    get isReady() {
+      return registry.isReady;
+    },
+    ...(registry.prepare && { prepare: registry.prepare.bind(registry) }),
+  };
+}

@@ -1,0 +1,199 @@
+/** Implements the public `Partitions` interface. */
+
+import { mergeMap, Subject } from 'rxjs';
+import type { Observable } from 'rxjs';
+
+import type { PartitionState } from '../../machines/partition-machine.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { fieldsOf } from '../../model/known-options.ts';
+import { optionError } from '../../model/option-error.ts';
+import { parseInteger } from '../../model/parse-option.ts';
+import { nameKey } from '../../model/service.ts';
+import { timerMsMax } from '../../model/timer.ts';
+import { lifetimeOf } from '../../serving/lifetime.ts';
+import type { Registry, ServiceInstance } from '../api.ts';
+import type { Clock } from '../clock.ts';
+import { rendezvousHash } from '../rendezvous.ts';
+import { parseServiceName } from '../service-values.ts';
+import type {
+  HoldersChange,
+  OwnOptions,
+  Partitions,
+  PartitionsOptions,
+  PartitionTransition,
+} from './api.ts';
+import { countMax } from './claim.ts';
+import { Ownership } from './ownership.ts';
+import { PartitionView } from './partition-view.ts';
+import { routingOf } from './routing.ts';
+
+/** What all `Partitions` of one registry share. */
+export interface PartitionsHost {
+  /** The registry to read, and then any other registry that gets the same registrations. */
+  readonly registries: readonly [Registry, ...Registry[]];
+  readonly clock: Clock;
+  /** The instances for which `own` has been called. `id` is `undefined` for a service's first instance. */
+  readonly owning: Set<{ readonly service: string; readonly id: string | undefined }>;
+}
+
+/** Maximum number of copies of a partition. */
+const copiesMax = 16;
+const graceMsDefault = 10_000;
+const concurrencyDefault = 4;
+
+export class ServicePartitions implements Partitions {
+  readonly service: string;
+  readonly count: number;
+  readonly copies: number;
+  readonly holders$: Observable<HoldersChange>;
+  readonly routing: Partitions['routing'];
+  readonly #host: PartitionsHost;
+  readonly #view: PartitionView;
+  readonly #transitions = new Subject<PartitionTransition>();
+  readonly transition$ = this.#transitions.asObservable();
+  readonly #cleanUps: (() => unknown)[] = [];
+  #ownership: Ownership | undefined;
+  #isOwning = false;
+  #isClosed = false;
+
+  constructor(host: PartitionsHost, service: string, options: PartitionsOptions) {
+    const known = ['count', 'copies', 'graceMs'] as const;
+    const given = fieldsOf('options', options, { known, example: '{ count: 64, copies: 2 }' });
+    this.service = parseServiceName(service);
+    this.count = parseInteger('count', given.count, { min: 1, max: countMax });
+    this.copies = parseInteger('copies', given.copies ?? 1, { min: 1, max: copiesMax });
+    const graceRule = { min: 0, max: timerMsMax };
+    const graceMs = parseInteger('graceMs', given.graceMs ?? graceMsDefault, graceRule);
+    const { count, copies } = this;
+    const [registry] = host.registries;
+    const { log } = lifetimeOf(registry);
+    this.#host = host;
+    const { clock } = host;
+    this.#view = new PartitionView({ registry, service, count, copies, graceMs, clock, log });
+    const changeOf = (partition: number): HoldersChange => ({
+      partition,
+      holders: this.#view.holders.holdersOf(partition),
+    });
+    this.holders$ = this.#view.changed$.pipe(mergeMap((changed) => changed.map(changeOf)));
+    this.routing = routingOf(registry, this, () => this.#closedError());
+    this.#view.changed$.subscribe({ complete: () => this.close() });
+  }
+
+  get conflict(): FolkmootError | undefined {
+    return this.#view.conflict;
+  }
+
+  partitionOf(key: string): number {
+    if (typeof key !== 'string') throw optionError('key', key, 'Give a string.');
+    return Math.floor(rendezvousHash([key]) * this.count);
+  }
+
+  holdersOf(key: string): readonly ServiceInstance[] {
+    return this.#holders(this.partitionOf(key));
+  }
+
+  holdersOfPartition(partition: number): readonly ServiceInstance[] {
+    return this.#holders(this.#parse(partition));
+  }
+
+  ownersOfPartition(partition: number): readonly ServiceInstance[] {
+    return (this.#view.owners[this.#parse(partition)] ?? []).map(({ peer }) => peer.instance);
+  }
+
+  holds(partition: number): boolean {
+    const state = this.stateOf(partition);
+    return !this.#isClosed && (state === 'held' || state === 'surplus' || state === 'replaced');
+  }
+
+  stateOf(partition: number): PartitionState {
+    this.#parse(partition);
+    return this.#ownership?.keeper.stateOf(partition) ?? 'absent';
+  }
+
+  async own(options: OwnOptions): Promise<void> {
+    const { id, concurrency } = parseOwnOptions(options);
+    const { registries, clock } = this.#host;
+    const lifetime = lifetimeOf(registries[0]);
+    const giveBack = this.#reserve(id);
+    try {
+      // An instance that does not know the holders yet would take every partition for a new one.
+      await registries[0].ready();
+      if (this.#isClosed || lifetime.isOver) throw this.#closedError();
+      if (this.conflict !== undefined) throw this.conflict;
+    } catch (error) {
+      giveBack();
+      throw error;
+    }
+    const { service, count, copies } = this;
+    this.#ownership = new Ownership({
+      ...{ registries, service, count, copies, id, concurrency, clock },
+      view: this.#view,
+      calls: options,
+      log: lifetime.log,
+      changed: (transition) => this.#transitions.next(transition),
+    });
+    this.#cleanUps.push(giveBack, lifetime.addFollower({ stop: async () => this.close() }));
+  }
+
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#ownership?.close();
+    this.#view.close();
+    for (const cleanUp of this.#cleanUps) cleanUp();
+    this.#transitions.complete();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  #holders(partition: number): readonly ServiceInstance[] {
+    const { holders, conflict } = this.#view;
+    // If no instance agrees, this process is the one that is wrong, and "no holders" would hide that.
+    if (conflict !== undefined && holders.peers.size === 0) throw conflict;
+    return holders.holdersOf(partition);
+  }
+
+  #parse(partition: unknown): number {
+    return parseInteger('partition', partition, { min: 0, max: this.count - 1 });
+  }
+
+  /** Keeps two calls of `own` from publishing through one registration. Returns a function that undoes it. */
+  #reserve(id: string | undefined): () => void {
+    const { owning } = this.#host;
+    const own = { service: nameKey(this.service), id };
+    const mayBeSame = (other: typeof own): boolean =>
+      other.service === own.service && (other.id === id || [other.id, id].includes(undefined));
+    if (this.#isOwning || [...owning].some(mayBeSame)) {
+      const message = `own has already been called for ${this.service}. For several instances in one process, call registry.partitions for each, and give own its id.`;
+      throw new FolkmootError('ERR_STATE', message, { state: 'owning' });
+    }
+    this.#isOwning = true;
+    owning.add(own);
+    return () => {
+      this.#isOwning = false;
+      owning.delete(own);
+    };
+  }
+
+  #closedError(): FolkmootError {
+    const message = `The partitions of ${this.service} are closed, or their registry has stopped.`;
+    return new FolkmootError('ERR_STATE', message, { state: 'closed' });
+  }
+}
+
+function parseOwnOptions(options: OwnOptions): { id: string | undefined; concurrency: number } {
+  const known = ['acquire', 'sync', 'release', 'concurrency', 'id'] as const;
+  const given = fieldsOf('options', options, { known, example: '{ acquire, release }' });
+  for (const name of ['acquire', 'sync', 'release'] as const) {
+    if (typeof given[name] === 'function' || (name === 'sync' && given.sync === undefined))
+      continue;
+    throw optionError(name, given[name], 'Give a function.');
+  }
+  const { id, concurrency = concurrencyDefault } = given;
+  if (id !== undefined && typeof id !== 'string') {
+    throw optionError('id', id, 'Give the id with which the instance is registered.');
+  }
+  return { id, concurrency: parseInteger('concurrency', concurrency, { min: 1, max: countMax }) };
+}
