@@ -8,6 +8,8 @@ import { partitionsMetaKey } from '../../model/partitions-meta.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { Registry, ServiceInstance } from '../api.ts';
 import type { Clock } from '../clock.ts';
+import { isCopy } from '../comparison.ts';
+import { identityOf } from '../identity.ts';
 import { decodeClaim } from './claim.ts';
 import { HolderTable } from './holder-table.ts';
 import type { Peer } from './holder-table.ts';
@@ -98,8 +100,7 @@ export class PartitionView {
       const peer = this.#peers.get(instance);
       if (peer === undefined) continue;
       if (peer.claim.count !== count || peer.claim.copies !== copies) others.push(peer);
-      // A mirror's copy may be listed beside its original, which is more up to date.
-      else if (!peers.has(peer.key) || peer.node === instance.node) peers.set(peer.key, peer);
+      else if (isFresher(instance, peers.get(peer.key)?.instance)) peers.set(peer.key, peer);
     }
     this.#noteConflict(others);
     this.#reseat(this.holders.update(peers));
@@ -155,7 +156,8 @@ export class PartitionView {
 }
 
 /** An instance's identity: what placement hashes, and one string for it. */
-export function identify({ node, id }: ServiceInstance): Pick<Peer, 'node' | 'id' | 'key'> {
+export function identify(instance: ServiceInstance): Pick<Peer, 'node' | 'id' | 'key'> {
+  const [node, id] = identityOf(instance);
   return { node, id, key: JSON.stringify([node, id]) };
 }
 
@@ -166,6 +168,12 @@ function peerOf(instance: ServiceInstance): Peer | undefined {
   if (claim === undefined || (nodeStatus === 'failed' && !isStale)) return undefined;
   const isUsable = mode !== 'maintenance' && status !== 'critical';
   return { ...identify(instance), weight, zone, instance, claim, isUsable };
+}
+
+/** Two records have one identity if one is a mirror's copy, or was left behind by an earlier process. */
+function isFresher(a: ServiceInstance, b: ServiceInstance | undefined): boolean {
+  if (b === undefined) return true;
+  return isCopy(a) === isCopy(b) ? a.epoch > b.epoch : isCopy(b);
 }
 
 function conflictError(own: PartitionViewOptions, others: readonly Peer[]): FolkmootError {
