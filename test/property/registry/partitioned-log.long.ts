@@ -1,0 +1,18 @@
+/** The partitioned log loses no confirmed record: longer schedules, and all 64 partitions of the example. */
+
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+
+import { logSchedules, tellLogStory } from './log-story.ts';
+
+describe('the partitioned log keeps every confirmed record on exactly two servers', () => {
+  it.each([
+    { what: 'as it stands in examples/', options: {}, faultsMax: 4, numRuns: 2 },
+    { what: 'through many faults', options: { count: 6 }, faultsMax: 10, numRuns: 15 },
+  ])('$what', async ({ options, faultsMax, numRuns }) => {
+    const property = fc.asyncProperty(logSchedules(faultsMax), async (schedule) => {
+      expect(await tellLogStory(schedule, options)).toBeGreaterThan(0);
+    });
+    await fc.assert(property, { numRuns });
+  });
+});
