@@ -15,7 +15,7 @@ import { createRegistry } from 'folkmoot/registry';
 async function call({ address, port }, partition, { key, records, signal }) {
   const query = new URLSearchParams({ partition, ...(key && { key }) });
   const url = `http://${formatAddress({ ip: address, port })}/copy?${query}`;
-  const timeout = AbortSignal.timeout(3_000);
+  const timeout = AbortSignal.timeout(key ? 3_000 : 10_000);
   const request = records && { method: 'POST', body: JSON.stringify(records) };
   const response = await fetch(url, { ...request, signal: AbortSignal.any([signal, timeout]) });
   const body = await response.json();

@@ -24,7 +24,7 @@ describe('a new server', () => {
     });
     expectSettled(abc);
     const before = holders('a');
-    const copied = new Deferred<void>();
+    const copied = new Deferred();
     hooks.during = ({ kind }) => kind === 'acquire' && copied.promise;
     await cluster.call('d', ({ join }) => join({}, { concurrency: 3 }));
     await cluster.run(60_000);
@@ -141,15 +141,15 @@ describe('nothing moves', () => {
 
   it('when a server restarts within the grace period: it fetches what it had', async () => {
     const { cluster, at, moves, expectSettled } = await partitionedCluster({ owning: abcd });
-    const had = [...at('d').data].sort();
+    const had = new Set(at('d').data);
     cluster.crash('d');
     await cluster.run(8_000);
-    await cluster.restart('d');
+    cluster.restart('d');
     await cluster.run(30_000);
     expect(new Set(moves().map(({ server, kind }) => `${server} ${kind}`))).toEqual(
       new Set(['d acquire']),
     );
-    expect([...at('d').data].sort()).toEqual(had);
+    expect(at('d').data).toEqual(had);
     expectSettled(abcd);
   });
 

@@ -3,6 +3,7 @@
 import type { CoordinateView } from '../../coordinates/proximity.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { CheckOutput } from '../../model/service.ts';
+import type { Registry } from '../../registry/api.ts';
 import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
 import { systemClock } from '../../registry/clock.ts';
 import { Registrations } from '../../registry/registrations.ts';
@@ -16,7 +17,7 @@ import type { ResolvedObserverOptions } from './observer-options.ts';
 
 /** The read-only methods of a registry. Folkmoot's service clients accept this type in place of a full registry. */
 export type ObservedRegistry = Pick<
-  RegistryWithPartitions,
+  Registry,
   | 'isReady'
   | 'ready'
   | 'resolve'
@@ -24,13 +25,14 @@ export type ObservedRegistry = Pick<
   | 'watch'
   | 'waitFor'
   | 'follow'
-  | 'partitions'
   | 'outputs'
   | 'services'
   | 'services$'
   | 'freeze'
   | 'freeze$'
->;
+> &
+  // An observer always has this method. It is optional so that any `Registry` is still an `ObservedRegistry`.
+  Partial<Pick<RegistryWithPartitions, 'partitions'>>;
 
 /** An empty table of network coordinates. An observer has no coordinates, so it cannot sort by distance (`near`). */
 const nowhere: CoordinateView = new Map();

@@ -136,7 +136,8 @@ export class Keeper {
 
   #jobOf(partition: number, self: Self): Job | undefined {
     const life = this.#lives.get(partition);
-    switch (life?.state) {
+    if (life === undefined) return undefined;
+    switch (life.state) {
       case 'wanted':
       case 'acquiring': {
         // Starting empty would hide the data of a holder that is about to return.
@@ -154,10 +155,9 @@ export class Keeper {
         return 'release';
       case 'dormant':
       case 'absent':
-      case undefined:
         return undefined;
       default:
-        return life as never;
+        return life.state satisfies never;
     }
   }
 

@@ -40,7 +40,7 @@ export class Ownership {
   readonly #published = new Map<LocalRegistration, Published>();
   readonly #subscription = new Subscription();
   /** Set while a drain waits for the hand-over. */
-  #handedOver: Deferred<void> | undefined;
+  #handedOver: Deferred | undefined;
   #cancelReview: (() => void) | undefined;
 
   constructor(options: OwnershipOptions) {

@@ -207,16 +207,20 @@ class Table<T extends Candidate> {
   }
 }
 
+interface Timed {
+  readonly time: number;
+}
+
 /** Restores a binary min-heap whose first entry has changed. */
-function siftDown<T extends { readonly time: number }>(heap: T[]): void {
+function siftDown(heap: Timed[]): void {
   const moved = heap[0];
   if (moved === undefined) return;
   let at = 0;
   for (let child = 1; child < heap.length; child = 2 * at + 1) {
-    if (child + 1 < heap.length && (heap[child + 1] as T).time < (heap[child] as T).time)
+    if (child + 1 < heap.length && (heap[child + 1] as Timed).time < (heap[child] as Timed).time)
       child += 1;
-    if ((heap[child] as T).time >= moved.time) break;
-    heap[at] = heap[child] as T;
+    if ((heap[child] as Timed).time >= moved.time) break;
+    heap[at] = heap[child] as Timed;
     at = child;
   }
   heap[at] = moved;

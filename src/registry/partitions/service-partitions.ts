@@ -126,7 +126,13 @@ export class ServicePartitions implements Partitions {
     }
     const { service, count, copies } = this;
     this.#ownership = new Ownership({
-      ...{ registries, service, count, copies, id, concurrency, clock },
+      registries,
+      service,
+      count,
+      copies,
+      id,
+      concurrency,
+      clock,
       view: this.#view,
       calls: options,
       log: lifetime.log,

@@ -1,0 +1,105 @@
+/** Partitions on Consul and ZooKeeper, at an observer, and at the nodes of older releases. */
+
+import { createNode, formatAddress } from 'folkmoot';
+import { createObserver } from 'folkmoot/observer';
+import { createRegistry } from 'folkmoot/registry';
+import type { Partitions, RegistryWithPartitions } from 'folkmoot/registry';
+import { serveRpc } from 'folkmoot/rpc';
+import { describe, expect, it } from 'vitest';
+
+import { consulPeer, ConsulServer } from '../support/consul-server.ts';
+import { Crew } from '../support/crew.ts';
+import { peerRecords } from '../support/peer-records.ts';
+import type { World } from '../support/registry-contract.ts';
+import { consulWorld, zooKeeperWorld } from '../support/server-worlds.ts';
+import { waitFor } from '../support/wait-for.ts';
+import { hasZooKeeper, ZooKeeperServer } from '../support/zookeeper-server.ts';
+
+/** So many partitions need more than one value of Consul's metadata. */
+const layout = { count: 4_096, copies: 1 };
+
+async function own(registry: RegistryWithPartitions, port: number, count = layout.count) {
+  const data = new Set<number>();
+  await registry.register('log', { port, checks: [{ run: () => true }] });
+  await registry.partitions('log', { count }).own({
+    acquire: (partition) => data.add(partition),
+    release: (partition) => data.delete(partition),
+  });
+  return data;
+}
+
+/** Waits until each partition has one holder, and the holders are these nodes. */
+function expectHeldBy(partitions: Partitions, ...nodes: string[]): Promise<unknown> {
+  return waitFor(() => {
+    const holders = Array.from({ length: partitions.count }, (_, partition) =>
+      partitions
+        .holdersOfPartition(partition)
+        .map(({ node }) => node)
+        .join(),
+    );
+    expect(new Set(holders)).toEqual(new Set(nodes));
+    return true;
+  });
+}
+
+async function expectHandedOver(world: World): Promise<void> {
+  await using a = (await world.open('a')) as RegistryWithPartitions;
+  await using b = (await world.open('b')) as RegistryWithPartitions;
+  const partitions = b.partitions('log', layout);
+  const ofA = await own(a, 1);
+  await expectHeldBy(partitions, 'a');
+  const ofB = await own(b, 2);
+  await expectHeldBy(partitions, 'a', 'b');
+  await a.stop();
+  expect([ofA.size, ofB.size]).toEqual([0, layout.count]);
+  await expectHeldBy(partitions, 'b');
+}
+
+describe('partitions', () => {
+  it.skipIf(consulPeer?.status !== 'ready')('are shared and handed over on Consul', async () => {
+    await using world = await consulWorld(await ConsulServer.start());
+    await expectHandedOver(world);
+  });
+
+  it.skipIf(!hasZooKeeper)('are shared and handed over on ZooKeeper', async () => {
+    await using world = await zooKeeperWorld(await ZooKeeperServer.start());
+    await expectHandedOver(world);
+  });
+
+  it('are seen by an observer', async () => {
+    await using node = await createNode({ name: 'a', bind: '127.0.0.1:0' });
+    await own(await createRegistry(node), 1);
+    await using rpc = await serveRpc(node, { listen: '127.0.0.1:0' });
+    await using observer = await createObserver({ address: formatAddress(rpc.address) });
+    await expectHeldBy(observer.registry.partitions?.('log', layout) as Partitions, 'a');
+  });
+
+  const releases = ['released', 'released-917c1fb'];
+  const isBuilt = (id: string) =>
+    peerRecords.some((one) => one.id === id && one.status === 'ready');
+
+  it.skipIf(!releases.every(isBuilt))(
+    'are known unchanged to nodes of 0.1.0 and 0.2.0',
+    async () => {
+      await using crew = new Crew();
+      const node = crew.add(await createNode({ name: 'a', bind: '127.0.0.1:0' }));
+      const registry = await createRegistry(node);
+      await own(registry, 1, 2_048);
+      await expectHeldBy(registry.partitions('log', { count: 2_048 }), 'a');
+      for (const name of releases) {
+        const load = (path: string) =>
+          import(new URL(`../../.cache/${name}/dist/${path}`, import.meta.url).href);
+        const old = { ...(await load('index.js')), ...(await load('registry/index.js')) } as {
+          createNode: typeof createNode;
+          createRegistry: typeof createRegistry;
+        };
+        const oldNode = await old.createNode({ name, bind: '127.0.0.1:0', runtime: 'inline' });
+        crew.add({ [Symbol.asyncDispose]: () => oldNode.shutdown() });
+        const oldRegistry = await old.createRegistry(oldNode);
+        await oldNode.join([formatAddress(node.address)]);
+        const seen = await waitFor(() => oldRegistry.pick('log'));
+        expect({ ...seen.meta }).toEqual({ ...registry.pick('log')?.meta });
+      }
+    },
+  );
+});
