@@ -1,7 +1,6 @@
 /** One end of a simulated TCP connection. It delivers in order, retransmits across a cut, and has a send window. */
 
 import type { Address } from '../../model/address.ts';
-import type { VirtualProcess } from './virtual-process.ts';
 
 /** Maximum number of written bytes that the other end has not read. A writer above this limit has to wait. */
 const windowBytes = 256 * 1024;
@@ -13,6 +12,13 @@ export type TcpFailure = 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT';
 
 /** What arrives at an end: data, the answer to a connection attempt, the end of the data, or a failure. */
 export type Segment = Buffer | 'accepted' | 'fin' | TcpFailure;
+
+/** The simulated process that an end belongs to. */
+export interface TcpProcess {
+  readonly isOver: boolean;
+  tick(call: () => void): void;
+  setImmediate(call: () => void): unknown;
+}
 
 /** The socket that uses an end. All calls happen in the end's process. */
 export interface EndListener {
@@ -35,7 +41,7 @@ export interface TcpPath {
 export interface TcpEndParts {
   /** The ends of a cluster are numbered in the order of their creation. */
   readonly id: number;
-  readonly process: VirtualProcess;
+  readonly process: TcpProcess;
   readonly local: Address;
   readonly remote: Address;
   readonly path: TcpPath;
@@ -43,7 +49,7 @@ export interface TcpEndParts {
 
 export class TcpEnd {
   readonly id: number;
-  readonly process: VirtualProcess;
+  readonly process: TcpProcess;
   readonly local: Address;
   readonly remote: Address;
   readonly #path: TcpPath;

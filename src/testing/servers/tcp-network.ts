@@ -6,8 +6,7 @@ import type { Random } from '../../model/random.ts';
 import type { Cluster } from '../cluster.ts';
 import { forkRandom } from '../fork-random.ts';
 import { TcpEnd } from './tcp-end.ts';
-import type { TcpPath } from './tcp-end.ts';
-import type { VirtualProcess } from './virtual-process.ts';
+import type { TcpPath, TcpProcess } from './tcp-end.ts';
 
 /** Linux repeats a connection attempt after 1 s, doubles the wait each time, and gives up after 127 s. */
 const connecting = { firstMs: 1_000, attemptsMax: 7 } as const;
@@ -24,7 +23,7 @@ export interface TcpMachine {
 }
 
 export interface TcpListener {
-  readonly process: VirtualProcess;
+  readonly process: TcpProcess;
   /** Whether only connections to a loopback address reach the listener. */
   readonly isLoopback: boolean;
   /** Called in the listener's process. */
@@ -92,7 +91,7 @@ export class TcpNetwork {
   }
 
   /** Starts to connect. The first segment that the returned end receives tells the outcome. */
-  connect(from: TcpMachine, process: VirtualProcess, to: Destination): TcpEnd {
+  connect(from: TcpMachine, process: TcpProcess, to: Destination): TcpEnd {
     const local = {
       ip: isLoopbackHost(to.address.ip) ? to.address.ip : from.ip,
       port: this.#freePort(),
@@ -112,7 +111,7 @@ export class TcpNetwork {
   }
 
   /** Closes the connections of a process that has ended, as its kernel would. */
-  closeAll(process: VirtualProcess): void {
+  closeAll(process: TcpProcess): void {
     for (const end of this.#open) {
       if (end.process === process) end.close('fin');
     }
@@ -135,7 +134,7 @@ export class TcpNetwork {
     return listener.isLoopback && !isLoopbackHost(address.ip) ? undefined : listener;
   }
 
-  #end(process: VirtualProcess, here: Destination, there: Destination): TcpEnd {
+  #end(process: TcpProcess, here: Destination, there: Destination): TcpEnd {
     const path: TcpPath = {
       now: () => this.#cluster.now,
       plan: (afterMs, run) => this.#plan(afterMs, run),

@@ -49,7 +49,10 @@ export function virtualConnect(before: Socket['connect']): Method<Socket> {
       throw new FolkmootError('ERR_OPTION', text, { option: 'tls' });
     }
     if (endpoint.callback !== undefined) this.once('connect', endpoint.callback);
-    virtualSocket(this, tcp.network.connect(tcp.machine, process, to), { isConnecting: true });
+    virtualSocket(this, tcp.network.connect(tcp.machine, process, to), {
+      process,
+      isConnecting: true,
+    });
     return this;
   };
 }
@@ -103,7 +106,7 @@ function open(
   const isLoopback = isLoopbackHost(host);
   const isOwn = host === machine.ip || host === machine.name;
   if (!isLoopback && !isOwn && !isWildcard(host)) return listenError('EADDRNOTAVAIL', host, wanted);
-  const accepted = (end: TcpEnd): void => accept(server, end);
+  const accepted = (end: TcpEnd): void => accept(server, process, end);
   const port = network.listen(machine, wanted, { process, isLoopback, accepted });
   if (port === undefined) return listenError('EADDRINUSE', host, wanted);
   const anyOrOwn = isOwn ? machine.ip : '0.0.0.0';
@@ -127,11 +130,12 @@ function announce(server: Server): void {
   }
 }
 
-function accept(server: Server & ServerFields, end: TcpEnd): void {
+function accept(server: Server & ServerFields, process: VirtualProcess, end: TcpEnd): void {
   if (server._connections >= (server.maxConnections ?? Infinity)) return end.close('fin');
   const socket = Object.assign(new Socket({ allowHalfOpen: server.allowHalfOpen }), { server });
   server._connections += 1;
   virtualSocket(socket, end, {
+    process,
     isConnecting: false,
     onClosed: () => {
       server._connections -= 1;

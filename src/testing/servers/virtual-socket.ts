@@ -9,11 +9,13 @@ import type { Socket } from 'node:net';
 import { formatAddress } from '../../model/address.ts';
 import type { EndListener, Segment, TcpEnd, TcpFailure } from './tcp-end.ts';
 import { currentProcess } from './virtual-process.ts';
+import type { VirtualProcess } from './virtual-process.ts';
 import type { VirtualTimer } from './virtual-timer.ts';
 
 type Done = (error?: Error | null) => void;
 
 export interface SocketSetup {
+  readonly process: VirtualProcess;
   readonly isConnecting: boolean;
   readonly onClosed?: () => void;
 }
@@ -25,6 +27,7 @@ export function virtualSocket(socket: Socket, end: TcpEnd, setup: SocketSetup): 
 class VirtualSocket implements EndListener {
   readonly #socket: Socket;
   readonly #end: TcpEnd;
+  readonly #process: VirtualProcess;
   readonly #onClosed: (() => void) | undefined;
   #hasEnded = false;
   #idleTimer: VirtualTimer | undefined;
@@ -32,7 +35,8 @@ class VirtualSocket implements EndListener {
   #bytesSent = 0;
   #last: 'fin' | 'ECONNRESET' = 'fin';
 
-  constructor(socket: Socket, end: TcpEnd, { isConnecting, onClosed }: SocketSetup) {
+  constructor(socket: Socket, end: TcpEnd, { process, isConnecting, onClosed }: SocketSetup) {
+    this.#process = process;
     this.#onClosed = onClosed;
     this.#socket = socket;
     this.#end = end;
@@ -112,11 +116,11 @@ class VirtualSocket implements EndListener {
     chunks: readonly { chunk: Buffer | string; encoding: BufferEncoding }[],
     done: Done,
   ): void {
-    const { process } = this.#end;
-    if ((currentProcess() ?? process) !== process) {
+    const writer = currentProcess();
+    if (writer !== undefined && writer !== this.#process) {
       const text =
         'it wrote to a connection of another process. Simulated servers share module variables, such as a global dispatcher or agent. Give each server its own.';
-      currentProcess()?.world.crashed(new Error(text));
+      writer.world.crashed(new Error(text));
     }
     const data = Buffer.concat(
       chunks.map(({ chunk, encoding }) =>
@@ -143,7 +147,7 @@ class VirtualSocket implements EndListener {
     Object.assign(socket, { timeout: ms });
     this.#idleTimer?.close();
     this.#idleTimer = undefined;
-    if (ms > 0) this.#idleTimer = this.#end.process.setTimer(() => socket.emit('timeout'), ms);
+    if (ms > 0) this.#idleTimer = this.#process.setTimer(() => socket.emit('timeout'), ms);
     if (listener === undefined) return socket;
     return ms > 0 ? socket.once('timeout', listener) : socket.off('timeout', listener);
   }
