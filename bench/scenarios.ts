@@ -13,6 +13,7 @@ import { events } from './scenarios/events.ts';
 import { idle, idleVersions } from './scenarios/idle.ts';
 import { join } from './scenarios/join.ts';
 import { memoryUse } from './scenarios/memory.ts';
+import { partitions } from './scenarios/partitions.ts';
 import { price } from './scenarios/price.ts';
 import { pushPull } from './scenarios/push-pull.ts';
 import { queries } from './scenarios/queries.ts';
@@ -45,6 +46,7 @@ export const scenarios: readonly Scenario[] = [
   clients,
   calls,
   vanish,
+  partitions,
   pushPull,
   codec,
   simulator,

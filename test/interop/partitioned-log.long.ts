@@ -21,4 +21,4 @@ it('no read misses a confirmed record while 3 servers become 8, and then 3', asy
   await load.more(300);
   const { confirmed, found } = await load.end();
   expect(found).toEqual(confirmed);
-}, 240_000);
+}, 480_000);

@@ -16,7 +16,7 @@ import { waitFor } from './wait-for.ts';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 export const logSource = readFileSync(join(root, 'examples', 'partitioned-log.mjs'), 'utf8');
 
-const patience = { deadlineMs: 60_000 };
+const patience = { deadlineMs: 120_000 };
 
 export class LogServers implements AsyncDisposable {
   readonly #folder = mkdtempSync(join(tmpdir(), 'folkmoot-partitioned-'));

@@ -48,15 +48,15 @@ export function fairShares<T extends Sharer>(
 
 /** Divides `total` in proportion to the weights, within each part's bounds (water-filling, by bisection). */
 function divide(total: number, parts: readonly Bounded[]): readonly number[] {
-  const at = (level: number): readonly number[] =>
-    parts.map(({ weight, min, max }) => Math.min(max, Math.max(min, level * weight)));
+  const shareAt = (level: number, { weight, min, max }: Bounded): number =>
+    Math.min(max, Math.max(min, level * weight));
   let [low, high] = [0, total];
   for (let step = 0; step < 60; step += 1) {
     const middle = (low + high) / 2;
-    if (at(middle).reduce((sum, share) => sum + share, 0) < total) low = middle;
+    if (parts.reduce((sum, part) => sum + shareAt(middle, part), 0) < total) low = middle;
     else high = middle;
   }
-  return at(high);
+  return parts.map((part) => shareAt(high, part));
 }
 
 function groups<T extends Sharer>(sharers: readonly T[], by: 'node' | 'zone'): readonly T[][] {

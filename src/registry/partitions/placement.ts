@@ -61,7 +61,7 @@ export function place<T extends Candidate>(
     siftDown(heap);
   }
   table.fillUp(takers);
-  return table.owners.map((owners) => owners.map(({ candidate }) => candidate));
+  return table.owners();
 }
 
 /**
@@ -103,7 +103,7 @@ class Taker<T extends Candidate> {
   load = 0;
   /** The next partition in the instance's order, and when the instance reaches it. */
   partition = 0;
-  time = 0;
+  time = Infinity;
   readonly #loadMax: number;
   readonly #seed: number;
   /** The state of a lazy Fisher–Yates shuffle. An entry is a partition plus 1, or 0 if it is still in its place. */
@@ -162,34 +162,52 @@ class Taker<T extends Candidate> {
 
 /** The owners found so far. */
 class Table<T extends Candidate> {
-  readonly owners: Taker<T>[][];
   /** The number of copies that have no owner yet. */
   missing: number;
   readonly #copies: number;
+  /** The owners of all partitions, with room for `copies` each. */
+  readonly #slots: Taker<T>[];
+  /** For each partition, the number of its owners. */
+  readonly #filled: Uint8Array;
   /** For each partition, how many more copies may go to a zone that already has one. */
   readonly #spare: Uint8Array;
 
   constructor(count: number, copies: number, zones: number) {
-    this.owners = Array.from({ length: count }, () => []);
+    this.#slots = new Array<Taker<T>>(count * copies);
+    this.#filled = new Uint8Array(count);
     this.missing = count * copies;
     this.#copies = copies;
     this.#spare = new Uint8Array(count).fill(Math.max(0, copies - zones));
   }
 
+  /** The owners of each partition. Call this when none is missing. */
+  owners(): readonly (readonly T[])[] {
+    const all = this.#slots.map((taker) => taker.candidate);
+    const copies = this.#copies;
+    return Array.from(this.#filled, (_, at) => all.slice(at * copies, (at + 1) * copies));
+  }
+
   admits(partition: number, { node, zone }: Taker<T>): boolean {
-    const owners = this.owners[partition] as Taker<T>[];
-    if (owners.length === this.#copies) return false;
-    const hasSpare = this.#spare[partition] !== 0;
-    for (const owner of owners) {
-      if (owner.node === node || (owner.zone === zone && !hasSpare)) return false;
+    const filled = this.#filled[partition] as number;
+    if (filled === this.#copies) return false;
+    // Most calls come before the compiler has optimised this code, and an iterator is slow until then.
+    for (let at = partition * this.#copies, end = at + filled; at < end; at += 1) {
+      const owner = this.#slots[at] as Taker<T>;
+      if (owner.node === node || (owner.zone === zone && this.#spare[partition] === 0))
+        return false;
     }
     return true;
   }
 
   add(partition: number, taker: Taker<T>): void {
-    const owners = this.owners[partition] as Taker<T>[];
-    if (owners.some(({ zone }) => zone === taker.zone)) (this.#spare[partition] as number) -= 1;
-    owners.push(taker);
+    let at = partition * this.#copies;
+    let isZoneUsed = false;
+    for (const end = at + (this.#filled[partition] as number); at < end; at += 1) {
+      isZoneUsed ||= (this.#slots[at] as Taker<T>).zone === taker.zone;
+    }
+    if (isZoneUsed) (this.#spare[partition] as number) -= 1;
+    this.#slots[at] = taker;
+    (this.#filled[partition] as number) += 1;
     taker.load += 1;
     this.missing -= 1;
   }
@@ -197,8 +215,8 @@ class Table<T extends Candidate> {
   /** Places the copies that only full instances may take. Each goes to the instance that is least overloaded. */
   fillUp(takers: readonly Taker<T>[]): void {
     const fullness = ({ load, share }: Taker<T>): number => (load + 1) / share;
-    for (const [partition, owners] of this.owners.entries()) {
-      while (owners.length < this.#copies) {
+    for (let partition = 0; this.missing > 0; partition += 1) {
+      while (this.#filled[partition] !== this.#copies) {
         const admitted = takers.filter((taker) => this.admits(partition, taker));
         const best = admitted.reduce((a, b) => (fullness(b) < fullness(a) ? b : a));
         this.add(partition, best);

@@ -1,0 +1,41 @@
+/** What partitions cost: looking up the holders of a key, and placing all partitions anew. */
+
+import { fileURLToPath } from 'node:url';
+import { Child } from '../../test/support/child.ts';
+import type { Case, Samples, Scenario } from '../scenario.ts';
+
+const program = fileURLToPath(new URL('../partitions-process.mjs', import.meta.url));
+
+/** The copies and zones of each case, by its label. */
+const layouts: Readonly<Record<string, readonly [copies: number, zones: number]>> = {
+  '1 copy': [1, 1],
+  '2 copies': [2, 1],
+  '3 copies in 3 zones': [3, 3],
+};
+const cases = Object.keys(layouts).map((label): Case => ({ label, nodes: 200, profile: 'lan' }));
+
+export const partitions: Scenario = {
+  name: 'partitions',
+  title: 'Partitions',
+  about:
+    'One process places 4,096 [partitions](../PARTITIONS.md) on 200 servers. The first placement runs before the compiler has optimised the code. Then each of 20 servers is left out in turn. The minimum that such a change can move is the mean load of a server. `holdersOf` looks up keys of 12 characters. Each time is the lower of two upper bounds for the work of the main thread: the elapsed time, and the CPU time of all threads.',
+  kinds: ['ours'],
+  figures: {
+    holdersOf: { unit: 'µs', better: 'lower' },
+    'first placement': { unit: 'ms', better: 'lower' },
+    'later placement': { unit: 'ms', better: 'lower' },
+    'fullest server / mean': { unit: '', better: 'lower' },
+    'moved / minimum, mean': { unit: '', better: 'lower' },
+    'moved / minimum, worst': { unit: '', better: 'lower' },
+  },
+  cases,
+  quickCases: [{ label: '2 copies', nodes: 20, profile: 'lan' }],
+  async run({ case: { label, nodes } }) {
+    const args = [program, ...[nodes, ...(layouts[label] ?? [])].map(String)];
+    const child = new Child({ command: process.execPath, args });
+    await child.ended;
+    const line = child.lines.at(-1) ?? '';
+    if (!line.startsWith('{')) throw new Error(`the benchmark broke off: ${child.text()}`);
+    return JSON.parse(line) as Samples;
+  },
+};
