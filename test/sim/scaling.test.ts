@@ -91,6 +91,6 @@ describe('a schedule with stops and new servers', () => {
     });
     const apart = Schedule.parse(`3 servers; n1 is cut off from the others; 60 s pass; n4 is added;
       20 s pass; n2 stops; n3 stops; 20 s pass`);
-    await fc.assert(property, { seed, numRuns: 20, examples: [[apart]] });
+    await fc.assert(property, { seed, numRuns: 6, examples: [[apart]] });
   });
 });

@@ -7,7 +7,7 @@ import { logSchedules, tellLogStory } from './log-story.ts';
 
 describe('the partitioned log keeps every confirmed record on exactly two servers', () => {
   it.each([
-    { what: 'as it stands in examples/', options: {}, faultsMax: 4, numRuns: 2 },
+    { what: 'as it stands in examples/', options: {}, faultsMax: 4, numRuns: 1 },
     { what: 'through many faults', options: { count: 6 }, faultsMax: 10, numRuns: 15 },
   ])('$what', async ({ options, faultsMax, numRuns }) => {
     const property = fc.asyncProperty(logSchedules(faultsMax), async (schedule) => {

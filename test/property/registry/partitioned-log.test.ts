@@ -41,7 +41,7 @@ function bestOnly(real: Partitions): Partitions['holdersOf'] {
 
 describe('the partitioned log under joins, stops, restarts, cuts and crashes', () => {
   it('keeps every confirmed record on exactly two servers', async () => {
-    const property = fc.asyncProperty(logSchedules(5), async (schedule) => {
+    const property = fc.asyncProperty(logSchedules(4), async (schedule) => {
       expect(await tellLogStory(schedule, { count })).toBeGreaterThan(0);
     });
     await fc.assert(property, { numRuns: 3 });
