@@ -26,6 +26,7 @@ async function call({ address, port }, partition, { key, records, signal }) {
 
 const callAll = async (servers, partition, options) =>
   (await Promise.all(servers.map((server) => call(server, partition, options)))).flat();
+const names = (servers) => servers.map(({ node }) => node).join();
 
 export async function startLog(registry, port) {
   const logs = new Map(); // For each partition, its records by key and id.
@@ -50,7 +51,7 @@ export async function startLog(registry, port) {
       const holders = partitions.holdersOf(key);
       if (holders.length < holdersMin) continue;
       const found = await callAll(holders, partitions.partitionOf(key), options).catch(() => {});
-      if (found && holders === partitions.holdersOf(key)) return found;
+      if (found && names(holders) === names(partitions.holdersOf(key))) return found;
     }
   }
 

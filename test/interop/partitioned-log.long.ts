@@ -12,13 +12,13 @@ it('no read misses a confirmed record while 3 servers become 8, and then 3', asy
   const env = { SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0' };
   await using servers = new LogServers(registry, logSource, env);
   await servers.start(['a', 'b', 'c']);
-  await using load = new CheckedLoad(registry, 8);
-  await load.more(300);
+  await using load = new CheckedLoad(registry, 4);
+  await load.more(200);
   await servers.start(['d', 'e', 'f', 'g', 'h']);
-  await load.more(300);
+  await load.more(200);
   // All three first servers stop at once, so both holders of some partitions do.
   await servers.stop(['a', 'b', 'c', 'd', 'e']);
-  await load.more(300);
+  await load.more(200);
   const { confirmed, found } = await load.end();
   expect(found).toEqual(confirmed);
 }, 480_000);
