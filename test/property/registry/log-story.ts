@@ -58,7 +58,9 @@ export async function tellLogStory(
   const { nodes, seed, steps } = schedule;
   // A slow network widens the moments in which the servers disagree about the holders.
   const network = { delay: { kind: 'uniform', minMs: 1, maxMs: 20 } } as const;
-  const cluster = await startCluster({ nodes, seed, network }, async (node) => {
+  // As in the example's commands, the first server has no seeds. So it begins as a cluster of its own at each start.
+  const seedsOf = (name: string) => (name === nodes[0] ? {} : { seeds: [...nodes] });
+  const cluster = await startCluster({ nodes, seed, network, node: seedsOf }, async (node) => {
     const log = await startPlanted(node, options);
     keepWriting(log.partitions, ledger);
     return log;
@@ -150,7 +152,10 @@ async function playWithinLimit(cluster: TestCluster<Log>, steps: readonly Fault[
   }
 }
 
-/** Ends the cut, and waits until the data of each partition has been on exactly `copies` servers for a while. */
+/**
+ * Ends the cut, and waits until exactly `copies` owners have held each partition for a while. A holder that is no owner
+ * does not replace a lost server: if it started alone, its copy lacks the older records.
+ */
 async function recover(cluster: TestCluster<Log>): Promise<void> {
   await cluster.settle({ quietMs: 0 });
   for (let seconds = 0, steadySeconds = 0; steadySeconds < 3; seconds += 1) {
@@ -165,12 +170,13 @@ function wronglyHeld(servers: readonly Log[]): string | undefined {
   for (let partition = 0; partition < (servers[0]?.partitions.count ?? 0); partition += 1) {
     const counts = [
       servers.filter(({ partitions }) => partitions.holds(partition)).length,
+      servers.filter(({ partitions }) => partitions.stateOf(partition) === 'held').length,
       servers.filter(({ logs }) => logs.has(partition)).length,
       ...servers.map(({ partitions }) => partitions.holdersOfPartition(partition).length),
     ];
     if (counts.every((count) => count === copies)) continue;
-    const [holders, stored, ...listed] = counts;
-    return `partition ${partition} has ${holders} holders, is stored ${stored} times, and the servers list ${listed.join(', ')} holders`;
+    const [holders, owners, stored, ...listed] = counts;
+    return `partition ${partition} has ${holders} holders, of which ${owners} are owners, is stored ${stored} times, and the servers list ${listed.join(', ')} holders`;
   }
   return undefined;
 }

@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
+import { Schedule } from '../../../src/testing/index.ts';
 import { logSchedules, tellLogStory } from './log-story.ts';
 
 describe('the partitioned log keeps every confirmed record on exactly two servers', () => {
@@ -14,5 +15,11 @@ describe('the partitioned log keeps every confirmed record on exactly two server
       expect(await tellLogStory(schedule, options)).toBeGreaterThan(0);
     });
     await fc.assert(property, { numRuns });
+  });
+
+  it('when the server without seeds returns empty between two crashes', async () => {
+    const schedule = Schedule.parse(`4 servers; n1 stops; 10 s pass; n1 starts again; n2 crashes;
+      n3 crashes; 1 s pass (seed 797472008)`);
+    expect(await tellLogStory(schedule, { count: 6 })).toBeGreaterThan(0);
   });
 });

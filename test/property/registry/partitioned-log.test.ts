@@ -25,7 +25,7 @@ const plants: readonly (readonly [mistake: string, plant: Plant, finding: RegExp
   [
     'data that is never deleted',
     { own: () => ({ release: () => undefined }) },
-    /has 2 holders, is stored [3-9] times/,
+    /2 are owners, is stored [3-9] times/,
   ],
 ];
 
