@@ -3,7 +3,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
-import type { Partitions, ServiceInstance } from '../../../src/registry/index.ts';
 import { expectOverall } from '../../support/counterexample.ts';
 import { logSchedules, tellLogStory } from './log-story.ts';
 import type { Plant } from './log-story.ts';
@@ -14,7 +13,7 @@ const count = 6;
 const plants: readonly (readonly [mistake: string, plant: Plant, finding: RegExp])[] = [
   [
     'a write that goes to the best holder only',
-    { partitions: (real) => ({ copies: 1, holdersOf: bestOnly(real) }) },
+    { partitions: (real) => ({ copies: 1, holdersOf: (key) => real.holdersOf(key).slice(0, 1) }) },
     /are lost|lacks records/,
   ],
   [
@@ -28,16 +27,6 @@ const plants: readonly (readonly [mistake: string, plant: Plant, finding: RegExp
     /2 are owners, is stored [3-9] times/,
   ],
 ];
-
-/** Returns the same array until the holders change, because the example compares the arrays. */
-function bestOnly(real: Partitions): Partitions['holdersOf'] {
-  const best = new WeakMap<object, readonly ServiceInstance[]>();
-  return (key) => {
-    const holders = real.holdersOf(key);
-    if (!best.has(holders)) best.set(holders, holders.slice(0, 1));
-    return best.get(holders) ?? [];
-  };
-}
 
 describe('the partitioned log under joins, stops, restarts, cuts and crashes', () => {
   it('keeps every confirmed record on exactly two servers', async () => {
