@@ -197,6 +197,29 @@ describe('a server that stays away', () => {
     expectSettled(['b']);
   });
 
+  it('gets a sync when it returns, even for a copy that it is giving up but that is still needed', async () => {
+    const { cluster, at, calls, hooks } = await partitionedCluster({ owning: abc, others: ['d'] });
+    hooks.during = (call) => call.kind === 'acquire' && untilAborted(call);
+    await cluster.call('d', ({ join }) => join());
+    await cluster.run(1_000);
+    const isIn = (name: string, partition: number, state: string): boolean =>
+      at(name).partitions.stateOf(partition) === state;
+    const shared = [...at('a').data].filter(
+      (one) => isIn('a', one, 'held') && isIn('b', one, 'surplus'),
+    );
+    expect(shared).not.toEqual([]);
+    const setMaintenance = (isOn: boolean) =>
+      cluster.call('b', ({ registry }) => registry.maintenance(isOn));
+    await setMaintenance(true);
+    await cluster.run(1_000);
+    await setMaintenance(false);
+    await cluster.run(1_000);
+    const sent = calls.filter(
+      ({ server, kind, peers }) => server === 'a' && kind === 'sync' && peers.includes('b'),
+    );
+    expect(sent.map(({ partition }) => partition)).toEqual(expect.arrayContaining(shared));
+  });
+
   it('behind a cut holds partitions too, and all holders sync when the cut heals', async () => {
     const { cluster, at, all, calls, holders, expectSettled } = await partitionedCluster({
       owning: abc,

@@ -44,7 +44,7 @@ export interface OwnOptions {
     context: { readonly from: readonly ServiceInstance[]; readonly signal: AbortSignal },
   ): unknown;
   /**
-   * Sends the owners in `to` the writes that they lack. Called whenever the other holders of a partition change, and a
+   * Sends the holders in `to` the writes that they lack. Called whenever the other holders of a partition change, and a
    * last time when this instance has stopped taking the partition's requests. Default: nothing is sent.
    */
   sync?(

@@ -169,7 +169,14 @@ export class Keeper {
     if (others.length === life.synced.length && others.every(isKnown)) return false;
     // A holder that leaves and returns must count as a change, although the holders are then as before.
     life.synced = [];
-    return others.some(({ isSurplus }) => !isSurplus);
+    return this.#receivers(life, others).length > 0;
+  }
+
+  /** A copy that will be given up needs no more writes, unless it is one of the `copies` that exist for now. */
+  #receivers({ state }: Life, others: readonly Copy[]): readonly Copy[] {
+    const staying = others.filter(({ isSurplus }) => !isSurplus);
+    const isShort = staying.length + Number(state === 'held') < this.#options.copies;
+    return isShort && state !== 'handing-over' ? others : staying;
   }
 
   #run(partition: number, job: Job, signal: AbortSignal): unknown {
@@ -183,7 +190,7 @@ export class Keeper {
     if (job === 'release') return calls.release(partition, { signal });
     if (job !== 'sync') this.#send(partition, { type: 'started' });
     if (job === 'acquire') return calls.acquire(partition, { from: instancesOf(sources), signal });
-    const to = instancesOf(usable.filter(({ isSurplus }) => !isSurplus));
+    const to = instancesOf(this.#receivers(life, usable));
     return to.length === 0 ? undefined : calls.sync?.(partition, { to, signal });
   }
 
