@@ -21,7 +21,6 @@ const origins = { __proto__: null, [self]: [] }; // The records, by the process 
 const peers = new Set(); // Each has `counts`: how many records of each origin that peer has.
 const changes = new EventEmitter().setMaxListeners(0);
 let isLeaving = false;
-
 const counts = () => Object.fromEntries(Object.entries(origins).map(([o, r]) => [o, r.length]));
 const merge = (message) => (message.records.forEach(append), message.counts);
 const messageTo = (known, names = Object.keys(origins)) => ({
@@ -35,11 +34,12 @@ function append({ origin, index, id, body }) {
   if (!ids.has(id) && ids.add(id)) log.push({ id, body });
 }
 
-/** Waits until a peer has these records. Before this server leaves, a peer must confirm it anew. */
+/** Waits until a peer has these records, or rejects if no peer turns up. A hand-over is confirmed anew. */
 async function replicated(wanted) {
   const has = (peer) => Object.entries(wanted).every(([o, n]) => (peer.counts[o] ?? 0) >= n);
   const isSafe = (peer) => peer.isHandOver === isLeaving && has(peer);
-  while (peers.size > 0 && ![...peers].some(isSafe)) await once(changes, 'change');
+  const patience = () => (peers.size ? {} : { signal: AbortSignal.timeout(isLeaving ? 0 : 5_000) });
+  while (![...peers].some(isSafe)) await once(changes, 'change', patience());
 }
 
 /** Sends this server's own records to a peer, and gets what this server lacks in return. */
@@ -67,14 +67,14 @@ async function answer(request) {
   if (route !== 'POST /records') return [404, `no ${route}`];
   const id = request.headers['idempotency-key'] ?? randomUUID(); // Sent twice, it is kept once.
   append({ id, body, origin: self, index: origins[self].length });
-  await replicated({ [self]: origins[self].length });
-  return [201, { id }];
+  const isAlone = await replicated({ [self]: origins[self].length }).catch(() => true);
+  return isAlone ? [503, 'no peer has a copy'] : [201, { id }];
 }
 
 const server = createServer(async (request, response) => {
   const [status, body] = await answer(request).catch((error) => [400, error.message]);
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 });
-const handOver = () => ((isLeaving = true), replicated(counts()));
+const handOver = () => ((isLeaving = true), replicated(counts()).catch(() => {}));
 registry.follow('log', replicate, { healthy: true }); // A peer that drains is no place for a copy.
 await registry.serve('log', server.listen(PORT), { handOver });

@@ -21,6 +21,8 @@ const sections: Sections = {
         'node/delegates.ts': ['{verdictMsMax} as the timeout of a delegate'],
         'node/number-rules.ts': ['{packetBytesHardMax} in a ping'],
         'registry/service-values.ts': ['{zoneBytesMax} in the name of a zone'],
+        'registry/partitions/claim.ts': ['{countMax} partitions of a service'],
+        'registry/partitions/service-partitions.ts': ['{copiesMax} copies of a partition'],
         'model/service.ts': [
           '{serviceNameLengthMax} characters in the name of a service',
           '{serviceAddressBytesMax} in the address of a service',

@@ -65,7 +65,12 @@ export class Chooser {
 
   /** The instance for the first attempt of a request. `key` is the key for rendezvous hashing. */
   first(key?: string): ServiceInstance | undefined {
-    const query = key === undefined ? this.#query() : undefined;
+    if (key !== undefined) {
+      // A slow start is drawn for each request, so it would spread one key over several instances.
+      const instances = this.#observed(key);
+      return instances.find((one) => this.#rank(one) <= ranks.warmingUp) ?? this.#best(instances);
+    }
+    const query = this.#query();
     if (query === undefined) return this.#best(this.#observed(key));
     this.standing.observe(query.instances);
     const picked = query.pick();

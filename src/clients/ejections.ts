@@ -23,19 +23,24 @@ export class Ejections {
   }
 
   add(instance: ServiceInstance): void {
-    if (this.#ejectMs > 0) this.#until.set(addressOf(instance), this.#now() + this.#ejectMs);
+    if (this.#ejectMs > 0) this.#until.set(keyOf(instance), this.#now() + this.#ejectMs);
   }
 
   /** Forgets that a connection to this instance has failed. Called when the instance answers. */
   delete(instance: ServiceInstance): void {
-    if (this.#until.size > 0) this.#until.delete(addressOf(instance));
+    if (this.#until.size > 0) this.#until.delete(keyOf(instance));
   }
 
   has(instance: ServiceInstance): boolean {
-    const until = this.#until.size > 0 ? this.#until.get(addressOf(instance)) : undefined;
+    const until = this.#until.size > 0 ? this.#until.get(keyOf(instance)) : undefined;
     if (until === undefined) return false;
     if (this.#now() < until) return true;
     this.delete(instance);
     return false;
   }
+}
+
+/** The key includes the epoch, because a refusal by an earlier process says nothing about the one that replaces it. */
+function keyOf(instance: ServiceInstance): string {
+  return `${addressOf(instance)} ${instance.epoch}`;
 }

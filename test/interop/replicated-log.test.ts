@@ -79,6 +79,26 @@ describe.concurrent('the replicated log', () => {
     },
   );
 
+  it('confirms no write whose only peer dies before it has a copy', async () => {
+    await using crew = new Crew();
+    const node = await createNode({ name: 'peer', bind: '127.0.0.1:0', label: 'log' });
+    crew.add({ [Symbol.asyncDispose]: () => node.shutdown() });
+    const registry = await createRegistry(node);
+    await registry.register('log', { port: 1 });
+    const file = join(folder, 'alone.mjs');
+    writeFileSync(file, source);
+    const env = { NAME: 'a', SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0', PORT: '0' };
+    const child = crew.add(new Child({ command: process.execPath, args: [file], env }));
+    await waitFor(() => child.lines.includes('following peer'));
+    const { port } = await waitFor(() => registry.resolve('log').find((one) => one.node === 'a'));
+
+    const url = `http://127.0.0.1:${port}/records`;
+    const write = fetch(url, { method: 'POST', body: 'x' });
+    await waitFor(async () => (await (await fetch(url)).text()).includes('"x"'));
+    await node.shutdown();
+    expect((await write).status).toBe(503);
+  });
+
   it.skipIf(etcdPeer?.status !== 'ready')('does so on etcd, with one line changed', async () => {
     await using etcd = await EtcdServer.start();
     const url = `https://127.0.0.1:${etcd.port}`;
