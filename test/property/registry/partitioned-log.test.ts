@@ -7,7 +7,7 @@ import { expectOverall } from '../../support/counterexample.ts';
 import { logSchedules, tellLogStory } from './log-story.ts';
 import type { Plant } from './log-story.ts';
 
-/** Fewer partitions than the example has, to save time. `partitioned-log.long.ts` runs the example unchanged. */
+/** Fewer partitions than the example has, to save time. `partitioned-log-soak.test.ts` runs the example unchanged. */
 const count = 6;
 
 const plants: readonly (readonly [mistake: string, plant: Plant, finding: RegExp])[] = [

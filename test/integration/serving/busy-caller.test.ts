@@ -1,4 +1,5 @@
 /** A caller is busy while a server stops and exits. Afterwards its pool still holds connections to that server. */
+// @module-tag long
 
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';

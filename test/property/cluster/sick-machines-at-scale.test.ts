@@ -1,4 +1,5 @@
 /** Among 300 machines, 99 sick ones make no healthy member report a healthy member as failed. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 import { seedOr } from '../../support/seed.ts';

@@ -1,4 +1,5 @@
 /** The partitioned log loses no confirmed record: longer schedules, and all 64 partitions of the example. */
+// @module-tag long
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

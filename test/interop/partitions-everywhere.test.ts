@@ -1,4 +1,5 @@
 /** Partitions on Consul and ZooKeeper, at an observer, and at the nodes of older releases. */
+// @module-tag long
 
 import { createNode, formatAddress } from 'folkmoot';
 import { createObserver } from 'folkmoot/observer';

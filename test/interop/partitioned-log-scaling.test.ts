@@ -1,4 +1,5 @@
 /** examples/partitioned-log.mjs as real processes that are scaled up and down under load. */
+// @module-tag long
 
 import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
