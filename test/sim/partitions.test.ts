@@ -2,7 +2,6 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { z } from 'zod';
 
 import { Deferred } from '../../src/model/deferred.ts';
 import { defineService } from '../../src/registry/index.ts';
@@ -357,7 +356,13 @@ describe('the metadata of an instance', () => {
       owning: ['a'],
       others: ['b'],
     });
-    const log = defineService('log', { meta: z.strictObject({ disk: z.string() }) });
+    const validate = (value: unknown) =>
+      Object.keys(value as object).join() === 'disk'
+        ? { value }
+        : { issues: [{ message: 'other keys' }] };
+    const log = defineService('log', {
+      meta: { '~standard': { version: 1, vendor: 'test', validate } },
+    });
     await cluster.call('b', async ({ registry, partitions, functions }) => {
       const registration = await registry.register(log, { port: 80, meta: { disk: 'old' } });
       await partitions.own(functions);

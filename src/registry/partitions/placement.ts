@@ -173,7 +173,7 @@ class Table<T extends Candidate> {
   readonly #spare: Uint8Array;
 
   constructor(count: number, copies: number, zones: number) {
-    this.#slots = new Array<Taker<T>>(count * copies);
+    this.#slots = Array.from({ length: count * copies });
     this.#filled = new Uint8Array(count);
     this.missing = count * copies;
     this.#copies = copies;
