@@ -152,7 +152,8 @@ export class ServiceSockets {
   /** If the agent has reached `maxTotalSockets`, returns an instance that has an idle socket. */
   #idleIfFull(chooser: Chooser): ServiceInstance | undefined {
     const { maxTotalSockets, sockets, freeSockets } = this.#agent;
-    if (maxTotalSockets === Infinity) return undefined;
+    // A key has one owner, whichever instance has an idle socket.
+    if (maxTotalSockets === Infinity || this.#context.key !== undefined) return undefined;
     const all = [...Object.values(sockets), ...Object.values(freeSockets)].flat();
     if (all.length < maxTotalSockets) return undefined;
     for (const { isIdle, instance, chooser: owner } of this.#links.values()) {
