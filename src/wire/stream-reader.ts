@@ -144,7 +144,9 @@ export class StreamReader {
    */
   #isAnswered(reason: DropReason): boolean {
     if (this.#isDialer || this.#used === 0) return false;
-    return this.#stage.kind === 'label' ? reason === 'label' : this.#stage.kind !== 'body';
+    if (this.#stage.kind !== 'label') return this.#stage.kind !== 'body';
+    // A header with an empty label is malformed, and does not come from another cluster.
+    return reason === 'label' && !(hasLabel(this.#bytes) && this.#label === '');
   }
 
   #read(): StreamMessage | undefined {
