@@ -117,6 +117,8 @@ function receiveAccusation(
   const { refutations } = ctx;
   if (accusation.kind === 'suspect') applySuspect(ctx, accusation, causeOf(origin));
   else receivers.verifications.heard(ctx, accusation, causeOf(origin));
+  // After a restart without seeds, this node knows nobody. The sender reconnects only if it gets no refutation.
+  if (ctx.knownMembers <= 1) return;
   // The sender gets a refutation directly, because it might be the only member that this node can reach.
   if (ctx.refutations > refutations)
     ctx.staleAnswers.push(ctx.codec.encode(aliveOf(ctx, ctx.self)));

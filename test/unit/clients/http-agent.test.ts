@@ -106,6 +106,16 @@ describe('an agent for node:http', () => {
     expect(one.connections.taken + two.connections.taken).toBe(1);
   });
 
+  it('sends a request with a key to its owner, though only another instance has a connection', async () => {
+    const [one, two] = [await start('one'), await start('two')];
+    const registry = new FakeRegistry();
+    registry.set([one.instance]);
+    const agent = agentOf(registry, { rendezvousKey: 'k', maxTotalSockets: 1 });
+    expect(await ask(agent)).toBe('one');
+    registry.set([one.instance, two.instance]);
+    expect(await ask(agent)).toBe('two');
+  });
+
   it('closes an idle connection before the server does, as the server announced', async () => {
     const one = await start('one', (_request, response) => {
       response.setHeader('keep-alive', 'timeout=2').end('one');

@@ -208,6 +208,14 @@ describe('a suspicion', () => {
     ]);
   });
 
+  it('of this node is not answered after a restart without seeds, so that the sender reconnects', () => {
+    const node = new Harness();
+    node.hear('b', suspect('a', 5), dead('a', 5));
+    node.advance(1000);
+    node.hear('b', dead('a', 5));
+    expect(node.sent).toEqual([]);
+  });
+
   it('of this node is refuted with a higher incarnation, and worsens local health', () => {
     const node = new Harness();
     node.hear('b', alive('b'), suspect('a', 20));
