@@ -1,4 +1,5 @@
 /** What an agent writes on its console, from its start to its end: a Go agent and ours are driven the same way. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 

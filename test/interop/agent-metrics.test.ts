@@ -1,4 +1,5 @@
 /** A Go agent and one of ours in the same small cluster tell a metrics server the same names. */
+// @module-tag long
 
 import { createSocket } from 'node:dgram';
 import type { Socket } from 'node:dgram';

@@ -1,4 +1,5 @@
 /** Two agents of one name, a Go agent and ours, meet: members of both kinds vote, and both keep to it. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 

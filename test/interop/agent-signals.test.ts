@@ -1,4 +1,5 @@
 /** A Go agent and ours end alike: by which signal, with which exit code, and as what others see them then. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 

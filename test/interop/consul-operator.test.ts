@@ -1,4 +1,5 @@
 /** What an operator does to a service in a real Consul outlasts the changes of the service's owner. */
+// @module-tag long
 
 import { connectConsul } from 'folkmoot/consul';
 import { expect, it } from 'vitest';

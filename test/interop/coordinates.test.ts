@@ -1,4 +1,5 @@
 /** Go agents and nodes of ours find out together how far they are from each other. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 import { rttMs } from '../../src/coordinates/proximity.ts';

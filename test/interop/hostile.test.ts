@@ -1,4 +1,5 @@
 /** Wrong keys, taken names and plain junk: each is a clear error or a counter, and the node lives. */
+// @module-tag long
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

@@ -1,4 +1,5 @@
 /** A shell script as operators write them for `serf`: run unchanged with `folkmoot` in its place, it says the same. */
+// @module-tag long
 
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

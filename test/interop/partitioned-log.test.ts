@@ -1,4 +1,5 @@
 /** examples/partitioned-log.mjs outside the repository, on gossip and on etcd. */
+// @module-tag long
 
 import { createNode, formatAddress } from 'folkmoot';
 import { connectEtcd } from 'folkmoot/etcd';

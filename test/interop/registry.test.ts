@@ -1,4 +1,5 @@
 /** The registry in a cluster with Go agents: ours agree with each owner, and the Go agents notice nothing. */
+// @module-tag long
 
 import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';

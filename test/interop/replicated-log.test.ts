@@ -1,4 +1,5 @@
 /** examples/replicated-log.mjs as its reader runs it: copied out of the repository, on gossip and on etcd. */
+// @module-tag long
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';

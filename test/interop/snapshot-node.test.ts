@@ -1,4 +1,5 @@
 /** One snapshot file under running nodes, ours and Go agents in turn: each takes the place of the other. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 import type { NodeOptions } from 'folkmoot';

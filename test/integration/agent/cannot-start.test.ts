@@ -1,4 +1,5 @@
 /** An agent that cannot start: each reason is told with what to do about it, and ends it with exit code 1. */
+// @module-tag long
 
 import { readFileSync } from 'node:fs';
 import { chmod, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';

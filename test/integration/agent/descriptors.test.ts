@@ -1,4 +1,5 @@
 /** An agent that has hardly a descriptor left, or none, whether its clients hold them or its own scripts. */
+// @module-tag long
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';

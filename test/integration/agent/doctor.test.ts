@@ -1,4 +1,5 @@
 /** `folkmoot doctor` at agents of ours on one machine; what needs several is in test/interop. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,4 +1,5 @@
 /** How an agent ends when something is in its way: a slow leave, a lost worker, a name, a metrics server. */
+// @module-tag long
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
 
+import { createNode } from '../../../src/index.ts';
 import { systemClock } from '../../../src/registry/clock.ts';
 import { openRegistry } from '../../../src/registry/create-registry.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
@@ -85,7 +86,7 @@ describe.concurrent('an agent that restarts', () => {
   );
 
   it('never lets another member see a healthy service vanish', async () => {
-    await using node = await embed('reader', { profile: 'lan', runtime: 'inline' });
+    await using node = await embed('reader', { profile: 'lan', runtime: 'inline' }, createNode);
     // The promise holds for a restart within the grace period. How long a restart takes depends on the machine, so no
     // time passes for the reader. The end of the period is tested in virtual time, in unit/registry/restarting.test.ts.
     const registry = await openRegistry(node, {}, { ...systemClock, after: () => () => undefined });

@@ -2,6 +2,7 @@
  * What Consul 1.8.7 answered, asked of nodes in the same order. Where we differ on purpose, `differences` has what is
  * answered instead.
  */
+// @module-tag long
 
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

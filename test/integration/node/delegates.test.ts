@@ -1,4 +1,5 @@
 /** Decisions of the program: who may join, who may be a member, how long the gone are kept. */
+// @module-tag long
 
 import type { NameConflict } from 'folkmoot';
 import { describe, expect, it } from 'vitest';

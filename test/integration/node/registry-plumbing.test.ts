@@ -1,4 +1,5 @@
 /** The catalogue of real nodes on loopback, as it reaches the main threads: with no registry on top. */
+// @module-tag long
 
 import { isDeepStrictEqual } from 'node:util';
 

@@ -1,4 +1,5 @@
 /** Seeds on real sockets: by DNS in a namespace, by commands, and in an agent. */
+// @module-tag long
 
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** Nodes with a snapshot file: what they find again after leaving, failing and being killed. */
+// @module-tag long
 
 import type { NodeOptions } from 'folkmoot';
 import { describe, expect, it } from 'vitest';

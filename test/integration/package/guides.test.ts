@@ -1,4 +1,5 @@
 /** The programs of docs/guides, pasted into files and run as each guide says. The cloud recipe has its own test. */
+// @module-tag long
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 /** The log example as real processes: what was acknowledged survives kills, leaves and newcomers, once. */
+// @module-tag long
 
 import { rmSync } from 'node:fs';
 

@@ -1,4 +1,5 @@
 /** What processes hold on to when many others die at once, or when they did not run themselves. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 

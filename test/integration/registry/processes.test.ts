@@ -1,4 +1,5 @@
 /** The registry between real processes: what happens to services when processes die, hang and come late. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 

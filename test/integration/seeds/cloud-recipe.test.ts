@@ -2,6 +2,7 @@
  * The recipe of docs/guides/CLOUD-SEEDS.md, run as it stands against a mock of EC2 on loopback. Endpoint, region and made-up
  * credentials are all given, so that the SDK and the command look for nothing elsewhere.
  */
+// @module-tag long
 
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

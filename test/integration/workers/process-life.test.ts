@@ -1,4 +1,5 @@
 /** Whether a runtime keeps its process alive: seen from outside, in processes of their own. */
+// @module-tag long
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

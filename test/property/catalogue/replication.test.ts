@@ -3,6 +3,7 @@
  * and at each step before, what it knows of a node is what that node once offered, and never older than
  * what it knew already.
  */
+// @module-tag long
 
 import fc from 'fast-check';
 import { it } from 'vitest';

@@ -1,4 +1,5 @@
 /** The registrar under any sequence of requests, results and refusals, answered late and by an engine that keeps what it took. */
+// @module-tag long
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

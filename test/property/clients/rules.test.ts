@@ -1,4 +1,5 @@
 /** The five rules at the top of docs/CLIENTS.md hold for both HTTP clients, whatever faults the instances suffer. */
+// @module-tag long
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 

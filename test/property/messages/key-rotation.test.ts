@@ -1,4 +1,5 @@
 /** Keys are changed under traffic: by the book nothing is lost, and no report says more than is so. */
+// @module-tag long
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

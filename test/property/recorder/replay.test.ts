@@ -1,4 +1,5 @@
 /** Whatever happens to a cluster, the recording of each node replays to what that node knew. */
+// @module-tag long
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -3,6 +3,7 @@
  * disk fails for a while: what is on the disk is always a moment of the history, no older than the
  * flush interval, and the next process goes on from it.
  */
+// @module-tag long
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

@@ -2,6 +2,7 @@
  * The fuzzer's corpus: every input that it kept, all that it ever found, and some thousands of mutations
  * of them under a fixed seed. `npm run fuzz` goes on from there, guided by coverage.
  */
+// @module-tag long
 
 import { readFileSync } from 'node:fs';
 

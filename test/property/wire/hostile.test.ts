@@ -1,4 +1,5 @@
 /** Bytes of strangers: random, and recorded ones damaged. Nothing is thrown, nothing takes long. */
+// @module-tag long
 
 import { readFileSync } from 'node:fs';
 
