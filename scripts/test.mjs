@@ -1,6 +1,7 @@
 /**
- * `npm test`: sets up, builds and runs the tests without the tag `long`. With `--long`, it runs those with the tag.
- * Names of projects as arguments run only those. The last line is the sum, `N passed, N failed`.
+ * `npm test`: sets up, builds and runs the tests without the tag `long`. With `--long`, it runs those with the tag,
+ * and with `--all` both. Names of projects as arguments run only those. The last line is the sum,
+ * `N passed, N failed`.
  */
 
 import { spawn } from 'node:child_process';
@@ -11,9 +12,10 @@ import { join } from 'node:path';
 import { ensureBuilt, ensurePackages } from './packages.mjs';
 import { root, show } from './run.mjs';
 
-const isLong = process.argv.includes('--long');
+const isAll = process.argv.includes('--all');
+const isLong = isAll || process.argv.includes('--long');
 /** These projects need nothing but npm packages. */
-const selfContained = ['unit', 'property', 'sim'];
+const selfContained = new Set(['unit', 'property', 'sim']);
 /**
  * Tracks run beside each other, and the projects of a track one after the other. Of the projects with deadlines, only
  * one at a time needs much CPU time: `interop` mostly waits for the timers of other programs.
@@ -39,7 +41,7 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
   });
 }
 
-const named = process.argv.slice(2).filter((name) => name !== '--long');
+const named = process.argv.slice(2).filter((name) => name !== '--long' && name !== '--all');
 const wanted = named.length === 0 ? projects : named;
 const unknown = wanted.filter((name) => !projects.includes(name));
 
@@ -53,7 +55,7 @@ if (unknown.length > 0) {
 }
 
 function setUp() {
-  const needsPeers = wanted.some((name) => !selfContained.includes(name));
+  const needsPeers = wanted.some((name) => !selfContained.has(name));
   const setup = ['scripts/setup.mjs', ...(isLong ? [] : ['--quick'])];
   try {
     ensurePackages();
@@ -83,7 +85,7 @@ async function runProject(name, how) {
   const selection =
     name === 'released'
       ? ['--config', 'test/released/vitest.config.ts']
-      : ['--project', name, `--tags-filter=${isLong ? 'long' : '!long'}`];
+      : ['--project', name, ...(isAll ? [] : [`--tags-filter=${isLong ? 'long' : '!long'}`])];
   const reporter = join(root, 'scripts', 'sum-reporter.mjs');
   const args = [...selection, '--reporter=default', `--reporter=${reporter}`];
   const ok = await runVitest(args, { ...how, nice: niceness[name], report });

@@ -1,4 +1,5 @@
 /** Leaving, being made to leave, and tags: the news of one side arrives on the other. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';

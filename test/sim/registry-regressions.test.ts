@@ -3,6 +3,7 @@
  * was reported. At every step of each the simulator also checks that every replica is exactly a state
  * that its owner had, and never an earlier one than before.
  */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import { createSimulation } from '../../src/testing/index.ts';

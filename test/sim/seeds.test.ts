@@ -1,4 +1,5 @@
 /** Seeds and readiness, with whole nodes in virtual time. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import type { FolkmootNode } from '../../src/index.ts';

@@ -8,14 +8,19 @@ import type { TestSpecification } from 'vitest/node';
 
 /** Files that take more than about 25 s. */
 const longest = [
+  'sim/thousand-nodes',
+  'sim/registry-scale',
   'sim/faults',
   'sim/process-death',
   'property/catalogue/replication',
+  'integration/node/sharing',
   'integration/registry/distributed-log',
   'integration/registry/churn',
   'integration/registry/freezing',
   'integration/testing/example',
   'interop/checker',
+  'interop/cluster',
+  'interop/released-types',
   'interop/kubernetes',
   'interop/consul-differential',
   'interop/main-thread',

@@ -105,7 +105,7 @@ describe.concurrent('an agent', () => {
   });
 });
 
-describe.concurrent('a signal', () => {
+describe.concurrent('a signal', { tags: 'long' }, () => {
   it.each<[string, NodeJS.Signals, Record<string, unknown>, number, string]>([
     ['an interrupt', 'SIGINT', {}, 0, 'left'],
     ['an interrupt, not to leave', 'SIGINT', { skip_leave_on_interrupt: true }, 1, 'failed'],
@@ -159,7 +159,7 @@ describe.concurrent('a signal', () => {
   );
 });
 
-describe.concurrent('a tags file', () => {
+describe.concurrent('a tags file', { tags: 'long' }, () => {
   // Go: TestAgentTagsFile
   it('keeps tags over restarts and reloads', async () => {
     const path = join(folder, 'tags-kept.json');
@@ -206,7 +206,7 @@ describe.concurrent('a keyring file', () => {
   });
 });
 
-describe.concurrent('a join', () => {
+describe.concurrent('a join', { tags: 'long' }, () => {
   // Go: TestCommandRun_join
   it('at the start makes two members', async () => {
     await using crew = new Crew();
@@ -252,7 +252,7 @@ describe.concurrent('a join', () => {
   });
 });
 
-describe.concurrent('a name that another one has', () => {
+describe.concurrent('a name that another one has', { tags: 'long' }, () => {
   it('is given up with exit code 0 by who lost the vote, as in Serf', async () => {
     await using crew = new Crew();
     const first = crew.add(await startOurAgent({ name: 'same' }));

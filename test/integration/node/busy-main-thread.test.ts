@@ -1,4 +1,5 @@
 /** What keeps a main thread from its work for seconds, and is no reason for anybody to doubt the node. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 

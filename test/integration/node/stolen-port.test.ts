@@ -1,4 +1,5 @@
 /** Another process takes the port in the moment in which a node's thread has died and not come back yet. */
+// @module-tag long
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

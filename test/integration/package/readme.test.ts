@@ -1,4 +1,5 @@
 /** The examples of the README, as they stand there: pasted into files, and run as it says. */
+// @module-tag long
 
 import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';

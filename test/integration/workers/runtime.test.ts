@@ -1,3 +1,4 @@
+// @module-tag long
 import { startInline } from '../../../src/workers/inline-host.ts';
 import { memoryNetwork } from '../../support/memory-transport.ts';
 import { builtWorkerHost } from '../support/built.ts';

@@ -1,4 +1,5 @@
 /** User events are told once each, in time, and to everybody, whatever the network does meanwhile. */
+// @module-tag long
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
