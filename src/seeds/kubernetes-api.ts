@@ -5,7 +5,7 @@ import { join } from 'node:path';
 
 import { formatAddress } from '../model/address.ts';
 import { errorCode, errorMessage } from '../model/error-message.ts';
-import { readTextFile } from '../system/read-text.ts';
+import { loadTextFile } from '../system/read-text.ts';
 import type { RetryAfter } from '../system/retry-after.ts';
 import type { Pod } from './kubernetes-pod.ts';
 
@@ -61,8 +61,8 @@ export async function* listPods(
 ): AsyncGenerator<Pod> {
   retryAfter.demandOver('the Kubernetes API server');
   // Read the token again for every look-up, because the kubelet rotates it.
-  const access = accessOf(environment);
-  const namespace = query.namespace ?? accountFile(environment, 'namespace');
+  const access = await accessOf(environment);
+  const namespace = query.namespace ?? (await accountFile(environment, 'namespace'));
   // Import `node:https` on demand, so that programs outside Kubernetes do not spend time loading TLS.
   const https = await import('node:https');
   // Use a private HTTPS agent. It reuses one connection for all pages, and never sends the token via a global proxy.
@@ -96,23 +96,23 @@ export async function* listPods(
   }
 }
 
-function accessOf(environment: PodEnvironment): Access {
+async function accessOf(environment: PodEnvironment): Promise<Access> {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = environment.variables;
   if (!host || !port) {
     throw new Error(
       'this process runs in no Kubernetes pod: KUBERNETES_SERVICE_HOST or KUBERNETES_SERVICE_PORT is not set',
     );
   }
-  const token = accountFile(environment, 'token');
-  return { host, port, token, ca: accountFile(environment, 'ca.crt') };
+  const token = await accountFile(environment, 'token');
+  return { host, port, token, ca: await accountFile(environment, 'ca.crt') };
 }
 
 /** Maximum size of the service account's token, and of its CA certificates. */
 export const accountFileBytesMax = 1024 * 1024;
 
-function accountFile({ accountFolder }: PodEnvironment, name: string): string {
+async function accountFile({ accountFolder }: PodEnvironment, name: string): Promise<string> {
   try {
-    return readTextFile(join(accountFolder, name), accountFileBytesMax).trim();
+    return (await loadTextFile(join(accountFolder, name), accountFileBytesMax)).trim();
   } catch (cause) {
     const isForbidden = errorCode(cause) === 'EACCES';
     const remedy = isForbidden ? 'securityContext.fsGroup' : 'automountServiceAccountToken: true';
