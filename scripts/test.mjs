@@ -21,7 +21,11 @@ const selfContained = new Set(['unit', 'property', 'sim']);
  * one at a time needs much CPU time: `interop` mostly waits for the timers of other programs.
  */
 const tracks = [
-  { names: ['unit', 'integration', ...(isLong ? ['released'] : [])], isShownAtEnd: false },
+  {
+    // No unit test is long.
+    names: [...(isLong && !isAll ? [] : ['unit']), 'integration', ...(isLong ? ['released'] : [])],
+    isShownAtEnd: false,
+  },
   { names: ['interop'], isShownAtEnd: true },
   { names: ['property', 'sim'], isShownAtEnd: true },
 ];

@@ -28,9 +28,12 @@ type Compare<U extends Use, Earlier, Later, Path extends string, Depth extends u
         : EachMember<U, Earlier, Later, Path, [...Depth, unknown]>;
 
 type IsFine<U extends Use, Earlier, Later> = U extends 'building'
-  ? Fits<Earlier, Later>
+  ? Fits<[Earlier, IsBuildable<Earlier>], [Later, true] | [unknown, false]>
   : // A removed optional property does not keep a type from being assignable.
     Fits<[Later, keyof NonNullable<Earlier>], [Earlier, keyof NonNullable<Later>]>;
+
+/** A program cannot build a value of a class with private members. It can only pass on one that Folkmoot has made. */
+type IsBuildable<T> = [T] extends [Callable] ? true : Fits<{ [Key in keyof T]: T[Key] }, T>;
 
 type Fits<A, B> = [A] extends [B] ? true : false;
 

@@ -6,14 +6,13 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
 
-import { createNode } from '../../../src/index.ts';
+import { createNode, formatAddress } from '../../../src/index.ts';
 import { systemClock } from '../../../src/registry/clock.ts';
 import { openRegistry } from '../../../src/registry/create-registry.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgentOptions } from '../../support/our-agent.ts';
 import { freePort } from '../../support/ports.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { at, embed } from '../node/embedded.ts';
 
 /** An agent with an HTTP port. `config` gets a folder for its state. */
 async function start(config: (folder: string) => object, options: OurAgentOptions = {}) {
@@ -86,14 +85,19 @@ describe.concurrent('an agent that restarts', () => {
   );
 
   it('never lets another member see a healthy service vanish', async () => {
-    await using node = await embed('reader', { profile: 'lan', runtime: 'inline' }, createNode);
+    await using node = await createNode({
+      name: 'reader',
+      bind: '127.0.0.1:0',
+      runtime: 'inline',
+      logger: false,
+    });
     // The promise holds for a restart within the grace period. How long a restart takes depends on the machine, so no
     // time passes for the reader. The end of the period is tested in virtual time, in unit/registry/restarting.test.ts.
     const registry = await openRegistry(node, {}, { ...systemClock, after: () => () => undefined });
-    const check = { tcp: at(node), interval: '1s' };
+    const check = { tcp: formatAddress(node.address), interval: '1s' };
     await using app = await start((folder) => ({
       snapshot_path: join(folder, 'snapshot'),
-      start_join: [at(node)],
+      start_join: [formatAddress(node.address)],
       service: { name: 'web', id: 'declared', port: 80, check },
     }));
     await app.put('service/register', { Name: 'web', ID: 'registered', Port: 81, Check: check });

@@ -142,7 +142,8 @@ describe('streams', { timeout: 60_000 }, () => {
     expect(failure(seal(blue), plain)).toEqual(['label', true]);
     expect(failure(seal(plain), blue)).toEqual(['label', true]);
     expect(failure(seal(blue), { ...blue, label: 'red' })).toEqual(['label', true]);
-    expect(failure(fromHex('f400'), blue)).toEqual(['label', true]);
+    // A header with an empty label is malformed. Like Serf, Folkmoot does not answer it.
+    expect(failure(fromHex('f400'), blue)).toEqual(['label', false]);
     expect(failure(fromHex('f404626c'), blue)).toEqual(['truncated', false]);
     expect(failure(seal(blue), blue, true)).toEqual(['unknown-type', false]);
     const closed = { keyring, label: 'blue' };
