@@ -66,8 +66,11 @@ export class Departures<Connection extends { readonly instance: ServiceInstance 
     const subscription = this.#registry.watch(service).subscribe((changes) => {
       count([...changes.added, ...changes.changed], 1);
       count([...changes.removed, ...changes.previous], -1);
+      // Workers can share a port, so any connection to the address may lead to the one that is stopping.
+      const left = new Set(changes.removed.map(addressOf));
       for (const connection of connections) {
-        if (!counts.has(addressOf(connection.instance))) this.#onDeparture(connection);
+        const address = addressOf(connection.instance);
+        if (left.has(address) || !counts.has(address)) this.#onDeparture(connection);
       }
     });
     const followed = { connections, subscription };

@@ -7,8 +7,8 @@
 import { AsyncResource } from 'node:async_hooks';
 import { setImmediate } from 'node:timers';
 
-/** How long after the last known poll a client trusts its idle connections: half of a server's default grace period. */
-const trustedMs = 500;
+/** How long after the last known poll a client trusts its idle connections. A stopping server keeps them for 250 ms. */
+const trustedMs = 200;
 
 /** The first turn may come before any poll. The next poll may read a response, and only the third sees the close. */
 const turns = 3;

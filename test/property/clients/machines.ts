@@ -142,8 +142,9 @@ export class Fleet extends FakeRegistry implements Disposable {
     for (const [at, machine] of this.machines.entries()) machine.suffer(drawn[at] ?? 'none');
     this.publish();
     // To a client, a blocked event loop is a clock that has moved on without a poll.
+    // 250 ms is the shortest time for which a stopping server keeps its idle connections.
     if (isCallerBlocked)
-      this.#clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 1_500);
+      this.#clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 250);
   }
 
   /** Declares the nodes of the vanished machines failed. */

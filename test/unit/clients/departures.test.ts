@@ -32,3 +32,20 @@ it('an address is there until its last instance has moved or gone', async () => 
   node.withdraw('a', 'web');
   expect(seen).toEqual([80, 80, 81]);
 });
+
+it('connections to a shared port are given up when one of its workers drains', async () => {
+  const node = new FakeNode();
+  const registry = await node.open();
+  const seen: string[] = [];
+  const departures = new Departures(registry, ({ instance }) => seen.push(instance.node));
+  for (const name of ['staying', 'stopping']) {
+    node.setMember(name, 'alive');
+    node.offer(name, 'web', { port: 80 });
+  }
+  const staying = registry.resolve('web').find((instance) => instance.node === 'staying')!;
+  departures.add({ instance: staying });
+  node.offer('stopping', 'web', { port: 80, tags: ['v2'] });
+  expect(seen).toEqual([]);
+  node.offer('stopping', 'web', { port: 80, mode: 'draining' });
+  expect(seen).toEqual(['staying']);
+});
