@@ -68,7 +68,10 @@ export class InstancePools {
   }
 
   #open(place: Omit<InstancePool, 'pool' | 'usedBy'>): InstancePool {
-    const entry = { ...place, pool: this.#create(place.origin, place.allowH2), usedBy: 0 };
+    const { key, instance, origin, servername, allowH2 } = place;
+    const pool = this.#create(origin, allowH2);
+    // With spread syntax, V8 would give each entry its own shape, and every request would read its entry slowly.
+    const entry = { key, instance, origin, servername, allowH2, pool, usedBy: 0 };
     if (this.#pools.size >= poolsMax) {
       this.#drop([...this.#pools.values()].reduce((a, b) => (a.usedBy < b.usedBy ? a : b)));
     }
