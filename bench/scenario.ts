@@ -25,6 +25,7 @@ export interface Case {
   readonly nodes: number;
   readonly profile: Profile;
   readonly perSecond?: number;
+  readonly seconds?: number;
   /** Of the payload of a user event. */
   readonly bytes?: number;
 }

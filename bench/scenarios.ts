@@ -8,6 +8,7 @@ import { clients } from './scenarios/clients.ts';
 import { consulPorts } from './scenarios/consul.ts';
 import { codec } from './scenarios/codec.ts';
 import { detection } from './scenarios/detection.ts';
+import { eventLoad } from './scenarios/event-load.ts';
 import { eventRate, eventSize } from './scenarios/event-rate.ts';
 import { events } from './scenarios/events.ts';
 import { idle, idleVersions } from './scenarios/idle.ts';
@@ -34,6 +35,7 @@ export const scenarios: readonly Scenario[] = [
   detection,
   changes,
   events,
+  eventLoad,
   eventRate,
   eventSize,
   queries,
