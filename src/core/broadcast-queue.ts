@@ -40,6 +40,8 @@ export class BroadcastQueue {
   readonly #wrap: ((message: Uint8Array) => Uint8Array) | undefined;
   #size = 0;
   #unsent = 0;
+  #bytes = 0;
+  #unsentBytes = 0;
   #queued = 0;
   /** A lower bound for the message sizes in the queue. A packet with less free space than this bound is full. */
   #bytesMin = 0;
@@ -59,13 +61,14 @@ export class BroadcastQueue {
     return this.#unsent;
   }
 
-  /** The space that the unsent messages take in packets, if each message needs `overhead` extra bytes. */
-  unsentBytes(overhead: number): number {
-    let sum = 0;
-    for (const { bytes, broadcasts } of this.#tiers[0] ?? []) {
-      sum += (bytes + overhead) * broadcasts.length;
-    }
-    return sum;
+  /** The total length of the queued messages. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** The total length of the messages that have not been sent yet. */
+  get unsentBytes(): number {
+    return this.#unsentBytes;
   }
 
   /**
@@ -175,8 +178,7 @@ export class BroadcastQueue {
     const last = broadcasts.at(-1);
     if (last === undefined || last.order < broadcast.order) broadcasts.push(broadcast);
     else broadcasts.splice(position(broadcasts, broadcast.order), 0, broadcast);
-    this.#size += 1;
-    if (broadcast.transmits === 0) this.#unsent += 1;
+    this.#count(broadcast, 1);
   }
 
   #remove(broadcast: Broadcast): void {
@@ -186,8 +188,15 @@ export class BroadcastQueue {
     if (broadcasts.at(-1) === broadcast) broadcasts.pop();
     else broadcasts.splice(position(broadcasts, broadcast.order), 1);
     if (broadcasts.length === 0) tier.splice(index, 1);
-    this.#size -= 1;
-    if (broadcast.transmits === 0) this.#unsent -= 1;
+    this.#count(broadcast, -1);
+  }
+
+  #count({ bytes, transmits }: Broadcast, change: 1 | -1): void {
+    this.#size += change;
+    this.#bytes += change * bytes;
+    if (transmits > 0) return;
+    this.#unsent += change;
+    this.#unsentBytes += change * bytes;
   }
 
   #forgetKey(broadcast: Broadcast): void {

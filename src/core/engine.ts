@@ -282,7 +282,9 @@ export class Engine {
         return stay(ctx);
       case 'gossip':
         this.#gossipRounds.fired();
-        return gossip(ctx, (member) => this.#failedMembers.greet(ctx, member));
+        return gossip(ctx, this.#firstGossip.isStreaming(ctx), (member) =>
+          this.#failedMembers.greet(ctx, member),
+        );
       case 'first-gossip':
         return this.#firstGossip.due();
       case 'push-pull':

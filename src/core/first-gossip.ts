@@ -11,9 +11,8 @@ import type { Context } from './context.ts';
 import { isLive } from './context.ts';
 import { retransmitLimit } from './scaling.ts';
 import {
-  compoundPartBytes,
   hasFirstRounds,
-  packetBudget,
+  hasRoomForMore,
   sendUnsentBroadcasts,
   unsentBroadcasts,
 } from './gossip.ts';
@@ -32,7 +31,10 @@ const roundsPerInterval = 4;
  * CPU time however full it is, so a steady stream of events is sent in fewer and fuller packets. The limit for
  * forwarded events is higher, because their delay adds up over the hops.
  */
-const batchesPerInterval = { own: 2, forwarded: 3 } as const;
+const batchesPerInterval = { own: 1.25, forwarded: 3 } as const;
+
+/** Rounds of user events belong to one stream if they are at most this many gossip intervals apart. */
+const streamGapIntervals = 1.5;
 
 /**
  * Cluster size at which the rate limit falls to its minimum: one gossip round per gossip interval. A smaller cluster
@@ -45,6 +47,9 @@ export class FirstGossip {
   #restedAt = 0;
   /** Like `#restedAt`, for the rate limit of user events. */
   #eventsRestedAt = 0;
+  /** The number of rounds in the current stream of user events, and the time at which that stream counts as ended. */
+  #streamRounds = 0;
+  #streamEndsAt = -Infinity;
   #armedFor = Infinity;
   /** The time until which sending is paused. The pause starts if a gossip round could not send any broadcast. */
   #quietUntil = -Infinity;
@@ -72,10 +77,17 @@ export class FirstGossip {
       const restedAt = Math.min(Math.max(this.#eventsRestedAt, ctx.now), ctx.now + burstMs);
       this.#eventsRestedAt = restedAt + ctx.options.gossipIntervalMs / batches;
       ctx.hasEventsToForward = false;
+      this.#streamRounds = ctx.now < this.#streamEndsAt ? this.#streamRounds + 1 : 1;
+      this.#streamEndsAt = ctx.now + streamGapIntervals * ctx.options.gossipIntervalMs;
     }
     if (!sendUnsentBroadcasts(ctx, targets(ctx))) {
       this.#quietUntil = ctx.now + ctx.options.gossipIntervalMs;
     }
+  }
+
+  /** Whether user events keep arriving, so that a packet that waits will soon be fuller. */
+  isStreaming(ctx: Context): boolean {
+    return this.#streamRounds > burstRoundsMax && ctx.now < this.#streamEndsAt;
   }
 
   /** Called when the rate-limit timer fires. The next call of {@link consider} then sends the delayed broadcasts. */
@@ -88,8 +100,7 @@ export class FirstGossip {
 function isPartialBatch(ctx: Context): boolean {
   const events = ctx.eventBroadcasts;
   if (events.unsent < unsentBroadcasts(ctx)) return false;
-  const bytes = events.unsentBytes(compoundPartBytes);
-  return bytes + bytes / events.unsent <= packetBudget(ctx);
+  return hasRoomForMore(ctx, events.unsent, events.unsentBytes);
 }
 
 function roundEveryMs(ctx: Context): number {

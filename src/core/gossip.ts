@@ -27,14 +27,17 @@ export function wrapUserMessage(message: Uint8Array): Uint8Array {
   return wrapped;
 }
 
-/** Sends one round of gossip to random members. For a recently failed member, calls `greet` to send a ping instead. */
-export function gossip(ctx: Context, greet: (member: Member) => void): void {
+/**
+ * Sends one round of gossip to random members. For a recently failed member, calls `greet` to send a ping instead.
+ * During a stream of user events, the retransmissions of events wait until they fill a packet.
+ */
+export function gossip(ctx: Context, isStreaming: boolean, greet: (member: Member) => void): void {
   ctx.tally.gossipRounds += 1;
   for (const name of sample(ctx.roster.names, ctx.options.gossipNodes, ctx.random, isTarget(ctx))) {
     const member = ctx.members.get(name);
     if (member === undefined) continue;
     if (isLive(member)) {
-      if (!gossipTo(ctx, member)) return;
+      if ((isStreaming && hasOnlyFewEvents(ctx)) || !gossipTo(ctx, member)) return;
     } else if (hasBroadcasts(ctx)) greet(member);
   }
 }
@@ -133,15 +136,29 @@ export function sendMessages(ctx: Context, to: Member, parts: readonly Uint8Arra
   sendParts(ctx, to, parts, to.versions.protocolMax >= 5);
 }
 
+/** Whether a packet with `count` messages of `bytes` in total has room for another message of their average length. */
+export function hasRoomForMore(ctx: Context, count: number, bytes: number): boolean {
+  return (bytes / count + compoundPartBytes) * (count + 1) <= packetBudget(ctx);
+}
+
 /** Whether any broadcast is still queued. */
 export function hasBroadcasts(ctx: Context): boolean {
+  return queuedBroadcasts(ctx) > 0;
+}
+
+function queuedBroadcasts(ctx: Context): number {
   return (
     ctx.nodeBroadcasts.size +
-      ctx.intentBroadcasts.size +
-      ctx.queryBroadcasts.size +
-      ctx.eventBroadcasts.size >
-    0
+    ctx.intentBroadcasts.size +
+    ctx.queryBroadcasts.size +
+    ctx.eventBroadcasts.size
   );
+}
+
+/** Whether only user events are queued, and those that wait for a retransmission do not fill a packet. */
+function hasOnlyFewEvents(ctx: Context): boolean {
+  const { size, unsent, bytes, unsentBytes } = ctx.eventBroadcasts;
+  return size === queuedBroadcasts(ctx) && hasRoomForMore(ctx, size - unsent, bytes - unsentBytes);
 }
 
 function isTarget(ctx: Context): (name: string) => boolean {
