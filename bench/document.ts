@@ -49,7 +49,7 @@ This page compares Folkmoot with HashiCorp Serf, which is written in Go. If a ro
 
 The Go agents are \`serf agent\` processes, and the Folkmoot agents are \`folkmoot agent\` processes. All agents run on loopback with the same flags, and the same client observes them over RPC. A "mixed" cluster has half Go agents and half Folkmoot agents. The runs alternate between the kinds of cluster (Go, Folkmoot, mixed, Go, …), because the speed of a shared machine changes from minute to minute.
 
-In the tables, N is the number of agents, and \`lan\` and \`local\` are [timing profiles](../LIMITS.md#timing). If a cell holds several figures, the top left cell of the table names them in the same order. Each figure is the median of its samples. The pictures show the range from the lowest sample to the highest sample. If a benchmark includes Go agents, its picture shows each figure divided by the median of the Go agents. The paragraph below each picture says how and when the benchmark was run. That paragraph also gives the load average of the machine, which is read just before each run.
+In the tables, N is the number of agents, and \`lan\` and \`local\` are [timing profiles](../operations/LIMITS.md#timing). If a cell holds several figures, the top left cell of the table names them in the same order. Each figure is the median of its samples. The pictures show the range from the lowest sample to the highest sample. If a benchmark includes Go agents, its picture shows each figure divided by the median of the Go agents. The paragraph below each picture says how and when the benchmark was run. That paragraph also gives the load average of the machine, which is read just before each run.
 
 \`\`\`
 npm run bench # everything; takes hours

@@ -179,7 +179,8 @@ function install({ archive }) {
   // Yarn 1 refuses a dependency that needs a newer Node.js, so npm is made to do the same.
   must('npm', ['install', '--engine-strict', ...flags, archive], { cwd: home });
   const { packages } = JSON.parse(readFileSync(join(home, 'package-lock.json'), 'utf8'));
-  // pnpm asks its user to approve each install script. docs/PACKAGING.md mentions the script of msgpackr-extract.
+  // pnpm asks its user to approve each install script. docs/operations/PACKAGING.md mentions the script of
+  // msgpackr-extract.
   const scripted = Object.keys(packages).filter(
     (name) => packages[name].hasInstallScript && name !== 'node_modules/msgpackr-extract',
   );

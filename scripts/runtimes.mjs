@@ -1,6 +1,7 @@
 /**
  * `npm run runtimes [name …]`: tries the built package on other versions of Node.js, on Deno, on Bun, and on Node.js
- * for Windows under Wine. Prints a table, which docs/PACKAGING.md sums up. Ends with exit code 1 after an unexpected failure.
+ * for Windows under Wine. Prints a table, which docs/operations/PACKAGING.md sums up. Ends with exit code 1 after an
+ * unexpected failure.
  */
 
 import { existsSync } from 'node:fs';
@@ -22,7 +23,7 @@ const runtimes = [
   { id: 'node-windows', spec: 'nodejs=22', program: 'node.exe', platform: 'win-64' },
 ];
 
-/** The trials that fail for a reason which docs/PACKAGING.md gives. */
+/** The trials that fail for a reason which docs/operations/PACKAGING.md gives. */
 const knownFailures = {
   'node-20': ['`fetch`, undici 8', 'simulator, fast-check 5'],
   'node-windows': ['`fetch`, undici 7'],

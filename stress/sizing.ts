@@ -1,4 +1,7 @@
-/** Checks the table of docs/COSTS.md: by a cluster of real processes, and its memory by one process in a swarm. */
+/**
+ * Checks the table of docs/operations/COSTS.md: by a cluster of real processes, and its memory by one process in a
+ * swarm.
+ */
 
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
@@ -31,7 +34,7 @@ interface MemberNumbers {
 }
 
 export default stressScenario({
-  about: 'what members cost at rest, beside the table of docs/COSTS.md',
+  about: 'what members cost at rest, beside the table of docs/operations/COSTS.md',
   options: { nodes: 10, swarm: 1_000, seconds: 90, profile: 'lan' },
   async run({ nodes, swarm, seconds, profile }) {
     const timing = profiles[parseChoice('profile', profile, ['lan', 'wan', 'local'])];

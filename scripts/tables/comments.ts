@@ -31,7 +31,7 @@ export interface Description {
   readonly summary: string;
   /** What follows `Default` in a sentence that begins so. */
   readonly initial: string;
-  /** The page, with its heading, that a last `More: docs/PAGE.md#heading.` names. */
+  /** The page, with its heading, that a last `More: docs/FOLDER/PAGE.md#heading.` names. */
   readonly page: string | undefined;
 }
 

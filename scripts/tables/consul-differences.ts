@@ -59,7 +59,7 @@ export const consulDifferences = {
   ],
   process: [
     '`agent/metrics`, `agent/host`, `agent/reload`, `agent/monitor`',
-    '`agent/metrics` needs `?format=prometheus`, and returns [Folkmoot’s metrics](METRICS.md). `agent/host` is refused (501). A node that is embedded in a program also refuses `agent/reload` and `agent/monitor`.',
+    '`agent/metrics` needs `?format=prometheus`, and returns [Folkmoot’s metrics](../operations/METRICS.md). `agent/host` is refused (501). A node that is embedded in a program also refuses `agent/reload` and `agent/monitor`.',
     'These endpoints describe Consul’s own process. A program has its own configuration and log.',
   ],
 } as const satisfies Readonly<Record<string, readonly [string, string, string]>>;

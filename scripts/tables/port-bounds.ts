@@ -53,7 +53,7 @@ export const portSections: Sections = {
       seen: 'Status 429',
       bounds: {
         [http]: ['{waitersMax} blocking queries', '{connectionsMax} open connections'],
-        'ports/ui/ui-limits.ts': ['{pagesMax} open [web pages](PAGE.md)'],
+        'ports/ui/ui-limits.ts': ['{pagesMax} open [web pages](../reference/PAGE.md)'],
       },
     },
     {

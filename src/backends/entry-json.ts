@@ -1,6 +1,6 @@
 /**
- * Converts entries to and from JSON, for etcd and ZooKeeper. docs/BACKENDS.md describes the format. Other software can
- * also write entries in this format. Most fields are therefore optional.
+ * Converts entries to and from JSON, for etcd and ZooKeeper. docs/reference/BACKENDS.md describes the format. Other
+ * software can also write entries in this format. Most fields are therefore optional.
  */
 
 import type {

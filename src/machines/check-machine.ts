@@ -306,7 +306,7 @@ const verdict = configured.createStateConfig({
 /**
  * The state machine of one health check, of any kind. It has two parallel states: `activity` schedules the runs, and
  * `verdict` holds the status (initial, passing, warning, critical). Use `provide` to set the actor `run`, which does
- * the actual checking. Timers use the clock of the actor system. See docs/CHECKS.md.
+ * the actual checking. Timers use the clock of the actor system. See docs/reference/CHECKS.md.
  */
 export const checkMachine = configured.createMachine({
   id: 'check',

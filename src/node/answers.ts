@@ -41,7 +41,7 @@ export interface AnswerHandle extends Disposable {
   unsubscribe(): void;
 }
 
-/** The methods of a node for answering queries. See docs/MESSAGING.md for the guarantees. */
+/** The methods of a node for answering queries. See docs/reference/MESSAGING.md for the guarantees. */
 export interface AnswerApi {
   /** Emits each query that is addressed to this node, including the node's own queries. Completes at shutdown. */
   readonly query$: Observable<IncomingQuery>;

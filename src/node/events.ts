@@ -30,7 +30,7 @@ export interface EmitResult {
   readonly time: LamportTime;
 }
 
-/** The methods of a node for user events. See docs/MESSAGING.md for the guarantees. */
+/** The methods of a node for user events. See docs/reference/MESSAGING.md for the guarantees. */
 export interface EventApi {
   /**
    * Sends a user event to all members, including this node. Resolves when the event has been delivered locally and

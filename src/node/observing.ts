@@ -20,7 +20,7 @@ export interface RecordingOptions {
   readonly of?: 'present' | 'lost' | undefined;
 }
 
-/** The methods of a node that explain what has happened in the cluster. See docs/OBSERVING.md. */
+/** The methods of a node that explain what has happened in the cluster. See docs/operations/OBSERVING.md. */
 export interface ObservingApi {
   /**
    * Returns the facts (recorded changes) in the journal, oldest first. Each has a cause and a sequence number.

@@ -70,23 +70,24 @@ export interface NodeOptions {
   readonly advertise?: string | undefined;
   /**
    * Where to look for other members: addresses, host names, SRV names, `provider=k8s …`, `provider=mdns …`, `exec=…` or
-   * functions. While the node runs, it keeps trying the seeds in the background. Default: none. More: docs/SEEDS.md.
+   * functions. While the node runs, it keeps trying the seeds in the background. Default: none. More:
+   * docs/reference/SEEDS.md.
    */
   readonly seeds?: readonly Seed[] | undefined;
   /**
    * The time between two look-ups of the seeds in a stable cluster, in milliseconds. With 0, the node looks up the
-   * seeds only while it has no live peer. Default 60,000. More: docs/SEEDS.md#healing.
+   * seeds only while it has no live peer. Default 60,000. More: docs/reference/SEEDS.md#healing.
    */
   readonly seedIntervalMs?: number | undefined;
   /**
    * Minimum number of live members, including this node, that the node must know before it is ready. Default 1. More:
-   * docs/SEEDS.md#ready.
+   * docs/reference/SEEDS.md#ready.
    */
   readonly minMembers?: number | undefined;
   /**
    * The timing of the protocol: `'lan'`, `'wan'`, `'local'`, or a {@link ProtocolTiming} object such as
    * `{ ...profiles.lan, probeIntervalMs: 500 }`. Fields that you omit get the values of `'lan'`. Use the same timing on
-   * all members. Default `'lan'`. More: docs/LIMITS.md#timing.
+   * all members. Default `'lan'`. More: docs/operations/LIMITS.md#timing.
    */
   readonly profile?: ProfileName | Partial<ProtocolTiming> | undefined;
   /** The node's tags: key-value strings that all members can see, at most 512 bytes when encoded. Default: none. */
@@ -98,31 +99,32 @@ export interface NodeOptions {
   readonly encryptKey?: KeyInput | undefined;
   /**
    * Up to 64 additional keys for decrypting messages. Without `encryptKey`, the first of these keys is used for
-   * encryption. Default: none. More: docs/MESSAGING.md#keys.
+   * encryption. Default: none. More: docs/reference/MESSAGING.md#keys.
    */
   readonly keys?: readonly KeyInput[] | undefined;
   /**
    * The path of a keyring file in Serf's format, to use instead of `encryptKey` and `keys`. The file must exist, and
    * contain a JSON array of base64 keys with the primary key first. The node updates this file when the keys change, so
-   * the keys survive a restart. Default: none. More: docs/MESSAGING.md#keys.
+   * the keys survive a restart. Default: none. More: docs/reference/MESSAGING.md#keys.
    */
   readonly keyringFile?: string | undefined;
   /**
    * The path of a snapshot file, which lets a restarted node rejoin its cluster. The file has Serf's format, and stores
    * the known members and the Lamport times. These times stop the node from emitting old events again. A node that has
    * left the cluster does not rejoin. Pass a {@link SnapshotInput} for more settings. Default: none. More:
-   * docs/SNAPSHOT.md.
+   * docs/operations/SNAPSHOT.md.
    */
   readonly snapshot?: string | SnapshotInput | undefined;
   /**
    * Makes this node a client agent in a Consul cluster, for example `{ datacenter: 'dc1' }`. The node takes part in
    * Consul's gossip, and appears in Consul's catalog. Set `encryptKey` to the value of Consul's setting `encrypt`. The
-   * default port of `bind` and `join` becomes 8301. Default: none. More: docs/BACKENDS.md#a-member-of-consuls-pool.
+   * default port of `bind` and `join` becomes 8301. Default: none. More:
+   * docs/reference/BACKENDS.md#a-member-of-consuls-pool.
    */
   readonly consul?: ConsulMemberInput | undefined;
   /**
    * The path of a Unix socket through which several processes act as one member. The first process runs the protocol.
-   * When that process exits, another takes over. Default: none. More: docs/PROCESSES.md.
+   * When that process exits, another takes over. Default: none. More: docs/reference/PROCESSES.md.
    */
   readonly sharedSocket?: string | undefined;
   /**
@@ -154,12 +156,12 @@ export interface NodeOptions {
   readonly allowedCidrs?: readonly string[] | undefined;
   /**
    * Overrides for sizes, timeouts and protocol features. {@link ProtocolLimits} lists the fields. Default: as in Serf.
-   * More: docs/LIMITS.md#limits-of-a-node.
+   * More: docs/operations/LIMITS.md#limits-of-a-node.
    */
   readonly limits?: LimitsInput | undefined;
   /**
    * Functions that decide who may join, how long failed members are kept, and which messages are delivered.
-   * Default: none. More: docs/MESSAGING.md#delegates.
+   * Default: none. More: docs/reference/MESSAGING.md#delegates.
    */
   readonly delegates?: Delegates | undefined;
   /**
@@ -178,12 +180,14 @@ export interface NodeOptions {
    * shows the real size. Default 4 MiB.
    */
   readonly receiveBufferBytes?: number | undefined;
-  /** Maximum number of membership changes that the journal keeps. Default 10,000. More: docs/OBSERVING.md. */
+  /**
+   * Maximum number of membership changes that the journal keeps. Default 10,000. More: docs/operations/OBSERVING.md.
+   */
   readonly journalEntriesMax?: number | undefined;
   /**
    * Set to `true` or `{ inputsMax, bytesMax }` to record the protocol's latest inputs, so that you can replay them.
    * Recording costs up to `bytesMax` of memory, and a few microseconds per input. Default: off. More:
-   * docs/OBSERVING.md#the-flight-recorder.
+   * docs/operations/OBSERVING.md#the-flight-recorder.
    */
   readonly recorder?: RecorderInput | undefined;
   /**

@@ -13,7 +13,7 @@ import type { QueryOptions } from './query-options.ts';
 import { AskedQuery } from './running-query.ts';
 import type { RunningQuery } from './running-query.ts';
 
-/** The API of `node.query`. See docs/MESSAGING.md for the guarantees. */
+/** The API of `node.query`. See docs/reference/MESSAGING.md for the guarantees. */
 export interface QueryApi {
   /**
    * Sends a query to all members, including this node. The options `nodes` and `tags` select fewer members. The result

@@ -1,6 +1,6 @@
 /**
- * Estimates the resources that a member uses in an idle cluster. docs/COSTS.md and `folkmoot doctor` use the estimates.
- * `npm run stress -- sizing` compares the constants in this file with measurements of real processes.
+ * Estimates the resources that a member uses in an idle cluster. docs/operations/COSTS.md and `folkmoot doctor` use the
+ * estimates. `npm run stress -- sizing` compares the constants in this file with measurements of real processes.
  */
 
 import type { ProtocolTiming } from '../core/options.ts';

@@ -34,18 +34,18 @@ export interface RegistryOptions {
   readonly zone?: string;
   /**
    * Limits on the size of services and on the registry's traffic. Default: `registryDefaults.limits`. More:
-   * docs/LIMITS.md#the-registry.
+   * docs/operations/LIMITS.md#the-registry.
    */
   readonly limits?: Partial<RegistryLimits>;
   /**
    * The minimum number of instances that `resolve` returns for each named service, such as `{ log: 2 }`. Default: none.
-   * More: docs/REGISTRY.md#a-minimum-number-of-instances.
+   * More: docs/reference/REGISTRY.md#a-minimum-number-of-instances.
    */
   readonly minHealthy?: Readonly<Record<string, number>>;
   /**
    * If more than this share of the members fails at once, the registry freezes: it keeps the services of the failed
    * members. This rule applies only if at least three members fail. A value of 1 turns freezing off. Default 0.3. More:
-   * docs/REGISTRY.md#freezing.
+   * docs/reference/REGISTRY.md#freezing.
    */
   readonly freezeShare?: number;
   /** The time window in which failures count towards `freezeShare`, in milliseconds. Default 10,000. */

@@ -60,14 +60,14 @@ export interface ServiceInput {
   readonly zone?: string;
   /**
    * The health checks of the instance. The worst check determines the instance's status. An instance without checks is
-   * as healthy as its node. Default: none. More: docs/CHECKS.md.
+   * as healthy as its node. Default: none. More: docs/reference/CHECKS.md.
    */
   readonly checks?: readonly CheckInput[];
   /** The initial mode: `'serving'`, `'maintenance'` or `'draining'`. Default `'serving'`. */
   readonly mode?: ServiceMode;
   /**
    * How long other nodes keep listing the instance while this node restarts, in milliseconds. Default 0. More:
-   * docs/REGISTRY.md#when-a-node-restarts.
+   * docs/reference/REGISTRY.md#when-a-node-restarts.
    */
   readonly restartGraceMs?: number;
   /** Consul's `EnableTagOverride`, which Folkmoot stores but does not act on. Default `false`. */

@@ -51,9 +51,11 @@ class Statsd implements AsyncDisposable {
   }
 }
 
-/** The names in the first columns of a part of docs/HANDLERS.md, as patterns: `a.b`, `.c` is `a.b` and `a.c`. */
+/**
+ * The names in the first columns of a part of docs/reference/HANDLERS.md, as patterns: `a.b`, `.c` is `a.b` and `a.c`.
+ */
 async function documented(from: string, to: string): Promise<readonly RegExp[]> {
-  const text = await readFile(new URL('../../docs/HANDLERS.md', import.meta.url), 'utf8');
+  const text = await readFile(new URL('../../docs/reference/HANDLERS.md', import.meta.url), 'utf8');
   const part = text.slice(text.indexOf(`\n${from}\n`), text.indexOf(`\n${to}\n`));
   return [...part.matchAll(/^\| (`[^|]+`) *\|/gm)].flatMap(([, column = '']) => {
     let last = '';

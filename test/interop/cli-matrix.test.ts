@@ -48,7 +48,7 @@ const withRemedy: Compared = ({ text }, reference) => {
 };
 /** The reason is the system's in Go, and ours says what to do. */
 const firstWords: Compared = ({ text }) => lineOf(text, /^Error [a-z ]+(?:Serf agent)?(?=:)/m);
-/** Go's parser of flags has its own words, on standard error; see docs/DIFFERENCES.md. */
+/** Go's parser of flags has its own words, on standard error; see docs/operations/DIFFERENCES.md. */
 const exitCodeAlone: Compared = () => '';
 
 const second = ['-timeout=600ms', '-node=b'];

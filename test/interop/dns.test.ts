@@ -1,4 +1,4 @@
-/** Programs that ask DNS, set up by the lines of docs/DNS.md, at an agent of ours and at Consul's. */
+/** Programs that ask DNS, set up by the lines of docs/reference/DNS.md, at an agent of ours and at Consul's. */
 // @module-tag long
 
 import { execFile } from 'node:child_process';
@@ -80,7 +80,7 @@ const agents = [
 
 /** Lines of the page, at the ports of this test. */
 function linesFor(program: string): string {
-  return linesOf('DNS.md', program)
+  return linesOf('reference/DNS.md', program)
     .replaceAll(/127\.0\.0\.1([:#@])8600/g, `127.0.0.1$1${ports.dns}`)
     .replaceAll('127.0.0.1:8080', `127.0.0.1:${ports.entry}`)
     .replaceAll(':9000', `:${ports.web}`);

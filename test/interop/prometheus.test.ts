@@ -54,8 +54,8 @@ describe.skipIf(binary === '')(`Prometheus ${reason}`, () => {
     crew.add(await startOurAgent({ name, flags: [`-http-addr=${agent}`], config: { services } }));
     const here = { '127.0.0.1:8500': agent };
     const [scraped, found] = [
-      linesOf('METRICS.md', 'yaml', here),
-      linesOf('CONSUL-HTTP.md', 'yaml', here),
+      linesOf('operations/METRICS.md', 'yaml', here),
+      linesOf('reference/CONSUL-HTTP.md', 'yaml', here),
     ].map((lines) => lines.replace('scrape_configs:\n', ''));
     const often = found?.replace(/^( +)- url: .*$/m, '$&\n$1  refresh_interval: 1s');
     const global = 'global: { scrape_interval: 1s, scrape_timeout: 1s }\n';

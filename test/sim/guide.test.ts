@@ -1,4 +1,4 @@
-/** Runs the examples of docs/SIMULATOR.md, and checks that the page shows the same code. */
+/** Runs the examples of docs/reference/SIMULATOR.md, and checks that the page shows the same code. */
 
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -107,7 +107,7 @@ describe('the guide to the simulator', () => {
   it('shows nothing that is not tested here', () => {
     const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
     const tests = read('guide.test.ts').replaceAll(/^ +/gm, '');
-    const examples = [...read('../../docs/SIMULATOR.md').matchAll(/```ts\n(.*?)```/gs)];
+    const examples = [...read('../../docs/reference/SIMULATOR.md').matchAll(/```ts\n(.*?)```/gs)];
     expect(examples).toHaveLength(6);
     for (const [, example = ''] of examples) {
       expect(tests).toContain(example.replaceAll(/^ +/gm, ''));

@@ -1,6 +1,6 @@
 /**
  * Converts services to and from Consul's format. Fields that Consul lacks are stored in `folkmoot-*` metadata keys and
- * in the notes of checks. docs/BACKENDS.md describes the format.
+ * in the notes of checks. docs/reference/BACKENDS.md describes the format.
  */
 
 import { isDeepStrictEqual } from 'node:util';

@@ -1,6 +1,6 @@
 /**
  * Defines how services are stored in etcd. Every instance has one key with its full record. An instance that accepts
- * requests has a second key, which is for gRPC clients. docs/BACKENDS.md describes both formats.
+ * requests has a second key, which is for gRPC clients. docs/reference/BACKENDS.md describes both formats.
  */
 
 import type { Entry } from '../backend.ts';

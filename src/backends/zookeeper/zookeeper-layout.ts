@@ -1,6 +1,7 @@
 /**
  * Defines how services are stored in ZooKeeper. Every instance has a znode with its full record. An instance that
- * accepts requests has a second znode, in the format of Apache Curator. docs/BACKENDS.md describes both formats.
+ * accepts requests has a second znode, in the format of Apache Curator. docs/reference/BACKENDS.md describes both
+ * formats.
  */
 
 import type { Entry } from '../backend.ts';

@@ -1,4 +1,4 @@
-/** Compares a node's resource usage with the usual values for its cluster size (docs/COSTS.md). */
+/** Compares a node's resource usage with the usual values for its cluster size (docs/operations/COSTS.md). */
 
 import type { RestingCost } from '../../node/sizing.ts';
 import type { Finding } from './examination.ts';

@@ -1,6 +1,6 @@
 /**
  * The table of all metrics of a node. It is the source for the Prometheus text, the prom-client collectors, the
- * OpenTelemetry instruments and docs/METRICS.md.
+ * OpenTelemetry instruments and docs/operations/METRICS.md.
  */
 
 import type { HistogramCounts } from '../../model/histogram.ts';

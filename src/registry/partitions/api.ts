@@ -10,7 +10,7 @@ import type { Registry, ServiceInstance } from '../api.ts';
 export interface RegistryWithPartitions extends Registry {
   /**
    * Divides the keys of a service into partitions, and tracks which instances hold each partition. A server then calls
-   * `own` on the result. A client only reads it. More: docs/PARTITIONS.md.
+   * `own` on the result. A client only reads it. More: docs/reference/PARTITIONS.md.
    *
    * @throws FolkmootError `ERR_OPTION` for an invalid name or option.
    */

@@ -1,4 +1,7 @@
-/** The five rules at the top of docs/CLIENTS.md hold for both HTTP clients, whatever faults the instances suffer. */
+/**
+ * The five rules at the top of docs/reference/CLIENTS.md hold for both HTTP clients, whatever faults the instances
+ * suffer.
+ */
 // @module-tag long
 
 import { setImmediate as nextTurn } from 'node:timers/promises';

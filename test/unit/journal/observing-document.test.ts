@@ -1,4 +1,4 @@
-/** The example of docs/OBSERVING.md is what a node says. */
+/** The example of docs/operations/OBSERVING.md is what a node says. */
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -90,7 +90,7 @@ function journal(): Journal {
 }
 
 it('is in the document, word for word', () => {
-  const path = fileURLToPath(new URL('../../../docs/OBSERVING.md', import.meta.url));
+  const path = fileURLToPath(new URL('../../../docs/operations/OBSERVING.md', import.meta.url));
   const text = explain(journal(), 'db-2', 'web-1').explain(start + 400_000);
   expect(readFileSync(path, 'utf8')).toContain(`\`\`\`text\n${text}\n\`\`\``);
 });

@@ -1,4 +1,4 @@
-/** The program of docs/MACHINES.md says what the machine does, and each drawing has its words. */
+/** The program of docs/reference/MACHINES.md says what the machine does, and each drawing has its words. */
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -7,7 +7,7 @@ import { createActor } from 'xstate';
 import { followMember, lifecycleMachine } from '../../../src/machines/index.ts';
 
 const document = readFileSync(
-  fileURLToPath(new URL('../../../docs/MACHINES.md', import.meta.url)),
+  fileURLToPath(new URL('../../../docs/reference/MACHINES.md', import.meta.url)),
   'utf8',
 );
 

@@ -20,7 +20,7 @@ import type { Asked, Chunk, Mishap, Sent, Transcript } from './transcript.ts';
 const transcripts = loadVectors<Transcript>('ipc-transcripts');
 const mishaps = loadVectors<Mishap>('ipc-errors');
 
-/** Where we are better, or as the newest Go agent is: docs/DIFFERENCES.md. */
+/** Where we are better, or as the newest Go agent is: docs/operations/DIFFERENCES.md. */
 const differing: ReadonlyMap<string, { readonly decoded: unknown; readonly isClosed: boolean }> =
   new Map([
     [
