@@ -85,7 +85,9 @@ class Reference {
 
   #place(declaration: Declaration, home: Omit<Home, 'signatures'>): void {
     if (this.#homes.has(declaration)) return;
-    this.#homes.set(declaration, { ...home, signatures: signaturesOf(declaration) });
+    const isTypeOnly = this.#declarations.isTypeOnly(home.subpath.module, home.name);
+    const signatures = signaturesOf(declaration).map((one) => (isTypeOnly ? asType(one) : one));
+    this.#homes.set(declaration, { ...home, signatures });
   }
 
   #entryOf(declaration: Declaration, home: Home): string {
@@ -109,6 +111,17 @@ class Reference {
       .flatMap((name) => this.#declarations.find(declaration.module, name) ?? [])
       .filter((used) => used !== declaration);
   }
+}
+
+/** A class that is exported only as a type is an interface to users: they can neither construct nor extend it. */
+function asType(signature: Signature): Signature {
+  if (signature.kind !== 'class') return signature;
+  const text = signature.code
+    .replace(/^class (.*?) (?:implements|extends) /, 'class $1 extends ')
+    .replace(/^class/, 'interface')
+    .replace(/^ {2}constructor\(.*?\);\n/ms, '')
+    .replaceAll(/^( {2})(?:override |async )+/gm, '$1');
+  return { ...signature, kind: 'interface', code: text };
 }
 
 /** The signatures without their members. What remains names the types that an interface extends. */

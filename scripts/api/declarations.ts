@@ -56,6 +56,18 @@ export class Declarations {
     );
   }
 
+  /** Whether a module exports a name with `export type`, so that users cannot get its value. */
+  isTypeOnly(module: SourceModule, name: string): boolean {
+    return module.program.body.some(
+      (statement) =>
+        statement.type === 'ExportNamedDeclaration' &&
+        statement.specifiers.some(
+          ({ exported, exportKind }) =>
+            nameOf(exported) === name && [statement.exportKind, exportKind].includes('type'),
+        ),
+    );
+  }
+
   /** What a name means inside a module. Returns `undefined` for globals and for names from other packages. */
   find(module: SourceModule, name: string): Declaration | undefined {
     const statements = module.program.body.filter((each) => declaredName(each) === name);

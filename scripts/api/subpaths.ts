@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../tables/root.ts';
-import type { Declaration, Declarations } from './declarations.ts';
+import type { Declaration, Declarations, SourceModule } from './declarations.ts';
 
 export interface Subpath {
   /** As users import it, such as `folkmoot/registry`. */
@@ -11,6 +11,7 @@ export interface Subpath {
   /** The name of its page. */
   readonly file: string;
   readonly summary: string;
+  readonly module: SourceModule;
   readonly exports: ReadonlyMap<string, Declaration>;
 }
 
@@ -49,11 +50,13 @@ export function readSubpaths(declarations: Declarations): readonly Subpath[] {
       const summary = summaries[path];
       if (summary === undefined) throw new Error(`Describe ${path} in scripts/api/subpaths.ts.`);
       const source = types.replace('./dist/', 'src/').replace(/\.d\.ts$/, '.ts');
+      const module = declarations.moduleAt(join(root, source));
       return {
         name: `folkmoot${path.slice(1)}`,
         file: `${path.slice(2).replaceAll('/', '-') || 'folkmoot'}.md`,
         summary,
-        exports: declarations.exportsOf(declarations.moduleAt(join(root, source))),
+        module,
+        exports: declarations.exportsOf(module),
       };
     });
 }
