@@ -1,4 +1,4 @@
-/** The member tag that announces support for the service catalogue. It also carries the member's epoch (run id). */
+/** The member tag that announces support for the service catalogue. It also carries the member's epoch. */
 
 import type { Tags } from '../model/member.ts';
 import { epochMax } from './order.ts';
@@ -11,15 +11,15 @@ export const catalogueVersion = 1;
 
 const pattern = /^(\d{1,4})(?:-(\d{1,4}))?:([0-9a-z]{1,11})$/;
 
-/** Returns the value of the member tag that announces catalogue support and the node's epoch (run id). */
+/** Returns the value of the member tag that announces catalogue support and the node's epoch. */
 export function capabilityOf(epoch: number): string {
   return `${catalogueVersion}:${epoch.toString(36)}`;
 }
 
-/** Caches the epoch (run id) that was parsed from each `Tags` object. These objects are immutable. */
+/** Caches the epoch that was parsed from each `Tags` object. These objects are immutable. */
 const epochs = new WeakMap<Tags, number>();
 
-/** Reads the epoch (run id) from a member's tags. Returns `undefined` if no compatible catalogue tag exists. */
+/** Reads the epoch from a member's tags. Returns `undefined` if no compatible catalogue tag exists. */
 export function capableEpoch(tags: Tags): number | undefined {
   const known = epochs.get(tags);
   if (known !== undefined) return known;

@@ -118,7 +118,7 @@ export class Catalogue {
   }
 
   /**
-   * Records the epoch (run id) that a member announces. Discards the member's services from earlier epochs.
+   * Records the epoch that a member announces. Discards the member's services from earlier epochs.
    * @returns whether anything was discarded
    */
   meet(owner: string, epoch: number): boolean {
@@ -166,7 +166,7 @@ export class Catalogue {
 
   /**
    * If a member has rejoined with a lower version, returns the version that the member had when it left.
-   * The services of such a member are ignored until the member raises its epoch (run id).
+   * The services of such a member are ignored until the member raises its epoch.
    */
   laterThan({ owner, epoch, version }: OwnerHead): OwnerHead | undefined {
     const gone = this.#gone.get(owner);
@@ -233,7 +233,7 @@ export class Catalogue {
     });
   }
 
-  /** Starts a new epoch (run id) for this node, and keeps the node's services. */
+  /** Starts a new epoch for this node, and keeps the node's services. */
   renew(epoch: number, now: number): void {
     this.#edit(this.own, () => this.own.renew(epoch, now));
   }

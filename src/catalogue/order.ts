@@ -1,4 +1,4 @@
-/** Defines the order of the changes to a member's services: first by epoch (run id), then by version. */
+/** Defines the order of the changes to a member's services: first by epoch, then by version. */
 
 import type { OwnerHead } from '../model/catalogue-message.ts';
 

@@ -53,7 +53,7 @@ const noEntries = new Map<string, KeptEntry>();
 export class OwnerLog {
   readonly owner: string;
   readonly key: OwnerKey;
-  /** The epoch (run id) that the member itself last announced in its tags. */
+  /** The epoch that the member itself last announced in its tags. */
   announced: number;
   #head: OwnerHead;
   /** The oldest version that a delta can start from. Deletions up to this version might be missing from the log. */
@@ -202,7 +202,7 @@ export class OwnerLog {
     this.#head = { owner, epoch, version: to };
   }
 
-  /** Empties the log, and sets its version to 0 in the given epoch (run id). */
+  /** Empties the log, and sets its version to 0 in the given epoch. */
   reset(epoch: number): void {
     this.#clear();
     this.#floor = 0;
@@ -229,7 +229,7 @@ export class OwnerLog {
   }
 
   /**
-   * Starts a new epoch (run id) with the current services. Afterwards, peers get the complete state. The version is not
+   * Starts a new epoch with the current services. Afterwards, peers get the complete state. The version is not
    * reset, because an earlier process might already have used the new epoch number with low versions.
    */
   renew(epoch: number, now: number): void {

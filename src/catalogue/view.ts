@@ -15,7 +15,7 @@ export interface CatalogueStats {
   readonly packetBytesSent: number;
   readonly pulls: number;
   readonly digests: number;
-  /** Number of times that this node raised its epoch (run id), because peers knew a higher epoch. */
+  /** Number of times that this node raised its epoch, because peers knew a higher epoch. */
   readonly epochRaises: number;
   /** Number of updates that could not be applied because an earlier update was missing. Each gap causes a fetch. */
   readonly gaps: number;
@@ -24,7 +24,7 @@ export interface CatalogueStats {
 }
 
 export interface CatalogueView {
-  /** This node's own epoch (run id), and the version of its services. */
+  /** This node's own epoch, and the version of its services. */
   readonly self: OwnerHead;
   /** The latest known version of each member's services, including this node's own. */
   heads(): Iterable<OwnerHead>;

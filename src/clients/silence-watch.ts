@@ -120,7 +120,7 @@ function hasFailed(
 ): boolean | undefined {
   const same = sameNode.find((one) => addressOf(one) === addressOf(instance));
   if (same !== undefined) return same.nodeStatus === 'failed' && !same.isStale;
-  // A higher epoch (run id) on the same node means that the node has restarted, so the instance's process is gone.
+  // A higher epoch on the same node means that the node has restarted, so the instance's process is gone.
   return sameNode.some(({ epoch }) => epoch > instance.epoch) || undefined;
 }
 

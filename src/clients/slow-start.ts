@@ -88,7 +88,7 @@ export class SlowStart {
   }
 }
 
-/** An instance's map key. It includes the epoch (run id), so that a restarted process counts as a new instance. */
+/** An instance's map key. It includes the epoch, so that a restarted process counts as a new instance. */
 function keyOf({ node, id, epoch }: ServiceInstance): string {
   return `${node} ${id} ${epoch}`;
 }

@@ -51,7 +51,7 @@ export type DropReason =
   | 'not-allowed'
   /** A response to a query that has ended. */
   | 'late'
-  /** A member or a remote member list that a delegate (a user's callback) has refused. */
+  /** A member or a remote member list that a delegate has refused. */
   | 'vetoed'
   /** Too many streams, relayed probes, members or responses. */
   | 'overload';

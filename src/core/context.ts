@@ -102,7 +102,7 @@ export class Context implements StepScope {
   readonly addressBytes: Uint8Array;
   /** The value of the tag that announces this node's service catalogue. `set-tags` never removes that tag. */
   capability: string | undefined;
-  /** Called after each fact (a recorded change) is applied. The service catalogue sets this callback when it opens. */
+  /** Called after each fact is applied. The service catalogue sets this callback when it opens. */
   onFact: ((fact: Fact) => void) | undefined;
   /** Whether the unsent user events include events of other nodes ({@link ./first-gossip.ts}). */
   hasEventsToForward = false;
@@ -201,7 +201,7 @@ export class Context implements StepScope {
     this.deadlines.arm(this.now + delayMs, timer);
   }
 
-  /** Applies a fact (a recorded change) to the member list, and adds the fact to the outputs. */
+  /** Applies a fact to the member list, and adds the fact to the outputs. */
   emit(fact: Fact): void {
     const before = this.members.get(fact.name);
     evolve(this.members, fact);

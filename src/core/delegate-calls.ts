@@ -29,7 +29,7 @@ export class DelegateCalls {
   }
 
   /**
-   * Asks a delegate (a user's callback) for a decision. `settle` is called exactly once and receives the decision. If
+   * Asks a delegate for a decision. `settle` is called exactly once and receives the decision. If
    * too many calls are pending, `settle` receives the default decision immediately. `bytes` is the approximate size of
    * the data held during the call.
    */
@@ -44,7 +44,7 @@ export class DelegateCalls {
     ctx.arm(timeoutMs, { kind: 'delegate-deadline', call: this.#last });
   }
 
-  /** Handles the decision of a delegate (a user's callback). A decision that arrives too late is ignored. */
+  /** Handles the decision of a delegate. A decision that arrives too late is ignored. */
   settle(id: number, verdict: Verdict): void {
     const call = this.#open.get(id);
     if (call === undefined) return;
@@ -53,7 +53,7 @@ export class DelegateCalls {
     call.settle(verdict);
   }
 
-  /** Applies the default decision, because the delegate (a user's callback) did not answer in time. */
+  /** Applies the default decision, because the delegate did not answer in time. */
   deadline(ctx: StepScope, id: number): void {
     if (!this.#open.has(id)) return;
     ctx.noteThrottled('warn', 'a delegate gave no verdict in time, the default applies', {

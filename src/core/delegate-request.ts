@@ -11,14 +11,14 @@ export interface Candidate extends Address {
   readonly incarnation: number;
 }
 
-/** A question for a delegate (a user's callback that accepts or refuses nodes). */
+/** A question for a delegate. */
 export type DelegateRequest =
   /** Asks whether to merge the member list of the node at `via`. Used for both incoming and outgoing joins. */
   | { readonly kind: 'merge'; readonly candidates: readonly Candidate[]; readonly via: string }
   /** Asks whether to accept a node that is new, has returned, has moved, or has changed its tags. */
   | { readonly kind: 'alive'; readonly candidate: Candidate; readonly via: string };
 
-/** The decision of a delegate (a user's callback). The `reason` for a refusal is reported to the caller of the join. */
+/** The decision of a delegate. The `reason` for a refusal is reported to the caller of the join. */
 export type Verdict =
   { readonly accept: true } | { readonly accept: false; readonly reason: string };
 
@@ -28,7 +28,7 @@ export interface DelegateSettings {
   readonly alive: boolean;
   readonly timeoutMs: number;
   /**
-   * Whether to accept a node if the delegate (a user's callback) times out. Refusing is safer, because a refused node
+   * Whether to accept a node if the delegate times out. Refusing is safer, because a refused node
    * asks again, whereas an accepted node stays in the cluster.
    */
   readonly acceptOnTimeout: boolean;

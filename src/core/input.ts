@@ -155,7 +155,7 @@ export type Input =
    * If `hasParted` is false, the other node's process might be dead.
    */
   | { readonly kind: 'tether-closed'; readonly tether: number; readonly hasParted: boolean }
-  /** The decision of a delegate (a user's callback) on the question in a `consult` output. */
+  /** The decision of a delegate on the question in a `consult` output. */
   | { readonly kind: 'verdict'; readonly consult: number; readonly verdict: Verdict }
   /** The answer to `outputs-wanted`. `body` has the health check outputs, or is `null` if there is no such service. */
   | { readonly kind: 'check-outputs'; readonly stream: number; readonly body: Uint8Array | null }

@@ -140,7 +140,7 @@ export type Output =
       readonly matching: number;
       readonly responses: number;
     }
-  /** Ask a delegate (a user's callback). Pass its answer back as a `verdict` input with the same id. */
+  /** Ask a delegate. Pass its answer back as a `verdict` input with the same id. */
   | { readonly kind: 'consult'; readonly id: number; readonly consultation: DelegateRequest }
   /** This process was suspended for `forMs`. The data that arrived meanwhile has already been handled. */
   | { readonly kind: 'paused'; readonly forMs: number; readonly at: number }

@@ -60,7 +60,7 @@ export class Tally {
   readonly messageBytesSent = new Sampler();
   readonly coordinateMovedMs = new Sampler();
 
-  /** Counts the alive, suspect or dead message that caused a fact (a recorded change). */
+  /** Counts the alive, suspect or dead message that caused a fact. */
   fact({ kind }: Fact): void {
     const type = messageTypeOf.get(kind);
     if (type !== undefined) this.#messages[type] += 1;

@@ -56,7 +56,7 @@ export type Timer =
   | { readonly kind: 'reconnect' }
   /** The broadcast of a command timed out. */
   | { readonly kind: 'command-deadline'; readonly command: number; readonly stage: string }
-  /** A delegate (a user's callback) has not answered in time. */
+  /** A delegate has not answered in time. */
   | { readonly kind: 'delegate-deadline'; readonly call: number }
   /** Time for a task of the service catalogue. `put` is the id of the waiting `put-services` command, if any. */
   | { readonly kind: 'catalogue'; readonly task: CatalogueTask; readonly put?: number }

@@ -1,5 +1,5 @@
 /**
- * Applies facts (recorded membership changes) to the map of members. The protocol engine and the main thread each keep
+ * Applies facts to the map of members. The protocol engine and the main thread each keep
  * such a map. Both use this module, so the two maps agree.
  */
 
@@ -11,7 +11,7 @@ import type { Member, MemberState, NodeState } from './member.ts';
 /** All known nodes by name. Records are immutable, so each change stores a new record. */
 export type Members = Map<string, Member>;
 
-/** Applies a fact (a recorded change) to `members`. For an unknown node, only `node-joined` has an effect. */
+/** Applies a fact to `members`. For an unknown node, only `node-joined` has an effect. */
 export function evolve(members: Members, fact: Fact): void {
   const before = members.get(fact.name);
   if (before === undefined) {
@@ -71,7 +71,7 @@ function draftOf(member: Member): Draft {
 }
 
 /**
- * Whether a fact (a recorded change) alters the member's record. The record stores neither name conflicts nor
+ * Whether a fact alters the member's record. The record stores neither name conflicts nor
  * confirmations of a suspicion. `member-updated` alters nothing, because an earlier fact has already set the new tags.
  */
 function changesRecord({ kind }: Fact): boolean {

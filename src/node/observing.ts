@@ -23,7 +23,7 @@ export interface RecordingOptions {
 /** The methods of a node that explain what has happened in the cluster. See docs/operations/OBSERVING.md. */
 export interface ObservingApi {
   /**
-   * Returns the facts (recorded changes) in the journal, oldest first. Each has a cause and a sequence number.
+   * Returns the facts in the journal, oldest first. Each has a cause and a sequence number.
    *
    * @throws FolkmootError `ERR_OPTION` for an invalid filter.
    */

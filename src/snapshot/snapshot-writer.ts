@@ -1,5 +1,5 @@
 /**
- * Decides what is written to a snapshot file. Turns facts (recorded changes of members) and Lamport times into the
+ * Decides what is written to a snapshot file. Turns facts and Lamport times into the
  * lines that must be appended. Can also produce the contents of a compacted file at any time. Does no I/O.
  */
 

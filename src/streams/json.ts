@@ -34,7 +34,7 @@ export function shownRecord<R extends object>(record: R): R {
   return Object.defineProperty(record, 'toJSON', recordProperty);
 }
 
-/** Makes the tags and bytes of a fact (a recorded change) readable in JSON. Returns the same object. */
+/** Makes the tags and bytes of a fact readable in JSON. Returns the same object. */
 export function shownFact<F extends Fact>(fact: F): F {
   if ('tags' in fact) shownMap(fact.tags);
   else if (fact.kind === 'member-updated') shownMap(fact.previousTags);

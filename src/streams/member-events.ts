@@ -56,7 +56,7 @@ export interface MemberRefutedEvent extends EventAbout {
 export type SuspicionEvent = MemberSuspectEvent | MemberRefutedEvent;
 
 /**
- * Returns the event for a fact (a recorded change), or `undefined` if there is none. `before` and `after` are the
+ * Returns the event for a fact, or `undefined` if there is none. `before` and `after` are the
  * member's old and new record. There are no suspicion events for a node that is known only to the SWIM layer.
  */
 export function eventOf(

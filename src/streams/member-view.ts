@@ -1,4 +1,4 @@
-/** The main thread's view of the cluster. It applies facts (recorded changes) to `members`, and emits events. */
+/** The main thread's view of the cluster. It applies facts to `members`, and emits events. */
 
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
@@ -95,18 +95,18 @@ export class MemberView {
     this.#journal = options.journal;
   }
 
-  /** All known nodes, including those that only the SWIM layer knows. A restarted engine starts from this map. */
+  /** All known nodes, including those that only the SWIM layer knows. */
   get known(): ReadonlyMap<string, Member> {
     return this.#known;
   }
 
-  /** Applies facts (recorded changes) to the members one after the other, and emits the resulting events. */
+  /** Applies facts to the members one after the other, and emits the resulting events. */
   apply(facts: readonly Fact[]): void {
     this.#update(facts);
   }
 
   /**
-   * Updates the view to match a checkpoint (a copy of all members). Each difference is applied as a normal change, so
+   * Updates the view to match a checkpoint. Each difference is applied as a normal change, so
    * it appears in `member$` and in the journal. A change whose time is unknown gets the time `at`.
    */
   reset(checkpoint: Pick<Checkpoint, 'members'>, at: number): void {

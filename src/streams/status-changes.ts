@@ -5,7 +5,7 @@ import type { Member } from '../model/member.ts';
 import { lifecycleStateOf } from '../model/status-change.ts';
 import type { LifecycleState, StatusChange } from '../model/status-change.ts';
 
-/** Converts facts (recorded changes) to changes of status. The facts must be passed in order. */
+/** Converts facts to changes of status. The facts must be passed in order. */
 export class StatusChanges {
   /**
    * The previous status of each member whose SWIM state has just become `dead` or `left`. The member's status change is

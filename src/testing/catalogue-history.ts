@@ -48,7 +48,7 @@ export function stateOf(catalogue: CatalogueView, owner: string): OwnerState {
   return new Map(delta.entries.map((entry) => [entry.id, entry]));
 }
 
-/** Whether `a` is older than `b`. Compares the epochs (run ids). If the epochs are equal, compares the versions. */
+/** Whether `a` is older than `b`. Compares the epochs. If the epochs are equal, compares the versions. */
 export function isBefore(
   a: Pick<OwnerHead, 'epoch' | 'version'>,
   b: Pick<OwnerHead, 'epoch' | 'version'>,

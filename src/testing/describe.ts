@@ -1,4 +1,4 @@
-/** Formats facts (recorded changes), packets and commands for the simulator's trace. */
+/** Formats facts, packets and commands for the simulator's trace. */
 
 import type { Command } from '../core/input.ts';
 import type { Cause, Fact } from '../model/fact.ts';
@@ -7,7 +7,7 @@ import type { PacketMessage } from '../model/message.ts';
 import type { Tags } from '../model/member.ts';
 import type { UserOutput } from './user-output.ts';
 
-/** Formats a fact (a recorded change) as one line, such as `node-suspected n7 #3 by n2 (probe)`. */
+/** Formats a fact as one line, such as `node-suspected n7 #3 by n2 (probe)`. */
 export function describeFact(fact: Fact): string {
   return `${fact.kind} ${fact.name}${detail(fact)} (${describeCause(fact.cause)})`;
 }

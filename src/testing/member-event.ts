@@ -25,7 +25,7 @@ export interface SimulatedEvent {
   readonly member: Member | undefined;
 }
 
-/** Maps a kind of fact (a recorded change) to the event that it causes. Only the listed kinds cause events. */
+/** Maps a kind of fact to the event that it causes. Only the listed kinds cause events. */
 export const eventKinds: Readonly<Partial<Record<Fact['kind'], SimulatedEventKind>>> = {
   'member-joined': 'member-join',
   'member-left': 'member-leave',

@@ -38,7 +38,7 @@ export class NodeChecker {
     return this.#problem;
   }
 
-  /** Called for each fact (a recorded change) that the engine emits. */
+  /** Called for each fact that the engine emits. */
   fact(fact: Fact): void {
     if (this.#folded === undefined) return;
     const before = this.#folded.get(fact.name);

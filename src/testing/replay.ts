@@ -27,7 +27,7 @@ export interface ReplayStep {
   readonly at: number;
   readonly input: Input;
   readonly facts: readonly Fact[];
-  /** All outputs of the engine, including facts (recorded changes). Empty if the replay runs without an engine. */
+  /** All outputs of the engine, including facts. Empty if the replay runs without an engine. */
   readonly outputs: readonly Output[];
   /** All nodes that the engine knows after this input. Every step reuses this map, so copy it if you need it later. */
   readonly members: ReadonlyMap<string, Member>;
@@ -46,7 +46,7 @@ export interface ReplayResult {
    *   missing from the recording, or if the new engine behaves differently from the recorded engine.
    */
   readonly by: 'engine' | 'facts';
-  /** All facts (recorded changes), in order. */
+  /** All facts, in order. */
   readonly facts: readonly Fact[];
   /** All nodes known at the end of the replay, by name. Includes nodes that only the SWIM layer knows. */
   readonly members: ReadonlyMap<string, Member>;

@@ -65,7 +65,7 @@ export class BatchDispatcher {
   }
 
   /**
-   * Prepares the listener for a large checkpoint (a full copy of the state). Applying many changes at once would block
+   * Prepares the listener for a large checkpoint. Applying many changes at once would block
    * the event loop. So this method compares the checkpoint with the known members, and delivers the differences in
    * small steps. The listener gets the checkpoint itself afterwards.
    */

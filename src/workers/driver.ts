@@ -178,7 +178,7 @@ export class Driver {
     this.#step({ kind: 'command', id, command });
   }
 
-  /** Passes the decision of a delegate (a user's callback) to the engine. */
+  /** Passes the decision of a delegate to the engine. */
   verdict(call: number, verdict: Verdict): void {
     this.#step({ kind: 'verdict', consult: call, verdict });
   }

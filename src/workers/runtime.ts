@@ -117,7 +117,7 @@ export interface RuntimeListener {
   /** Receives a query, to be answered with a `respond` command. The guarantees of {@link userEvent} apply. */
   query?(query: ReceivedQuery): void;
   /**
-   * Asks a delegate (a user's callback) for a decision. The engine asks only for the decisions listed in its `consults`
+   * Asks a delegate for a decision. The engine asks only for the decisions listed in its `consults`
    * option. If the promise rejects or does not resolve in time, the engine decides by itself at the deadline.
    */
   askDelegate?(request: DelegateRequest): Promise<Verdict>;

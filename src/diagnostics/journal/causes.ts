@@ -1,5 +1,5 @@
 /**
- * Adds details to the cause of each fact (recorded change): which nodes suspected the member, and which leave intent
+ * Adds details to the cause of each fact: which nodes suspected the member, and which leave intent
  * was received. The engine records only the immediate cause, so this module collects the details from earlier facts. It
  * returns copies, and leaves the facts in the engine and in recordings unchanged.
  */

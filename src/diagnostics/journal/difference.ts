@@ -10,7 +10,7 @@ import type { Member, MemberState, NodeState } from '../../model/member.ts';
 import { sameDescription, sameTags } from './same-member.ts';
 
 /**
- * Returns the shortest sequence of facts (change records) that turns `known` into `members`. All these facts have the
+ * Returns the shortest sequence of facts that turns `known` into `members`. All these facts have the
  * cause `checkpoint`.
  *
  * Changes that left no trace in the records, such as a refuted suspicion, are not reconstructed. If a new member has

@@ -1,4 +1,4 @@
-/** Explains the status of a member by listing the facts (recorded changes) that led to it, with their causes. */
+/** Explains the status of a member by listing the facts that led to it, with their causes. */
 
 import type { Fact } from '../../model/fact.ts';
 import { AddressBook } from './address-book.ts';
@@ -16,7 +16,7 @@ export const asidesMax = 3;
 export interface Step {
   /** When the step happened, in Unix milliseconds by the local node's clock. */
   readonly at: number;
-  /** The fact (recorded change) of this step, and its direct consequences. */
+  /** The fact of this step, and its direct consequences. */
   readonly entries: readonly JournalEntry[];
   /** The step as one line of English. */
   readonly text: string;
@@ -66,7 +66,7 @@ export function reasonsFor(journal: Journal, name: string, observer: string): Re
   };
 }
 
-/** Collects the facts (recorded changes) that explain the status of one node. */
+/** Collects the facts that explain the status of one node. */
 class Story {
   readonly #narrator: Narrator;
   #steps: NarratedFact[] = [];
@@ -143,7 +143,7 @@ const suspicionKinds: ReadonlySet<Fact['kind']> = new Set([
 const leaveKinds: ReadonlySet<Fact['kind']> = new Set(['member-leaving', 'member-stayed'] as const);
 const asideKinds = ['name-conflicted', 'node-refreshed'] as const;
 
-/** Whether a fact (recorded change) helps to explain a member's status. */
+/** Whether a fact helps to explain a member's status. */
 function bears(fact: Fact): boolean {
   switch (fact.kind) {
     case 'node-suspected':
@@ -171,7 +171,7 @@ function bears(fact: Fact): boolean {
   }
 }
 
-/** Whether a fact (recorded change) is a join or a rejoin of the node. Such a fact starts a new explanation. */
+/** Whether a fact is a join or a rejoin of the node. Such a fact starts a new explanation. */
 function comes(fact: Fact): boolean {
   return fact.kind === 'node-joined' || (fact.kind === 'member-joined' && isMissed(fact));
 }

@@ -1,5 +1,5 @@
 /**
- * The journal keeps the latest facts (recorded membership changes) in order. It also keeps the "base": the member list
+ * The journal keeps the latest facts in order. It also keeps the "base": the member list
  * as it was before the oldest of those facts. Applying the facts to the base gives the current member list.
  */
 
@@ -11,7 +11,7 @@ import type { Member } from '../../model/member.ts';
 /** Default number of entries. A full journal takes a few megabytes, and covers an hour or more in a busy cluster. */
 export const journalEntriesMaxDefault = 10_000;
 
-/** A fact (recorded change) and its position in the journal. Positions start at 1 and have no gaps. */
+/** A fact and its position in the journal. Positions start at 1 and have no gaps. */
 export interface JournalEntry {
   readonly index: number;
   readonly fact: Fact;

@@ -1,4 +1,4 @@
-/** Formats facts (recorded changes) as English sentences: what happened, which node reported it, and why. */
+/** Formats facts as English sentences: what happened, which node reported it, and why. */
 
 import { capabilityKey } from '../../catalogue/capability.ts';
 import { formatAddress, sameAddress } from '../../model/address.ts';

@@ -149,7 +149,7 @@ export class Recorder {
 }
 
 /**
- * Returns a hash of the engine's outputs. Facts (change records) are omitted, because they are compared separately. Log
+ * Returns a hash of the engine's outputs. Facts are omitted, because they are compared separately. Log
  * entries are omitted, because their wording may change.
  */
 export function digestOutputs(outputs: readonly Output[], guard: KeyGuard): number {
