@@ -1,4 +1,5 @@
 /** Metrics to servers of statsd and statsite. */
+// @module-tag long
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

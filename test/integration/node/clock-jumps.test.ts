@@ -1,4 +1,5 @@
 /** Machines whose time is set while nodes run: by hours, days and back, as after a wrong start or a long sleep. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 

@@ -1,4 +1,5 @@
 /** A process that has hardly a free file descriptor, or none: strangers want them all, or the program has them. */
+// @module-tag long
 
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';

@@ -1,4 +1,5 @@
 /** A key and a label are turned on in a running cluster, by three rolling restarts. */
+// @module-tag long
 
 import { createNode } from 'folkmoot';
 import type { FolkmootNode, NodeOptions } from 'folkmoot';

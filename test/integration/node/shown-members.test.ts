@@ -1,4 +1,5 @@
 /** The examples that show the members, in the terminal and on a web page: they run as they stand. */
+// @module-tag long
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,5 @@
 /** `npm start`, as somebody at a terminal uses it. */
+// @module-tag long
 
 import { fileURLToPath } from 'node:url';
 

@@ -1,4 +1,5 @@
 /** Whole nodes on networks whose round trips are known: how well their coordinates find these out. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import { rttMs } from '../../../src/coordinates/proximity.ts';

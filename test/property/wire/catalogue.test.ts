@@ -10,6 +10,7 @@ import { catalogueMessage, checkOutput, serviceRecord } from './catalogue-arbitr
 import { cpuTimeMs } from '../../support/cpu-time.ts';
 
 /** An input that takes longer counts as a hang. The limit is generous, because the machine may be busy. */
+// @module-tag long
 const inputMsMax = 500;
 const mutations = 100_000;
 
