@@ -1,3 +1,5 @@
+// @module-tag long
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
@@ -10,7 +12,6 @@ import { catalogueMessage, checkOutput, serviceRecord } from './catalogue-arbitr
 import { cpuTimeMs } from '../../support/cpu-time.ts';
 
 /** An input that takes longer counts as a hang. The limit is generous, because the machine may be busy. */
-// @module-tag long
 const inputMsMax = 500;
 const mutations = 100_000;
 
