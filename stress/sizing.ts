@@ -10,10 +10,10 @@ import { pause } from '../bench/pause.ts';
 import { sum } from '../bench/statistics.ts';
 import { Swarm } from '../bench/swarm/swarm.ts';
 import { cpuMs, memoryOf } from '../bench/usage.ts';
-import { parseChoice } from '../src/node/option-values.ts';
-import { profiles } from '../src/node/profiles.ts';
-import { restingCost } from '../src/node/sizing.ts';
-import type { ClusterSize, RestingCost } from '../src/node/sizing.ts';
+import { parseChoice } from '../src/node/options/option-values.ts';
+import { profiles } from '../src/node/options/profiles.ts';
+import { restingCost } from '../src/node/observing/sizing.ts';
+import type { ClusterSize, RestingCost } from '../src/node/observing/sizing.ts';
 import { Child } from '../test/support/child.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 

@@ -76,8 +76,8 @@ const sections: Sections = {
     {
       seen: 'The node drops further messages of this kind (`overload`)',
       bounds: {
-        'core/relays.ts': ['{relaysMax} indirect probes running for other nodes'],
-        'core/held-events.ts': [
+        'core/detection/relays.ts': ['{relaysMax} indirect probes running for other nodes'],
+        'core/messaging/held-events.ts': [
           '{heldEventsMax} events that arrive during a join with `ignoreOld`',
         ],
         'core/catalogue/outputs.ts': ['{requestsMax} pending requests for the outputs of checks'],
@@ -86,10 +86,10 @@ const sections: Sections = {
     {
       seen: 'The node refuses further connections (`overload`, `acceptErrors` or `overflowed`)',
       bounds: {
-        'workers/udp-tcp-transport.ts': [
+        'workers/network/udp-tcp-transport.ts': [
           '{connectionsMax} open TCP connections of the gossip protocol',
         ],
-        'workers/stream-server.ts': [
+        'workers/network/stream-server.ts': [
           '{streamsMax} incoming TCP connections on the gossip port',
           '{requestBytesMax} of incomplete requests on the gossip port',
         ],
@@ -101,7 +101,7 @@ const sections: Sections = {
     {
       seen: '`delegates.onTimeout` decides at once',
       bounds: {
-        'core/delegate-calls.ts': [
+        'core/membership/delegate-calls.ts': [
           '{delegateCallsMax} pending calls of delegates',
           '{delegateCallBytesMax} of messages that wait for delegates',
         ],
@@ -112,7 +112,7 @@ const sections: Sections = {
     {
       seen: 'The main thread gets the current member list instead of each change. Further events are dropped and counted',
       bounds: {
-        'workers/port-protocol.ts': [
+        'workers/channel/port-protocol.ts': [
           '{batchesUntakenMax} batches waiting for the main thread, each with up to {factsPerBatchMax} member changes and {messagesPerBatchMax} messages. A large cluster may queue {factsUntakenPerMember} changes per member',
         ],
       },
@@ -120,27 +120,31 @@ const sections: Sections = {
     {
       seen: 'The process gets further changes when it is no longer blocked',
       bounds: {
-        'workers/port-protocol.ts': [
+        'workers/channel/port-protocol.ts': [
           "{batchesUntakenMax} extra batches for each secondary process of a shared node. They are sent only when the node's own services change",
         ],
       },
     },
     {
       seen: 'Further log entries are dropped and counted',
-      bounds: { 'workers/outbox.ts': ['{notesPerBatchMax} log entries in one batch'] },
+      bounds: { 'workers/channel/outbox.ts': ['{notesPerBatchMax} log entries in one batch'] },
     },
     {
       seen: 'Further answers are dropped, and counted in `summary.overflowed`',
-      bounds: { 'node/running-query.ts': ['{answersWaitingMax} unread answers to one query'] },
+      bounds: {
+        'node/messaging/running-query.ts': ['{answersWaitingMax} unread answers to one query'],
+      },
     },
     {
       seen: 'Further queries get no answer, and are counted in `answersDropped`',
-      bounds: { 'node/answers.ts': ['{answersRunningMax} running query handlers'] },
+      bounds: { 'node/messaging/answers.ts': ['{answersRunningMax} running query handlers'] },
     },
     {
       seen: 'The oldest query can no longer be answered',
       bounds: {
-        'core/received-queries.ts': ['{openQueriesMax} incoming queries that wait for an answer'],
+        'core/messaging/received-queries.ts': [
+          '{openQueriesMax} incoming queries that wait for an answer',
+        ],
       },
     },
     {
@@ -175,7 +179,9 @@ const sections: Sections = {
       seen: 'The worker thread is restarted',
       bounds: {
         'workers/thread-pool.ts': ['{workerHeapMbMax} MiB of heap in the worker thread'],
-        'workers/supervised-runtime.ts': ['{startTimeoutMs} for the worker thread to start'],
+        'workers/supervision/supervised-runtime.ts': [
+          '{startTimeoutMs} for the worker thread to start',
+        ],
       },
     },
     {
@@ -191,7 +197,7 @@ const sections: Sections = {
       bounds: {
         'workers/worker-host.ts': ['{closeTimeoutMs} for the worker thread to close its sockets'],
         'workers/registrar-host.ts': ['{registrarCloseTimeoutMs} for running checks to end'],
-        'workers/snapshot-keeper.ts': [
+        'workers/storage/snapshot-keeper.ts': [
           '{snapshotPatienceMs} for the last write to the snapshot file',
         ],
       },
@@ -201,22 +207,28 @@ const sections: Sections = {
     {
       seen: 'The node answers all waiting joins',
       bounds: {
-        'core/join-batch.ts': [
+        'core/joining/join-batch.ts': [
           '{waitMsMax} or {batchJoinsMax} joins, while the node collects a burst of joins to answer them together',
         ],
       },
     },
     {
       seen: 'The node answers this join at once, outside of a burst',
-      bounds: { 'core/join-batch.ts': ["{stateBytesMax} of Serf's state in a join request"] },
+      bounds: {
+        'core/joining/join-batch.ts': ["{stateBytesMax} of Serf's state in a join request"],
+      },
     },
     {
       seen: 'Further addresses wait',
-      bounds: { 'core/join-pace.ts': ['{joinConcurrencyMax} addresses that a join dials at once'] },
+      bounds: {
+        'core/joining/join-pace.ts': ['{joinConcurrencyMax} addresses that a join dials at once'],
+      },
     },
     {
       seen: '`join` does not try further addresses',
-      bounds: { 'node/address-resolver.ts': ['{hostAddressesMax} IP addresses for one host name'] },
+      bounds: {
+        'node/joining/address-resolver.ts': ['{hostAddressesMax} IP addresses for one host name'],
+      },
     },
     {
       seen: 'The look-up fails, and is repeated later',
@@ -270,14 +282,16 @@ const sections: Sections = {
     {
       seen: 'In a larger cluster, the leave spreads only by gossip',
       bounds: {
-        'core/leaving.ts': ['{farewellsMax} members that a leaving node notifies directly'],
+        'core/membership/leaving.ts': [
+          '{farewellsMax} members that a leaving node notifies directly',
+        ],
       },
     },
     {
       seen: 'The node refuses the file',
       bounds: {
         'snapshot/snapshot-file.ts': ['{snapshotBytesMax} in a snapshot file'],
-        'workers/keyring-file.ts': ['{keyringBytesMax} in a keyring file'],
+        'workers/storage/keyring-file.ts': ['{keyringBytesMax} in a keyring file'],
       },
     },
     {
@@ -321,7 +335,7 @@ const sections: Sections = {
     {
       seen: 'The explanation omits steps in the middle',
       bounds: {
-        'diagnostics/journal/explanation.ts': ['{stepsMax} steps in the result of `node.why`'],
+        'journal/explanation.ts': ['{stepsMax} steps in the result of `node.why`'],
       },
     },
   ],

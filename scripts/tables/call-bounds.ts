@@ -7,17 +7,17 @@ export const callSections: Sections = {
     {
       seen: 'The call fails with `ERR_OPTION`',
       bounds: {
-        'node/option-values.ts': [
+        'node/options/option-values.ts': [
           '{nameBytesMax} in the name of a node',
           '{keysMax} keys in the option `keys`',
         ],
         'wire/limits.ts': ['{labelBytesMax} in a label'],
-        'node/address-resolver.ts': ['{joinAddressesMax} addresses in one call of `join`'],
+        'node/joining/address-resolver.ts': ['{joinAddressesMax} addresses in one call of `join`'],
         'node/seeding/seed-options.ts': ['{seedsMax} seeds'],
-        'node/query-options.ts': ['{queryTimeoutMsMax} as the timeout of a query'],
+        'node/messaging/query-options.ts': ['{queryTimeoutMsMax} as the timeout of a query'],
         'node/delegates.ts': ['{verdictMsMax} as the timeout of a delegate'],
-        'node/number-rules.ts': ['{packetBytesHardMax} in a ping'],
-        'registry/service-values.ts': ['{zoneBytesMax} in the name of a zone'],
+        'node/options/number-rules.ts': ['{packetBytesHardMax} in a ping'],
+        'registry/options/service-values.ts': ['{zoneBytesMax} in the name of a zone'],
         'registry/partitions/claim.ts': ['{countMax} partitions of a service'],
         'registry/partitions/service-partitions.ts': ['{copiesMax} copies of a partition'],
         'model/service.ts': [
@@ -38,27 +38,27 @@ export const callSections: Sections = {
     {
       seen: 'The call fails with `ERR_OVERLOAD`',
       bounds: {
-        'core/own-events.ts': [
+        'core/messaging/own-events.ts': [
           '{eventsWaitingMax} waiting calls of `emit`. Calls wait while the gossip queue has {eventsUnsentMax} unsent events',
         ],
-        'core/queries.ts': ['{runningQueriesMax} running queries'],
-        'core/user-pings.ts': ['{userPingsMax} running pings'],
-        'node/keys.ts': ['{keyOperationsMax} pending key operations'],
+        'core/messaging/queries.ts': ['{runningQueriesMax} running queries'],
+        'core/detection/user-pings.ts': ['{userPingsMax} running pings'],
+        'node/messaging/keys.ts': ['{keyOperationsMax} pending key operations'],
         'core/catalogue/owner.ts': [
           '{putsWaitingMax} registry calls that wait for their broadcast',
         ],
-        'registry/local-registration.ts': [
+        'registry/own-services/local-registration.ts': [
           '{registrationCallsMax} pending calls on one registration',
         ],
         'clients/chooser.ts': ['{waitingMax} client requests that wait for an instance'],
         'ports/rpc/limits.ts': ['{requestsWaitingMax} pending requests of an RPC client'],
-        'workers/port-protocol.ts': ['{requestsPendingMax} pending commands of a node'],
+        'workers/channel/port-protocol.ts': ['{requestsPendingMax} pending commands of a node'],
       },
     },
     {
       seen: '`createNode` fails with `ERR_BIND`',
       bounds: {
-        'workers/udp-tcp-transport.ts': [
+        'workers/network/udp-tcp-transport.ts': [
           '{bindAttemptsMax} attempts to find a port that is free for both UDP and TCP, if you bind to port 0',
         ],
       },
@@ -66,7 +66,7 @@ export const callSections: Sections = {
     {
       seen: 'The node shuts down with `ERR_WORKER`',
       bounds: {
-        'workers/supervised-runtime.ts': [
+        'workers/supervision/supervised-runtime.ts': [
           '{restartsMax} restarts of the worker thread in {windowMs}. Each restart is delayed by {backoffMsMin} to {backoffMsMax}',
         ],
       },
@@ -74,7 +74,7 @@ export const callSections: Sections = {
     {
       seen: 'The call fails with `ERR_WORKER`',
       bounds: {
-        'registry/registrar-client.ts': [
+        'registry/own-services/registrar-client.ts': [
           '{registrarTriesMax} attempts of one registry call, if the worker thread dies during each attempt',
         ],
       },

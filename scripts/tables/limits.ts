@@ -2,10 +2,13 @@
 
 import type { ProtocolTiming } from '../../src/core/options.ts';
 import { timerMsMax } from '../../src/model/timer.ts';
-import { limitRules, timingRules } from '../../src/node/number-rules.ts';
+import { limitRules, timingRules } from '../../src/node/options/number-rules.ts';
 import type { NumberRule } from '../../src/model/parse-option.ts';
-import { defaultLimits, profiles } from '../../src/node/profiles.ts';
-import { registryDefaults, registryLimitRules } from '../../src/registry/registry-options.ts';
+import { defaultLimits, profiles } from '../../src/node/options/profiles.ts';
+import {
+  registryDefaults,
+  registryLimitRules,
+} from '../../src/registry/options/registry-options.ts';
 import { commentsOf, describe } from './comments.ts';
 import { code, tableOf } from './markdown.ts';
 import { numberText } from './numbers.ts';
@@ -29,7 +32,7 @@ export function nodeLimitsTable(): string {
 export function registryLimitsTable(): string {
   const comments = new Map([
     ...commentsOf('catalogue/settings.ts', 'interface CatalogueLimits'),
-    ...commentsOf('registry/registry-options.ts', 'interface RegistryLimits'),
+    ...commentsOf('registry/options/registry-options.ts', 'interface RegistryLimits'),
   ]);
   return limitsTable(registryDefaults.limits, registryLimitRules, comments);
 }

@@ -152,7 +152,7 @@ export const portSections: Sections = {
     {
       seen: 'The remaining filters match nothing, and their queries are counted as `too-large`',
       bounds: {
-        'core/queries.ts': [
+        'core/messaging/queries.ts': [
           '{packetFilterStepsMax} steps for the query filters in one gossip packet',
         ],
       },

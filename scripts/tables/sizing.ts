@@ -1,8 +1,8 @@
 /** What a member costs, by the size of its cluster. */
 
-import { profiles } from '../../src/node/profiles.ts';
-import { restingCost } from '../../src/node/sizing.ts';
-import type { RestingCost } from '../../src/node/sizing.ts';
+import { profiles } from '../../src/node/options/profiles.ts';
+import { restingCost } from '../../src/node/observing/sizing.ts';
+import type { RestingCost } from '../../src/node/observing/sizing.ts';
 import { tableOf } from './markdown.ts';
 
 export function sizingTable(): string {

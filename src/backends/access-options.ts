@@ -1,6 +1,6 @@
 /** Parses the options for server addresses and credentials. */
 
-import { optionError } from '../node/option-values.ts';
+import { optionError } from '../node/options/option-values.ts';
 
 /** The credentials for a server. */
 export interface Login {

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { nameKey, recordStatus } from '../model/service.ts';
 import type { ServiceRecord } from '../model/service.ts';
-import type { KnownService } from '../registry/catalogue-store.ts';
+import type { KnownService } from '../registry/view/catalogue-store.ts';
 import type { Entries, Entry } from './backend.ts';
 
 export interface Stored {

@@ -10,7 +10,7 @@ import { FolkmootError } from '../model/error.ts';
 import type { Random } from '../model/random.ts';
 import type { CheckOutput } from '../model/service.ts';
 import type { Clock } from '../registry/clock.ts';
-import type { AskRegistrar } from '../registry/registrar-client.ts';
+import type { AskRegistrar } from '../registry/own-services/registrar-client.ts';
 import { decodeCheckOutputs } from '../wire/check-outputs.ts';
 import type { Backend } from './backend.ts';
 import { OwnEntries } from './own-entries.ts';

@@ -10,12 +10,15 @@ import { timerMsMax } from '../model/timer.ts';
 import { resolveLogger } from '../node/logger.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { parseInteger } from '../model/parse-option.ts';
-import { isWildcard, parseName } from '../node/option-values.ts';
-import type { CheckTlsInput } from '../registry/check-input.ts';
-import { unnamed } from '../registry/identity.ts';
-import { parseTls } from '../registry/tls-input.ts';
-import { resolveRegistryOptions } from '../registry/registry-options.ts';
-import type { RegistryOptions, ResolvedRegistryOptions } from '../registry/registry-options.ts';
+import { isWildcard, parseName } from '../node/options/option-values.ts';
+import type { CheckTlsInput } from '../registry/options/check-input.ts';
+import { unnamed } from '../registry/lookup/identity.ts';
+import { parseTls } from '../registry/options/tls-input.ts';
+import { resolveRegistryOptions } from '../registry/options/registry-options.ts';
+import type {
+  RegistryOptions,
+  ResolvedRegistryOptions,
+} from '../registry/options/registry-options.ts';
 
 /** The options that `connectConsul`, `connectEtcd` and `connectZooKeeper` all accept. */
 export interface ServerRegistryOptions extends Pick<

@@ -2,9 +2,9 @@
 
 import { FolkmootError } from '../model/error.ts';
 import { noInstance } from '../registry/member-source.ts';
-import type { AskRegistrar } from '../registry/registrar-client.ts';
+import type { AskRegistrar } from '../registry/own-services/registrar-client.ts';
 import type { RegistrySource } from '../registry/registry-parts.ts';
-import { parseText } from '../registry/service-values.ts';
+import { parseText } from '../registry/options/service-values.ts';
 import type { ServerView } from './server-view.ts';
 
 /** Maximum length of a service name in a lookup, in bytes. */

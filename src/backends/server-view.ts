@@ -8,10 +8,10 @@ import type { Observable } from 'rxjs';
 
 import type { NodeLogger } from '../node/logger.ts';
 import type { Freeze } from '../registry/api.ts';
-import type { KnownService } from '../registry/catalogue-store.ts';
+import type { KnownService } from '../registry/view/catalogue-store.ts';
 import type { RegistryView } from '../registry/registry-parts.ts';
-import { ServiceIndex } from '../registry/service-index.ts';
-import type { InstanceState, Offer, ServiceChanges } from '../registry/service-index.ts';
+import { ServiceIndex } from '../registry/view/service-index.ts';
+import type { InstanceState, Offer, ServiceChanges } from '../registry/view/service-index.ts';
 import type { Entries, Entry, Sink } from './backend.ts';
 import { EntryStore } from './entry-store.ts';
 import type { Stored } from './entry-store.ts';

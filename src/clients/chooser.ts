@@ -4,7 +4,7 @@ import { errorCode, errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import { isServiceName } from '../model/service.ts';
 import type { ResolveOptions, ServiceInstance } from '../registry/api.ts';
-import type { PreparedQuery } from '../registry/prepared-query.ts';
+import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
 import { addressOf } from './address-of.ts';
 import type { ResolvedClientOptions } from './client-options.ts';
 import type { Ejections } from './ejections.ts';
@@ -12,8 +12,8 @@ import { readyOrLate } from './registry-ready.ts';
 import { RetryBudget } from './retry-budget.ts';
 import { meaningOf, readingsOf } from './service-host.ts';
 import type { ServiceHost, ServiceName } from './service-host.ts';
-import { ranks, Standing } from './standing.ts';
-import type { StandingContext } from './standing.ts';
+import { ranks, Standing } from './instance-ranker.ts';
+import type { StandingContext } from './instance-ranker.ts';
 
 /** Maximum number of requests that may wait for an instance, per client. Further requests fail. */
 const waitingMax = 1_024;

@@ -3,7 +3,7 @@
 import { optionError } from '../model/option-error.ts';
 import { parseInteger } from '../model/parse-option.ts';
 import type { Registry, ResolveOptions } from '../registry/api.ts';
-import type { PreparedQuery } from '../registry/prepared-query.ts';
+import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
 import { resolveOutlierDetection } from './outlier-options.ts';
 import type { OutlierDetectionOptions, ResolvedOutlierDetection } from './outlier-options.ts';
 import { resolveRetryBudget } from './retry-budget.ts';

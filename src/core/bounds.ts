@@ -2,7 +2,7 @@
 
 import { userEventBytesHardMax } from '../model/message-bounds.ts';
 import type { Context } from './context.ts';
-import { gossipBytesMax } from './gossip.ts';
+import { gossipBytesMax } from './gossip/gossip.ts';
 
 /** Maximum number of characters in a node's name. */
 export const nodeNameLengthMax = 1024;

@@ -1,19 +1,19 @@
 /** Dispatches the user's commands to the engine's components, and reports the results. */
 
 import type { ErrorRecord } from '../model/error.ts';
-import type { Announcements } from './announcements.ts';
+import type { Announcements } from './membership/announcements.ts';
 import type { CatalogueSync } from './catalogue/sync.ts';
 import type { Context } from './context.ts';
-import type { DemandProbes } from './demand-probes.ts';
+import type { DemandProbes } from './detection/demand-probes.ts';
 import type { Command } from './input.ts';
-import { internalQueries, isInternalQuery } from './internal-query-names.ts';
-import type { Joins } from './joins.ts';
-import { runKeyOperation } from './keys.ts';
-import type { Leaving } from './leaving.ts';
+import { internalQueries, isInternalQuery } from './messaging/internal-query-names.ts';
+import type { Joins } from './joining/joins.ts';
+import { runKeyOperation } from './messaging/keys.ts';
+import type { Leaving } from './membership/leaving.ts';
 import type { CommandValue } from './output.ts';
-import type { OwnEvents } from './own-events.ts';
-import type { Queries } from './queries.ts';
-import type { UserPings } from './user-pings.ts';
+import type { OwnEvents } from './messaging/own-events.ts';
+import type { Queries } from './messaging/queries.ts';
+import type { UserPings } from './detection/user-pings.ts';
 
 /** The engine's components that execute commands. */
 export interface CommandParts {

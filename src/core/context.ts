@@ -11,28 +11,28 @@ import type { Cause, Fact } from '../model/fact.ts';
 import { LamportClock } from '../model/lamport.ts';
 import type { Member, Tags } from '../model/member.ts';
 import type { Random } from '../model/random.ts';
-import { Awareness } from './awareness.ts';
-import { BroadcastQueue } from './broadcast-queue.ts';
-import { Ring } from './ring.ts';
-import type { ContestedAlive, HeldAlive, Origin } from './held-alive.ts';
+import { Awareness } from './detection/awareness.ts';
+import { BroadcastQueue } from './gossip/broadcast-queue.ts';
+import { Ring } from './gossip/ring.ts';
+import type { ContestedAlive, HeldAlive, Origin } from './membership/held-alive.ts';
 import type { Codec, DropReason } from './codec.ts';
-import { DelegateCalls } from './delegate-calls.ts';
+import { DelegateCalls } from './membership/delegate-calls.ts';
 import { DeadlineQueue } from './deadline-queue.ts';
-import { Exchanges } from './exchanges.ts';
-import { FinalSync } from './final-sync.ts';
-import { FlapDamping } from './flap-damping.ts';
-import { HeldEvents } from './held-events.ts';
-import type { KeyringAccess } from './keyring.ts';
+import { Exchanges } from './joining/exchanges.ts';
+import { FinalSync } from './joining/final-sync.ts';
+import { FlapDamping } from './detection/flap-damping.ts';
+import { HeldEvents } from './messaging/held-events.ts';
+import type { KeyringAccess } from './messaging/keyring.ts';
 import type { EngineOptions } from './options.ts';
 import type { Output } from './output.ts';
-import { EarlySync } from './early-sync.ts';
-import { EventWindow } from './event-window.ts';
-import { RecentIntents } from './recent-intents.ts';
-import { Roster } from './roster.ts';
+import { EarlySync } from './joining/early-sync.ts';
+import { EventWindow } from './messaging/event-window.ts';
+import { RecentIntents } from './membership/recent-intents.ts';
+import { Roster } from './membership/roster.ts';
 import { ignoredBefore, startTimes } from './start-times.ts';
 import { LogThrottle } from './log-throttle.ts';
 import type { StepScope } from './step-scope.ts';
-import { Suspicions } from './suspicions.ts';
+import { Suspicions } from './detection/suspicions.ts';
 import { Tally } from './tally.ts';
 import type { Timer } from './timer.ts';
 
@@ -40,7 +40,7 @@ import type { Timer } from './timer.ts';
 export type LocalState = 'idle' | 'alive' | 'leaving' | 'left';
 
 /**
- * Which members answer this node's own pings ({@link ./self-check.ts}). With any value but `most`, the node is cut off.
+ * Which members answer this node's own pings ({@link ./detection/self-check.ts}). With any value but `most`, the node is cut off.
  * `relayed` means that the silent members do answer another member.
  */
 export type Reach = 'most' | 'few' | 'relayed' | 'none';
@@ -104,13 +104,13 @@ export class Context implements StepScope {
   capability: string | undefined;
   /** Called after each fact is applied. The service catalogue sets this callback when it opens. */
   onFact: ((fact: Fact) => void) | undefined;
-  /** Whether the unsent user events include events of other nodes ({@link ./first-gossip.ts}). */
+  /** Whether the unsent user events include events of other nodes ({@link ./gossip/first-gossip.ts}). */
   hasEventsToForward = false;
   /** Whether another node claimed this node's name in the current step. */
   isNameDisputed = false;
   /** Whether this node has ever merged another node's state in a push/pull. */
   hasMerged = false;
-  /** The time until which a burst of joins is assumed to continue ({@link ./join-batch.ts}). */
+  /** The time until which a burst of joins is assumed to continue ({@link ./joining/join-batch.ts}). */
   burstEndsAt = -Infinity;
 
   readonly memberClock: LamportClock;

@@ -5,7 +5,7 @@ import type { CatalogueSync } from './catalogue/sync.ts';
 import type { DropReason } from './codec.ts';
 import type { Context } from './context.ts';
 import type { EngineMeasures } from './tally.ts';
-import type { Tethers } from './tethers.ts';
+import type { Tethers } from './detection/tethers.ts';
 
 /** How many broadcasts wait to be gossiped. */
 export interface QueueSizes {

@@ -9,33 +9,33 @@ import type { Address } from '../model/address.ts';
 import type { Member } from '../model/member.ts';
 import type { StreamMessage } from '../model/message.ts';
 import type { CatalogueView } from '../catalogue/view.ts';
-import { Announcements } from './announcements.ts';
+import { Announcements } from './membership/announcements.ts';
 import { CatalogueSync } from './catalogue/sync.ts';
 import { Commands, wrongState } from './commands.ts';
 import { Context } from './context.ts';
 import type { EngineDependencies, LocalState } from './context.ts';
-import { DeathChecks } from './death-checks.ts';
-import { DemandProbes } from './demand-probes.ts';
+import { DeathChecks } from './detection/death-checks.ts';
+import { DemandProbes } from './detection/demand-probes.ts';
 import { engineStats, queueSizes } from './engine-stats.ts';
 import type { EngineStats, QueueSizes } from './engine-stats.ts';
-import { FailedMembers } from './failed-members.ts';
-import { FirstGossip } from './first-gossip.ts';
-import { gossip, hasBroadcasts } from './gossip.ts';
+import { FailedMembers } from './membership/failed-members.ts';
+import { FirstGossip } from './gossip/first-gossip.ts';
+import { gossip, hasBroadcasts } from './gossip/gossip.ts';
 import type { ExchangeFailure, Input } from './input.ts';
-import { JoinBatch } from './join-batch.ts';
-import { Joins, unexpectedReply } from './joins.ts';
-import { Leaving } from './leaving.ts';
-import { stay } from './members.ts';
-import { AddressChecks } from './address-checks.ts';
-import { NameContests } from './name-contests.ts';
-import { NameVote } from './name-conflict.ts';
-import { enrolSelf } from './nodes.ts';
+import { JoinBatch } from './joining/join-batch.ts';
+import { Joins, unexpectedReply } from './joining/joins.ts';
+import { Leaving } from './membership/leaving.ts';
+import { stay } from './membership/members.ts';
+import { AddressChecks } from './detection/address-checks.ts';
+import { NameContests } from './membership/name-contests.ts';
+import { NameVote } from './membership/name-conflict.ts';
+import { enrolSelf } from './membership/nodes.ts';
 import type { Checkpoint, Clocks, EngineOptions } from './options.ts';
 import type { Output } from './output.ts';
 import { answerGone, isPingForUs, receivePacket, receiveSerfStream } from './packets.ts';
 import type { Receivers } from './packets.ts';
-import { OwnEvents } from './own-events.ts';
-import { Prober } from './prober.ts';
+import { OwnEvents } from './messaging/own-events.ts';
+import { Prober } from './detection/prober.ts';
 import {
   armFirstPushPull,
   localState,
@@ -44,18 +44,18 @@ import {
   earlyPushPull,
   finalPushPull,
   startPushPull,
-} from './push-pull.ts';
-import { Queries } from './queries.ts';
-import { reap } from './reaper.ts';
-import { Relays } from './relays.ts';
+} from './joining/push-pull.ts';
+import { Queries } from './messaging/queries.ts';
+import { reap } from './membership/reaper.ts';
+import { Relays } from './detection/relays.ts';
 import { resume } from './resume.ts';
-import { SelfCheck } from './self-check.ts';
+import { SelfCheck } from './detection/self-check.ts';
 import { ignoredBefore } from './start-times.ts';
-import { Tethers } from './tethers.ts';
+import { Tethers } from './detection/tethers.ts';
 import { Ticker } from './ticker.ts';
 import type { Timer } from './timer.ts';
-import { UserPings } from './user-pings.ts';
-import { Verifications } from './verifications.ts';
+import { UserPings } from './detection/user-pings.ts';
+import { Verifications } from './detection/verifications.ts';
 
 export type { EngineDependencies, LocalState };
 

@@ -5,8 +5,8 @@ import type { Address } from '../model/address.ts';
 import type { Tags } from '../model/member.ts';
 import type { PacketMessage, StreamMessage } from '../model/message.ts';
 import type { QueryFilter } from '../model/serf-message.ts';
-import type { Verdict } from './delegate-request.ts';
-import type { KeyOperation } from './keyring.ts';
+import type { Verdict } from './membership/delegate-request.ts';
+import type { KeyOperation } from './messaging/keyring.ts';
 
 /** An address to join. `name` is the name of the node that the caller expects at this address. */
 export interface JoinTarget extends Address {

@@ -4,8 +4,8 @@ import type { CatalogueStart } from '../catalogue/settings.ts';
 import type { Address, Cidr } from '../model/address.ts';
 import type { Member, Tags } from '../model/member.ts';
 import type { LamportTime } from '../model/lamport.ts';
-import type { ConsulPool } from './consul-pool.ts';
-import type { DelegateSettings } from './delegate-request.ts';
+import type { ConsulPool } from './joining/consul-pool.ts';
+import type { DelegateSettings } from './membership/delegate-request.ts';
 
 /** The timing of the protocol, as the option `profile` sets it. In the formulas, `n` is the number of members. */
 export interface ProtocolTiming {

@@ -6,10 +6,10 @@ import type { ErrorRecord } from '../model/error.ts';
 import type { Fact } from '../model/fact.ts';
 import type { LamportTime } from '../model/lamport.ts';
 import type { StreamMessage } from '../model/message.ts';
-import type { QueryOutcome } from './query-summary.ts';
-import type { DelegateRequest } from './delegate-request.ts';
+import type { QueryOutcome } from './messaging/query-summary.ts';
+import type { DelegateRequest } from './membership/delegate-request.ts';
 import type { ExchangeFailure, JoinTarget } from './input.ts';
-import type { KeyReport } from './keyring.ts';
+import type { KeyReport } from './messaging/keyring.ts';
 
 /** One address that could not be joined. */
 export interface JoinFailure extends ExchangeFailure {

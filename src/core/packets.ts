@@ -5,35 +5,35 @@ import { formatAddress, ipFromBytes, isIpAllowed } from '../model/address.ts';
 import type { Dead, PacketMessage, Ping, Suspect } from '../model/message.ts';
 import type { Relay, SerfMessage } from '../model/serf-message.ts';
 import { broadcastBytesMax } from './bounds.ts';
-import type { BroadcastQueue } from './broadcast-queue.ts';
+import type { BroadcastQueue } from './gossip/broadcast-queue.ts';
 import type { CatalogueSync } from './catalogue/sync.ts';
 import type { Context } from './context.ts';
-import type { Origin } from './held-alive.ts';
+import type { Origin } from './membership/held-alive.ts';
 import { causeOf } from './context.ts';
-import type { DeathChecks } from './death-checks.ts';
+import type { DeathChecks } from './detection/death-checks.ts';
 import {
   gossipBytesMax,
   sendInPackets,
   sendParts,
   sendWithBroadcasts,
   wrapUserMessage,
-} from './gossip.ts';
-import type { AddressChecks } from './address-checks.ts';
-import type { DemandProbes } from './demand-probes.ts';
-import type { FailedMembers } from './failed-members.ts';
-import type { Leaving } from './leaving.ts';
-import { joinKey } from './backlog.ts';
-import { handleJoinIntent, handleLeaveIntent } from './members.ts';
-import { aliveOf, applyAlive, applySuspect } from './nodes.ts';
-import { ackPayload } from './ping-payload.ts';
-import type { Prober } from './prober.ts';
-import type { Queries } from './queries.ts';
-import { replyAddress } from './relays.ts';
-import type { Relays } from './relays.ts';
-import type { SelfCheck } from './self-check.ts';
-import { receiveUserEvent } from './user-events.ts';
-import type { UserPings } from './user-pings.ts';
-import type { Verifications } from './verifications.ts';
+} from './gossip/gossip.ts';
+import type { AddressChecks } from './detection/address-checks.ts';
+import type { DemandProbes } from './detection/demand-probes.ts';
+import type { FailedMembers } from './membership/failed-members.ts';
+import type { Leaving } from './membership/leaving.ts';
+import { joinKey } from './gossip/backlog.ts';
+import { handleJoinIntent, handleLeaveIntent } from './membership/members.ts';
+import { aliveOf, applyAlive, applySuspect } from './membership/nodes.ts';
+import { ackPayload } from './detection/ping-payload.ts';
+import type { Prober } from './detection/prober.ts';
+import type { Queries } from './messaging/queries.ts';
+import { replyAddress } from './detection/relays.ts';
+import type { Relays } from './detection/relays.ts';
+import type { SelfCheck } from './detection/self-check.ts';
+import { receiveUserEvent } from './messaging/user-events.ts';
+import type { UserPings } from './detection/user-pings.ts';
+import type { Verifications } from './detection/verifications.ts';
 
 /** Maximum size of `ctx.staleAnsweredAt`, which rate-limits the replies to outdated suspect and dead messages. */
 const staleNamesMax = 1024;

@@ -2,8 +2,8 @@
 
 import type { Member } from '../model/member.ts';
 import type { Context } from './context.ts';
-import { broadcastJoinIntent } from './members.ts';
-import { announceSelf } from './nodes.ts';
+import { broadcastJoinIntent } from './membership/members.ts';
+import { announceSelf } from './membership/nodes.ts';
 
 /**
  * Restores the members from the checkpoint without reporting them as changes. Then announces this node with a higher

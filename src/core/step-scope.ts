@@ -4,7 +4,7 @@ import type { Random } from '../model/random.ts';
 import type { DeadlineQueue } from './deadline-queue.ts';
 import type { EngineOptions } from './options.ts';
 import type { Output } from './output.ts';
-import type { Roster } from './roster.ts';
+import type { Roster } from './membership/roster.ts';
 import type { Timer } from './timer.ts';
 
 export interface StepScope {

@@ -1,6 +1,6 @@
 /**
  * The table of the kinds of health checks. To add a kind, add a row. The compiler then shows what else to extend: the
- * types (`CheckInput`, `CheckProbe`), the parser (`registry/probe-options.ts`) and the runner (`checks/`).
+ * types (`CheckInput`, `CheckProbe`), the parser (`registry/options/probe-options.ts`) and the runner (`checks/`).
  */
 
 /**

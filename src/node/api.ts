@@ -2,7 +2,7 @@
 
 import type { Observable } from 'rxjs';
 
-import type { Journal } from '../diagnostics/journal/journal.ts';
+import type { Journal } from '../journal/journal.ts';
 import type { LocalNodeState } from '../machines/local-machine.ts';
 import type { Address } from '../model/address.ts';
 import type { FolkmootError } from '../model/error.ts';
@@ -13,11 +13,11 @@ import type { StateObservable } from '../streams/state-observable.ts';
 import type { RuntimeStats } from '../workers/runtime.ts';
 import type { WaitOptions } from './abort.ts';
 import type { Follower, Following, FollowOptions } from './follow.ts';
-import type { FailedAddress, SeedStats } from './join-reports.ts';
-import type { MessageStats } from './inbox.ts';
-import type { Messaging } from './messaging.ts';
-import type { ObservingApi } from './observing.ts';
-import type { TagsInput } from './option-values.ts';
+import type { FailedAddress, SeedStats } from './joining/join-reports.ts';
+import type { MessageStats } from './messaging/inbox.ts';
+import type { Messaging } from './messaging/messaging.ts';
+import type { ObservingApi } from './observing/observing.ts';
+import type { TagsInput } from './options/option-values.ts';
 
 /** Why a node has shut down. */
 export type CloseReason =

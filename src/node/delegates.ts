@@ -5,15 +5,15 @@ import type {
   DelegateSettings,
   DelegateRequest,
   Verdict,
-} from '../core/delegate-request.ts';
+} from '../core/membership/delegate-request.ts';
 import { errorMessage } from '../model/error-message.ts';
 import { fieldsOf } from '../model/known-options.ts';
 import type { Member } from '../model/member.ts';
-import type { MessageToValidate, NameConflict } from './inbox.ts';
+import type { MessageToValidate, NameConflict } from './messaging/inbox.ts';
 import type { NodeLogger } from './logger.ts';
 import { parseInteger } from '../model/parse-option.ts';
-import { optionError, parseChoice } from './option-values.ts';
-import { defaultLimits } from './profiles.ts';
+import { optionError, parseChoice } from './options/option-values.ts';
+import { defaultLimits } from './options/profiles.ts';
 
 /**
  * The result of the delegate `merge` or `alive`: a boolean, or an object that gives the reason for a refusal. A thrown

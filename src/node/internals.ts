@@ -7,14 +7,14 @@ import type { ProtocolTiming } from '../core/options.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 import type { Cause } from '../model/fact.ts';
 import type { SeedSource } from '../seeds/source.ts';
-import type { SeedStats } from './join-reports.ts';
-import { optionError } from './option-values.ts';
+import type { SeedStats } from './joining/join-reports.ts';
+import { optionError } from './options/option-values.ts';
 import type { NodeLogger } from './logger.ts';
 import type { Commander } from './pending-commands.ts';
 import type { Readiness } from './readiness.ts';
-import type { Shortages } from './shortages.ts';
+import type { Shortages } from './observing/shortages.ts';
 import type { BeforeLeave } from './stopping.ts';
-import type { RequestTally } from './request-tally.ts';
+import type { RequestTally } from './observing/request-tally.ts';
 import type { Runtime } from '../workers/runtime.ts';
 
 /**

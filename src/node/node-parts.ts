@@ -1,8 +1,8 @@
 /** The components of a running node. The node's methods share these components. */
 
 import type { Runtime } from '../workers/runtime.ts';
-import type { Inbox } from './inbox.ts';
-import type { ResolvedOptions } from './options.ts';
+import type { Inbox } from './messaging/inbox.ts';
+import type { ResolvedOptions } from './options/options.ts';
 import type { PendingCommands } from './pending-commands.ts';
 import type { Projection } from './projection.ts';
 

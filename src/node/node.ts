@@ -2,8 +2,8 @@
 
 import type { FolkmootNode } from './api.ts';
 import { warnOfOpenPort } from './open-port.ts';
-import { resolveOptions } from './options.ts';
-import type { NodeOptions } from './options.ts';
+import { resolveOptions } from './options/options.ts';
+import type { NodeOptions } from './options/options.ts';
 import { startNode } from './running-node.ts';
 import { runtimeStarter } from './start-runtime.ts';
 

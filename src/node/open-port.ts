@@ -2,7 +2,7 @@
 
 import { formatAddress, isLoopback } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
-import type { ResolvedOptions } from './options.ts';
+import type { ResolvedOptions } from './options/options.ts';
 
 export function isReachable(bound: Address): boolean {
   return !isLoopback(bound.ip);

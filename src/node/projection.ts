@@ -4,10 +4,10 @@ import { Subject } from 'rxjs';
 
 import type { CheckRun, CheckRunResult, Expiry } from '../checks/registrar-protocol.ts';
 import { processNow } from '../system/process-now.ts';
-import type { DelegateRequest, Verdict } from '../core/delegate-request.ts';
+import type { DelegateRequest, Verdict } from '../core/membership/delegate-request.ts';
 import type { Checkpoint } from '../core/options.ts';
 import type { Note, ReceivedEvent, ReceivedQuery } from '../core/output.ts';
-import { Journal } from '../diagnostics/journal/journal.ts';
+import { Journal } from '../journal/journal.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 import { Deferred } from '../model/deferred.ts';
 import { FolkmootError } from '../model/error.ts';
@@ -17,11 +17,11 @@ import { MemberView } from '../streams/member-view.ts';
 import type { RuntimeListener } from '../workers/runtime.ts';
 import { judge } from './delegates.ts';
 import type { Delegates } from './delegates.ts';
-import type { Inbox } from './inbox.ts';
+import type { Inbox } from './messaging/inbox.ts';
 import type { RegistryFeed } from './internals.ts';
 import { Lifecycle } from './lifecycle.ts';
 import type { NodeLogger } from './logger.ts';
-import { isResource, Shortages } from './shortages.ts';
+import { isResource, Shortages } from './observing/shortages.ts';
 
 export interface ProjectionOptions {
   readonly name: string;

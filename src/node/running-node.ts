@@ -16,8 +16,8 @@ import type { OperationInfo } from '../system/operations.ts';
 import { processNow } from '../system/process-now.ts';
 import { idSuffix } from '../workers/sharing/protocol.ts';
 import { abortable, admitSignal } from './abort.ts';
-import { AddressWatch } from './address-watch.ts';
-import { isPublic } from './advertise.ts';
+import { AddressWatch } from './joining/address-watch.ts';
+import { isPublic } from './joining/advertise.ts';
 import type {
   CloseReason,
   FolkmootNode,
@@ -30,27 +30,27 @@ import type {
   StopOptions,
   WaitOptions,
 } from './api.ts';
-import { withConsulTags } from './consul-option.ts';
+import { withConsulTags } from './options/consul-option.ts';
 import type { Follower, Following, FollowOptions } from './follow.ts';
 import { MemberFollowers } from './follow-members.ts';
-import { Inbox } from './inbox.ts';
+import { Inbox } from './messaging/inbox.ts';
 import { internals } from './internals.ts';
 import type { NodeInternals } from './internals.ts';
-import { messagingOf, obeyDelegates } from './messaging.ts';
-import type { Messaging } from './messaging.ts';
+import { messagingOf, obeyDelegates } from './messaging/messaging.ts';
+import type { Messaging } from './messaging/messaging.ts';
 import type { NodeParts } from './node-parts.ts';
-import { observingOf } from './observing.ts';
-import type { ObservingApi } from './observing.ts';
-import { checkLeniently } from './lenient-options.ts';
-import type { TagsInput } from './option-values.ts';
+import { observingOf } from './observing/observing.ts';
+import type { ObservingApi } from './observing/observing.ts';
+import { checkLeniently } from './options/lenient-options.ts';
+import type { TagsInput } from './options/option-values.ts';
 import { parseBoolean } from '../model/parse-option.ts';
-import { optionError, parseTags, refuseUnknown } from './option-values.ts';
-import type { ResolvedOptions } from './options.ts';
+import { optionError, parseTags, refuseUnknown } from './options/option-values.ts';
+import type { ResolvedOptions } from './options/options.ts';
 import { PendingCommands } from './pending-commands.ts';
 import { Projection } from './projection.ts';
 import { Readiness } from './readiness.ts';
-import { RequestTally } from './request-tally.ts';
-import { runJoin } from './run-join.ts';
+import { RequestTally } from './observing/request-tally.ts';
+import { runJoin } from './joining/run-join.ts';
 import { Seeder } from './seeding/seeder.ts';
 import type { StartRuntime } from './start-runtime.ts';
 import { stopTimeoutMsDefault, stopTimeoutOf, windDown } from './stopping.ts';

@@ -4,7 +4,7 @@ import type { Runtime, RuntimeListener, RuntimeOptions } from '../workers/runtim
 import { threadCode } from '../workers/thread-code.ts';
 import type { ThreadPool } from '../workers/thread-pool.ts';
 import { startWorker } from '../workers/worker-host.ts';
-import type { ResolvedOptions } from './options.ts';
+import type { ResolvedOptions } from './options/options.ts';
 
 /** Starts a runtime, which hosts the engine. Resolves when the node is listening. Rejects with a `FolkmootError`. */
 export type StartRuntime = (options: RuntimeOptions, listener: RuntimeListener) => Promise<Runtime>;

@@ -10,10 +10,10 @@ import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
 import type { Follower, Following, FollowOptions } from '../node/follow.ts';
 import type { GrpcServer, ServeOptions } from '../serving/serve-options.ts';
-import type { RegistryLimits } from './registry-options.ts';
+import type { RegistryLimits } from './options/registry-options.ts';
 import type { ServiceDefinition, ServiceMeta } from './service-definition.ts';
-import type { ServiceInput } from './service-options.ts';
-import type { Strategy } from './strategy.ts';
+import type { ServiceInput } from './options/service-options.ts';
+import type { Strategy } from './lookup/strategy.ts';
 
 export type { ServiceInput, ServiceMeta };
 

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { nameKey } from '../model/service.ts';
 import type { ServiceInstance } from './api.ts';
-import { mirrorIdMark, mirrorMark } from './identity.ts';
+import { mirrorIdMark, mirrorMark } from './lookup/identity.ts';
 
 /** The two values of a field: `from` in the first registry, and `to` in the second. */
 export interface FieldDifference {

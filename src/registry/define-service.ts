@@ -2,12 +2,12 @@
 
 import { parseInteger } from '../model/parse-option.ts';
 import { partitionsMetaKey } from '../model/partitions-meta.ts';
-import { optionError, refuseUnknown } from '../node/option-values.ts';
-import { checkedBySchema } from '../node/payload-codec.ts';
-import type { StandardSchema } from '../node/payload-codec.ts';
+import { optionError, refuseUnknown } from '../node/options/option-values.ts';
+import { checkedBySchema } from '../node/messaging/payload-codec.ts';
+import type { StandardSchema } from '../node/messaging/payload-codec.ts';
 import type { ServiceMeta } from './api.ts';
 import type { DefineServiceOptions, ServiceDefinition } from './service-definition.ts';
-import { instancesMax, parseServiceName } from './service-values.ts';
+import { instancesMax, parseServiceName } from './options/service-values.ts';
 
 /**
  * Defines a service by its name and the schema of its metadata. Pass the result to `register`, `resolve` or `watch` to

@@ -8,7 +8,7 @@ import type { Observable } from 'rxjs';
 import { ReadOnlyMap } from '../streams/read-only-map.ts';
 import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
-import { optionError, refuseUnknown } from '../node/option-values.ts';
+import { optionError, refuseUnknown } from '../node/options/option-values.ts';
 import { lifetimes, lifetimesOf } from '../serving/lifetime.ts';
 import type { Lifetime } from '../serving/lifetime.ts';
 import { serve } from '../serving/serve.ts';

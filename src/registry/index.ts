@@ -7,11 +7,11 @@
 export { capabilityKey as registryTag } from '../catalogue/capability.ts';
 export { readinessOf } from '../serving/readiness.ts';
 export { stopOnSignals } from '../serving/stop-on-signals.ts';
-export { checkDefaults } from './check-input.ts';
+export { checkDefaults } from './options/check-input.ts';
 export { createRegistry } from './create-registry.ts';
 export { defineService } from './define-service.ts';
 export { dualRegistry } from './dual-registry.ts';
-export { registryDefaults } from './registry-options.ts';
+export { registryDefaults } from './options/registry-options.ts';
 
 export type { CatalogueLimits } from '../catalogue/settings.ts';
 export type { CatalogueStats } from '../catalogue/view.ts';
@@ -49,7 +49,7 @@ export type { CheckResult } from '../model/check-result.ts';
 export type { Follower, Following, PeerHandler } from '../node/follow.ts';
 export type { Health } from '../serving/health.ts';
 export type { GrpcServer, ServeOptions } from '../serving/serve-options.ts';
-export type { CheckInput, CheckOptions, CheckTlsInput, Pem } from './check-input.ts';
+export type { CheckInput, CheckOptions, CheckTlsInput, Pem } from './options/check-input.ts';
 export type { Difference, FieldDifference } from './comparison.ts';
 export type { RegistryNode } from './create-registry.ts';
 export type { Disagreement, DualRegistry, DualRegistryOptions } from './dual-registry.ts';
@@ -61,6 +61,6 @@ export type {
   PartitionTransition,
   RegistryWithPartitions,
 } from './partitions/api.ts';
-export type { RegistryLimits, RegistryOptions } from './registry-options.ts';
+export type { RegistryLimits, RegistryOptions } from './options/registry-options.ts';
 export type { DefineServiceOptions, ServiceDefinition } from './service-definition.ts';
-export type { Strategy } from './strategy.ts';
+export type { Strategy } from './lookup/strategy.ts';

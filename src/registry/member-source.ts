@@ -4,10 +4,10 @@ import { FolkmootError } from '../model/error.ts';
 import type { FolkmootNode } from '../node/api.ts';
 import type { NodeInternals } from '../node/internals.ts';
 import { decodeCheckOutputs } from '../wire/check-outputs.ts';
-import type { CatalogueStore } from './catalogue-store.ts';
-import type { AskRegistrar } from './registrar-client.ts';
+import type { CatalogueStore } from './view/catalogue-store.ts';
+import type { AskRegistrar } from './own-services/registrar-client.ts';
 import type { RegistrySource } from './registry-parts.ts';
-import { parseServiceName } from './service-values.ts';
+import { parseServiceName } from './options/service-values.ts';
 
 export interface MemberSourceOptions {
   readonly node: Pick<FolkmootNode, 'name' | 'state'>;

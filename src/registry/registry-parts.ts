@@ -9,13 +9,13 @@ import type { FolkmootNode } from '../node/api.ts';
 import type { LifetimeParts } from '../serving/lifetime.ts';
 import type { Freeze, Registry, RegistryStats, ServiceInput, ServiceMeta } from './api.ts';
 import type { Clock } from './clock.ts';
-import type { Registrations } from './registrations.ts';
-import type { ResolvedRegistryOptions } from './registry-options.ts';
-import type { ResolveTools } from './resolve.ts';
+import type { Registrations } from './own-services/registrations.ts';
+import type { ResolvedRegistryOptions } from './options/registry-options.ts';
+import type { ResolveTools } from './lookup/resolve.ts';
 import type { ServiceDefinition } from './service-definition.ts';
-import type { ServiceChanges, ServiceIndex } from './service-index.ts';
-import type { NodeRecordInput, ResolvedService } from './service-options.ts';
-import type { TypedInstances } from './typed-instances.ts';
+import type { ServiceChanges, ServiceIndex } from './view/service-index.ts';
+import type { NodeRecordInput, ResolvedService } from './options/service-options.ts';
+import type { TypedInstances } from './lookup/typed-instances.ts';
 
 /** The cluster state that the registry reads: all known instances, and whether the registry is frozen. */
 export interface RegistryView {

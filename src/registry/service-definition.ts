@@ -1,6 +1,6 @@
 /** The type of service definitions: a name, and the schema of the metadata. */
 
-import type { StandardSchema } from '../node/payload-codec.ts';
+import type { StandardSchema } from '../node/messaging/payload-codec.ts';
 
 /** The metadata of an instance: string keys and string values. */
 export type ServiceMeta = Readonly<Record<string, string>>;

@@ -13,7 +13,7 @@ import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
 import type { Follower, Following } from '../node/follow.ts';
 import { parseInteger } from '../model/parse-option.ts';
-import { optionError, refuseUnknown } from '../node/option-values.ts';
+import { optionError, refuseUnknown } from '../node/options/option-values.ts';
 import { followService } from '../serving/follow-service.ts';
 import { Lifetime, lifetimes } from '../serving/lifetime.ts';
 import { serve } from '../serving/serve.ts';
@@ -35,22 +35,22 @@ import type {
   WatchOptions,
 } from './api.ts';
 import { timerMsMax } from '../model/timer.ts';
-import { instancesMax, isText } from './service-values.ts';
-import { positionOf } from './instance-list.ts';
-import { OwnRegistrations } from './own-registrations.ts';
+import { instancesMax, isText } from './options/service-values.ts';
+import { positionOf } from './view/instance-list.ts';
+import { OwnRegistrations } from './own-services/own-registrations.ts';
 import type { Partitions, PartitionsOptions, RegistryWithPartitions } from './partitions/api.ts';
 import { ServicePartitions } from './partitions/service-partitions.ts';
 import type { PartitionsHost } from './partitions/service-partitions.ts';
-import { PreparedQuery } from './prepared-query.ts';
-import { Reader } from './reader.ts';
-import type { ReadTarget } from './reader.ts';
+import { PreparedQuery } from './lookup/prepared-query.ts';
+import { Reader } from './lookup/reader.ts';
+import type { ReadTarget } from './lookup/reader.ts';
 import type { RegistryParts } from './registry-parts.ts';
-import { parseSelection, resolveRequest, selectionOptions } from './resolve-request.ts';
-import { selected } from './resolve.ts';
+import { parseSelection, resolveRequest, selectionOptions } from './lookup/resolve-request.ts';
+import { selected } from './lookup/resolve.ts';
 import type { ServiceDefinition } from './service-definition.ts';
-import type { ServiceChanges } from './service-index.ts';
-import { ServiceSummaries } from './summaries.ts';
-import { waitUntil } from './wait-for.ts';
+import type { ServiceChanges } from './view/service-index.ts';
+import { ServiceSummaries } from './view/summaries.ts';
+import { waitUntil } from './lookup/wait-for.ts';
 
 type Definition<Meta> = ServiceDefinition<never, Meta>;
 

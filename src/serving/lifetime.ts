@@ -6,7 +6,7 @@ import { internalsOf } from '../node/internals.ts';
 import { silentLogger } from '../node/logger.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { stopTimeoutOf, windDown } from '../node/stopping.ts';
-import type { ServiceInput } from '../registry/service-options.ts';
+import type { ServiceInput } from '../registry/options/service-options.ts';
 
 /** `ready`, or the reason why a server should not get requests. */
 export type ServingStatus = 'ready' | 'starting' | 'critical' | 'maintenance' | 'stopping';

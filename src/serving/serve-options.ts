@@ -3,8 +3,8 @@
 import { FolkmootError } from '../model/error.ts';
 import { optionError } from '../model/option-error.ts';
 import { parseInteger } from '../model/parse-option.ts';
-import type { CheckOptions } from '../registry/check-input.ts';
-import type { ServiceInput } from '../registry/service-options.ts';
+import type { CheckOptions } from '../registry/options/check-input.ts';
+import type { ServiceInput } from '../registry/options/service-options.ts';
 import type { HealthFunction } from './health.ts';
 
 /** A `Server` of `@grpc/grpc-js`. The type names only a few methods, so that it needs no import of that package. */

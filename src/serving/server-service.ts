@@ -5,11 +5,11 @@ import { networkInterfaces } from 'node:os';
 import { Server as TlsServer } from 'node:tls';
 import type { TlsOptions } from 'node:tls';
 
-import { addressOf } from '../clients/address-of.ts';
+import { formatAddress } from '../model/address.ts';
 import { FolkmootError } from '../model/error.ts';
-import { isWildcard } from '../node/option-values.ts';
+import { isWildcard } from '../node/options/option-values.ts';
 import type { ServiceOptions } from '../registry/api.ts';
-import type { CheckInput } from '../registry/check-input.ts';
+import type { CheckInput } from '../registry/options/check-input.ts';
 import { ownCheckHeader } from './health.ts';
 import type { HealthFunction } from './health.ts';
 import { healthPathDefault } from './serve-options.ts';
@@ -113,7 +113,7 @@ function probeOf(ownCheck: OwnCheck, listening: AddressInfo): CheckInput {
   if ('run' in ownCheck) return ownCheck;
   const { path, isTls, isHttp2 } = ownCheck;
   // The check connects to the local address of the server, which may differ from the registered address.
-  const endpoint = addressOf({ address: localAddress(listening), port: listening.port });
+  const endpoint = formatAddress({ ip: localAddress(listening), port: listening.port });
   return {
     http: `${isTls ? 'https' : 'http'}://${endpoint}${path}`,
     headers: { [ownCheckHeader]: '1' },

@@ -3,10 +3,10 @@
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
 import type { Checkpoint } from '../core/options.ts';
-import { Causes } from '../diagnostics/journal/causes.ts';
-import { factsBetween } from '../diagnostics/journal/difference.ts';
-import type { Journal } from '../diagnostics/journal/journal.ts';
-import { sameMember } from '../diagnostics/journal/same-member.ts';
+import { Causes } from '../journal/causes.ts';
+import { factsBetween } from '../journal/difference.ts';
+import type { Journal } from '../journal/journal.ts';
+import { sameMember } from '../journal/same-member.ts';
 import { evolve } from '../model/evolve.ts';
 import type { Members } from '../model/evolve.ts';
 import type { Cause, Fact } from '../model/fact.ts';

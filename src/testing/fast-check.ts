@@ -6,7 +6,7 @@
 import * as fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
 
-import { optionError } from '../node/option-values.ts';
+import { optionError } from '../node/options/option-values.ts';
 import type { Fault } from './servers/fault.ts';
 import { FaultModel } from './servers/fault-model.ts';
 import type { ChangeKind, FaultKind, Wish } from './servers/fault-model.ts';

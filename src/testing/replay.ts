@@ -2,20 +2,20 @@
 
 import { Engine } from '../core/engine.ts';
 import type { Input } from '../core/input.ts';
-import type { KeyringAccess } from '../core/keyring.ts';
+import type { KeyringAccess } from '../core/messaging/keyring.ts';
 import type { Output } from '../core/output.ts';
-import { Causes } from '../diagnostics/journal/causes.ts';
+import { Causes } from '../journal/causes.ts';
 import { errorMessage } from '../model/error-message.ts';
 import { evolve } from '../model/evolve.ts';
 import type { Members } from '../model/evolve.ts';
 import type { Fact } from '../model/fact.ts';
 import type { Member } from '../model/member.ts';
 import { seededRandom } from '../model/random.ts';
-import { digestOf } from '../diagnostics/recorder/digest.ts';
-import { KeyGuard } from '../diagnostics/recorder/key-guard.ts';
-import { digestOutputs } from '../diagnostics/recorder/recorder.ts';
-import { readRecording } from '../diagnostics/recorder/recording.ts';
-import type { KeyringReply, RecordedStep, Recording } from '../diagnostics/recorder/recording.ts';
+import { digestOf } from '../recorder/digest.ts';
+import { KeyGuard } from '../recorder/key-guard.ts';
+import { digestOutputs } from '../recorder/recorder.ts';
+import { readRecording } from '../recorder/recording.ts';
+import type { KeyringReply, RecordedStep, Recording } from '../recorder/recording.ts';
 import { shownFact } from '../streams/json.ts';
 import { codec } from '../wire/codec.ts';
 

@@ -5,7 +5,7 @@ import type { ProtocolLimits, ProtocolTiming } from '../core/options.ts';
 import type { LinkConditions } from './link.ts';
 import type { TraceMode } from './trace.ts';
 import type { CheckMode, DriverStyle, EngineFactory } from './world.ts';
-import type { ProfileName } from '../node/profiles.ts';
+import type { ProfileName } from '../node/options/profiles.ts';
 
 /** Custom values for the protocol limits of Serf and Folkmoot. A limit that is omitted keeps its default. */
 export type SimulatedLimits = Partial<Omit<ProtocolLimits, 'packetOverheadBytes'>>;

@@ -1,7 +1,7 @@
 /** Decompresses LZW in the format of Go's `compress/lzw`: LSB first, 8-bit literals (the GIF variant). */
 
 import { lzw } from './lzw-codes.ts';
-import { leaveSpace, takeSpace } from './unfolding-space.ts';
+import { leaveSpace, takeSpace } from './spare-buffer.ts';
 import { WireError, wireErrors } from './wire-error.ts';
 
 const badCode = new WireError('compression', 'the compressed data has a code out of turn');

@@ -18,7 +18,7 @@ import { messageTypes } from './message-types.ts';
 import { expectedLabel, outgoing } from './security.ts';
 import type { Security } from './security.ts';
 import { encodeText } from './text.ts';
-import { leaveSpace } from './unfolding-space.ts';
+import { leaveSpace } from './spare-buffer.ts';
 import { assertSendable, dropReasonOf, WireError, wireErrors } from './wire-error.ts';
 
 export interface SealPacketOptions {

@@ -13,7 +13,7 @@ import type { Security } from './security.ts';
 import { StreamBody } from './stream-body.ts';
 import { envelopeHeaderBytes, streamAssociated } from './stream-envelope.ts';
 import { decodeText } from './text.ts';
-import { leaveSpace } from './unfolding-space.ts';
+import { leaveSpace } from './spare-buffer.ts';
 import { WireError, wireErrors } from './wire-error.ts';
 
 interface StreamReaderOptions {

@@ -3,7 +3,7 @@
 import type { EngineMeasures } from '../core/tally.ts';
 import { Sampler } from '../model/samples.ts';
 import type { Samples } from '../model/samples.ts';
-import type { TransportCounters } from './transport.ts';
+import type { TransportCounters } from './network/transport.ts';
 
 /** Metrics that Serf and memberlist also report. Each metric is either a counter or a set of recent samples. */
 export interface RuntimeMeasures extends EngineMeasures {

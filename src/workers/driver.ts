@@ -7,7 +7,7 @@ import type { CatalogueView } from '../catalogue/view.ts';
 import type { Coordinate } from '../coordinates/coordinate.ts';
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { DropReason } from '../core/codec.ts';
-import type { Verdict } from '../core/delegate-request.ts';
+import type { Verdict } from '../core/membership/delegate-request.ts';
 import type { Engine } from '../core/engine.ts';
 import type { Command, Input } from '../core/input.ts';
 import { LogThrottle } from '../core/log-throttle.ts';
@@ -18,15 +18,15 @@ import type { Fact } from '../model/fact.ts';
 import { openPacket, sealPacket } from '../wire/packet.ts';
 import type { Security } from '../wire/security.ts';
 import { Alarm } from './alarm.ts';
-import { Dialler } from './dialler.ts';
+import { Dialler } from './network/dialler.ts';
 import { DriverTally } from './driver-tally.ts';
-import type { EngineMessage } from './port-protocol.ts';
+import type { EngineMessage } from './channel/port-protocol.ts';
 import type { DriverStats } from './runtime.ts';
-import type { SnapshotKeeper } from './snapshot-keeper.ts';
-import { StreamServer } from './stream-server.ts';
-import { TetherKeeper } from './tether-keeper.ts';
-import type { Connection, ConnectionListener, Transport } from './transport.ts';
-import { WireDrops } from './wire-drops.ts';
+import type { SnapshotKeeper } from './storage/snapshot-keeper.ts';
+import { StreamServer } from './network/stream-server.ts';
+import { TetherKeeper } from './network/tether-keeper.ts';
+import type { Connection, ConnectionListener, Transport } from './network/transport.ts';
+import { WireDrops } from './network/wire-drops.ts';
 
 /** The part of an engine that a driver uses. */
 export type DrivenEngine = Pick<

@@ -5,7 +5,7 @@
 
 import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
-import type { ToEngine, ToHost } from './port-protocol.ts';
+import type { ToEngine, ToHost } from './channel/port-protocol.ts';
 import type { RuntimeOptions } from './runtime.ts';
 
 /** Why an engine instance ended unexpectedly. */

@@ -2,30 +2,30 @@
 
 import { processNow } from '../system/process-now.ts';
 import { Engine } from '../core/engine.ts';
-import { isInternalQuery } from '../core/internal-query-names.ts';
-import type { KeyringAccess } from '../core/keyring.ts';
+import { isInternalQuery } from '../core/messaging/internal-query-names.ts';
+import type { KeyringAccess } from '../core/messaging/keyring.ts';
 import type { Clocks, EngineOptions } from '../core/options.ts';
 import type { Address } from '../model/address.ts';
 import { seededRandom } from '../model/random.ts';
-import type { RecorderBounds } from '../diagnostics/recorder/bounds.ts';
-import { RecordedEngine } from '../diagnostics/recorder/recorded-engine.ts';
+import type { RecorderBounds } from '../recorder/bounds.ts';
+import { RecordedEngine } from '../recorder/recorded-engine.ts';
 import { codec } from '../wire/codec.ts';
 import { Keyring } from '../wire/keyring.ts';
 import { packetOverhead } from '../wire/security.ts';
 import type { Security } from '../wire/security.ts';
-import { announcedKeyring } from './announced-keyring.ts';
+import { announcedKeyring } from './storage/announced-keyring.ts';
 import { Driver } from './driver.ts';
 import type { DrivenEngine, DriverListener, DriverOptions, SessionDriver } from './driver.ts';
-import { EngineClient } from './engine-client.ts';
-import type { EngineAudience, EngineClientOptions } from './engine-client.ts';
-import { keyringAccess } from './keyring-access.ts';
-import { KeyringWriter } from './keyring-writer.ts';
-import type { EngineMessage, ToEngine, ToHost } from './port-protocol.ts';
-import type { Receipts } from './receipts.ts';
+import { EngineClient } from './channel/engine-client.ts';
+import type { EngineAudience, EngineClientOptions } from './channel/engine-client.ts';
+import { keyringAccess } from './storage/keyring-access.ts';
+import { KeyringWriter } from './storage/keyring-writer.ts';
+import type { EngineMessage, ToEngine, ToHost } from './channel/port-protocol.ts';
+import type { Receipts } from './channel/receipts.ts';
 import type { CreateRegistrar } from './registrar-host.ts';
 import type { RuntimeOptions } from './runtime.ts';
-import { SnapshotKeeper } from './snapshot-keeper.ts';
-import type { Transport } from './transport.ts';
+import { SnapshotKeeper } from './storage/snapshot-keeper.ts';
+import type { Transport } from './network/transport.ts';
 
 export interface SessionDependencies {
   readonly transport: Transport;

@@ -11,11 +11,11 @@ import { FolkmootError } from '../model/error.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { EngineSession } from './engine-session.ts';
 import type { SessionDependencies } from './engine-session.ts';
-import { PortCodec } from './port-codec.ts';
-import type { StartResult, ToEngine } from './port-protocol.ts';
-import { Receipts } from './receipts.ts';
+import { PortCodec } from './channel/port-codec.ts';
+import type { StartResult, ToEngine } from './channel/port-protocol.ts';
+import { Receipts } from './channel/receipts.ts';
 import type { RuntimeOptions } from './runtime.ts';
-import { UdpTcpTransport } from './udp-tcp-transport.ts';
+import { UdpTcpTransport } from './network/udp-tcp-transport.ts';
 
 /** The arguments of {@link start}. */
 export interface StartTask {

@@ -9,13 +9,13 @@ import { EngineSession } from './engine-session.ts';
 import type { SessionDependencies } from './engine-session.ts';
 import { lossOf } from './engine-instance.ts';
 import type { EngineInstance, InstanceListener } from './engine-instance.ts';
-import type { ToEngine, ToHost } from './port-protocol.ts';
-import { Receipts } from './receipts.ts';
+import type { ToEngine, ToHost } from './channel/port-protocol.ts';
+import { Receipts } from './channel/receipts.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from './runtime.ts';
-import { PortPlaceholder } from './port-placeholder.ts';
-import { startSupervised } from './supervised-runtime.ts';
-import type { Transport } from './transport.ts';
-import { UdpTcpTransport } from './udp-tcp-transport.ts';
+import { PortPlaceholder } from './network/port-placeholder.ts';
+import { startSupervised } from './supervision/supervised-runtime.ts';
+import type { Transport } from './network/transport.ts';
+import { UdpTcpTransport } from './network/udp-tcp-transport.ts';
 
 /** Options for an engine that runs in the caller's thread. All of them have defaults. */
 export interface InlineOptions extends Pick<

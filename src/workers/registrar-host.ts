@@ -15,7 +15,7 @@ import type { CommandResult, Note } from '../core/output.ts';
 import { errorMessage } from '../model/error-message.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { FolkmootError } from '../model/error.ts';
-import type { RegistryOutbox } from './registry-outbox.ts';
+import type { RegistryOutbox } from './channel/registry-outbox.ts';
 import { within } from '../system/within.ts';
 
 export interface RegistrarHostOptions {

@@ -9,7 +9,7 @@ import type {
   RegistrarRequest,
 } from '../checks/registrar-protocol.ts';
 import type { CoordinateView } from '../coordinates/proximity.ts';
-import type { DelegateRequest, Verdict } from '../core/delegate-request.ts';
+import type { DelegateRequest, Verdict } from '../core/membership/delegate-request.ts';
 import type { Command, JoinTarget } from '../core/input.ts';
 import type { Checkpoint, EngineOptions } from '../core/options.ts';
 import type { CommandValue, Note, ReceivedEvent, ReceivedQuery } from '../core/output.ts';
@@ -18,11 +18,11 @@ import type { DropReason } from '../core/codec.ts';
 import type { Address } from '../model/address.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 import type { Fact } from '../model/fact.ts';
-import type { RecorderBounds } from '../diagnostics/recorder/bounds.ts';
+import type { RecorderBounds } from '../recorder/bounds.ts';
 import type { SnapshotStats } from '../snapshot/snapshot-file.ts';
 import type { Stage } from '../wire/security.ts';
 import type { RuntimeMeasures } from './driver-tally.ts';
-import type { SnapshotSettings } from './snapshot-keeper.ts';
+import type { SnapshotSettings } from './storage/snapshot-keeper.ts';
 import type { TagsChange } from './sharing/shared-tags.ts';
 
 /** The options of a runtime. They must be plain data, because they are sent to the worker thread. */

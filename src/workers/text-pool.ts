@@ -5,7 +5,7 @@ import { Worker } from 'node:worker_threads';
 import type { ResourceLimits, TransferListItem } from 'node:worker_threads';
 
 import type { StartTask } from './folkmoot-thread.ts';
-import type { StartResult } from './port-protocol.ts';
+import type { StartResult } from './channel/port-protocol.ts';
 
 export interface TextPoolOptions {
   readonly execArgv?: string[];

@@ -6,7 +6,7 @@ import type { ResourceLimits } from 'node:worker_threads';
 import type * as PiscinaPackage from 'piscina';
 
 import type { StartTask } from './folkmoot-thread.ts';
-import type { StartResult } from './port-protocol.ts';
+import type { StartResult } from './channel/port-protocol.ts';
 import { TextPool } from './text-pool.ts';
 import type { TextPoolOptions } from './text-pool.ts';
 import type { ThreadCode } from './thread-code.ts';

@@ -9,16 +9,16 @@ import { FolkmootError } from '../model/error.ts';
 import { secondAttemptMs } from '../model/refusal-report.ts';
 import { lossOf } from './engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from './engine-instance.ts';
-import { PortCodec } from './port-codec.ts';
-import type { StartResult, ToEngine } from './port-protocol.ts';
-import { Receipts } from './receipts.ts';
+import { PortCodec } from './channel/port-codec.ts';
+import type { StartResult, ToEngine } from './channel/port-protocol.ts';
+import { Receipts } from './channel/receipts.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from './runtime.ts';
-import { PortPlaceholder } from './port-placeholder.ts';
-import { startSupervised } from './supervised-runtime.ts';
+import { PortPlaceholder } from './network/port-placeholder.ts';
+import { startSupervised } from './supervision/supervised-runtime.ts';
 import { threadCode } from './thread-code.ts';
 import { createPool } from './thread-pool.ts';
 import type { ThreadPool } from './thread-pool.ts';
-import type { Transport } from './transport.ts';
+import type { Transport } from './network/transport.ts';
 import { within } from '../system/within.ts';
 
 /** Maximum time for the thread to close its sockets. After that, the thread is terminated. */
@@ -74,7 +74,7 @@ export async function startWorker(
 
 /** Loads the transport lazily. The main thread needs sockets only to keep the port open after a worker crash. */
 async function placeholderTransport(): Promise<Transport> {
-  const { UdpTcpTransport } = await import('./udp-tcp-transport.ts');
+  const { UdpTcpTransport } = await import('./network/udp-tcp-transport.ts');
   return new UdpTcpTransport({ receiveBufferBytes: placeholderBufferBytes });
 }
 

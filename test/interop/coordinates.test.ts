@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { rttMs } from '../../src/coordinates/proximity.ts';
 import type { CoordinateView } from '../../src/coordinates/proximity.ts';
 import { Engine } from '../../src/core/engine.ts';
-import { profiles } from '../../src/node/profiles.ts';
+import { profiles } from '../../src/node/options/profiles.ts';
 import { codec } from '../../src/wire/codec.ts';
 import { startInline } from '../../src/workers/inline-host.ts';
 import type { Runtime } from '../../src/workers/runtime.ts';

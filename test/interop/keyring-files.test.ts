@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { loadKeyringFile, saveKeyringFile } from '../../src/workers/keyring-file.ts';
+import { loadKeyringFile, saveKeyringFile } from '../../src/workers/storage/keyring-file.ts';
 import { Crew } from '../support/crew.ts';
 import { startGoAgent } from '../support/go-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';

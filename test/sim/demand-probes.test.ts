@@ -1,7 +1,7 @@
 /** Probes on demand: they find a vanished machine early, cost few packets, and fail nobody sooner. */
 
 import { describe, expect, it } from 'vitest';
-import { demandProbes } from '../../src/core/demand-probes.ts';
+import { demandProbes } from '../../src/core/detection/demand-probes.ts';
 import { createSimulation } from '../../src/testing/index.ts';
 import type { Simulation, SimulationOptions } from '../../src/testing/index.ts';
 

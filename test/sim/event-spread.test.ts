@@ -3,7 +3,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { retransmitLimit } from '../../src/core/scaling.ts';
-import { profiles } from '../../src/node/profiles.ts';
+import { profiles } from '../../src/node/options/profiles.ts';
 import type { Simulation } from '../../src/testing/index.ts';
 import { emit, settled } from './quiet-cluster.ts';
 import { seeds } from './to-survive.ts';

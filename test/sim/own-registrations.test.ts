@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { createRegistry } from '../../src/registry/create-registry.ts';
-import type { SavedService } from '../../src/registry/saved-service.ts';
+import type { SavedService } from '../../src/registry/own-services/saved-service.ts';
 import type { ServiceRegistry } from '../../src/registry/service-registry.ts';
 import { startCluster } from '../../src/testing/index.ts';
 

@@ -5,8 +5,8 @@
 
 import { formatAddress } from '../../src/model/address.ts';
 import type { Address } from '../../src/model/address.ts';
-import { bindError } from '../../src/workers/bind-error.ts';
-import { transportCounters } from '../../src/workers/transport.ts';
+import { bindError } from '../../src/workers/network/bind-error.ts';
+import { transportCounters } from '../../src/workers/network/transport.ts';
 import type {
   Connection,
   ConnectionFailure,
@@ -14,7 +14,7 @@ import type {
   Transport,
   TransportCounters,
   TransportListener,
-} from '../../src/workers/transport.ts';
+} from '../../src/workers/network/transport.ts';
 import { portMax } from '../../src/model/default-ports.ts';
 
 /** The largest UDP payload over IPv4. */

@@ -8,7 +8,7 @@ import type { ErrorRecord } from '../../src/model/error.ts';
 import type { Cause } from '../../src/model/fact.ts';
 import type { Member } from '../../src/model/member.ts';
 import type { CloseReason, JoinResult, NodeStats } from '../../src/node/api.ts';
-import type { NodeOptions } from '../../src/node/options.ts';
+import type { NodeOptions } from '../../src/node/options/options.ts';
 import { Child } from './child.ts';
 import { freePort } from './ports.ts';
 import type { Observer, View } from './view.ts';

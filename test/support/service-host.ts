@@ -13,7 +13,7 @@ import type {
   ServiceInstance,
   WatchOptions,
 } from '../../src/registry/api.ts';
-import type { RegistryOptions } from '../../src/registry/registry-options.ts';
+import type { RegistryOptions } from '../../src/registry/options/registry-options.ts';
 import { Child } from './child.ts';
 import { freePort } from './ports.ts';
 import { waitFor } from './wait-for.ts';

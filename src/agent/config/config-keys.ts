@@ -2,8 +2,8 @@
 
 import { gossipPort, rpcPort } from '../../model/default-ports.ts';
 import { timerMsMax } from '../../model/timer.ts';
-import { limitRules } from '../../node/number-rules.ts';
-import { defaultLimits } from '../../node/profiles.ts';
+import { limitRules } from '../../node/options/number-rules.ts';
+import { defaultLimits } from '../../node/options/profiles.ts';
 import type { ConfigKey, Range } from './config-key.ts';
 import { consulKeys } from './consul-keys.ts';
 import { nodeLimitKeys, registryLimitKeys } from './limit-keys.ts';

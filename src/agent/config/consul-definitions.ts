@@ -5,7 +5,7 @@ import { checkOfDefinition } from '../../ports/consul-http/check-body.ts';
 import { serviceOfDefinition } from '../../ports/consul-http/service-body.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import type { ServiceInput } from '../../registry/api.ts';
-import { isText } from '../../registry/service-values.ts';
+import { isText } from '../../registry/options/service-values.ts';
 import type { DeclaredCheck } from './agent-config.ts';
 import { configError } from './config-error.ts';
 

@@ -2,9 +2,9 @@
 
 import { errorMessage } from '../../model/error-message.ts';
 import type { ServiceInput } from '../../registry/api.ts';
-import type { NamedCheck } from '../../registry/local-registration.ts';
-import { resolveNodeRecord, resolveService } from '../../registry/service-options.ts';
-import type { ServiceSetting } from '../../registry/service-options.ts';
+import type { NamedCheck } from '../../registry/own-services/local-registration.ts';
+import { resolveNodeRecord, resolveService } from '../../registry/options/service-options.ts';
+import type { ServiceSetting } from '../../registry/options/service-options.ts';
 import { configError } from './config-error.ts';
 import { configKeys } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';

@@ -1,9 +1,9 @@
 /** Derives a configuration key for each limit of the node and the registry: `membersMax` becomes `members_max`. */
 
-import { limitRules } from '../../node/number-rules.ts';
-import { defaultLimits } from '../../node/profiles.ts';
-import { registryDefaults, registryLimitRules } from '../../registry/registry-options.ts';
-import type { RegistryLimits } from '../../registry/registry-options.ts';
+import { limitRules } from '../../node/options/number-rules.ts';
+import { defaultLimits } from '../../node/options/profiles.ts';
+import { registryDefaults, registryLimitRules } from '../../registry/options/registry-options.ts';
+import type { RegistryLimits } from '../../registry/options/registry-options.ts';
 import type { ConfigKey, Range } from './config-key.ts';
 
 export interface LimitKey extends ConfigKey {

@@ -1,7 +1,7 @@
 /** The configuration keys for features that Serf lacks, such as labels, the registry and the data folder. */
 
 import { timerMsMax } from '../../model/timer.ts';
-import { receiveBufferBytesDefault } from '../../node/profiles.ts';
+import { receiveBufferBytesDefault } from '../../node/options/profiles.ts';
 import { asOwn } from './config-key.ts';
 
 export const ownKeys = asOwn({

@@ -1,14 +1,14 @@
 /** Validates the merged configuration by Serf's rules, and derives the settings of the agent. */
 
 import { formatAddress, isLoopback, sameAddress } from '../../model/address.ts';
-import type { LimitsInput, NodeOptions } from '../../node/options.ts';
+import type { LimitsInput, NodeOptions } from '../../node/options/options.ts';
 import {
   parseCidrs,
   parseKey,
   parseLabel,
   parseName,
   parseTags,
-} from '../../node/option-values.ts';
+} from '../../node/options/option-values.ts';
 import { logLevels, parseLogLevel } from '../../ports/rpc/log-level.ts';
 import type { LogLevel } from '../../ports/rpc/log-level.ts';
 import type { RpcServerOptions } from '../../ports/rpc/server/rpc-server.ts';

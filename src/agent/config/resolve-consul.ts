@@ -1,8 +1,8 @@
 /** Validates the settings for joining the gossip pool of a Consul cluster. */
 
 import type { Tags } from '../../model/member.ts';
-import { parseConsul, withConsulTags } from '../../node/consul-option.ts';
-import type { NodeOptions } from '../../node/options.ts';
+import { parseConsul, withConsulTags } from '../../node/options/consul-option.ts';
+import type { NodeOptions } from '../../node/options/options.ts';
 import { configError, named } from './config-error.ts';
 import type { MergedConfig } from './config-source.ts';
 

@@ -1,8 +1,8 @@
 /** Validates the settings for joining a cluster: seeds, mDNS, and the gradual rollout of encryption or a label. */
 
 import { FolkmootError } from '../../model/error.ts';
-import { isJoinable, shownSeed } from '../../node/address-resolver.ts';
-import type { VerifyInput } from '../../node/verify-option.ts';
+import { isJoinable, shownSeed } from '../../node/joining/address-resolver.ts';
+import type { VerifyInput } from '../../node/options/verify-option.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import { configError } from './config-error.ts';
 import type { MergedConfig } from './config-source.ts';

@@ -3,8 +3,8 @@
 import { devNull } from 'node:os';
 import { join } from 'node:path';
 
-import { parseZone, registryDefaults } from '../../registry/registry-options.ts';
-import type { RegistryLimits } from '../../registry/registry-options.ts';
+import { parseZone, registryDefaults } from '../../registry/options/registry-options.ts';
+import type { RegistryLimits } from '../../registry/options/registry-options.ts';
 import { named } from './config-error.ts';
 import type { MergedConfig } from './config-source.ts';
 import { judgeDeclarations } from './judge-services.ts';

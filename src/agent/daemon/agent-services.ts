@@ -8,7 +8,7 @@ import type { FolkmootNode } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { Registration, ServiceInput } from '../../registry/api.ts';
 import { createRegistry } from '../../registry/create-registry.ts';
-import type { SavedService } from '../../registry/saved-service.ts';
+import type { SavedService } from '../../registry/own-services/saved-service.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import type { RegistryPlan } from '../config/resolve-registry.ts';
 import type { Closers } from './closers.ts';

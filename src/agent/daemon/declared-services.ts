@@ -4,8 +4,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import { errorMessage } from '../../model/error-message.ts';
 import type { Registration, ServiceChange, ServiceInput } from '../../registry/api.ts';
-import type { NamedCheck } from '../../registry/local-registration.ts';
-import { serviceDefaults } from '../../registry/service-options.ts';
+import type { NamedCheck } from '../../registry/own-services/local-registration.ts';
+import { serviceDefaults } from '../../registry/options/service-options.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { configError } from '../config/config-error.ts';
 import { inKeys } from '../config/in-keys.ts';

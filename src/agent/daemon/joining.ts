@@ -1,13 +1,13 @@
 /** Joins the cluster through `start_join` and other seed addresses. Logs the progress with Serf's messages. */
 
 import { formatGoDuration } from '../../model/go-duration.ts';
-import { joinable, shownSeed } from '../../node/address-resolver.ts';
+import { joinable, shownSeed } from '../../node/joining/address-resolver.ts';
 import type { FolkmootNode, SeedStats } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
 import type { NodeSeeder } from '../../node/internals.ts';
-import { describeFailure } from '../../node/join.ts';
+import { describeFailure } from '../../node/joining/join.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import type { ResolvedOptions } from '../../node/options.ts';
+import type { ResolvedOptions } from '../../node/options/options.ts';
 import { parseSeeds } from '../../node/seeding/seed-options.ts';
 import type { Mdns } from '../../seeds/mdns/mdns.ts';
 import type { JoinPlan } from '../config/resolve-joins.ts';

@@ -4,8 +4,8 @@ import type { HeldResult } from '../../model/held-result.ts';
 import { nodeRecordId, nodeRecordService } from '../../model/service.ts';
 import type { ServiceMode } from '../../model/service.ts';
 import type { ServiceInput } from '../../registry/api.ts';
-import type { CheckInput } from '../../registry/check-input.ts';
-import type { SavedService, SavedStatus } from '../../registry/saved-service.ts';
+import type { CheckInput } from '../../registry/options/check-input.ts';
+import type { SavedService, SavedStatus } from '../../registry/own-services/saved-service.ts';
 import { byId } from '../config/judge-services.ts';
 import type { Declarations } from '../config/judge-services.ts';
 

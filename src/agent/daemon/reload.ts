@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { errorMessage } from '../../model/error-message.ts';
-import { withoutConsulTags } from '../../node/consul-option.ts';
+import { withoutConsulTags } from '../../node/options/consul-option.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
 import type { Agent } from './agent.ts';
 import type { ChangedIds } from './declared-services.ts';

@@ -9,7 +9,7 @@ import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import type { ServiceChanges } from '../../registry/service-index.ts';
+import type { ServiceChanges } from '../../registry/view/service-index.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { withResults } from './kept-services.ts';
 import type { KeptService } from './kept-services.ts';

@@ -7,7 +7,7 @@ import { resolveServerOptions, serverRegistryOptions } from '../server-options.t
 import type { ServerRegistryOptions } from '../server-options.ts';
 import { parseOptionalText, parseUrls } from '../access-options.ts';
 import { parseInteger } from '../../model/parse-option.ts';
-import { optionError, refuseUnknown } from '../../node/option-values.ts';
+import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
 import type { NodeLogger } from '../../node/logger.ts';

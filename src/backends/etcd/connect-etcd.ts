@@ -8,7 +8,7 @@ import {
 } from '../server-options.ts';
 import type { ServerRegistryOptions } from '../server-options.ts';
 import { parseLogin, parseUrls } from '../access-options.ts';
-import { optionError, refuseUnknown } from '../../node/option-values.ts';
+import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
 import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
 import { EtcdBackend } from './etcd-backend.ts';
 import { EtcdClient } from './etcd-client.ts';

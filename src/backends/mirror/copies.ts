@@ -7,7 +7,7 @@ import { isOfNode, writtenChecks } from '../../model/service-node-check.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';
 import { byEndpoint, endpointKey, isCopy } from '../../registry/comparison.ts';
-import { copyIdPrefix, mirrorIdMark, mirrorMark } from '../../registry/identity.ts';
+import { copyIdPrefix, mirrorIdMark, mirrorMark } from '../../registry/lookup/identity.ts';
 import { candidateNames } from './candidates.ts';
 
 /**

@@ -6,7 +6,7 @@ import { connectConsul } from '../consul/connect-consul.ts';
 import { connectEtcd } from '../etcd/connect-etcd.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { Registry } from '../../registry/api.ts';
-import type { CheckTlsInput } from '../../registry/check-input.ts';
+import type { CheckTlsInput } from '../../registry/options/check-input.ts';
 import { readBytes } from '../../system/read-text.ts';
 import { connectZooKeeper } from '../zookeeper/connect-zookeeper.ts';
 

@@ -3,7 +3,7 @@
 import type { FastifyInstance } from 'fastify';
 
 import { demandRegistry } from '../client-options.ts';
-import { keepDeadlineIn, withDeadlineOf } from '../deadline.ts';
+import { keepDeadlineIn, withDeadlineOf } from '../../system/deadline.ts';
 import type { Served } from '../../registry/api.ts';
 import { ownCheckHeader } from '../../serving/health.ts';
 import { lifetimesOf } from '../../serving/lifetime.ts';

@@ -6,8 +6,8 @@ import type { FastifyInstance, RegisterOptions } from 'fastify';
 
 import { FolkmootError } from '../../model/error.ts';
 import type { Registry, ServiceInput } from '../../registry/api.ts';
-import { registryDefaults } from '../../registry/registry-options.ts';
-import { resolveService } from '../../registry/service-options.ts';
+import { registryDefaults } from '../../registry/options/registry-options.ts';
+import { resolveService } from '../../registry/options/service-options.ts';
 import { healthPathDefault, judgeServeOptions } from '../../serving/serve-options.ts';
 import type { ServeOptions } from '../../serving/serve-options.ts';
 import { anyAddress, ownCheckOf, serviceOptionsOf } from '../../serving/server-service.ts';

@@ -6,7 +6,7 @@
 
 import { experimental, Metadata } from '@grpc/grpc-js';
 
-import { ranks } from '../standing.ts';
+import { ranks } from '../instance-ranker.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ChannelInstances } from './channel-instances.ts';
 import { withCreateCall } from './grpc-internals.ts';

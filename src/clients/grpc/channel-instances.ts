@@ -5,8 +5,8 @@ import type { Metadata } from '@grpc/grpc-js';
 import { addressOf } from '../address-of.ts';
 import type { ServiceName } from '../service-host.ts';
 import type { SilenceWatch } from '../silence-watch.ts';
-import { ranks, Standing } from '../standing.ts';
-import type { StandingContext } from '../standing.ts';
+import { ranks, Standing } from '../instance-ranker.ts';
+import type { StandingContext } from '../instance-ranker.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 
 /** Returns whether grpc-js would retry a call that ends with the status `UNAVAILABLE`. */

@@ -1,10 +1,15 @@
 /** The public exports of `folkmoot/grpc`, which calls services by name with `@grpc/grpc-js`. */
 
-export { timeLeftMs, withDeadline, withDeadlineOf, withoutDeadline } from '../deadline.ts';
+export {
+  timeLeftMs,
+  withDeadline,
+  withDeadlineOf,
+  withoutDeadline,
+} from '../../system/deadline.ts';
 export { deadlineInterceptor } from './deadline-interceptor.ts';
 export { folkmootResolver, registerResolver } from './resolver.ts';
 
-export type { ServedRequest } from '../deadline.ts';
+export type { ServedRequest } from '../../system/deadline.ts';
 export type { OutlierDetectionOptions } from '../outlier-options.ts';
 export type { SlowStartOptions } from '../slow-start.ts';
 export type { ZonePreferenceOptions } from '../zone-preference.ts';

@@ -1,12 +1,17 @@
 /** The public exports of `folkmoot/http`, which calls services by name with `node:http` and `node:https`. */
 
-export { timeLeftMs, withDeadline, withDeadlineOf, withoutDeadline } from '../deadline.ts';
+export {
+  timeLeftMs,
+  withDeadline,
+  withDeadlineOf,
+  withoutDeadline,
+} from '../../system/deadline.ts';
 export { hedgedGet } from './hedged-get.ts';
 export { RegistryAgent } from './registry-agent.ts';
 export { RegistryHttpsAgent } from './registry-https-agent.ts';
 
 export type { ClientOptions, ServiceReader } from '../client-options.ts';
-export type { ServedRequest } from '../deadline.ts';
+export type { ServedRequest } from '../../system/deadline.ts';
 export type { HedgingOptions } from '../hedging.ts';
 export type { OutlierDetectionOptions } from '../outlier-options.ts';
 export type { SlowStartOptions } from '../slow-start.ts';

@@ -2,7 +2,7 @@
 
 import type { ClientRequest } from 'node:http';
 
-import { currentDeadline, deadlineHeader } from '../deadline.ts';
+import { currentDeadline, deadlineHeader } from '../../system/deadline.ts';
 
 export function limitRequest(request: ClientRequest, host: string): void {
   const deadline = currentDeadline();

@@ -5,8 +5,8 @@ import { AsyncResource } from 'node:async_hooks';
 import type { Dispatcher } from 'undici';
 
 import type { Chooser, FailedAttempt, Failure } from '../chooser.ts';
-import { currentDeadline, restoreDeadline, withoutDeadline } from '../deadline.ts';
-import type { Deadline } from '../deadline.ts';
+import { currentDeadline, restoreDeadline, withoutDeadline } from '../../system/deadline.ts';
+import type { Deadline } from '../../system/deadline.ts';
 import { scheduleHedges } from '../hedging.ts';
 import type { TrialResult } from '../outlier-detector.ts';
 import { requestInfo, requestOutcome } from '../request-operation.ts';

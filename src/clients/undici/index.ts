@@ -1,11 +1,16 @@
 /** The public exports of `folkmoot/undici`. They let undici and `fetch` reach a service by its name. */
 
-export { timeLeftMs, withDeadline, withDeadlineOf, withoutDeadline } from '../deadline.ts';
+export {
+  timeLeftMs,
+  withDeadline,
+  withDeadlineOf,
+  withoutDeadline,
+} from '../../system/deadline.ts';
 export { registryDispatcher } from './registry-dispatcher.ts';
 export { registryInterceptor } from './registry-interceptor.ts';
 
 export type { ClientOptions, ServiceReader } from '../client-options.ts';
-export type { ServedRequest } from '../deadline.ts';
+export type { ServedRequest } from '../../system/deadline.ts';
 export type { HedgingOptions } from '../hedging.ts';
 export type { OutlierDetectionOptions } from '../outlier-options.ts';
 export type { SlowStartOptions } from '../slow-start.ts';

@@ -6,8 +6,8 @@ import type { Dispatcher } from 'undici';
 
 import { addressOf } from '../address-of.ts';
 import type { Chooser } from '../chooser.ts';
-import { deadlineHeader } from '../deadline.ts';
-import type { Deadline } from '../deadline.ts';
+import { deadlineHeader } from '../../system/deadline.ts';
+import type { Deadline } from '../../system/deadline.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { headerOf, withHeader, withHost } from './request-headers.ts';
 import type { ResolvedServiceOptions } from './service-options.ts';

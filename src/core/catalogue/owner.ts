@@ -13,7 +13,7 @@ import type { OwnChange } from '../../catalogue/owner-log.ts';
 import { TokenBucket } from '../../catalogue/token-bucket.ts';
 import type { ErrorRecord } from '../../model/error.ts';
 import { randomInteger } from '../../model/random.ts';
-import { replaceTags } from '../announcements.ts';
+import { replaceTags } from '../membership/announcements.ts';
 import { idRefusal } from './bounds.ts';
 import type { CataloguePush } from './push.ts';
 import type { CatalogueState } from './state.ts';

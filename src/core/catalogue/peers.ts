@@ -5,7 +5,7 @@ import type { Address } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
 import type { Random } from '../../model/random.ts';
 import { sample } from '../../model/random.ts';
-import { Ring, indexOnRing, relayIndex } from '../ring.ts';
+import { Ring, indexOnRing, relayIndex } from '../gossip/ring.ts';
 
 interface Peer {
   index: number;

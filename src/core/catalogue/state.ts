@@ -8,7 +8,7 @@ import type { Address } from '../../model/address.ts';
 import type { CatalogueMessage } from '../../model/catalogue-message.ts';
 import { CataloguePeers } from './peers.ts';
 import type { Context } from '../context.ts';
-import { compoundPartBytes, packetBudget, sendParts } from '../gossip.ts';
+import { compoundPartBytes, packetBudget, sendParts } from '../gossip/gossip.ts';
 import { retransmitLimit } from '../scaling.ts';
 import type { CatalogueTask } from '../timer.ts';
 

@@ -11,7 +11,7 @@ import type { ErrorRecord } from '../../model/error.ts';
 import type { StreamMessage } from '../../model/message.ts';
 import { CatalogueOutputs } from './outputs.ts';
 import type { Context } from '../context.ts';
-import type { ExchangePurpose } from '../exchanges.ts';
+import type { ExchangePurpose } from '../joining/exchanges.ts';
 import type { Command, ExchangeFailure } from '../input.ts';
 import { OpenCatalogue } from './open.ts';
 import type { Timer } from '../timer.ts';

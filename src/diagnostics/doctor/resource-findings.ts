@@ -4,7 +4,7 @@ import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import type { NodeStats } from '../../index.ts';
-import type { Shortages } from '../../node/shortages.ts';
+import type { Shortages } from '../../node/observing/shortages.ts';
 import { within } from '../../system/within.ts';
 import type { Finding } from './examination.ts';
 

@@ -1,6 +1,6 @@
 /** Compares a node's resource usage with the usual values for its cluster size (docs/operations/COSTS.md). */
 
-import type { RestingCost } from '../../node/sizing.ts';
+import type { RestingCost } from '../../node/observing/sizing.ts';
 import type { Finding } from './examination.ts';
 
 export interface NodeUsage {

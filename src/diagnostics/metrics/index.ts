@@ -2,7 +2,7 @@
 
 import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
-import { optionError } from '../../node/option-values.ts';
+import { optionError } from '../../node/options/option-values.ts';
 import { acceptedFormat } from './accepted-format.ts';
 import { metricsOf } from './node-metrics.ts';
 import { collectInto } from './prom-client.ts';

@@ -3,7 +3,7 @@
 import type { HistogramCounts } from '../../model/histogram.ts';
 import type { Member } from '../../model/member.ts';
 import type { NodeStats } from '../../node/api.ts';
-import type { RequestTally } from '../../node/request-tally.ts';
+import type { RequestTally } from '../../node/observing/request-tally.ts';
 import type { Freeze, ServiceInstance } from '../../registry/api.ts';
 
 export interface Reading {

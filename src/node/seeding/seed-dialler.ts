@@ -3,9 +3,9 @@
  * When a seed answers, dialling pauses, because that seed's member list probably contains most of the other seeds.
  */
 
-import { joinConcurrencyMax } from '../../core/join-pace.ts';
+import { joinConcurrencyMax } from '../../core/joining/join-pace.ts';
 import { formatAddress } from '../../model/address.ts';
-import type { ResolvedTarget } from '../address-resolver.ts';
+import type { ResolvedTarget } from '../joining/address-resolver.ts';
 
 /** The result of dialling a seed: `joined` if a member answered, and `failed` otherwise. */
 export type DialOutcome = 'joined' | 'failed';

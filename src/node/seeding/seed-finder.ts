@@ -9,8 +9,8 @@ import { processNow } from '../../system/process-now.ts';
 import type { OpenResolver } from '../../seeds/name-resolver.ts';
 import type { Seeker, SeedSource } from '../../seeds/source.ts';
 import { abortable } from '../abort.ts';
-import { isJoinable, resolveInBatches } from '../address-resolver.ts';
-import type { Resolution } from '../address-resolver.ts';
+import { isJoinable, resolveInBatches } from '../joining/address-resolver.ts';
+import type { Resolution } from '../joining/address-resolver.ts';
 
 export interface SeedFinder {
   readonly name: string;

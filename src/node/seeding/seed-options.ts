@@ -4,9 +4,9 @@ import { isLoopback, parseIp } from '../../model/address.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import type { SeedSource } from '../../seeds/source.ts';
 import { shownAddress, shownValue } from '../../system/secrets.ts';
-import { hasUsableHost, hostOf, shownSeed } from '../address-resolver.ts';
+import { hasUsableHost, hostOf, shownSeed } from '../joining/address-resolver.ts';
 import { parseInteger } from '../../model/parse-option.ts';
-import { optionError } from '../option-values.ts';
+import { optionError } from '../options/option-values.ts';
 
 /**
  * A function that returns seed addresses, in the forms that `join` accepts. `signal` is aborted after 30 s, or earlier

@@ -1,9 +1,9 @@
 /** Records the look-ups and dials of one source of seeds, for `stats()` and the log. */
 
 import { formatAddress } from '../../model/address.ts';
-import type { Resolution, ResolvedTarget } from '../address-resolver.ts';
+import type { Resolution, ResolvedTarget } from '../joining/address-resolver.ts';
 import type { FailedAddress, SeedStats } from '../api.ts';
-import { describeFailure, unknownAddress } from '../join.ts';
+import { describeFailure, unknownAddress } from '../joining/join.ts';
 import type { NodeLogger } from '../logger.ts';
 
 /** Maximum length of the address list and of the failure list that `stats()` and the log show per seed source. */

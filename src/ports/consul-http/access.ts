@@ -7,7 +7,7 @@ import { isLoopback } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { parseBoolean } from '../../model/parse-option.ts';
-import { optionError } from '../../node/option-values.ts';
+import { optionError } from '../../node/options/option-values.ts';
 import { isSameSecret } from '../../system/same-secret.ts';
 
 /** The port of Consul's HTTP API. */

@@ -1,7 +1,7 @@
 /** The endpoints `agent/checks` and `agent/check/…`: the checks of this node and of its services. */
 
 import type { CheckStatus } from '../../model/service.ts';
-import { filterOf } from './arrangement.ts';
+import { filterOf } from './filter-and-sort.ts';
 import { fieldsOf, parse, textAt } from './body-fields.ts';
 import { checkOfDefinition } from './check-body.ts';
 import { nodeRecordChecks, serviceChecks } from './check-shapes.ts';

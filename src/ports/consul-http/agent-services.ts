@@ -7,7 +7,7 @@ import { processNow } from '../../system/process-now.ts';
 import { agentCheckRoutes } from './agent-checks.ts';
 import { json } from './answer.ts';
 import type { Answer } from './answer.ts';
-import { filterOf } from './arrangement.ts';
+import { filterOf } from './filter-and-sort.ts';
 import { parse } from './body-fields.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { booleanOf, ConsulError, waitMsOf } from './consul-request.ts';

@@ -3,7 +3,7 @@
 import type { Member } from '../../model/member.ts';
 import { nameKey } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { arrangement, filterOf } from './arrangement.ts';
+import { arrangement, filterOf } from './filter-and-sort.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { wanted } from './consul-request.ts';
 import { filterFields } from './filter/filter-fields.ts';

@@ -2,8 +2,8 @@
 
 import { checkTimeMsMax } from '../../checks/check-spec.ts';
 import type { CheckStatus } from '../../model/service.ts';
-import type { CheckInput, CheckOptions } from '../../registry/check-input.ts';
-import type { NamedCheck } from '../../registry/local-registration.ts';
+import type { CheckInput, CheckOptions } from '../../registry/options/check-input.ts';
+import type { NamedCheck } from '../../registry/own-services/local-registration.ts';
 import { limits } from '../../wire/limits.ts';
 import {
   booleanAt,

@@ -9,7 +9,7 @@ import { isServiceName, nameKey, nodeRecordService } from '../../model/service.t
 import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
 import type { Registration, ServiceInstance } from '../../registry/api.ts';
-import type { ServiceChanges } from '../../registry/service-index.ts';
+import type { ServiceChanges } from '../../registry/view/service-index.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import type { AgentActions } from './agent-actions.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
@@ -21,7 +21,7 @@ import { Indexes } from './indexes.ts';
 import { keysOfChange, keysOfHealth, keysOfOffer } from './keys-of-change.ts';
 import { OpenResponses } from './open-responses.ts';
 import { OwnServices } from './own-services.ts';
-import { ReadyAnswers } from './ready-answers.ts';
+import { ReadyAnswers } from './response-cache.ts';
 import { ServiceList } from './service-list.ts';
 import { metaOf } from './shapes.ts';
 import type { ShapeContext } from './shapes.ts';

@@ -6,7 +6,7 @@ import { createServer as createTlsServer, Server as TlsServer } from 'node:https
 import type { AddressInfo, Socket } from 'node:net';
 
 import type { Address } from '../../model/address.ts';
-import { optionError } from '../../node/option-values.ts';
+import { optionError } from '../../node/options/option-values.ts';
 import { isAmongLast } from '../../system/descriptors.ts';
 import type { Lack } from '../../system/descriptors.ts';
 import { listen } from '../../system/listen.ts';

@@ -16,7 +16,7 @@ import { emptyKvAnswer } from './empty-kv.ts';
 import { eventRoutes } from './event-routes.ts';
 import { healthRoutes } from './health-routes.ts';
 import { whenReady } from './readiness.ts';
-import { sharedUrl } from './ready-answers.ts';
+import { sharedUrl } from './response-cache.ts';
 import { routeAt } from './route.ts';
 import type { Readable, ReadRoute, Routes } from './route.ts';
 import { demandWholeCluster } from './scope.ts';

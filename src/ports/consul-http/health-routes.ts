@@ -1,7 +1,7 @@
 /** The endpoints `health/…`: services with their checks, and lists of checks. */
 
 import type { ServiceInstance } from '../../registry/api.ts';
-import { arrangement } from './arrangement.ts';
+import { arrangement } from './filter-and-sort.ts';
 import { hasMeta, isIn } from './catalog-routes.ts';
 import { nodeChecks, serviceChecks } from './check-shapes.ts';
 import type { HealthCheck } from './check-shapes.ts';

@@ -5,7 +5,7 @@ import { dnsDefaults } from '../dns/dns-limits.ts';
 import { resolveZone } from '../dns/dns-options.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
-import { parseSocketAddress, refuseUnknown } from '../../node/option-values.ts';
+import { parseSocketAddress, refuseUnknown } from '../../node/options/option-values.ts';
 import { createRegistry } from '../../registry/create-registry.ts';
 import { consulHttpPort, resolveAccess } from './access.ts';
 import type { AccessOptions } from './access.ts';

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { ServiceInstance } from '../../registry/api.ts';
-import type { InstanceChange } from '../../registry/service-index.ts';
+import type { InstanceChange } from '../../registry/view/service-index.ts';
 
 /** Returns the blocking-query keys that are affected by a change of a service instance. */
 export function keysOfChange({ before, now }: InstanceChange): readonly string[] {

@@ -5,7 +5,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { formatAddress } from '../../model/address.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
-import { optionError } from '../../node/option-values.ts';
+import { optionError } from '../../node/options/option-values.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { UiHandler } from '../ui/ui-handler.ts';
 import { isOpenToOthers, refusalOf } from './access.ts';

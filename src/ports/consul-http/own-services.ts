@@ -5,7 +5,7 @@
 
 import type { CheckOutput } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import type { ServiceChanges } from '../../registry/service-index.ts';
+import type { ServiceChanges } from '../../registry/view/service-index.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { processNow } from '../../system/process-now.ts';
 import { within } from '../../system/within.ts';

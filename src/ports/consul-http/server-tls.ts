@@ -1,8 +1,8 @@
 /** The certificates of the server for Consul's HTTP API. */
 
-import { optionError, refuseUnknown } from '../../node/option-values.ts';
-import type { Pem } from '../../registry/check-input.ts';
-import { parseTls } from '../../registry/tls-input.ts';
+import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
+import type { Pem } from '../../registry/options/check-input.ts';
+import { parseTls } from '../../registry/options/tls-input.ts';
 
 export interface ServerTlsOptions {
   /** The server's certificate, followed by any intermediate certificates. */

@@ -2,7 +2,7 @@
 
 import type { TaggedAddress } from '../../model/service.ts';
 import type { ServiceInput } from '../../registry/api.ts';
-import type { NamedService } from '../../registry/local-registration.ts';
+import type { NamedService } from '../../registry/own-services/local-registration.ts';
 import { isObject } from '../../model/is-object.ts';
 import {
   booleanAt,

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import { nameKey } from '../../model/service.ts';
-import type { InstanceChange } from '../../registry/service-index.ts';
+import type { InstanceChange } from '../../registry/view/service-index.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 
 interface Shown {

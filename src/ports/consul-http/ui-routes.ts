@@ -2,7 +2,7 @@
 
 import type { Member } from '../../model/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { arrangement, filterOf } from './arrangement.ts';
+import { arrangement, filterOf } from './filter-and-sort.ts';
 import { nodeChecks, serviceChecks } from './check-shapes.ts';
 import type { HealthCheck } from './check-shapes.ts';
 import type { ConsulCluster } from './cluster.ts';

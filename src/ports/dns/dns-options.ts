@@ -1,7 +1,7 @@
 /** The options of a DNS server: which names it answers for, and how long its answers are valid. */
 
 import { parseInteger } from '../../model/parse-option.ts';
-import { optionError } from '../../node/option-values.ts';
+import { optionError } from '../../node/options/option-values.ts';
 import { dnsDefaults, ttlSecondsMax } from './dns-limits.ts';
 import type { ZoneOptions } from './zone.ts';
 

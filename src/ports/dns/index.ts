@@ -2,7 +2,7 @@
 
 import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
-import { parseSocketAddress, refuseUnknown } from '../../node/option-values.ts';
+import { parseSocketAddress, refuseUnknown } from '../../node/options/option-values.ts';
 import { createRegistry } from '../../registry/create-registry.ts';
 import { dnsPort } from './dns-limits.ts';
 import { resolveZone } from './dns-options.ts';

@@ -3,7 +3,7 @@
 import { ipToBytes, parseIp, unmapIp } from '../../model/address.ts';
 import { weightMax, weightOf } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { doubt } from '../../registry/selection.ts';
+import { doubt } from '../../registry/lookup/selection.ts';
 import { isDnsName } from './dns-name.ts';
 import type { MemberNames } from './member-names.ts';
 import { addressRecord } from './message.ts';

@@ -11,7 +11,7 @@ import type { RemoteInfo, Socket, SocketOptions } from 'node:dgram';
 import { networkInterfaces } from 'node:os';
 
 import type { Address } from '../../model/address.ts';
-import { isWildcard } from '../../node/option-values.ts';
+import { isWildcard } from '../../node/options/option-values.ts';
 import { listen } from '../../system/listen.ts';
 
 /** Maximum number of addresses that get a socket of their own. The wildcard socket serves the others. */

@@ -6,12 +6,12 @@ import type { CheckOutput } from '../../model/service.ts';
 import type { Registry } from '../../registry/api.ts';
 import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
 import { systemClock } from '../../registry/clock.ts';
-import { Registrations } from '../../registry/registrations.ts';
-import { RoundRobin } from '../../registry/round-robin.ts';
+import { Registrations } from '../../registry/own-services/registrations.ts';
+import { RoundRobin } from '../../registry/lookup/round-robin.ts';
 import { ServiceRegistry } from '../../registry/service-registry.ts';
-import { parseServiceName } from '../../registry/service-values.ts';
-import type { ServiceView } from '../../registry/service-view.ts';
-import { TypedInstances } from '../../registry/typed-instances.ts';
+import { parseServiceName } from '../../registry/options/service-values.ts';
+import type { ServiceView } from '../../registry/view/service-view.ts';
+import { TypedInstances } from '../../registry/lookup/typed-instances.ts';
 import type { ObserverLink } from './observer-link.ts';
 import type { ResolvedObserverOptions } from './observer-options.ts';
 

@@ -2,9 +2,12 @@
 
 import { resolveLogger } from '../../node/logger.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import { optionError, refuseUnknown } from '../../node/option-values.ts';
-import { resolveRegistryOptions } from '../../registry/registry-options.ts';
-import type { RegistryOptions, ResolvedRegistryOptions } from '../../registry/registry-options.ts';
+import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
+import { resolveRegistryOptions } from '../../registry/options/registry-options.ts';
+import type {
+  RegistryOptions,
+  ResolvedRegistryOptions,
+} from '../../registry/options/registry-options.ts';
 import { parseRpcOptions } from '../rpc/client/rpc-options.ts';
 import type { ResolvedRpcOptions } from '../rpc/client/rpc-options.ts';
 import { observeWaitMs } from '../rpc/observation.ts';

@@ -8,9 +8,9 @@ import type { Observable } from 'rxjs';
 
 import type { OwnerDelta } from '../../model/catalogue-message.ts';
 import type { FolkmootNode } from '../../node/api.ts';
-import { CatalogueStore } from '../../registry/catalogue-store.ts';
+import { CatalogueStore } from '../../registry/view/catalogue-store.ts';
 import { systemClock } from '../../registry/clock.ts';
-import { ServiceView } from '../../registry/service-view.ts';
+import { ServiceView } from '../../registry/view/service-view.ts';
 import { MemberView } from '../../streams/member-view.ts';
 import { processNow } from '../../system/process-now.ts';
 import { decodeServiceRecord } from '../../wire/service-record.ts';

@@ -7,7 +7,7 @@ import { arch, availableParallelism, platform } from 'node:os';
 import { processNow } from '../../system/process-now.ts';
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { Member } from '../../model/member.ts';
-import { joinable } from '../../node/address-resolver.ts';
+import { joinable } from '../../node/joining/address-resolver.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import { coalesceEvents, coalesceMembers } from '../../streams/coalesce.ts';
 import type { MemberEvent } from '../../streams/member-events.ts';

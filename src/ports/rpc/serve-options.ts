@@ -4,7 +4,7 @@ import type { Address } from '../../model/address.ts';
 import { rpcPort } from '../../model/default-ports.ts';
 import { refuseMistyped } from '../../model/known-options.ts';
 import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
-import { parseSocketAddress, refuseUnknown } from '../../node/option-values.ts';
+import { parseSocketAddress, refuseUnknown } from '../../node/options/option-values.ts';
 import { parseAuthKey } from './client/rpc-options.ts';
 import type { NodeBackendOptions } from './node-backend.ts';
 import type { RpcServerOptions } from './server/rpc-server.ts';

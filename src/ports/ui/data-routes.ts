@@ -1,6 +1,6 @@
 /** The data that the web page fetches on demand. Live updates come from `live-feed.ts`. */
 
-import { Timeline } from '../../diagnostics/journal/timeline.ts';
+import { Timeline } from '../../journal/timeline.ts';
 import type { CheckOutput } from '../../model/service.ts';
 import { Places } from './places.ts';
 import type { ShownReasons, ShownStep, ShownThen } from './protocol.ts';

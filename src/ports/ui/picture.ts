@@ -1,6 +1,6 @@
 /** The cluster as the web page shows it: the full state, and the changes since the last message. */
 
-import { Timeline } from '../../diagnostics/journal/timeline.ts';
+import { Timeline } from '../../journal/timeline.ts';
 import { nameKey, nodeRecordService } from '../../model/service.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { ServiceInstance } from '../../registry/api.ts';

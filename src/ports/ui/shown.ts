@@ -5,7 +5,7 @@ import { formatAddress } from '../../model/address.ts';
 import { endpointOf } from '../../model/endpoint.ts';
 import type { Member } from '../../model/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { isHealthy } from '../../registry/selection.ts';
+import { isHealthy } from '../../registry/lookup/selection.ts';
 import type { InstanceKey, ShownInstance, ShownNode } from './protocol.ts';
 
 export function shownNode(member: Member): ShownNode {

@@ -1,7 +1,7 @@
 /** The holders of each partition, as their instances have published them. */
 
 import type { ServiceInstance } from '../api.ts';
-import { rendezvousHash } from '../rendezvous.ts';
+import { rendezvousHash } from '../lookup/rendezvous.ts';
 import type { Claim } from './claim.ts';
 import type { Candidate } from './placement.ts';
 

@@ -10,7 +10,7 @@ import { nameKey } from '../../model/service.ts';
 import { abortable } from '../../node/abort.ts';
 import { lifetimesOf } from '../../serving/lifetime.ts';
 import type { Registry } from '../api.ts';
-import { LocalRegistration } from '../local-registration.ts';
+import { LocalRegistration } from '../own-services/local-registration.ts';
 import { encodeClaim } from './claim.ts';
 import { Keeper } from './keeper.ts';
 import type { KeeperOptions } from './keeper.ts';

@@ -9,7 +9,7 @@ import type { NodeLogger } from '../../node/logger.ts';
 import type { Registry, ServiceInstance } from '../api.ts';
 import type { Clock } from '../clock.ts';
 import { isCopy } from '../comparison.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../lookup/identity.ts';
 import { decodeClaim } from './claim.ts';
 import { HolderTable } from './holder-table.ts';
 import type { Peer } from './holder-table.ts';

@@ -9,8 +9,8 @@
  * Never change the result: nodes with different versions of Folkmoot must agree on it.
  */
 
-import { byNodeAndId } from '../instance-list.ts';
-import { rendezvousHash } from '../rendezvous.ts';
+import { byNodeAndId } from '../view/instance-list.ts';
+import { rendezvousHash } from '../lookup/rendezvous.ts';
 import { fairShares } from './fair-shares.ts';
 import type { Sharer } from './fair-shares.ts';
 

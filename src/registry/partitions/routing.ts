@@ -3,9 +3,9 @@
 import type { FolkmootError } from '../../model/error.ts';
 import { nameKey } from '../../model/service.ts';
 import type { Registry, ResolveOptions, ServiceInstance, WaitForOptions } from '../api.ts';
-import type { PreparedQuery } from '../prepared-query.ts';
-import { isMeant, selectionOf } from '../selection.ts';
-import { waitUntil } from '../wait-for.ts';
+import type { PreparedQuery } from '../lookup/prepared-query.ts';
+import { isMeant, selectionOf } from '../lookup/selection.ts';
+import { waitUntil } from '../lookup/wait-for.ts';
 import type { Partitions } from './api.ts';
 
 type Reader = Registry & { prepare?(service: string, options: ResolveOptions): PreparedQuery };

@@ -13,8 +13,8 @@ import { timerMsMax } from '../../model/timer.ts';
 import { lifetimeOf } from '../../serving/lifetime.ts';
 import type { Registry, ServiceInstance } from '../api.ts';
 import type { Clock } from '../clock.ts';
-import { rendezvousHash } from '../rendezvous.ts';
-import { parseServiceName } from '../service-values.ts';
+import { rendezvousHash } from '../lookup/rendezvous.ts';
+import { parseServiceName } from '../options/service-values.ts';
 import type {
   HoldersChange,
   OwnOptions,

@@ -1,6 +1,6 @@
 /** The names of the servers of a test. */
 
-import { optionError } from '../../node/option-values.ts';
+import { optionError } from '../../node/options/option-values.ts';
 
 /** Maximum number of servers. Without this limit, a mistyped number could use up all memory. */
 const serversMax = 1_000;

@@ -1,6 +1,6 @@
 /** A schedule describes a cluster and its faults. The same schedule and code always give the same run. */
 
-import { optionError } from '../../node/option-values.ts';
+import { optionError } from '../../node/options/option-values.ts';
 import type { Fault } from './fault.ts';
 import { describeFault, joinNames, parseFault, splitNames } from './fault-words.ts';
 import { namesOf } from './names.ts';

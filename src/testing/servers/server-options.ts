@@ -1,8 +1,8 @@
 /** Resolves the options of a simulated node, and refuses options that cannot be simulated. */
 
-import { optionError } from '../../node/option-values.ts';
-import { resolveOptions } from '../../node/options.ts';
-import type { NodeOptions, ResolvedOptions } from '../../node/options.ts';
+import { optionError } from '../../node/options/option-values.ts';
+import { resolveOptions } from '../../node/options/options.ts';
+import type { NodeOptions, ResolvedOptions } from '../../node/options/options.ts';
 import { systemResolver } from '../../seeds/name-resolver.ts';
 import type { Address } from '../../model/address.ts';
 import { formatAddress } from '../../model/address.ts';

@@ -2,7 +2,7 @@
 
 import type { CatalogueView } from '../../catalogue/view.ts';
 import type { CoordinateView } from '../../coordinates/proximity.ts';
-import type { Verdict } from '../../core/delegate-request.ts';
+import type { Verdict } from '../../core/membership/delegate-request.ts';
 import type { Command } from '../../core/input.ts';
 import type { Checkpoint, Clocks } from '../../core/options.ts';
 import type { Output } from '../../core/output.ts';

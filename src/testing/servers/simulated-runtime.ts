@@ -3,8 +3,8 @@
 import { Engine } from '../../core/engine.ts';
 import type { StartRuntime } from '../../node/start-runtime.ts';
 import { startInline } from '../../workers/inline-host.ts';
-import { transportCounters } from '../../workers/transport.ts';
-import type { Transport } from '../../workers/transport.ts';
+import { transportCounters } from '../../workers/network/transport.ts';
+import type { Transport } from '../../workers/network/transport.ts';
 import type { Cluster } from '../cluster.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { SimulatedDriver } from './simulated-driver.ts';

@@ -3,8 +3,8 @@
 import { gossipPort } from '../../model/default-ports.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import type { FolkmootNode, StopOptions } from '../../node/api.ts';
-import { optionError } from '../../node/option-values.ts';
-import { receiveBufferBytesDefault } from '../../node/profiles.ts';
+import { optionError } from '../../node/options/option-values.ts';
+import { receiveBufferBytesDefault } from '../../node/options/profiles.ts';
 import { Cluster } from '../cluster.ts';
 import { ConvergenceCheck } from '../convergence.ts';
 import { Faults } from '../faults.ts';

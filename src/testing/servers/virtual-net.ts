@@ -5,7 +5,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { clearInterval } from 'node:timers';
 
 import { FolkmootError } from '../../model/error.ts';
-import { isWildcard } from '../../node/option-values.ts';
+import { isWildcard } from '../../node/options/option-values.ts';
 import type { TcpEnd } from './tcp-end.ts';
 import { isLoopbackHost } from './tcp-network.ts';
 import { currentProcess } from './virtual-process.ts';

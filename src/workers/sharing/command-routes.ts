@@ -5,8 +5,8 @@
 
 import type { Command } from '../../core/input.ts';
 import type { CommandResult } from '../../core/output.ts';
-import type { EngineClient } from '../engine-client.ts';
-import type { EngineMessage } from '../port-protocol.ts';
+import type { EngineClient } from '../channel/engine-client.ts';
+import type { EngineMessage } from '../channel/port-protocol.ts';
 
 /** The process that sent a command, and that process's own id for the command. */
 export interface CommandRoute {

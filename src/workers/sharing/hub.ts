@@ -8,17 +8,21 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { CatalogueLimits, CatalogueStart } from '../../catalogue/settings.ts';
 import type { Command } from '../../core/input.ts';
-import type { KeyringAccess } from '../../core/keyring.ts';
+import type { KeyringAccess } from '../../core/messaging/keyring.ts';
 import type { CommandResult, Note } from '../../core/output.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Tags } from '../../model/member.ts';
 import { optionError } from '../../model/option-error.ts';
 import { processNow } from '../../system/process-now.ts';
 import { decodeCheckOutputs } from '../../wire/check-outputs.ts';
-import { EngineClient } from '../engine-client.ts';
-import type { ClientRequest, EngineAudience, EngineClientOptions } from '../engine-client.ts';
-import type { Outbox } from '../outbox.ts';
-import type { Batch, EngineMessage, ToHost } from '../port-protocol.ts';
+import { EngineClient } from '../channel/engine-client.ts';
+import type {
+  ClientRequest,
+  EngineAudience,
+  EngineClientOptions,
+} from '../channel/engine-client.ts';
+import type { Outbox } from '../channel/outbox.ts';
+import type { Batch, EngineMessage, ToHost } from '../channel/port-protocol.ts';
 import type { RuntimeOptions, Sharing } from '../runtime.ts';
 import { CommandRoutes } from './command-routes.ts';
 import { identityOf, processOf } from './protocol.ts';

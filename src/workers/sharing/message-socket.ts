@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 
 import { optionError } from '../../model/option-error.ts';
-import { PortCodec } from '../port-codec.ts';
+import { PortCodec } from '../channel/port-codec.ts';
 
 const lengthBytes = 4;
 

@@ -11,7 +11,7 @@ import { lstat, readdir, rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { basename, dirname } from 'node:path';
 
-import { systemCode } from '../bind-error.ts';
+import { systemCode } from '../network/bind-error.ts';
 import type { Sharing } from '../runtime.ts';
 import { KeptSocket } from './kept-socket.ts';
 

@@ -5,7 +5,7 @@ import type { Socket } from 'node:net';
 import { FolkmootError } from '../../model/error.ts';
 import { lossOf } from '../engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from '../engine-instance.ts';
-import type { ToEngine } from '../port-protocol.ts';
+import type { ToEngine } from '../channel/port-protocol.ts';
 import type { Sharing } from '../runtime.ts';
 import { MessageSocket } from './message-socket.ts';
 import type { Hello, ToPrimary, ToSecondary } from './protocol.ts';

@@ -14,7 +14,7 @@ import { FolkmootError } from '../../model/error.ts';
 import { processNow } from '../../system/process-now.ts';
 import { lossOf } from '../engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from '../engine-instance.ts';
-import type { ToEngine } from '../port-protocol.ts';
+import type { ToEngine } from '../channel/port-protocol.ts';
 import type { RuntimeOptions, Sharing } from '../runtime.ts';
 import type { Thread } from '../worker-host.ts';
 import { lookEveryMs, restoreFolderOf } from './kept-socket.ts';

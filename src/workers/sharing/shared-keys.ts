@@ -5,7 +5,7 @@
  * are outdated. The process then copies the keys from any other process whose keys have a higher version.
  */
 
-import type { KeyringAccess } from '../../core/keyring.ts';
+import type { KeyringAccess } from '../../core/messaging/keyring.ts';
 
 export interface VersionedKeys {
   /** The encryption keys. The first is the primary key, which encrypts outgoing messages. */

@@ -7,7 +7,7 @@ import type { Command } from '../../core/input.ts';
 import type { CommandValue } from '../../core/output.ts';
 import type { SupervisionOptions } from '../../machines/supervision-machine.ts';
 import { FolkmootError } from '../../model/error.ts';
-import type { ToHost } from '../port-protocol.ts';
+import type { ToHost } from '../channel/port-protocol.ts';
 import type {
   CommandListener,
   Runtime,
@@ -15,7 +15,7 @@ import type {
   RuntimeOptions,
   Sharing,
 } from '../runtime.ts';
-import { SupervisedRuntime } from '../supervised-runtime.ts';
+import { SupervisedRuntime } from '../supervision/supervised-runtime.ts';
 import { threadCode } from '../thread-code.ts';
 import { createPool } from '../thread-pool.ts';
 import { Thread } from '../worker-host.ts';

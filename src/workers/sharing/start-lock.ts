@@ -9,7 +9,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-import { systemCode } from '../bind-error.ts';
+import { systemCode } from '../network/bind-error.ts';
 import { isPresent, pathBytesMax } from './presence.ts';
 
 export interface StartLock {

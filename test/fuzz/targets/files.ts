@@ -5,7 +5,7 @@ import { decodeConfig } from '../../../src/agent/config/decode-config.ts';
 import { configKeys } from '../../../src/agent/config/config-keys.ts';
 import { parseTagsFile } from '../../../src/agent/daemon/tags-file.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
-import { parseKeyring } from '../../../src/workers/keyring-file.ts';
+import { parseKeyring } from '../../../src/workers/storage/keyring-file.ts';
 import { demand, words } from '../fuzz-target.ts';
 import type { FuzzTarget } from '../fuzz-target.ts';
 import { bytesOfFile, wrapped } from '../vectors.ts';

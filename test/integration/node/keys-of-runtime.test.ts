@@ -6,7 +6,7 @@ import { join } from 'node:path';
 
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 
-import type { KeyOperation } from '../../../src/core/keyring.ts';
+import type { KeyOperation } from '../../../src/core/messaging/keyring.ts';
 import type { CommandValue } from '../../../src/core/output.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
 import { builtWorkerHost } from '../support/built.ts';

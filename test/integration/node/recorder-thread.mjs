@@ -3,8 +3,8 @@
  * JavaScript: threads load it as it is, beside the compiled modules.
  */
 
-import { recorderDefaults } from '../../../build/diagnostics/recorder/bounds.js';
-import { RecordedEngine } from '../../../build/diagnostics/recorder/recorded-engine.js';
+import { recorderDefaults } from '../../../build/recorder/bounds.js';
+import { RecordedEngine } from '../../../build/recorder/recorded-engine.js';
 import { codec } from '../../../build/wire/codec.js';
 import { startSession } from '../../../build/workers/folkmoot-thread.js';
 

@@ -4,8 +4,8 @@ import { FolkmootError } from 'folkmoot';
 import { replay } from 'folkmoot/testing';
 import { describe, expect, it } from 'vitest';
 
-import { RecordedEngine } from '../../../src/diagnostics/recorder/recorded-engine.ts';
-import { recorderDefaults } from '../../../src/diagnostics/recorder/bounds.ts';
+import { RecordedEngine } from '../../../src/recorder/recorded-engine.ts';
+import { recorderDefaults } from '../../../src/recorder/bounds.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { startInline } from '../../../src/workers/inline-host.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from '../../../src/workers/runtime.ts';

@@ -15,7 +15,7 @@ import type * as Internals from '../../../src/node/internals.ts';
 import type { CommandValue } from '../../../src/core/output.ts';
 import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
 import { decodeServiceRecord } from '../../../src/wire/service-record.ts';
-import { CatalogueReplica } from '../../../src/workers/catalogue-replica.ts';
+import { CatalogueReplica } from '../../../src/workers/supervision/catalogue-replica.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { modulesUrl } from '../support/built.ts';
 import { at, embed as embedBy, runtimes } from './embedded.ts';

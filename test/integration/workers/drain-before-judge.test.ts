@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 
 import type { Address } from '../../../src/model/address.ts';
 import { Alarm } from '../../../src/workers/alarm.ts';
-import { UdpTcpTransport } from '../../../src/workers/udp-tcp-transport.ts';
+import { UdpTcpTransport } from '../../../src/workers/network/udp-tcp-transport.ts';
 import { answeringPeer } from '../support/answering-peer.ts';
 import { blockFor } from '../support/busy.ts';
 

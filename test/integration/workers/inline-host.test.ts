@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 
-import type { Verdict } from '../../../src/core/delegate-request.ts';
+import type { Verdict } from '../../../src/core/membership/delegate-request.ts';
 import { Engine } from '../../../src/core/engine.ts';
 import type { Input } from '../../../src/core/input.ts';
 import type { EngineOptions } from '../../../src/core/options.ts';

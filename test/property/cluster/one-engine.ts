@@ -10,7 +10,7 @@ import type { PacketMessage } from '../../../src/model/message.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import type { SerfMessage } from '../../../src/model/serf-message.ts';
 import { ownVersions, versionsToBytes } from '../../../src/model/versions.ts';
-import { defaultLimits, profiles } from '../../../src/node/profiles.ts';
+import { defaultLimits, profiles } from '../../../src/node/options/profiles.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import type { Entry } from './reference-serf.ts';
 

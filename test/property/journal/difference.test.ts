@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { factsBetween } from '../../../src/diagnostics/journal/difference.ts';
+import { factsBetween } from '../../../src/journal/difference.ts';
 import { evolve } from '../../../src/model/evolve.ts';
 import type { Members } from '../../../src/model/evolve.ts';
 import type { Member } from '../../../src/model/member.ts';

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Journal, replay } from '../../../src/diagnostics/journal/journal.ts';
+import { Journal, replay } from '../../../src/journal/journal.ts';
 import { evolve } from '../../../src/model/evolve.ts';
 import type { Members } from '../../../src/model/evolve.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';

@@ -2,12 +2,12 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Journal } from '../../../src/diagnostics/journal/journal.ts';
+import { Journal } from '../../../src/journal/journal.ts';
 import { evolve } from '../../../src/model/evolve.ts';
 import type { Members } from '../../../src/model/evolve.ts';
-import { reasonsFor, stepsMax } from '../../../src/diagnostics/journal/explanation.ts';
+import { reasonsFor, stepsMax } from '../../../src/journal/explanation.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
-import { historyOf, membersAt } from '../../../src/node/history.ts';
+import { historyOf, membersAt } from '../../../src/node/observing/history.ts';
 import { Walk, histories } from '../machines/walk.ts';
 
 const bounds = fc.integer({ min: 1, max: 60 });

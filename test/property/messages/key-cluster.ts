@@ -1,7 +1,11 @@
 /** Encrypted clusters whose keyrings write down what was done to them, to hold reports against. */
 
 import { Engine } from '../../../src/core/engine.ts';
-import type { KeyOperation, KeyReport, KeyringAccess } from '../../../src/core/keyring.ts';
+import type {
+  KeyOperation,
+  KeyReport,
+  KeyringAccess,
+} from '../../../src/core/messaging/keyring.ts';
 import { createSimulation } from '../../../src/testing/index.ts';
 import type { PendingCommand, Simulation, SimulationOptions } from '../../../src/testing/index.ts';
 

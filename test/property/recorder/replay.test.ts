@@ -3,7 +3,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Causes } from '../../../src/diagnostics/journal/causes.ts';
+import { Causes } from '../../../src/journal/causes.ts';
 import type { Fact } from '../../../src/model/fact.ts';
 import { replay } from '../../../src/testing/replay.ts';
 import { ScenarioRun } from '../../../src/testing/scenario.ts';

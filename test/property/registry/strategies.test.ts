@@ -5,10 +5,10 @@ import { describe, expect, it } from 'vitest';
 
 import { seededRandom } from '../../../src/model/random.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
-import { byRendezvous, rendezvousHash } from '../../../src/registry/rendezvous.ts';
-import { inOrder } from '../../../src/registry/strategies.ts';
-import type { OrderContext } from '../../../src/registry/strategies.ts';
-import type { Strategy } from '../../../src/registry/strategy.ts';
+import { byRendezvous, rendezvousHash } from '../../../src/registry/lookup/rendezvous.ts';
+import { inOrder } from '../../../src/registry/lookup/strategies.ts';
+import type { OrderContext } from '../../../src/registry/lookup/strategies.ts';
+import type { Strategy } from '../../../src/registry/lookup/strategy.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 
 function instance(node: string, weight = 1): ServiceInstance {

@@ -8,11 +8,11 @@ import { describe, expect, it } from 'vitest';
 
 import type { MemberStatus } from '../../../src/model/member.ts';
 import type { ChangeSet, ServiceInstance } from '../../../src/registry/api.ts';
-import { CatalogueStore } from '../../../src/registry/catalogue-store.ts';
-import { memberOffers } from '../../../src/registry/member-offers.ts';
-import { isHealthy } from '../../../src/registry/selection.ts';
-import { byNodeAndId } from '../../../src/registry/instance-list.ts';
-import { ServiceIndex } from '../../../src/registry/service-index.ts';
+import { CatalogueStore } from '../../../src/registry/view/catalogue-store.ts';
+import { memberOffers } from '../../../src/registry/view/member-offers.ts';
+import { isHealthy } from '../../../src/registry/lookup/selection.ts';
+import { byNodeAndId } from '../../../src/registry/view/instance-list.ts';
+import { ServiceIndex } from '../../../src/registry/view/service-index.ts';
 import { encodeServiceRecord, decodeServiceRecord } from '../../../src/wire/service-record.ts';
 import { recordOf } from '../../support/service-record.ts';
 import { FakeNode } from '../../unit/registry/fake-node.ts';

@@ -9,7 +9,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { runHttpProbe } from '../../../src/checks/http-probe.ts';
 import folkmoot from '../../../src/clients/fastify/index.ts';
 import type { FolkmootFastifyOptions, Health } from '../../../src/clients/fastify/index.ts';
-import { resolveChecks } from '../../../src/registry/check-options.ts';
+import { resolveChecks } from '../../../src/registry/options/check-options.ts';
 import { FakeRegistry } from '../../support/fake-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';
 

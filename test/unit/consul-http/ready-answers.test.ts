@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { Answer } from '../../../src/ports/consul-http/answer.ts';
 import { Indexes } from '../../../src/ports/consul-http/indexes.ts';
 import type { OwnServices } from '../../../src/ports/consul-http/own-services.ts';
-import { ReadyAnswers, sharedUrl } from '../../../src/ports/consul-http/ready-answers.ts';
+import { ReadyAnswers, sharedUrl } from '../../../src/ports/consul-http/response-cache.ts';
 
 it.each([
   ['checks', true],

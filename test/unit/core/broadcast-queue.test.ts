@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { BroadcastQueue } from '../../../src/core/broadcast-queue.ts';
+import { BroadcastQueue } from '../../../src/core/gossip/broadcast-queue.ts';
 
 const bytes = (length: number, mark = 0): Uint8Array => new Uint8Array(length).fill(mark);
 

@@ -1,7 +1,7 @@
 /** Go's tests of Serf's members, intents and push/pull state, beyond what intents.test.ts asserts. */
 
 import { describe, expect, it } from 'vitest';
-import { RecentIntents } from '../../../src/core/recent-intents.ts';
+import { RecentIntents } from '../../../src/core/membership/recent-intents.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Harness, addressOf, alive } from './harness.ts';

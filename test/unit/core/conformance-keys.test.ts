@@ -2,10 +2,10 @@
 
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../../src/core/engine.ts';
-import type { KeyOperation, KeyReport } from '../../../src/core/keyring.ts';
+import type { KeyOperation, KeyReport } from '../../../src/core/messaging/keyring.ts';
 import { createSimulation } from '../../../src/testing/index.ts';
 import { Keyring } from '../../../src/wire/keyring.ts';
-import { keyringAccess } from '../../../src/workers/keyring-access.ts';
+import { keyringAccess } from '../../../src/workers/storage/keyring-access.ts';
 
 const key = (base64: string): Uint8Array => Uint8Array.from(Buffer.from(base64, 'base64'));
 const first = 'enjTwAFRe4IE71bOFhirzQ==';

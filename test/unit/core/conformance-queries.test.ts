@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Command } from '../../../src/core/input.ts';
-import { internalQueries } from '../../../src/core/internal-query-names.ts';
+import { internalQueries } from '../../../src/core/messaging/internal-query-names.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Harness, addressOf, alive } from './harness.ts';
 import { asked, heard } from './query-messages.ts';

@@ -1,8 +1,8 @@
 /** Go's numbers for queues, scaling and random choice (queue_test, util_test, awareness_test of memberlist). */
 
 import { describe, expect, it } from 'vitest';
-import { Awareness } from '../../../src/core/awareness.ts';
-import { BroadcastQueue } from '../../../src/core/broadcast-queue.ts';
+import { Awareness } from '../../../src/core/detection/awareness.ts';
+import { BroadcastQueue } from '../../../src/core/gossip/broadcast-queue.ts';
 import {
   pushPullIntervalMs,
   retransmitLimit,
@@ -10,7 +10,7 @@ import {
   suspicionTimeoutMs,
 } from '../../../src/core/scaling.ts';
 import { randomInteger, sample, seededRandom } from '../../../src/model/random.ts';
-import { defaultLimits } from '../../../src/node/profiles.ts';
+import { defaultLimits } from '../../../src/node/options/profiles.ts';
 import { codec } from '../../../src/wire/codec.ts';
 
 interface Packet {

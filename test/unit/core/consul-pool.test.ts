@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { foreignPool } from '../../../src/core/consul-pool.ts';
+import { foreignPool } from '../../../src/core/joining/consul-pool.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { addressOf, Harness } from './harness.ts';
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DeadlineQueue } from '../../../src/core/deadline-queue.ts';
-import { LamportWindow } from '../../../src/core/lamport-window.ts';
-import { RecentIntents, recentIntentsMax } from '../../../src/core/recent-intents.ts';
-import { Roster } from '../../../src/core/roster.ts';
+import { LamportWindow } from '../../../src/core/messaging/lamport-window.ts';
+import { RecentIntents, recentIntentsMax } from '../../../src/core/membership/recent-intents.ts';
+import { Roster } from '../../../src/core/membership/roster.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 
 describe('the deadline queue', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Verdict } from '../../../src/core/delegate-request.ts';
+import type { Verdict } from '../../../src/core/membership/delegate-request.ts';
 import type { Output } from '../../../src/core/output.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Harness, addressOf, alive } from './harness.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Awareness } from '../../../src/core/awareness.ts';
+import { Awareness } from '../../../src/core/detection/awareness.ts';
 import {
   pushPullIntervalMs,
   queryTimeoutMs,

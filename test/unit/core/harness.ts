@@ -13,7 +13,7 @@ import type { Alive, PacketMessage, PushPull } from '../../../src/model/message.
 import { seededRandom } from '../../../src/model/random.ts';
 import type { SerfMessage } from '../../../src/model/serf-message.ts';
 import { ownVersions, versionsToBytes } from '../../../src/model/versions.ts';
-import { defaultLimits, profiles } from '../../../src/node/profiles.ts';
+import { defaultLimits, profiles } from '../../../src/node/options/profiles.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { openPacket } from '../../../src/wire/packet.ts';
 

@@ -5,7 +5,7 @@ import {
   indexOnRing,
   relayIndex,
   relayIndexes,
-} from '../../../src/core/ring.ts';
+} from '../../../src/core/gossip/ring.ts';
 
 describe('the ring of live nodes', () => {
   const names = ['c', 'a', 'B', 'ä'];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import type { Command } from '../../../src/core/input.ts';
-import { userPingsMax } from '../../../src/core/user-pings.ts';
+import { userPingsMax } from '../../../src/core/detection/user-pings.ts';
 import { Harness, addressOf, alive } from './harness.ts';
 
 const ping = (changes: Partial<Extract<Command, { kind: 'ping' }>> = {}): Command => ({

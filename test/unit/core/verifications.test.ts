@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { verificationsMax } from '../../../src/core/verifications.ts';
+import { verificationsMax } from '../../../src/core/detection/verifications.ts';
 import { Harness, addressOf, alive } from './harness.ts';
 
 const dead = (node: string, from = 'c') => ({ kind: 'dead', node, incarnation: 1, from }) as const;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Causes } from '../../../src/diagnostics/journal/causes.ts';
+import { Causes } from '../../../src/journal/causes.ts';
 import type { Cause, Fact } from '../../../src/model/fact.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { arrival, claim, fact } from './facts.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { factsBetween } from '../../../src/diagnostics/journal/difference.ts';
+import { factsBetween } from '../../../src/journal/difference.ts';
 import type { Fact } from '../../../src/model/fact.ts';
 import { arrival, claim, fact, fold } from './facts.ts';
 

@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { reasonsFor } from '../../../src/diagnostics/journal/explanation.ts';
-import type { Reasons } from '../../../src/diagnostics/journal/explanation.ts';
-import { Journal } from '../../../src/diagnostics/journal/journal.ts';
+import { reasonsFor } from '../../../src/journal/explanation.ts';
+import type { Reasons } from '../../../src/journal/explanation.ts';
+import { Journal } from '../../../src/journal/journal.ts';
 import type { SimulationOptions } from '../../../src/testing/simulation-options.ts';
 import { recordedCluster } from '../recorder/recorded-cluster.ts';
 import type { RecordedCluster } from '../recorder/recorded-cluster.ts';

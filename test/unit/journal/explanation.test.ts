@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { asidesMax, reasonsFor } from '../../../src/diagnostics/journal/explanation.ts';
-import type { Reasons } from '../../../src/diagnostics/journal/explanation.ts';
-import { explanationText } from '../../../src/diagnostics/journal/explanation-text.ts';
-import { Journal } from '../../../src/diagnostics/journal/journal.ts';
+import { asidesMax, reasonsFor } from '../../../src/journal/explanation.ts';
+import type { Reasons } from '../../../src/journal/explanation.ts';
+import { explanationText } from '../../../src/journal/explanation-text.ts';
+import { Journal } from '../../../src/journal/journal.ts';
 import type { Cause, Fact } from '../../../src/model/fact.ts';
 import { arrival, claim, fact } from './facts.ts';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Journal, replay } from '../../../src/diagnostics/journal/journal.ts';
+import { Journal, replay } from '../../../src/journal/journal.ts';
 import { arrival, fact, fold } from './facts.ts';
 
 const failure = [

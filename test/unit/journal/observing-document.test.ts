@@ -5,9 +5,9 @@ import { fileURLToPath } from 'node:url';
 
 import { expect, it } from 'vitest';
 
-import { Journal } from '../../../src/diagnostics/journal/journal.ts';
+import { Journal } from '../../../src/journal/journal.ts';
 import type { Cause, NodeDescription } from '../../../src/model/fact.ts';
-import { explain } from '../../../src/node/why.ts';
+import { explain } from '../../../src/node/observing/why.ts';
 import { arrival, claim, fact } from './facts.ts';
 
 const start = Date.UTC(2026, 0, 1, 3, 10);

@@ -1,8 +1,8 @@
 /** Facts about one member as they come, and the reasons that they make. */
 
-import { reasonsFor } from '../../../src/diagnostics/journal/explanation.ts';
-import type { Reasons } from '../../../src/diagnostics/journal/explanation.ts';
-import { Journal } from '../../../src/diagnostics/journal/journal.ts';
+import { reasonsFor } from '../../../src/journal/explanation.ts';
+import type { Reasons } from '../../../src/journal/explanation.ts';
+import { Journal } from '../../../src/journal/journal.ts';
 import type { Cause, Fact, ProbeReport } from '../../../src/model/fact.ts';
 import { fact } from './facts.ts';
 

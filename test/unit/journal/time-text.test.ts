@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { agoText, durationText, timeText } from '../../../src/diagnostics/journal/time-text.ts';
+import { agoText, durationText, timeText } from '../../../src/journal/time-text.ts';
 
 it.each([
   [-5, '0 ms'],

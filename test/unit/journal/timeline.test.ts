@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Journal } from '../../../src/diagnostics/journal/journal.ts';
-import { Timeline } from '../../../src/diagnostics/journal/timeline.ts';
+import { Journal } from '../../../src/journal/journal.ts';
+import { Timeline } from '../../../src/journal/timeline.ts';
 import { arrival, claim, fact } from './facts.ts';
 
 const address = { ip: '10.0.0.2', port: 7946 };

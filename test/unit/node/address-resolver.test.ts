@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { hostAddressesMax, resolveInBatches } from '../../../src/node/address-resolver.ts';
+import { hostAddressesMax, resolveInBatches } from '../../../src/node/joining/address-resolver.ts';
 import { rejection } from './fake-runtime.ts';
 import { resolveAddresses } from './resolve-all.ts';
 

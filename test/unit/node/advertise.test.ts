@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
-import type { Interfaces } from '../../../src/node/advertise.ts';
-import { defaultRoute, isPublic, privateAddress } from '../../../src/node/advertise.ts';
+import type { Interfaces } from '../../../src/node/joining/advertise.ts';
+import { defaultRoute, isPublic, privateAddress } from '../../../src/node/joining/advertise.ts';
 
 const everywhere = { ip: '0.0.0.0', port: 1 };
 

@@ -3,11 +3,11 @@ import { describe, expect, it, vi } from 'vitest';
 import type { Command } from '../../../src/core/input.ts';
 import type { ReceivedQuery } from '../../../src/core/output.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
-import { answersRunningMax } from '../../../src/node/answers.ts';
-import type { IncomingQuery } from '../../../src/node/answers.ts';
-import { defineQuery } from '../../../src/node/definitions.ts';
+import { answersRunningMax } from '../../../src/node/messaging/answers.ts';
+import type { IncomingQuery } from '../../../src/node/messaging/answers.ts';
+import { defineQuery } from '../../../src/node/messaging/definitions.ts';
 import type { NodeLogger } from '../../../src/node/logger.ts';
-import type { NodeOptions } from '../../../src/node/options.ts';
+import type { NodeOptions } from '../../../src/node/options/options.ts';
 import { fakeNode, rejection } from './fake-runtime.ts';
 import { aVersion, numberInText } from './schemas.ts';
 

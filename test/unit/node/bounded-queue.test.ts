@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 
-import { BoundedQueue } from '../../../src/node/bounded-queue.ts';
+import { BoundedQueue } from '../../../src/node/messaging/bounded-queue.ts';
 
 function queue(itemsMax = 3): { queue: BoundedQueue<number>; abandoned: number[] } {
   const abandoned: number[] = [];

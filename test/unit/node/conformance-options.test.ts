@@ -5,8 +5,8 @@ import { isIpAllowed, parseCidr, parseIp } from '../../../src/model/address.ts';
 import type { Cidr } from '../../../src/model/address.ts';
 import { resolveAddresses } from './resolve-all.ts';
 import { parseHostPort } from '../../../src/model/host-port.ts';
-import { resolveOptions } from '../../../src/node/options.ts';
-import type { NodeOptions } from '../../../src/node/options.ts';
+import { resolveOptions } from '../../../src/node/options/options.ts';
+import type { NodeOptions } from '../../../src/node/options/options.ts';
 import { fakeNode, rejection } from './fake-runtime.ts';
 
 const keysOf = (options: NodeOptions) =>

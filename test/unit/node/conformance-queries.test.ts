@@ -1,7 +1,7 @@
 /** Go's tests of query parameters, as a user of a node gives them. */
 
 import { describe, expect, it } from 'vitest';
-import { parseQueryOptions } from '../../../src/node/query-options.ts';
+import { parseQueryOptions } from '../../../src/node/messaging/query-options.ts';
 
 describe('the options of a query', () => {
   // TestDefaultQuery

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { FolkmootNode } from '../../../src/node/api.ts';
 import { createNode } from '../../../src/node/node.ts';
-import { profiles } from '../../../src/node/profiles.ts';
+import { profiles } from '../../../src/node/options/profiles.ts';
 import { MemoryNetwork } from '../../support/memory-transport.ts';
 import { waitFor } from '../../support/wait-for.ts';
 

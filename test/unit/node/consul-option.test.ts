@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { resolveOptions } from '../../../src/node/options.ts';
-import type { NodeOptions } from '../../../src/node/options.ts';
+import { resolveOptions } from '../../../src/node/options/options.ts';
+import type { NodeOptions } from '../../../src/node/options/options.ts';
 
 const member = (options: NodeOptions = {}) =>
   resolveOptions({ name: 'web-1', bind: '127.0.0.1', consul: { datacenter: 'dc1' }, ...options });

@@ -1,9 +1,9 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 
 import { FolkmootError } from '../../../src/model/error.ts';
-import { defineEvent, defineQuery } from '../../../src/node/definitions.ts';
-import { encodeFor } from '../../../src/node/payload-codec.ts';
-import type { StandardSchema } from '../../../src/node/payload-codec.ts';
+import { defineEvent, defineQuery } from '../../../src/node/messaging/definitions.ts';
+import { encodeFor } from '../../../src/node/messaging/payload-codec.ts';
+import type { StandardSchema } from '../../../src/node/messaging/payload-codec.ts';
 import { aVersion, numberInText } from './schemas.ts';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);

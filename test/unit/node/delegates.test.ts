@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
 
-import type { Candidate, Verdict } from '../../../src/core/delegate-request.ts';
+import type { Candidate, Verdict } from '../../../src/core/membership/delegate-request.ts';
 import type { Command } from '../../../src/core/input.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
 import type { Delegates, DelegateVerdict } from '../../../src/node/delegates.ts';
-import type { NameConflict } from '../../../src/node/inbox.ts';
-import { resolveOptions } from '../../../src/node/options.ts';
+import type { NameConflict } from '../../../src/node/messaging/inbox.ts';
+import { resolveOptions } from '../../../src/node/options/options.ts';
 import { failed, fakeNode, joined } from './fake-runtime.ts';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -2,8 +2,8 @@ import { describe, expect, expectTypeOf, it } from 'vitest';
 
 import type { ReceivedEvent } from '../../../src/core/output.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
-import { defineEvent } from '../../../src/node/definitions.ts';
-import type { InvalidMessage } from '../../../src/node/inbox.ts';
+import { defineEvent } from '../../../src/node/messaging/definitions.ts';
+import type { InvalidMessage } from '../../../src/node/messaging/inbox.ts';
 import type { UserEvent } from '../../../src/streams/user-events.ts';
 import { fakeNode, rejection } from './fake-runtime.ts';
 import { aVersion } from './schemas.ts';

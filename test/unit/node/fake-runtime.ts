@@ -12,10 +12,10 @@ import type { Fact } from '../../../src/model/fact.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
 import type { FolkmootNode } from '../../../src/node/api.ts';
 import { startNode } from '../../../src/node/running-node.ts';
-import { resolveOptions } from '../../../src/node/options.ts';
-import type { NodeOptions } from '../../../src/node/options.ts';
+import { resolveOptions } from '../../../src/node/options/options.ts';
+import type { NodeOptions } from '../../../src/node/options/options.ts';
 import { DriverTally } from '../../../src/workers/driver-tally.ts';
-import { transportCounters } from '../../../src/workers/transport.ts';
+import { transportCounters } from '../../../src/workers/network/transport.ts';
 import type {
   CommandListener,
   Runtime,

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 
 import { describe, expect, it } from 'vitest';
 
-import type { KeyReport } from '../../../src/core/keyring.ts';
-import { keyOperationsMax } from '../../../src/node/keys.ts';
-import { resolveOptions } from '../../../src/node/options.ts';
+import type { KeyReport } from '../../../src/core/messaging/keyring.ts';
+import { keyOperationsMax } from '../../../src/node/messaging/keys.ts';
+import { resolveOptions } from '../../../src/node/options/options.ts';
 import { fakeNode, rejection } from './fake-runtime.ts';
 
 const key = Buffer.alloc(32, 7);

@@ -2,7 +2,7 @@
 
 import { expect, it, vi } from 'vitest';
 
-import type { ResolvedTarget } from '../../../src/node/address-resolver.ts';
+import type { ResolvedTarget } from '../../../src/node/joining/address-resolver.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
 import { addressesPerSliceMax, sourceFinder } from '../../../src/node/seeding/seed-finder.ts';
 import { SeedRecord, seedsShownMax } from '../../../src/node/seeding/seed-record.ts';

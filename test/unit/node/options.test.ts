@@ -3,9 +3,9 @@ import { hostname } from 'node:os';
 import { describe, expect, it } from 'vitest';
 
 import { FolkmootError } from '../../../src/model/error.ts';
-import { resolveOptions } from '../../../src/node/options.ts';
-import type { LimitsInput, NodeOptions } from '../../../src/node/options.ts';
-import { profiles } from '../../../src/node/profiles.ts';
+import { resolveOptions } from '../../../src/node/options/options.ts';
+import type { LimitsInput, NodeOptions } from '../../../src/node/options/options.ts';
+import { profiles } from '../../../src/node/options/profiles.ts';
 
 const loopback = { bind: '127.0.0.1:0' };
 const key = Buffer.alloc(32, 7).toString('base64');

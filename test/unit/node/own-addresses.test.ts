@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 
-import type { Interfaces } from '../../../src/node/advertise.ts';
-import { ownAddresses } from '../../../src/node/own-addresses.ts';
+import type { Interfaces } from '../../../src/node/joining/advertise.ts';
+import { ownAddresses } from '../../../src/node/joining/own-addresses.ts';
 
 const common = { netmask: '', mac: '', cidr: null, internal: false };
 const interfaces = (): Interfaces => ({

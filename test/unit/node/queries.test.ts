@@ -1,12 +1,12 @@
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
 
-import type { QueryOutcome as EngineSummary } from '../../../src/core/query-summary.ts';
+import type { QueryOutcome as EngineSummary } from '../../../src/core/messaging/query-summary.ts';
 import type { Command } from '../../../src/core/input.ts';
 import type { CommandValue } from '../../../src/core/output.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
-import { defineQuery } from '../../../src/node/definitions.ts';
-import type { NodeOptions } from '../../../src/node/options.ts';
-import { answersWaitingMax } from '../../../src/node/running-query.ts';
+import { defineQuery } from '../../../src/node/messaging/definitions.ts';
+import type { NodeOptions } from '../../../src/node/options/options.ts';
+import { answersWaitingMax } from '../../../src/node/messaging/running-query.ts';
 import type { CommandListener } from '../../../src/workers/runtime.ts';
 import { fakeNode, rejection } from './fake-runtime.ts';
 import { aVersion, numberInText } from './schemas.ts';

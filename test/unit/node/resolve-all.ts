@@ -1,7 +1,7 @@
 /** Resolves addresses as `join` does, and waits for all of them. */
 
-import { checkAddresses, resolveInBatches } from '../../../src/node/address-resolver.ts';
-import type { AddressOptions, Resolution } from '../../../src/node/address-resolver.ts';
+import { checkAddresses, resolveInBatches } from '../../../src/node/joining/address-resolver.ts';
+import type { AddressOptions, Resolution } from '../../../src/node/joining/address-resolver.ts';
 import { systemResolver } from '../../../src/seeds/name-resolver.ts';
 import type { NameResolver } from '../../../src/seeds/name-resolver.ts';
 

@@ -1,6 +1,6 @@
 /** Validators of Standard Schema, as libraries make them. */
 
-import type { StandardSchema } from '../../../src/node/payload-codec.ts';
+import type { StandardSchema } from '../../../src/node/messaging/payload-codec.ts';
 
 /** `{ version: text }`. */
 export const aVersion: StandardSchema<{ readonly version: string }> = {

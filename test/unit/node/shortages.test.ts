@@ -6,8 +6,8 @@ import { accessFindings } from '../../../src/diagnostics/doctor/own-findings.ts'
 import { shortageFindings } from '../../../src/diagnostics/doctor/resource-findings.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
 import { warnOfOpenPort } from '../../../src/node/open-port.ts';
-import { resolveOptions } from '../../../src/node/options.ts';
-import { shortageOverMs, Shortages } from '../../../src/node/shortages.ts';
+import { resolveOptions } from '../../../src/node/options/options.ts';
+import { shortageOverMs, Shortages } from '../../../src/node/observing/shortages.ts';
 
 it('logs a shortage once for as long as it lasts, and shows it to the doctor afterwards', () => {
   const warn = vi.fn<() => void>();

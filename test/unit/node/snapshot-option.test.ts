@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 import { FolkmootError } from '../../../src/model/error.ts';
-import type { NodeOptions } from '../../../src/node/options.ts';
-import { resolveOptions } from '../../../src/node/options.ts';
+import type { NodeOptions } from '../../../src/node/options/options.ts';
+import { resolveOptions } from '../../../src/node/options/options.ts';
 
 const settings = (snapshot: NodeOptions['snapshot']) =>
   resolveOptions({ bind: '127.0.0.1:0', snapshot }).runtime.snapshot;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { digestOf } from '../../../src/diagnostics/recorder/digest.ts';
-import { KeyGuard } from '../../../src/diagnostics/recorder/key-guard.ts';
+import { digestOf } from '../../../src/recorder/digest.ts';
+import { KeyGuard } from '../../../src/recorder/key-guard.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { keyOf } from './recorded-node.ts';
 

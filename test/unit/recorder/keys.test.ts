@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { KeyringAccess } from '../../../src/core/keyring.ts';
+import type { KeyringAccess } from '../../../src/core/messaging/keyring.ts';
 import type { SerfMessage } from '../../../src/model/serf-message.ts';
 import { replay } from '../../../src/testing/replay.ts';
 import { codec } from '../../../src/wire/codec.ts';

@@ -1,9 +1,9 @@
 /** Simulated clusters whose engines are recorded. */
 
 import type { Fact } from '../../../src/model/fact.ts';
-import { recorderDefaults } from '../../../src/diagnostics/recorder/bounds.ts';
-import type { RecorderBounds } from '../../../src/diagnostics/recorder/bounds.ts';
-import { RecordedEngine } from '../../../src/diagnostics/recorder/recorded-engine.ts';
+import { recorderDefaults } from '../../../src/recorder/bounds.ts';
+import type { RecorderBounds } from '../../../src/recorder/bounds.ts';
+import { RecordedEngine } from '../../../src/recorder/recorded-engine.ts';
 import { createSimulation } from '../../../src/testing/simulation.ts';
 import type { Simulation } from '../../../src/testing/simulation.ts';
 import type { SimulationOptions } from '../../../src/testing/simulation-options.ts';

@@ -3,17 +3,17 @@
 import { createHash } from 'node:crypto';
 
 import type { Command, Input } from '../../../src/core/input.ts';
-import type { KeyringAccess } from '../../../src/core/keyring.ts';
+import type { KeyringAccess } from '../../../src/core/messaging/keyring.ts';
 import type { Output } from '../../../src/core/output.ts';
 import type { PacketMessage } from '../../../src/model/message.ts';
 import type { SerfMessage } from '../../../src/model/serf-message.ts';
-import { defaultLimits, profiles } from '../../../src/node/profiles.ts';
-import { recorderDefaults } from '../../../src/diagnostics/recorder/bounds.ts';
-import type { RecorderBounds } from '../../../src/diagnostics/recorder/bounds.ts';
-import { RecordedEngine } from '../../../src/diagnostics/recorder/recorded-engine.ts';
+import { defaultLimits, profiles } from '../../../src/node/options/profiles.ts';
+import { recorderDefaults } from '../../../src/recorder/bounds.ts';
+import type { RecorderBounds } from '../../../src/recorder/bounds.ts';
+import { RecordedEngine } from '../../../src/recorder/recorded-engine.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Keyring } from '../../../src/wire/keyring.ts';
-import { keyringAccess } from '../../../src/workers/keyring-access.ts';
+import { keyringAccess } from '../../../src/workers/storage/keyring-access.ts';
 import { addressOf } from '../core/harness.ts';
 
 /** A key that occurs nowhere else. */

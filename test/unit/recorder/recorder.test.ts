@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Output } from '../../../src/core/output.ts';
-import { Causes } from '../../../src/diagnostics/journal/causes.ts';
+import { Causes } from '../../../src/journal/causes.ts';
 import type { PushPull } from '../../../src/model/message.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
-import { recordingVersion } from '../../../src/diagnostics/recorder/recording.ts';
+import { recordingVersion } from '../../../src/recorder/recording.ts';
 import { replay } from '../../../src/testing/replay.ts';
 import { alive } from '../core/harness.ts';
 import { heard } from '../core/query-messages.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { Tape, lengthBytes } from '../../../src/diagnostics/recorder/tape.ts';
+import { Tape, lengthBytes } from '../../../src/recorder/tape.ts';
 
 /** What is on a tape, by its own lengths. */
 function contents(tape: Tape): readonly string[] {

@@ -2,8 +2,8 @@
 
 import { describe, expect, it, vi } from 'vitest';
 
-import type { CheckFunction } from '../../../src/registry/check-options.ts';
-import { CheckRuns } from '../../../src/registry/check-runs.ts';
+import type { CheckFunction } from '../../../src/registry/options/check-options.ts';
+import { CheckRuns } from '../../../src/registry/own-services/check-runs.ts';
 
 const asked = { run: 7, id: 'log', check: 'function', timeoutMs: 1_000 };
 

@@ -3,7 +3,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
 
 import { systemClock } from '../../../src/registry/clock.ts';
-import { FreezeGuard } from '../../../src/registry/freeze.ts';
+import { FreezeGuard } from '../../../src/registry/view/freeze.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 afterEach(() => {

@@ -8,7 +8,7 @@ import { openServerRegistry } from '../../../src/backends/server-registry.ts';
 import type { Registry } from '../../../src/registry/api.ts';
 import { compareInstances } from '../../../src/registry/comparison.ts';
 import { defineService } from '../../../src/registry/define-service.ts';
-import { byRendezvous } from '../../../src/registry/rendezvous.ts';
+import { byRendezvous } from '../../../src/registry/lookup/rendezvous.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { FakeServer } from '../backends/fake-backend.ts';
 import { FakeNode } from './fake-node.ts';

@@ -2,15 +2,15 @@
 
 import { describe, expect, it } from 'vitest';
 
-import type { CheckInput } from '../../../src/registry/check-input.ts';
-import { resolveChecks } from '../../../src/registry/check-options.ts';
+import type { CheckInput } from '../../../src/registry/options/check-input.ts';
+import { resolveChecks } from '../../../src/registry/options/check-options.ts';
 import { defineService } from '../../../src/registry/define-service.ts';
 import {
   registryDefaults,
   resolveRegistryOptions,
-} from '../../../src/registry/registry-options.ts';
-import type { RegistryOptions } from '../../../src/registry/registry-options.ts';
-import { resolveService } from '../../../src/registry/service-options.ts';
+} from '../../../src/registry/options/registry-options.ts';
+import type { RegistryOptions } from '../../../src/registry/options/registry-options.ts';
+import { resolveService } from '../../../src/registry/options/service-options.ts';
 
 const { limits } = registryDefaults;
 const setting = { zone: 'eu', limits, nodeAddress: 'fd00::1' };

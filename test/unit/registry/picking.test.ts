@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { ResolveOptions, ServiceInstance } from '../../../src/registry/api.ts';
-import { pick, resolve } from '../../../src/registry/resolve.ts';
-import type { ResolveTools } from '../../../src/registry/resolve.ts';
-import { RoundRobin } from '../../../src/registry/round-robin.ts';
+import { pick, resolve } from '../../../src/registry/lookup/resolve.ts';
+import type { ResolveTools } from '../../../src/registry/lookup/resolve.ts';
+import { RoundRobin } from '../../../src/registry/lookup/round-robin.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 
 const instance = (node: string, rest: Partial<ServiceInstance> = {}): ServiceInstance =>

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { parseTls } from '../../../src/registry/tls-input.ts';
+import { parseTls } from '../../../src/registry/options/tls-input.ts';
 import { certificates } from '../../support/certificates.ts';
 
 const { ca, server, client } = certificates;

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { pack, unpack } from 'msgpackr';
 import pino from 'pino';
 import { describe, expect, it } from 'vitest';
-import { Inbox } from '../../../src/node/inbox.ts';
+import { Inbox } from '../../../src/node/messaging/inbox.ts';
 import { streamEvent } from '../../../src/ports/rpc/client/stream-event.ts';
 import { shownMap, shownRecord } from '../../../src/streams/json.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';

@@ -1,6 +1,6 @@
 import { config } from 'rxjs';
 import { afterEach, describe, expect, expectTypeOf, it } from 'vitest';
-import { Journal } from '../../../src/diagnostics/journal/journal.ts';
+import { Journal } from '../../../src/journal/journal.ts';
 import type { MemberEvent, SuspicionEvent } from '../../../src/streams/member-events.ts';
 import { MemberView, pendingUpdatesMax } from '../../../src/streams/member-view.ts';
 import { arrival, claim, fact, fold } from '../journal/facts.ts';

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { parseAgentFlags } from '../../../src/agent/config/agent-flags.ts';
 import { decodeConfig } from '../../../src/agent/config/decode-config.ts';
 import { parseSeeds } from '../../../src/node/seeding/seed-options.ts';
-import { resolveChecks } from '../../../src/registry/check-options.ts';
+import { resolveChecks } from '../../../src/registry/options/check-options.ts';
 import { shownAddress, shownUrl } from '../../../src/system/secrets.ts';
 import { resolve } from '../agent/config/resolve-stage.ts';
 

@@ -11,10 +11,10 @@ import { afterAll, describe, expect, it } from 'vitest';
 
 import { loadTagsFile } from '../../../src/agent/daemon/tags-file.ts';
 import { readConfigFiles } from '../../../src/agent/config/config-files.ts';
-import { parseTls } from '../../../src/registry/tls-input.ts';
+import { parseTls } from '../../../src/registry/options/tls-input.ts';
 import { jsonDepthMax, parseJson } from '../../../src/system/parse-json.ts';
 import { decodeText, loadTextFile, readTextFile } from '../../../src/system/read-text.ts';
-import { loadKeyringFile, saveKeyringFile } from '../../../src/workers/keyring-file.ts';
+import { loadKeyringFile, saveKeyringFile } from '../../../src/workers/storage/keyring-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'folkmoot-user-files-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createContext, runInContext } from 'node:vm';
 import { rolldown } from 'rolldown';
 import { describe, expect, it } from 'vitest';
-import { defaultLimits, profiles } from '../../../src/node/profiles.ts';
+import { defaultLimits, profiles } from '../../../src/node/options/profiles.ts';
 import { root } from './tree.ts';
 
 /** Takes an engine through its start and a minute of its timers, inside the bare context. */

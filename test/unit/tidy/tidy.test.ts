@@ -42,7 +42,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   seeds: ['model', 'system'],
   node: [...onTop, 'seeds'],
   // What ties the life of a server and of a process to a node or a registry.
-  serving: ['system', 'model', 'checks', 'node', 'clients', 'types:registry'],
+  serving: ['system', 'model', 'checks', 'node', 'types:registry'],
   index: [...onTop, 'seeds', 'node', 'serving'],
   agent: [
     'system',

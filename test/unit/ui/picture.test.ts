@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Journal } from '../../../src/diagnostics/journal/journal.ts';
+import { Journal } from '../../../src/journal/journal.ts';
 import { Picture } from '../../../src/ports/ui/picture.ts';
 import type { PictureSources } from '../../../src/ports/ui/picture.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';

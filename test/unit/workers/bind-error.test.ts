@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { bindError } from '../../../src/workers/bind-error.ts';
+import { bindError } from '../../../src/workers/network/bind-error.ts';
 
 it('says that an address is link-local, not that the host lacks it', () => {
   const cause = Object.assign(new Error('bind EINVAL'), { code: 'EINVAL' });

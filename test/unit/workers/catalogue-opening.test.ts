@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { catalogueDefaults } from '../../../src/catalogue/settings.ts';
 import type { CatalogueStart } from '../../../src/catalogue/settings.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
-import { CatalogueOpening } from '../../../src/workers/catalogue-opening.ts';
-import type { OpeningRuntime } from '../../../src/workers/catalogue-opening.ts';
+import { CatalogueOpening } from '../../../src/workers/supervision/catalogue-opening.ts';
+import type { OpeningRuntime } from '../../../src/workers/supervision/catalogue-opening.ts';
 
 const start: CatalogueStart = { limits: catalogueDefaults, epoch: 5 };
 const lost = new FolkmootError('ERR_WORKER', 'it was lost', {});

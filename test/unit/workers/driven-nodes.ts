@@ -11,7 +11,7 @@ import type { Security } from '../../../src/wire/security.ts';
 import { Driver } from '../../../src/workers/driver.ts';
 import type { DriverListener } from '../../../src/workers/driver.ts';
 import { memoryNetwork } from '../../support/memory-transport.ts';
-import type { Transport } from '../../../src/workers/transport.ts';
+import type { Transport } from '../../../src/workers/network/transport.ts';
 import { FakeEngine } from '../../support/fake-engine.ts';
 
 export const plain: Security = { keyring: undefined, label: '' };

@@ -15,16 +15,16 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { keysBeingSaved } from '../../../src/core/keyring.ts';
+import { keysBeingSaved } from '../../../src/core/messaging/keyring.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { Keyring } from '../../../src/wire/keyring.ts';
-import { keyringAccess } from '../../../src/workers/keyring-access.ts';
+import { keyringAccess } from '../../../src/workers/storage/keyring-access.ts';
 import {
   keyringBytesMax,
   loadKeyringFile,
   saveKeyringFile,
-} from '../../../src/workers/keyring-file.ts';
-import { KeyringWriter } from '../../../src/workers/keyring-writer.ts';
+} from '../../../src/workers/storage/keyring-file.ts';
+import { KeyringWriter } from '../../../src/workers/storage/keyring-writer.ts';
 
 const vector = new URL('../../vectors/keyring/after-install-use-remove.json', import.meta.url);
 

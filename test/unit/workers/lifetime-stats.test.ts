@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { DriverStats } from '../../../src/workers/runtime.ts';
-import { LifetimeStats } from '../../../src/workers/lifetime-stats.ts';
+import { LifetimeStats } from '../../../src/workers/supervision/lifetime-stats.ts';
 
 /** Those numbers that matter here, of an engine that has sent so many packets, and as much of everything else. */
 function statsAt(count: number): DriverStats {

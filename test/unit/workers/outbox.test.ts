@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 
 import type { Fact } from '../../../src/model/fact.ts';
 import type { Member } from '../../../src/model/member.ts';
-import { Outbox, notesPerBatchMax } from '../../../src/workers/outbox.ts';
+import { Outbox, notesPerBatchMax } from '../../../src/workers/channel/outbox.ts';
 import {
   factsPerBatchMax,
   messagesPerBatchMax,
   batchesUntakenMax,
-} from '../../../src/workers/port-protocol.ts';
-import type { EngineMessage, Batch } from '../../../src/workers/port-protocol.ts';
-import { Receipts } from '../../../src/workers/receipts.ts';
+} from '../../../src/workers/channel/port-protocol.ts';
+import type { EngineMessage, Batch } from '../../../src/workers/channel/port-protocol.ts';
+import { Receipts } from '../../../src/workers/channel/receipts.ts';
 
 /** An outbox with its flushes in hand. */
 class Bench {

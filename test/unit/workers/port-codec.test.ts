@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 
 import type { Member } from '../../../src/model/member.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
-import { PortCodec } from '../../../src/workers/port-codec.ts';
-import type { ToHost, Batch } from '../../../src/workers/port-protocol.ts';
+import { PortCodec } from '../../../src/workers/channel/port-codec.ts';
+import type { ToHost, Batch } from '../../../src/workers/channel/port-protocol.ts';
 
 const member: Member = {
   name: '__proto__',

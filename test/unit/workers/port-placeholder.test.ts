@@ -4,8 +4,8 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { memoryNetwork } from '../../support/memory-transport.ts';
 import type { MemoryNetwork } from '../../support/memory-transport.ts';
-import { PortPlaceholder } from '../../../src/workers/port-placeholder.ts';
-import type { ConnectionFailure } from '../../../src/workers/transport.ts';
+import { PortPlaceholder } from '../../../src/workers/network/port-placeholder.ts';
+import type { ConnectionFailure } from '../../../src/workers/network/transport.ts';
 
 const port = { ip: '127.0.0.1', port: 7946 };
 const ignored = { packet: () => undefined, accepted: () => undefined };

@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 
 import type { CheckRun } from '../../../src/checks/registrar-protocol.ts';
 import type { Fact } from '../../../src/model/fact.ts';
-import { CatalogueReplica } from '../../../src/workers/catalogue-replica.ts';
-import { Outbox } from '../../../src/workers/outbox.ts';
-import { factsPerBatchMax, batchesUntakenMax } from '../../../src/workers/port-protocol.ts';
-import type { RegistryUpdates, Batch } from '../../../src/workers/port-protocol.ts';
-import { Receipts } from '../../../src/workers/receipts.ts';
-import { catalogueBatchBytesMax } from '../../../src/workers/registry-outbox.ts';
+import { CatalogueReplica } from '../../../src/workers/supervision/catalogue-replica.ts';
+import { Outbox } from '../../../src/workers/channel/outbox.ts';
+import { factsPerBatchMax, batchesUntakenMax } from '../../../src/workers/channel/port-protocol.ts';
+import type { RegistryUpdates, Batch } from '../../../src/workers/channel/port-protocol.ts';
+import { Receipts } from '../../../src/workers/channel/receipts.ts';
+import { catalogueBatchBytesMax } from '../../../src/workers/channel/registry-outbox.ts';
 import { FakeCatalogue, bytes, stateOf } from './fake-catalogue.ts';
 
 /** An outbox over a catalogue, with its flushes in hand, and a main side that takes batches on request. */

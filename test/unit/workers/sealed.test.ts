@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { compressedBytesMax, sealed } from '../../../src/workers/sealed.ts';
+import { compressedBytesMax, sealed } from '../../../src/workers/network/sealed.ts';
 import { messageTypes } from '../../../src/wire/message-types.ts';
 import { StreamReader } from '../../../src/wire/stream.ts';
 

@@ -8,7 +8,7 @@ import type { EngineOptions } from '../../../src/core/options.ts';
 import type { CommandValue, Output } from '../../../src/core/output.ts';
 import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
 import { resumeVersionSkip } from '../../../src/catalogue/order.ts';
-import { CatalogueReplica } from '../../../src/workers/catalogue-replica.ts';
+import { CatalogueReplica } from '../../../src/workers/supervision/catalogue-replica.ts';
 import { startInline } from '../../../src/workers/inline-host.ts';
 import { memoryNetwork } from '../../support/memory-transport.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';

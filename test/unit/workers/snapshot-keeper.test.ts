@@ -6,8 +6,11 @@ import { evolve } from '../../../src/model/evolve.ts';
 import type { Members } from '../../../src/model/evolve.ts';
 import type { Fact } from '../../../src/model/fact.ts';
 import { recoveryIntervalMs } from '../../../src/snapshot/snapshot-file.ts';
-import { SnapshotKeeper, snapshotPatienceMs } from '../../../src/workers/snapshot-keeper.ts';
-import type { SnapshotKeeperOptions } from '../../../src/workers/snapshot-keeper.ts';
+import {
+  SnapshotKeeper,
+  snapshotPatienceMs,
+} from '../../../src/workers/storage/snapshot-keeper.ts';
+import type { SnapshotKeeperOptions } from '../../../src/workers/storage/snapshot-keeper.ts';
 import { rejection } from '../node/fake-runtime.ts';
 import { MemoryDisk } from '../snapshot/memory-disk.ts';
 import { at, joined, path, quiet, replayed } from '../snapshot/world.ts';

@@ -1,7 +1,11 @@
 import { setImmediate as tick } from 'node:timers/promises';
 
 import { describe, expect, it } from 'vitest';
-import { TickBudget, tickBudgetMs, workWaitingMax } from '../../../src/workers/tick-budget.ts';
+import {
+  TickBudget,
+  tickBudgetMs,
+  workWaitingMax,
+} from '../../../src/workers/network/tick-budget.ts';
 
 /** Work that takes a third of a tick's budget each, by a clock that only work moves. */
 function thirds() {

@@ -9,7 +9,7 @@ import type {
   ConnectionFailure,
   ConnectionListener,
   Transport,
-} from '../../../src/workers/transport.ts';
+} from '../../../src/workers/network/transport.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 export interface TransportSubject {

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 
 import { FolkmootError } from '../../../src/model/error.ts';
 import { memoryNetwork } from '../../support/memory-transport.ts';
-import type { ConnectionFailure } from '../../../src/workers/transport.ts';
-import { UdpTcpTransport } from '../../../src/workers/udp-tcp-transport.ts';
+import type { ConnectionFailure } from '../../../src/workers/network/transport.ts';
+import { UdpTcpTransport } from '../../../src/workers/network/udp-tcp-transport.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { describeTransport } from './transport-conformance.ts';
 

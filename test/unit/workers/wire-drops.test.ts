@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 
 import type { Note } from '../../../src/core/output.ts';
-import { WireDrops } from '../../../src/workers/wire-drops.ts';
+import { WireDrops } from '../../../src/workers/network/wire-drops.ts';
 
 describe('what is dropped from the wire', () => {
   it('is counted; of another key or label the log says so, once a minute and with how many more came', () => {

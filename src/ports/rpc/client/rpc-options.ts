@@ -6,7 +6,7 @@ import { refuseMistyped } from '../../../model/known-options.ts';
 import { timerMsMax } from '../../../model/timer.ts';
 import { parseHostPort } from '../../../model/host-port.ts';
 import { parseBoolean, parseInteger } from '../../../model/parse-option.ts';
-import { optionError } from '../../../node/option-values.ts';
+import { optionError } from '../../../node/options/option-values.ts';
 import type { RpcAddress } from './dial.ts';
 
 export interface RpcClientOptions {

@@ -6,12 +6,12 @@
 import { auditTime, firstValueFrom, merge, race, share, timer } from 'rxjs';
 import type { Observable } from 'rxjs';
 
-import { replay } from '../../../diagnostics/journal/journal.ts';
+import { replay } from '../../../journal/journal.ts';
 import type { OwnerDelta } from '../../../model/catalogue-message.ts';
 import type { FolkmootNode } from '../../../node/api.ts';
 import { internalsOf } from '../../../node/internals.ts';
-import type { CatalogueStore } from '../../../registry/catalogue-store.ts';
-import type { NodeCatalogue } from '../../../registry/node-catalogue.ts';
+import type { CatalogueStore } from '../../../registry/view/catalogue-store.ts';
+import type { NodeCatalogue } from '../../../registry/view/node-catalogue.ts';
 import { encodeServiceRecord } from '../../../wire/service-record.ts';
 import { encodeObservation, observeWaitMs } from '../observation.ts';
 import type { Observation, ObserverCursor } from '../observation.ts';

@@ -13,15 +13,15 @@ import {
 } from 'rxjs';
 import type { Observable } from 'rxjs';
 
-import { Timeline } from '../../../diagnostics/journal/timeline.ts';
-import type { TimelineStep } from '../../../diagnostics/journal/timeline.ts';
+import { Timeline } from '../../../journal/timeline.ts';
+import type { TimelineStep } from '../../../journal/timeline.ts';
 import type { MemberStatus } from '../../../model/member.ts';
 import { nameKey } from '../../../model/service.ts';
 import { byCondition, conditionOf } from '../../../model/service-summary.ts';
 import type { ServiceCondition, ServiceLevel } from '../../../model/service-summary.ts';
 import type { FolkmootNode } from '../../../node/api.ts';
 import { internalsOf } from '../../../node/internals.ts';
-import type { ServiceChanges } from '../../../registry/service-index.ts';
+import type { ServiceChanges } from '../../../registry/view/service-index.ts';
 import type { ServiceSummary } from '../../../registry/api.ts';
 import type { ServiceRegistry } from '../../../registry/service-registry.ts';
 import type { RpcExtension } from '../server/extensions.ts';

@@ -5,8 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { configKeys } from '../../../../src/agent/config/config-keys.ts';
 import { decodeConfig } from '../../../../src/agent/config/decode-config.ts';
 import { fieldsInKeys, inKeys } from '../../../../src/agent/config/in-keys.ts';
-import { limitRules } from '../../../../src/node/number-rules.ts';
-import { registryLimitRules } from '../../../../src/registry/registry-options.ts';
+import { limitRules } from '../../../../src/node/options/number-rules.ts';
+import { registryLimitRules } from '../../../../src/registry/options/registry-options.ts';
 import { resolve } from './resolve-stage.ts';
 
 /** Resolves a file that has one key, with the value of a limit as a user writes it. */

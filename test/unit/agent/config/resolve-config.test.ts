@@ -6,7 +6,7 @@ import type { AgentConfig } from '../../../../src/agent/config/agent-config.ts';
 import { configKeys } from '../../../../src/agent/config/config-keys.ts';
 import { resolveConfig } from '../../../../src/agent/config/resolve-config.ts';
 import { FolkmootError } from '../../../../src/model/error.ts';
-import { resolveOptions } from '../../../../src/node/options.ts';
+import { resolveOptions } from '../../../../src/node/options/options.ts';
 import type { ServiceInput } from '../../../../src/registry/api.ts';
 import { network, resolve } from './resolve-stage.ts';
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import { keptServices, restorationOf } from '../../../../src/agent/daemon/kept-services.ts';
 import type { ServiceInput } from '../../../../src/registry/api.ts';
-import type { SavedService } from '../../../../src/registry/saved-service.ts';
+import type { SavedService } from '../../../../src/registry/own-services/saved-service.ts';
 
 const ttl = { name: 'alive', ttlMs: 1_000 };
 const http = { name: 'http', http: '/', headers: { authorization: 'secret' } };

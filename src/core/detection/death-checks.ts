@@ -1,0 +1,257 @@
+/**
+ * Checks whether a member's process is dead, after the tether (an idle TCP connection) to that member has closed. The
+ * evidence is a refused connection, which packet loss cannot cause. This node tries to connect twice. It asks the other
+ * nodes to which it has tethers to do the same. The member is declared failed when two nodes each report two refusals.
+ * SWIM keeps running and detects all other failures.
+ */
+
+import { TokenBucket } from '../../catalogue/token-bucket.ts';
+import type { Cause } from '../../model/fact.ts';
+import { secondAttemptMs } from '../../model/refusal-report.ts';
+import type { RefusalReport } from '../../model/refusal-report.ts';
+import type { Context } from '../context.ts';
+import { isLive } from '../context.ts';
+import type { ExchangeFailure } from '../input.ts';
+import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';
+import { applyDead, applySuspect } from '../membership/nodes.ts';
+import { addressOf, pingFor } from './prober.ts';
+import type { Tethers } from './tethers.ts';
+
+/** Maximum number of death checks that run at the same time. SWIM's probes detect any further deaths. */
+export const deathChecksMax = 64;
+
+/** Rate limit for the death checks that other nodes request. It protects this node from a flood of requests. */
+export const reportedChecks = { perSecond: 16, burst: 32 } as const;
+
+/** Number of refused connections after which a node reports the checked process as dead. */
+const refusalsWanted = 2;
+
+/** Delay before the next connection attempt if the first connection was accepted and then dropped. */
+const attemptAfterDropMs = 20;
+
+/** Maximum number of times that this node reports an unconfirmed death to other nodes. */
+const reportsMax = 3;
+/** Interval between two reports of an unconfirmed death. */
+const reportEveryMs = 100;
+
+interface Check {
+  readonly name: string;
+  readonly startedAt: number;
+  readonly token: number;
+  /** The other nodes that confirm the death. Each of these nodes has reported two refused connections. */
+  readonly witnesses: Set<string>;
+  /** The other nodes that asked this node to run the check. */
+  readonly requesters: Set<string>;
+  /** `sequence`, `attemptedAt` and `incarnation` describe the latest connection attempt and its ping. */
+  sequence: number;
+  attemptedAt: number;
+  incarnation: number;
+  refusals: number;
+  /** Whether the first connection was accepted and then dropped. */
+  wasDropped: boolean;
+  reportsSent: number;
+  /**
+   * Whether this node started the check itself, usually because its tether (an idle TCP connection) closed. Only the
+   * starting node asks other nodes to check too. This rule keeps the check from spreading through the whole cluster.
+   */
+  hadTether: boolean;
+}
+
+export class DeathChecks {
+  readonly #running = new Map<string, Check>();
+  readonly #tethers: Tethers;
+  #reportBudget: TokenBucket | undefined;
+  #tokens = 0;
+
+  constructor(tethers: Tethers) {
+    this.#tethers = tethers;
+  }
+
+  /** Starts to check whether a process is alive, usually because its tether (an idle TCP connection) has closed. */
+  begin(ctx: Context, name: string): void {
+    const check = this.#running.get(name) ?? this.#start(ctx, name);
+    if (check !== undefined) check.hadTether = true;
+  }
+
+  /** Called when another node reports that a process refuses connections. This node then checks that process too. */
+  reported(ctx: Context, { from, node, refusals }: RefusalReport): void {
+    // Only a node that has a tether (an idle TCP connection) to this node may request a check.
+    if (!this.#tethers.names.has(from)) return ctx.drop('not-allowed');
+    if (!this.#running.has(node)) {
+      this.#reportBudget ??= new TokenBucket(reportedChecks, ctx.now);
+      if (this.#reportBudget.available(ctx.now) < 1) return ctx.drop('overload');
+      this.#reportBudget.spend(1, ctx.now);
+      this.#start(ctx, node);
+    }
+    const check = this.#running.get(node);
+    if (check === undefined) return;
+    check.requesters.add(from);
+    if (refusals < refusalsWanted) return;
+    check.witnesses.add(from);
+    if (check.refusals >= refusalsWanted) this.#judge(ctx, check);
+  }
+
+  /** Called when an ack arrives. The ack proves that the process is alive, so the matching check ends. */
+  acknowledged(sequence: number): void {
+    for (const { name, sequence: asked } of this.#running.values()) {
+      if (asked === sequence) this.#running.delete(name);
+    }
+  }
+
+  /** Ends a check, because the checked node has accepted a connection and answered. */
+  replied(name: string, token: number): void {
+    if (this.#running.get(name)?.token === token) this.#running.delete(name);
+  }
+
+  /** Called when a connection has failed. Only a refusal proves that no process listens at the address. */
+  failed(
+    ctx: Context,
+    { name, token }: { readonly name: string; readonly token: number },
+    { reason }: ExchangeFailure,
+  ): void {
+    const check = this.#running.get(name);
+    if (check?.token !== token) return;
+    if (reason === 'closed' && check.hadTether && check.refusals === 0 && !check.wasDropped) {
+      // The connection was accepted and then closed. The process may be dying, with its listening socket still open.
+      // So this node tries again.
+      check.wasDropped = true;
+      ctx.arm(attemptAfterDropMs, { kind: 'death-check', name, token });
+      return;
+    }
+    if (reason !== 'refused' || !isLive(ctx.members.get(name))) {
+      this.#running.delete(name);
+      return;
+    }
+    check.refusals += 1;
+    this.#report(ctx, check);
+    if (check.refusals >= refusalsWanted) return this.#judge(ctx, check);
+    // Waits at least two round trips before the next attempt, so that a live process has time to ack the UDP ping.
+    const delayMs = Math.max(secondAttemptMs, 2 * (ctx.now - check.attemptedAt));
+    ctx.arm(delayMs, { kind: 'death-check', name, token: check.token });
+  }
+
+  /**
+   * Called by the timer. Tries to connect again. If this node has already reported the death `reportsMax` times without
+   * a confirmation, the method marks the member as suspect instead.
+   */
+  due(ctx: Context, name: string, token: number): void {
+    const check = this.#running.get(name);
+    if (check?.token !== token) return;
+    if (!isLive(ctx.members.get(name))) this.#running.delete(name);
+    else if (check.reportsSent < reportsMax) this.#attempt(ctx, check);
+    else this.#suspect(ctx, check);
+  }
+
+  /** Restarts all death checks, because this process was suspended and the results so far are outdated. */
+  paused(ctx: Context): void {
+    // Iterates over a copy, because restarting a check changes the map.
+    for (const check of Array.from(this.#running.values())) this.#again(ctx, check);
+  }
+
+  #start(ctx: Context, name: string): Check | undefined {
+    if (ctx.localState !== 'alive' || ctx.isSelf(name) || !isLive(ctx.members.get(name))) {
+      return undefined;
+    }
+    if (this.#running.size >= deathChecksMax) return undefined;
+    this.#tokens += 1;
+    const check: Check = {
+      name,
+      startedAt: ctx.now,
+      token: this.#tokens,
+      witnesses: new Set(),
+      requesters: new Set(),
+      sequence: 0,
+      attemptedAt: ctx.now,
+      incarnation: 0,
+      refusals: 0,
+      wasDropped: false,
+      reportsSent: 0,
+      hadTether: false,
+    };
+    this.#running.set(name, check);
+    this.#attempt(ctx, check);
+    return check;
+  }
+
+  #again(ctx: Context, { name, hadTether }: Check): void {
+    this.#running.delete(name);
+    const check = this.#start(ctx, name);
+    if (check !== undefined) check.hadTether = hadTether;
+  }
+
+  #attempt(ctx: Context, check: Check): void {
+    const member = ctx.members.get(check.name);
+    if (member === undefined) return;
+    check.sequence = ctx.nextSequence();
+    check.attemptedAt = ctx.now;
+    check.incarnation = member.incarnation;
+    const ping = pingFor(ctx, member, check.sequence);
+    sendParts(ctx, addressOf(member), [ctx.codec.encode(ping)], false);
+    ctx.outputs.push({
+      kind: 'exchange',
+      exchange: ctx.exchanges.open({ kind: 'death-check', name: check.name, token: check.token }),
+      to: addressOf(member),
+      request: ping,
+      expectsReply: true,
+      timeoutMs: ctx.options.probeTimeoutMs,
+    });
+  }
+
+  /** Tells other nodes how many connections the checked node has refused. `#others` chooses the recipients. */
+  #report(ctx: Context, check: Check): void {
+    const { refusals, name: node } = check;
+    if (refusals >= refusalsWanted) check.reportsSent += 1;
+    const report = { kind: 'refusal-report', from: ctx.options.name, node, refusals } as const;
+    const message = wrapUserMessage(ctx.codec.encodeSerf(report));
+    for (const name of this.#others(check)) {
+      const member = ctx.members.get(name);
+      if (member !== undefined) sendParts(ctx, addressOf(member), [message], false);
+    }
+  }
+
+  /**
+   * Returns the recipients of a report: the nodes that requested the check. If this node started the check, the report
+   * also goes to each node that has a tether (an idle TCP connection) to this node. Nodes that seem dead are left out.
+   */
+  #others(check: Check): ReadonlySet<string> {
+    const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...check.requesters]);
+    for (const { name, refusals } of this.#running.values()) {
+      if (refusals > 0) others.delete(name);
+    }
+    return others;
+  }
+
+  /**
+   * Called after two refused connections. Declares the checked node failed if another node confirms the death. If this
+   * node started the check and has nobody else to ask, no confirmation is needed.
+   */
+  #judge(ctx: Context, check: Check): void {
+    const { name, incarnation, witnesses, token } = check;
+    if (ctx.members.get(name)?.incarnation !== incarnation) {
+      // The checked node has sent an alive message since the last attempt. The node might have restarted.
+      return this.#again(ctx, check);
+    }
+    if (witnesses.size === 0 && (!check.hadTether || this.#others(check).size > 0)) {
+      return ctx.arm(reportEveryMs, { kind: 'death-check', name, token });
+    }
+    this.#running.delete(name);
+    const from = ctx.options.name;
+    applyDead(ctx, { kind: 'dead', incarnation, node: name, from }, causeOf(ctx, check));
+  }
+
+  /** Marks the node as suspect instead of failed, because no other node has confirmed its death. */
+  #suspect(ctx: Context, check: Check): void {
+    const { name, incarnation } = check;
+    this.#running.delete(name);
+    const from = ctx.options.name;
+    applySuspect(ctx, { kind: 'suspect', incarnation, node: name, from }, causeOf(ctx, check));
+  }
+}
+
+function causeOf(ctx: Context, { witnesses, startedAt }: Check): Cause {
+  return {
+    kind: 'process-gone',
+    witnesses: [ctx.options.name, ...witnesses],
+    checkedForMs: ctx.now - startedAt,
+  };
+}

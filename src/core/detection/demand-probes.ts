@@ -1,0 +1,137 @@
+/**
+ * Probes a member on demand, without waiting for SWIM's next regular probe (docs/internals/adr/0017). A client asks for
+ * such a probe when its requests to the member get no answer.
+ *
+ * If the first pings get no ack, the client is told before the probe ends. This early report can be wrong. At worst,
+ * the client then avoids a healthy instance. If no ack has come by the end of the probe, the member becomes suspect.
+ * That suspicion is _provisional_: it has no timeout until it is confirmed. So an on-demand probe alone never marks a
+ * member as failed.
+ */
+
+import { TokenBucket } from '../../catalogue/token-bucket.ts';
+import type { Address } from '../../model/address.ts';
+import type { Context } from '../context.ts';
+import { isLive } from '../context.ts';
+import { sendMessages } from '../gossip/gossip.ts';
+import { applySuspect } from '../membership/nodes.ts';
+import { accuse, newProbe, pingFor, probeIndirectly, reportOf, takeNack } from './prober.ts';
+import type { Probe } from './prober.ts';
+
+/** Rate limit for on-demand probes. Above the limit, no probe is sent and the result is `isSilent: false`. */
+export const demandProbes = { perSecond: 100, burst: 100 } as const;
+
+/** Time to wait for an ack, as a fraction of the probe timeout. After that time, the member is reported as silent. */
+const silenceShare = 0.7;
+
+/** Maximum number of direct pings per probe. Several pings make it unlikely that packet loss causes a false alarm. */
+const pingsMax = 4;
+
+interface DemandProbe extends Probe {
+  /** The ids of the commands that wait for the result. */
+  readonly commands: number[];
+  pings: number;
+  isAcked: boolean;
+}
+
+export class DemandProbes {
+  /**
+   * The probes, keyed by member name. After an ack, a probe stays in this map until its timer fires. During that time,
+   * a new request for the same member reuses the probe's result.
+   */
+  readonly #byName = new Map<string, DemandProbe>();
+  readonly #bySequence = new Map<number, DemandProbe>();
+  #budget: TokenBucket | undefined;
+
+  /** Probes the member `name`. Completes the command as soon as it is known whether the member answers. */
+  ask(ctx: Context, command: number, name: string): void {
+    const probe = this.#byName.get(name) ?? this.#start(ctx, name);
+    if (probe === undefined || probe.isAcked) answer(ctx, [command], false);
+    else probe.commands.push(command);
+  }
+
+  /** Handles an ack that arrived directly, through a relay or over TCP. */
+  acknowledged(ctx: Context, sequence: number): void {
+    const probe = this.#bySequence.get(sequence);
+    if (probe === undefined) return;
+    probe.isAcked = true;
+    answer(ctx, probe.commands.splice(0), false);
+  }
+
+  nacked(sequence: number, from: Address): void {
+    const probe = this.#bySequence.get(sequence);
+    if (probe !== undefined) takeNack(probe, from);
+  }
+
+  /** Called by the timer: takes the next step of a probe. */
+  due(ctx: Context, sequence: number): void {
+    const probe = this.#bySequence.get(sequence);
+    if (probe === undefined) return;
+    if (probe.isAcked) return this.#end(ctx, probe);
+    if (probe.pings < pingsMax) return ping(ctx, probe);
+    // Do not report a member that has left as silent. Such a member ignores pings, but might still serve requests.
+    answer(ctx, probe.commands.splice(0), isLive(ctx.members.get(probe.target.name)));
+    const { deadlineAt } = probe;
+    if (ctx.now < deadlineAt)
+      return ctx.deadlines.arm(deadlineAt, { kind: 'demand-probe', sequence });
+    this.#end(ctx, probe);
+    suspect(ctx, probe);
+  }
+
+  /** Cancels all probes, because this process was suspended and might have missed acks. */
+  abandon(ctx: Context): void {
+    for (const probe of this.#byName.values()) {
+      answer(ctx, probe.commands, false);
+      this.#end(ctx, probe);
+    }
+  }
+
+  #start(ctx: Context, name: string): DemandProbe | undefined {
+    const target = ctx.members.get(name);
+    if (target === undefined || !isLive(target) || ctx.isSelf(name)) return undefined;
+    this.#budget ??= new TokenBucket(demandProbes, ctx.now);
+    if (this.#budget.available(ctx.now) < 1) return undefined;
+    this.#budget.spend(1, ctx.now);
+    const probe = { ...newProbe(ctx, target), commands: [], pings: 0, isAcked: false };
+    this.#byName.set(name, probe);
+    this.#bySequence.set(probe.sequence, probe);
+    // Tells the member about the suspicion. A member that has recovered can then refute the suspicion. After that,
+    // clients send requests to the member again.
+    if (target.nodeState === 'suspect') accuse(ctx, target);
+    ping(ctx, probe);
+    return probe;
+  }
+
+  #end(ctx: Context, { target, sequence, exchange }: DemandProbe): void {
+    if (exchange !== undefined) ctx.exchanges.close(exchange);
+    this.#byName.delete(target.name);
+    this.#bySequence.delete(sequence);
+  }
+}
+
+/** Sends the next ping. The first ping usually gets an ack, so indirect probes start only with the second ping. */
+function ping(ctx: Context, probe: DemandProbe): void {
+  const { target, sequence } = probe;
+  // No gossip is piggybacked on this ping. The target might be gone, and the gossip would then be lost.
+  sendMessages(ctx, target, [ctx.codec.encode(pingFor(ctx, target, sequence))]);
+  probe.pings += 1;
+  if (probe.pings === 2) probeIndirectly(ctx, probe);
+  const silenceMs = ctx.awareness.scale(silenceShare * ctx.options.probeTimeoutMs);
+  ctx.arm(silenceMs / pingsMax, { kind: 'demand-probe', sequence });
+}
+
+function suspect(ctx: Context, probe: DemandProbe): void {
+  const nacks = probe.relays.filter(({ sendsNacks }) => sendsNacks);
+  // If no relay node has sent a nack, this node itself is probably cut off. So do not suspect the target.
+  if (nacks.length > 0 && !nacks.some(({ nacked }) => nacked)) return;
+  const { name: node, incarnation } = probe.target;
+  applySuspect(
+    ctx,
+    { kind: 'suspect', incarnation, node, from: ctx.options.name, isProvisional: true },
+    { kind: 'probe', report: reportOf(ctx, probe) },
+  );
+}
+
+function answer(ctx: Context, commands: readonly number[], isSilent: boolean): void {
+  const result = { ok: true, value: { kind: 'probe', isSilent } } as const;
+  for (const id of commands) ctx.outputs.push({ kind: 'answered', id, result });
+}

@@ -1,0 +1,306 @@
+/**
+ * SWIM's failure detector. Each probe pings one member. If the member does not answer, it is pinged through other
+ * members and over TCP. If it still does not answer, it becomes suspect.
+ */
+
+import type { Address } from '../../model/address.ts';
+import { sameAddress, unmapIp } from '../../model/address.ts';
+import type { ProbeReport } from '../../model/fact.ts';
+import type { Member } from '../../model/member.ts';
+import type { Ack, IndirectPing, Ping } from '../../model/message.ts';
+import { sample } from '../../model/random.ts';
+import type { Context } from '../context.ts';
+import { isLive } from '../context.ts';
+import { sendMessages, sendWithBroadcasts } from '../gossip/gossip.ts';
+import { applySuspect, forgetNode } from '../membership/nodes.ts';
+import { takeAckPayload } from './ping-payload.ts';
+import type { Timer } from '../timer.ts';
+
+/** The minimum memberlist protocol versions for pings over TCP, and for nacks. */
+const streamPingProtocol = 3;
+const nackProtocol = 4;
+
+interface Relay {
+  readonly name: string;
+  readonly address: Address;
+  readonly sendsNacks: boolean;
+  nacked: boolean;
+}
+
+export interface Probe {
+  readonly sequence: number;
+  readonly target: Member;
+  readonly startedAt: number;
+  readonly deadlineAt: number;
+  readonly relays: Relay[];
+  /**
+   * Whether the direct ack is overdue. A late ack might have come through a relay, so the probe does not use a late ack
+   * to measure the round-trip time.
+   */
+  isLate: boolean;
+  exchange: number | undefined;
+}
+
+/** The state of the failure detector. At most one probe runs at a time. */
+export class Prober {
+  #probe: Probe | undefined;
+  /** Whether the next probe is overdue. An overdue probe starts as soon as the running probe ends. */
+  #isOverdue = false;
+  readonly #onSilence: (ctx: Context) => void;
+
+  /** `onSilence` is called when neither the target of a probe nor most of its relays have answered. */
+  constructor(onSilence: (ctx: Context) => void) {
+    this.#onSilence = onSilence;
+  }
+
+  /** Starts the next probe, or postpones it until the running one has ended. */
+  tick(ctx: Context): void {
+    ctx.arm(ctx.options.probeIntervalMs, { kind: 'probe' });
+    const probe = this.#probe;
+    if (probe === undefined) return this.#start(ctx);
+    this.#isOverdue = true;
+    // An unhealthy node extends its probes by several intervals. The check of its connection does not wait that long.
+    const isLong = ctx.now >= probe.startedAt + ctx.options.probeIntervalMs;
+    if (isLong && missesMostNacks(probe)) this.#onSilence(ctx);
+  }
+
+  /** Pings the target through other members and over TCP, because the direct ack is overdue. */
+  directTimeout(ctx: Context, sequence: number): void {
+    const probe = this.#probe;
+    if (probe?.sequence !== sequence) return;
+    probe.isLate = true;
+    probeIndirectly(ctx, probe);
+  }
+
+  /**
+   * Handles an ack that arrived directly, through a relay or over TCP.
+   * @returns whether the ack was for the running probe
+   */
+  acknowledged(ctx: Context, ack: Omit<Ack, 'kind'>, by: 'packet' | 'stream'): boolean {
+    const probe = this.#probe;
+    if (probe?.sequence !== ack.sequence) return false;
+    if (by === 'stream') {
+      const { name: member } = probe.target;
+      const text = 'a member answered a probe by TCP only: is UDP blocked?';
+      ctx.noteThrottled('warn', text, { member }, member);
+    }
+    if (by === 'packet' && !probe.isLate) {
+      takeAckPayload(ctx, probe.target.name, ack.payload, ctx.now - probe.startedAt);
+    }
+    ctx.awareness.apply(-1);
+    ctx.tally.probed(ctx.now - probe.startedAt);
+    this.#finish(ctx);
+    return true;
+  }
+
+  /** Handles a nack. A nack means that another node pinged the target on behalf of this node, and got no ack. */
+  nacked(sequence: number, from: Address): void {
+    if (this.#probe?.sequence === sequence) takeNack(this.#probe, from);
+  }
+
+  /** Marks the target of the probe as suspect, because no ack came in time. */
+  deadline(ctx: Context, sequence: number): void {
+    const probe = this.#probe;
+    if (probe?.sequence !== sequence) return;
+    const expected = probe.relays.filter(({ sendsNacks }) => sendsNacks).length;
+    const received = probe.relays.filter(({ nacked }) => nacked).length;
+    const report = reportOf(ctx, probe);
+    // Each missing nack worsens this node's health score. If the relay nodes are silent too, the fault is probably at
+    // this node and not at the target.
+    ctx.awareness.apply(expected > 0 ? Math.max(0, expected - received) : 1);
+    ctx.probesFailed += 1;
+    ctx.tally.probed(ctx.now - probe.startedAt);
+    // Uses the incarnation from the start of the probe, so that any newer alive message overrides the suspicion.
+    const { name, incarnation } = probe.target;
+    const from = ctx.options.name;
+    this.#finish(ctx);
+    if (missesMostNacks(probe)) this.#onSilence(ctx);
+    // Others reach the members that this node cannot reach, so its failed probe says nothing about the target.
+    if (ctx.reach === 'relayed') return;
+    applySuspect(
+      ctx,
+      { kind: 'suspect', incarnation, node: name, from },
+      { kind: 'probe', report },
+    );
+  }
+
+  /** Cancels the running probe, because this process was suspended and might have missed the ack. */
+  abandon(ctx: Context): void {
+    if (this.#probe !== undefined) this.#finish(ctx);
+  }
+
+  /** Whether a timer belongs to a probe that has ended. */
+  isStale(timer: Timer | undefined): boolean {
+    const isOfProbe = timer?.kind === 'probe-timeout' || timer?.kind === 'probe-deadline';
+    return isOfProbe && timer.sequence !== this.#probe?.sequence;
+  }
+
+  #start(ctx: Context): void {
+    const target = nextTarget(ctx);
+    if (target === undefined) return;
+    ctx.probes += 1;
+    if (ctx.awareness.score > 0) ctx.tally.probesDegraded += 1;
+    this.#probe = newProbe(ctx, target);
+    const { sequence, deadlineAt } = this.#probe;
+    sendPing(ctx, target, sequence);
+    ctx.arm(ctx.options.probeTimeoutMs, { kind: 'probe-timeout', sequence });
+    ctx.deadlines.arm(deadlineAt, { kind: 'probe-deadline', sequence });
+  }
+
+  #finish(ctx: Context): void {
+    if (this.#probe?.exchange !== undefined) ctx.exchanges.close(this.#probe.exchange);
+    this.#probe = undefined;
+    if (!this.#isOverdue) return;
+    this.#isOverdue = false;
+    this.#start(ctx);
+  }
+}
+
+function missesMostNacks({ relays }: Probe): boolean {
+  const missing = relays.filter(({ sendsNacks, nacked }) => sendsNacks && !nacked);
+  return missing.length > relays.length / 2;
+}
+
+/** Creates the state for a probe that starts now. */
+export function newProbe(ctx: Context, target: Member): Probe {
+  return {
+    sequence: ctx.nextSequence(),
+    target,
+    startedAt: ctx.now,
+    deadlineAt: ctx.now + ctx.awareness.scale(ctx.options.probeIntervalMs),
+    relays: [],
+    isLate: false,
+    exchange: undefined,
+  };
+}
+
+/** Pings the target of a probe through other members and over TCP. */
+export function probeIndirectly(ctx: Context, probe: Probe): void {
+  const { sequence } = probe;
+  askRelays(ctx, probe);
+  const { streamProbes } = ctx.options;
+  if (!streamProbes || probe.target.versions.protocolMax < streamPingProtocol) return;
+  probe.exchange = ctx.exchanges.open({ kind: 'stream-probe', sequence });
+  ctx.outputs.push({
+    kind: 'exchange',
+    exchange: probe.exchange,
+    to: addressOf(probe.target),
+    request: pingFor(ctx, probe.target, sequence),
+    expectsReply: true,
+    timeoutMs: Math.max(1, probe.deadlineAt - ctx.now),
+  });
+}
+
+/** Records a nack from the relay node at `from`. The nack means that the relay node got no ack from the target. */
+export function takeNack(probe: Probe, from: Address): void {
+  const relay = probe.relays.find(
+    ({ address, nacked }) =>
+      !nacked && sameAddress({ ip: unmapIp(address.ip), port: address.port }, from),
+  );
+  if (relay !== undefined) relay.nacked = true;
+}
+
+/** Builds a ping that asks for the ack to be sent to this node's advertised address. */
+export function pingFor(ctx: Context, target: { readonly name: string }, sequence: number): Ping {
+  return {
+    kind: 'ping',
+    sequence,
+    node: target.name,
+    sourceAddress: ctx.addressBytes,
+    sourcePort: ctx.options.advertise.port,
+    sourceNode: ctx.options.name,
+  };
+}
+
+/** Builds the request that a relay node pings `target` on behalf of this node. */
+export function indirectPingFor(
+  ctx: Context,
+  target: Member,
+  { sequence, nack }: Pick<IndirectPing, 'sequence' | 'nack'>,
+): IndirectPing {
+  return {
+    ...pingFor(ctx, target, sequence),
+    kind: 'indirect-ping',
+    target: ctx.codec.ipBytes(target.ip),
+    port: target.port,
+    nack,
+  };
+}
+
+export function addressOf(member: Member): Address {
+  return { ip: member.ip, port: member.port };
+}
+
+/**
+ * Returns the next live node to probe. After a full round through the list, starts a new round and forgets the nodes
+ * that have been gone for a long time.
+ */
+function nextTarget(ctx: Context): Member | undefined {
+  for (let checked = 0; checked <= ctx.roster.size; checked += 1) {
+    const name = ctx.roster.next();
+    if (name === undefined) {
+      startRound(ctx);
+      continue;
+    }
+    const member = ctx.members.get(name);
+    if (member !== undefined && isLive(member) && !ctx.isSelf(name)) return member;
+  }
+  return undefined;
+}
+
+function startRound(ctx: Context): void {
+  for (const name of ctx.roster.names) {
+    const member = ctx.members.get(name);
+    if (member === undefined || isLive(member)) continue;
+    if (ctx.now - member.nodeStateSince > ctx.options.gossipToTheDeadMs) forgetNode(ctx, name);
+  }
+  const isKept = (name: string): boolean => {
+    const state = ctx.members.get(name)?.nodeState;
+    return state !== undefined && state !== 'unknown';
+  };
+  ctx.roster.restart(isKept, ctx.random);
+}
+
+function sendPing(ctx: Context, target: Member, sequence: number): void {
+  const ping = ctx.codec.encode(pingFor(ctx, target, sequence));
+  if (target.nodeState !== 'suspect') return sendWithBroadcasts(ctx, target, ping);
+  // Sends the suspect message along with the ping, so that the target can refute at once (Lifeguard's buddy system).
+  sendMessages(ctx, target, [ping, accusationOf(ctx, target)]);
+}
+
+/** Sends a suspect message directly to the suspected node, so that the node can refute it. */
+export function accuse(ctx: Context, { name }: { readonly name: string }): void {
+  const target = ctx.members.get(name);
+  if (target !== undefined) sendMessages(ctx, target, [accusationOf(ctx, target)]);
+}
+
+function accusationOf(ctx: Context, { name: node, incarnation }: Member): Uint8Array {
+  return ctx.codec.encode({ kind: 'suspect', incarnation, node, from: ctx.options.name });
+}
+
+function askRelays(ctx: Context, probe: Probe): void {
+  const { target, sequence } = probe;
+  const names = sample(ctx.roster.names, ctx.options.indirectChecks, ctx.random, (name) => {
+    const isOther = name !== target.name && !ctx.isSelf(name);
+    return isOther && ctx.members.get(name)?.nodeState === 'alive';
+  });
+  for (const name of names) {
+    const relay = ctx.members.get(name);
+    if (relay === undefined) continue;
+    const sendsNacks = relay.versions.protocolMax >= nackProtocol;
+    probe.relays.push({ name, address: addressOf(relay), sendsNacks, nacked: false });
+    const request = ctx.codec.encode(indirectPingFor(ctx, target, { sequence, nack: sendsNacks }));
+    sendWithBroadcasts(ctx, relay, request);
+  }
+}
+
+export function reportOf(ctx: Context, probe: Probe): ProbeReport {
+  return {
+    sequence: probe.sequence,
+    startedAt: probe.startedAt,
+    timeoutMs: ctx.now - probe.startedAt,
+    relays: probe.relays.map(({ name, nacked }) => ({ name, outcome: nacked ? 'nack' : 'silent' })),
+    stream: probe.exchange === undefined ? 'not-tried' : 'failed',
+    awareness: ctx.awareness.score,
+  };
+}

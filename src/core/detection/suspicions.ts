@@ -1,0 +1,151 @@
+/** Tracks the running SWIM suspicions and the nodes that have confirmed them. The timeouts follow Lifeguard. */
+
+import type { Suspect } from '../../model/message.ts';
+import type { StepScope } from '../step-scope.ts';
+import { suspicionLengthMs, suspicionTimeoutMs } from '../scaling.ts';
+import type { Timer } from '../timer.ts';
+
+type Accusation = Omit<Suspect, 'kind'>;
+
+export interface Suspicion {
+  readonly name: string;
+  readonly incarnation: number;
+  /** Whether the suspicion is provisional: it comes only from a failed on-demand probe, and it has no timeout. */
+  readonly isProvisional: boolean;
+  /** How many other nodes must confirm the suspicion before the timeout reaches its minimum. */
+  readonly wanted: number;
+  /** The shortest timeout, which applies after `wanted` confirmations. With no confirmation, `maxMs` applies. */
+  readonly minMs: number;
+  maxMs: number;
+  /** The nodes that suspect the member. The first entry started the suspicion; the others have confirmed it. */
+  accusers: readonly string[];
+  /** Whether the member has ignored this node's own pings during the suspicion ({@link ./verifications.ts}). */
+  isVerified: boolean;
+  startedAt: number;
+  token: number;
+}
+
+export class Suspicions {
+  readonly #running = new Map<string, Suspicion>();
+  #tokens = 0;
+
+  get(name: string): Suspicion | undefined {
+    return this.#running.get(name);
+  }
+
+  /** Starts a suspicion and arms its timers. */
+  start(ctx: StepScope, accusation: Accusation): void {
+    const { suspicionMult, suspicionMaxTimeoutMult, probeIntervalMs } = ctx.options;
+    const nodes = ctx.roster.size;
+    // A very small cluster does not have enough nodes to confirm the suspicion. So no confirmations are expected.
+    const wanted = nodes - 2 < suspicionMult - 2 ? 0 : suspicionMult - 2;
+    const minMs = suspicionTimeoutMs(suspicionMult, nodes, probeIntervalMs);
+    const { node: name, incarnation, from, isProvisional = false } = accusation;
+    this.#arm(ctx, {
+      name,
+      incarnation,
+      isProvisional,
+      wanted,
+      minMs,
+      maxMs: minMs * suspicionMaxTimeoutMult,
+      accusers: [from],
+      isVerified: false,
+      startedAt: ctx.now,
+      token: 0,
+    });
+    if (isProvisional) return;
+    // Most false suspicions are refuted by gossip before half of the timeout is over, and then need no verification.
+    if (ctx.options.actsAtOnce !== true) {
+      ctx.arm(minMs / 2, { kind: 'verify-suspect', name, incarnation });
+    }
+    if (wanted > 0) ctx.arm(minMs, { kind: 'accusation', name, incarnation });
+  }
+
+  /**
+   * Called after the minimum timeout. Returns the suspicion if confirmations are still missing. The caller then sends
+   * the suspect message directly to the member, because the member might have missed the gossip during a partition.
+   */
+  dueToAccuse(
+    ctx: StepScope,
+    timer: Extract<Timer, { kind: 'accusation' }>,
+  ): Suspicion | undefined {
+    const suspicion = this.#running.get(timer.name);
+    if (suspicion?.incarnation !== timer.incarnation) return undefined;
+    if (suspicion.accusers.length > suspicion.wanted) return undefined;
+    ctx.deadlines.arm(ctx.now + suspicion.minMs, timer);
+    return suspicion;
+  }
+
+  /** Whether a suspect message would start a new suspicion, or add a confirmation to the running suspicion. */
+  isNewAccuser({ node, from, isProvisional }: Accusation): boolean {
+    const suspicion = this.#running.get(node);
+    if (suspicion === undefined) return true;
+    if (isProvisional) return false;
+    if (suspicion.isProvisional) return true;
+    return suspicion.accusers.length - 1 < suspicion.wanted && !suspicion.accusers.includes(from);
+  }
+
+  /**
+   * Adds a confirmation, which shortens the timeout. A provisional suspicion has no timeout until its first
+   * confirmation arrives.
+   */
+  confirm(ctx: StepScope, accusation: Accusation): void {
+    const suspicion = this.#running.get(accusation.node);
+    if (suspicion === undefined) return;
+    const { incarnation, isProvisional } = suspicion;
+    // Restarts a provisional suspicion as a normal suspicion, which has a timeout. The incarnation stays the same.
+    if (isProvisional) return this.start(ctx, { ...accusation, incarnation });
+    suspicion.accusers = suspicion.accusers.concat(accusation.from);
+    this.#arm(ctx, suspicion);
+  }
+
+  /** Shortens a suspicion's timeout to the minimum, as if all confirmations had arrived. */
+  shorten(ctx: StepScope, name: string): void {
+    const suspicion = this.#running.get(name);
+    if (suspicion === undefined || suspicion.maxMs === suspicion.minMs) return;
+    suspicion.maxMs = suspicion.minMs;
+    this.#arm(ctx, suspicion);
+  }
+
+  /** Starts the timeout of a suspicion again, unless the suspicion has ended. */
+  renew(ctx: StepScope, suspicion: Suspicion): void {
+    if (this.#running.get(suspicion.name) !== suspicion) return;
+    suspicion.startedAt = ctx.now;
+    this.#arm(ctx, suspicion);
+  }
+
+  /** Discards the results of all verifications. Each suspect is then verified again before it fails. */
+  unverify(): void {
+    for (const suspicion of this.#running.values()) suspicion.isVerified = false;
+  }
+
+  /** Ends the suspicion of `name`, if there is one. */
+  clear(name: string): void {
+    this.#running.delete(name);
+  }
+
+  /** Returns the suspicion that a timer belongs to, or `undefined` if the suspicion has ended or has a newer timer. */
+  due(name: string, token: number): Suspicion | undefined {
+    const suspicion = this.#running.get(name);
+    return suspicion?.token === token ? suspicion : undefined;
+  }
+
+  /** Extends each suspicion by `byMs`, the length of a process pause. No refutation could arrive during the pause. */
+  postpone(ctx: StepScope, byMs: number): void {
+    for (const suspicion of this.#running.values()) {
+      suspicion.startedAt += byMs;
+      this.#arm(ctx, suspicion);
+    }
+  }
+
+  #arm(ctx: StepScope, suspicion: Suspicion): void {
+    this.#tokens += 1;
+    const token = this.#tokens;
+    suspicion.token = token;
+    this.#running.set(suspicion.name, suspicion);
+    if (suspicion.isProvisional) return;
+    const { accusers, wanted, startedAt, name } = suspicion;
+    const lengthMs = suspicionLengthMs(accusers.length - 1, wanted, suspicion);
+    ctx.deadlines.arm(Math.max(ctx.now, startedAt + lengthMs), { kind: 'suspicion', name, token });
+  }
+}

@@ -1,0 +1,268 @@
+/**
+ * A tether is an idle TCP connection between two Folkmoot nodes (docs/internals/adr/0011). When a process dies, the
+ * kernel closes its tethers. The nodes at the other ends notice this at once, and check whether the process is dead
+ * ({@link ./death-checks.ts}).
+ *
+ * Each node dials the Folkmoot nodes that follow it in name order. Both ends watch the connection. The dialling node
+ * asks for a tether with an ordinary TCP ping that has an extra field. A Go agent ignores that field and sends a plain
+ * ack. After a plain ack, the node does not dial the agent again.
+ */
+
+import { backOffMs } from '../../model/back-off.ts';
+import { holdsTether } from '../../model/message.ts';
+import type { Ack, Ping, StreamMessage } from '../../model/message.ts';
+import type { Member } from '../../model/member.ts';
+import { indexAfter } from '../gossip/ring.ts';
+import type { Context } from '../context.ts';
+import { isLive } from '../context.ts';
+import { sendMessages } from '../gossip/gossip.ts';
+import { aliveOf } from '../membership/nodes.ts';
+import { addressOf, pingFor } from './prober.ts';
+
+/** The version of the protocol for tethers (idle TCP connections that reveal the death of a process). */
+const tethersVersion = 1;
+
+/** Number of tethers (idle TCP connections) that each node opens to other nodes. */
+export const tethersDialled = 2;
+
+/** Maximum number of incoming tethers (idle TCP connections). The usual number is {@link tethersDialled}. */
+export const tethersAcceptedMax = 16;
+
+/**
+ * Delay before a new node opens its first tethers (idle TCP connections). The delay applies only during a burst of
+ * joins, because tethers would slow down the other joins. A node that joins alone opens its tethers immediately.
+ * Processes often die during startup, and a tether reveals such a death at once.
+ */
+const burstDelayMs = 25;
+
+/** Delay before a node opens missing tethers (idle TCP connections). The delay starts at a membership change. */
+const firstDelayMs = 200;
+
+/**
+ * Delay before a node with enough tethers (idle TCP connections) replaces some of them. The delay starts at a
+ * membership change. The delay is long, so that nodes in a growing cluster do not reconnect all the time.
+ */
+const reviewDelayMs = 1_000;
+
+/** Minimum time without a membership change before surplus tethers (idle TCP connections) are closed. */
+const settledMs = 500;
+
+/** Delay from the end of one connection attempt, successful or not, to the next attempt. */
+const nextDelayMs = 50;
+
+/** The back-off before this node reconnects to a peer that was unreachable or already had too many connections. */
+const retry = { firstMs: 10_000, maxMs: 60 * 60 * 1_000 } as const;
+
+interface Tether {
+  readonly name: string;
+  readonly isDialled: boolean;
+}
+
+/** A node that must not be dialled before `until`. If the node does not support tethers, `until` is `Infinity`. */
+interface PassedOver {
+  readonly incarnation: number;
+  readonly failures: number;
+  readonly until: number;
+}
+
+export class Tethers {
+  readonly #held = new Map<number, Tether>();
+  readonly #dialling = new Set<string>();
+  /** The nodes that this node does not dial for now, because an earlier attempt failed. Keyed by name. */
+  readonly #passedOver = new Map<string, PassedOver>();
+  #last = 0;
+  #changesSeen = 0;
+  #changedAt = -Infinity;
+  #reviewAt = Infinity;
+  /** Whether this node has just joined a cluster, and has not yet opened any tethers (idle TCP connections). */
+  #isNewcomer = false;
+
+  get size(): number {
+    return this.#held.size;
+  }
+
+  /** Called before a join reply is merged. Marks this node as a newcomer if it has no peers yet. */
+  joining(ctx: Context): void {
+    if (!ctx.hasPeers) this.#isNewcomer = true;
+  }
+
+  /**
+   * Called after each engine step. Updates the tethers (idle TCP connections) after a membership change. Closes all
+   * tethers once this node has left.
+   */
+  consider(ctx: Context): void {
+    const hasLeft = ctx.localState === 'left';
+    if (ctx.liveChanges === this.#changesSeen && !(hasLeft && this.#held.size > 0)) return;
+    this.#changesSeen = ctx.liveChanges;
+    this.#changedAt = ctx.now;
+    for (const [tether, { name }] of this.#held) {
+      if (hasLeft || !isLive(ctx.members.get(name))) this.#release(ctx, tether);
+    }
+    if (!hasLeft && ctx.hasPeers) this.#reviewSoon(ctx);
+  }
+
+  /** Called by the timer. Opens missing tethers (idle TCP connections), and closes those that are no longer needed. */
+  review(ctx: Context): void {
+    if (ctx.now < this.#reviewAt) return;
+    this.#reviewAt = Infinity;
+    if (ctx.localState !== 'alive') return;
+    for (const name of this.#passedOver.keys()) {
+      if (!isLive(ctx.members.get(name))) this.#passedOver.delete(name);
+    }
+    const { ring } = ctx;
+    const hasSettled = ring !== undefined && ctx.now - this.#changedAt >= settledMs;
+    // `ring` holds the names in sorted order. It is `undefined` while a large cluster changes quickly. In that case,
+    // choose the peers from the unsorted names.
+    const wanted = this.#next(ctx, ring ?? ctx.roster.names);
+    const missing = wanted.filter(({ name }) => !this.#holds(name));
+    const dialled = hasSettled ? missing : missing.slice(0, this.#lacking);
+    for (const member of dialled) this.#dial(ctx, member);
+    this.#isNewcomer = false;
+    if (!hasSettled) return this.#reviewIn(ctx, reviewDelayMs);
+    if (missing.length > 0) return;
+    const names = new Set(wanted.map(({ name }) => name));
+    for (const [tether, { name, isDialled }] of this.#held) {
+      if (isDialled && !names.has(name)) this.#release(ctx, tether);
+    }
+  }
+
+  /** Handles the reply of a node that was asked for a tether (an idle TCP connection). */
+  replied(
+    ctx: Context,
+    asked: { readonly name: string; readonly tether: number },
+    reply: StreamMessage,
+  ): void {
+    const { name, tether } = asked;
+    this.#dialling.delete(name);
+    if (holdsTether(reply)) {
+      this.#held.set(tether, { name, isDialled: true });
+      this.#passedOver.delete(name);
+    } else if (reply.kind === 'ack' && reply.tethers !== undefined) this.#retryLater(ctx, name);
+    else this.#passOver(ctx, name, Infinity);
+    this.#reviewIn(ctx, nextDelayMs);
+  }
+
+  /** Called when a dialled node could not be reached. */
+  failed(ctx: Context, name: string): void {
+    this.#dialling.delete(name);
+    this.#retryLater(ctx, name);
+    this.#reviewIn(ctx, nextDelayMs);
+  }
+
+  /**
+   * Answers a TCP ping. Some pings ask this node to keep the connection open as a tether. If this node agrees, the
+   * result includes the id of the new tether.
+   */
+  answer(ctx: Context, ping: Ping): { readonly ack: Ack; readonly tether: number | undefined } {
+    const ack: Ack = { kind: 'ack', sequence: ping.sequence, payload: null };
+    if (ping.tethers === undefined || !ctx.options.tethers) return { ack, tether: undefined };
+    const name = ping.sourceNode;
+    const accepted = [...this.#held].filter(([, { isDialled }]) => !isDialled);
+    const hasRoom = accepted.length < tethersAcceptedMax;
+    if (!hasRoom || ctx.localState !== 'alive' || !isLive(ctx.members.get(name))) {
+      return { ack: { ...ack, tethers: 0 }, tether: undefined };
+    }
+    // A node dials again only if it has lost its tether. So close any older tether from the same node.
+    for (const [tether, other] of accepted) if (other.name === name) this.#release(ctx, tether);
+    this.#last += 1;
+    this.#held.set(this.#last, { name, isDialled: false });
+    return { ack: { ...ack, tethers: tethersVersion }, tether: this.#last };
+  }
+
+  /**
+   * Handles a tether (an idle TCP connection) that has closed. Returns the peer's name, or `undefined` if this node
+   * closed the tether itself.
+   */
+  closed(ctx: Context, tether: number): string | undefined {
+    const closed = this.#held.get(tether);
+    if (closed === undefined) return undefined;
+    this.#held.delete(tether);
+    this.#reviewSoon(ctx);
+    return closed.name;
+  }
+
+  /** The names of the nodes to which this node has a tether (an idle TCP connection). */
+  get names(): ReadonlySet<string> {
+    return new Set(Array.from(this.#held.values(), ({ name }) => name));
+  }
+
+  /** How many more tethers (idle TCP connections) this node needs. Pending tethers are treated as open. */
+  get #lacking(): number {
+    return Math.max(0, tethersDialled - this.#held.size - this.#dialling.size);
+  }
+
+  #holds(name: string): boolean {
+    for (const tether of this.#held.values()) if (tether.name === name) return true;
+    return false;
+  }
+
+  /** Returns the nodes to dial. These nodes follow this node in `ring`. Nodes in a back-off period are skipped. */
+  #next(ctx: Context, ring: readonly string[]): readonly Member[] {
+    const next: Member[] = [];
+    const first = indexAfter(ring, ctx.options.name);
+    let retryAt = Infinity;
+    for (let step = 0; step < ring.length && next.length < tethersDialled; step += 1) {
+      const member = ctx.members.get(ring[(first + step) % ring.length] as string);
+      if (member === undefined || !isLive(member) || ctx.isSelf(member.name)) continue;
+      const until = this.#holds(member.name) ? 0 : this.#passedOverUntil(member);
+      if (until <= ctx.now) next.push(member);
+      else retryAt = Math.min(retryAt, until);
+    }
+    if (retryAt < Infinity) this.#reviewIn(ctx, retryAt - ctx.now);
+    return next;
+  }
+
+  #passedOverUntil({ name, incarnation }: Member): number {
+    const passed = this.#passedOver.get(name);
+    // A node with a newer incarnation might have restarted, so its back-off ends.
+    return passed === undefined || passed.incarnation !== incarnation ? 0 : passed.until;
+  }
+
+  #dial(ctx: Context, member: Member): void {
+    const { name } = member;
+    if (this.#dialling.has(name)) return;
+    this.#dialling.add(name);
+    // The peer refuses unknown nodes, and might not know this node yet. So send this node's alive message first.
+    if (this.#isNewcomer) sendMessages(ctx, member, [ctx.codec.encode(aliveOf(ctx, ctx.self))]);
+    this.#last += 1;
+    const tether = this.#last;
+    ctx.outputs.push({
+      kind: 'exchange',
+      exchange: ctx.exchanges.open({ kind: 'tether', name, tether }),
+      to: addressOf(member),
+      request: { ...pingFor(ctx, member, ctx.nextSequence()), tethers: tethersVersion },
+      expectsReply: true,
+      timeoutMs: ctx.options.streamTimeoutMs,
+      tether,
+    });
+  }
+
+  #retryLater(ctx: Context, name: string): void {
+    this.#passOver(ctx, name, (this.#passedOver.get(name)?.failures ?? 0) + 1);
+  }
+
+  /** Stops dialling a node for a back-off period. `failures` is `Infinity` if the node does not support tethers. */
+  #passOver(ctx: Context, name: string, failures: number): void {
+    const member = ctx.members.get(name);
+    if (member === undefined) return;
+    const { incarnation } = member;
+    const until = failures === Infinity ? Infinity : ctx.now + backOffMs(failures, retry);
+    this.#passedOver.set(name, { incarnation, failures, until });
+  }
+
+  #release(ctx: Context, tether: number): void {
+    this.#held.delete(tether);
+    ctx.outputs.push({ kind: 'release-tether', tether });
+  }
+
+  #reviewSoon(ctx: Context): void {
+    if (this.#isNewcomer) return this.#reviewIn(ctx, ctx.now < ctx.burstEndsAt ? burstDelayMs : 0);
+    this.#reviewIn(ctx, this.#lacking > 0 ? firstDelayMs : reviewDelayMs);
+  }
+
+  #reviewIn(ctx: Context, delayMs: number): void {
+    if (!ctx.options.tethers || ctx.now + delayMs >= this.#reviewAt) return;
+    this.#reviewAt = ctx.now + delayMs;
+    ctx.arm(delayMs, { kind: 'tethers' });
+  }
+}

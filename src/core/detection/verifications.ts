@@ -1,0 +1,234 @@
+/**
+ * Verifies an accusation before this node reports the accused member as failed (docs/internals/adr/0018). The accuser
+ * might be the one that is cut off. So this node pings the member itself, and sends the accusation along with the ping.
+ * The member fails only if it stays silent for a probe interval, or if its port refuses a connection.
+ *
+ * A suspected member is verified while the suspicion runs, and a dead process refuses a connection within one round
+ * trip. So neither kind of real death has to wait for the verification.
+ */
+
+import { sameAddress } from '../../model/address.ts';
+import type { Cause } from '../../model/fact.ts';
+import type { Member } from '../../model/member.ts';
+import type { Dead } from '../../model/message.ts';
+import { nodeNameLengthMax } from '../bounds.ts';
+import type { Context } from '../context.ts';
+import { isLive } from '../context.ts';
+import { sendMessages } from '../gossip/gossip.ts';
+import type { ExchangeFailure } from '../input.ts';
+import { applyDead, expireSuspicion } from '../membership/nodes.ts';
+import { accuse, addressOf, pingFor } from './prober.ts';
+import type { Suspicion } from './suspicions.ts';
+import type { Timer } from '../timer.ts';
+
+/** Maximum number of verifications that run at the same time. The others wait. This limits the pings to dead hosts. */
+export const verificationsMax = 64;
+
+/** Number of pings to a suspect. Two are enough, because gossip and regular probes also give it a chance to refute. */
+const suspectPings = 2;
+
+/** Number of pings to a member that another node has already declared failed. */
+const verdictPings = 4;
+
+type SuspicionTimer = Extract<
+  Timer,
+  { kind: 'suspicion' | 'accusation' | 'verify-suspect' | 'verification' }
+>;
+
+interface Verification {
+  readonly target: Member;
+  /** The accused incarnation. It is higher than the target's if this node has missed an alive message. */
+  readonly incarnation: number;
+  /** The dead message that takes effect if the member stays silent. */
+  verdict: { readonly dead: Dead; readonly cause: Cause } | undefined;
+  /** The member's suspicion, if it has timed out and waits for this verification. */
+  expired: Suspicion | undefined;
+  /** The sequence number of the pings. `undefined` while the verification waits for its turn. */
+  sequence: number | undefined;
+  /** The part of the probe interval that the pings so far have covered, from 0 to 1. */
+  progress: number;
+}
+
+export class Verifications {
+  readonly #byName = new Map<string, Verification>();
+  readonly #running = new Map<number, Verification>();
+  readonly #waiting = new Set<Verification>();
+
+  /** Handles a dead message from another node. */
+  heard(ctx: Context, dead: Dead, cause: Cause): void {
+    const member = ctx.members.get(dead.node);
+    if (member === undefined || !needsVerification(ctx, dead, member)) {
+      return applyDead(ctx, dead, cause);
+    }
+    const verification = this.#of(ctx, member, dead.incarnation);
+    if (verification.verdict !== undefined) return;
+    verification.verdict = { dead, cause };
+    if (verification.sequence === undefined) this.#startWaiting(ctx);
+    else dial(ctx, member, verification.sequence);
+  }
+
+  /** Handles a timer of a suspicion or of a verification. */
+  fire(ctx: Context, timer: SuspicionTimer): void {
+    switch (timer.kind) {
+      case 'verify-suspect':
+        return this.#suspected(ctx, timer.name, timer.incarnation);
+      case 'verification':
+        return this.#due(ctx, timer.sequence);
+      case 'accusation': {
+        const suspicion = ctx.suspicions.dueToAccuse(ctx, timer);
+        if (suspicion !== undefined) accuse(ctx, suspicion);
+        return;
+      }
+      case 'suspicion': {
+        const suspicion = ctx.suspicions.due(timer.name, timer.token);
+        if (suspicion !== undefined) this.#expired(ctx, suspicion);
+        return;
+      }
+      default:
+        return timer satisfies never;
+    }
+  }
+
+  /** Handles an ack that arrived by UDP or TCP. The member is alive, so the accusation has no effect. */
+  acknowledged(ctx: Context, sequence: number): void {
+    const verification = this.#running.get(sequence);
+    if (verification === undefined) return;
+    this.#remove(verification);
+    // Only an alive message ends a suspicion. The member gets another timeout to send one.
+    if (verification.expired !== undefined) ctx.suspicions.renew(ctx, verification.expired);
+    this.#startWaiting(ctx);
+  }
+
+  /** Called when the TCP ping has failed. Only a refusal proves that no process listens at the address. */
+  failed(ctx: Context, sequence: number, { reason }: ExchangeFailure): void {
+    const verification = this.#running.get(sequence);
+    if (verification !== undefined && reason === 'refused') this.#confirm(ctx, verification);
+  }
+
+  /** Starts the running verifications again, because this node was cut off and might have missed acks. */
+  restart(ctx: Context): void {
+    const running = [...this.#running.values()];
+    this.#running.clear();
+    for (const verification of running) this.#start(ctx, verification);
+  }
+
+  /** Called halfway through the shortest timeout of a suspicion. */
+  #suspected(ctx: Context, name: string, incarnation: number): void {
+    const suspicion = ctx.suspicions.get(name);
+    if (suspicion?.incarnation !== incarnation || suspicion.isVerified) return;
+    this.#of(ctx, ctx.members.get(name) as Member, incarnation);
+    this.#startWaiting(ctx);
+  }
+
+  /** Called when a suspicion has timed out. */
+  #expired(ctx: Context, suspicion: Suspicion): void {
+    const { name, incarnation, isVerified } = suspicion;
+    if (isVerified || ctx.options.actsAtOnce === true) return expireSuspicion(ctx, suspicion);
+    this.#of(ctx, ctx.members.get(name) as Member, incarnation).expired = suspicion;
+    this.#startWaiting(ctx);
+  }
+
+  /** Sends the next ping, or ends the verification. */
+  #due(ctx: Context, sequence: number): void {
+    const verification = this.#running.get(sequence);
+    if (verification === undefined) return;
+    if (verification.progress < 1 && isCurrent(ctx, verification))
+      ping(ctx, verification, sequence);
+    else this.#confirm(ctx, verification);
+  }
+
+  /** Returns the verification of a member. Queues a new one if there is none for this accusation. */
+  #of(ctx: Context, target: Member, incarnation: number): Verification {
+    const known = this.#byName.get(target.name);
+    if (known !== undefined) {
+      if (isCurrent(ctx, known) && known.incarnation >= incarnation) return known;
+      this.#remove(known);
+    }
+    const verification: Verification = {
+      target,
+      incarnation,
+      verdict: undefined,
+      expired: known?.expired,
+      sequence: undefined,
+      progress: 0,
+    };
+    this.#byName.set(target.name, verification);
+    this.#waiting.add(verification);
+    return verification;
+  }
+
+  #startWaiting(ctx: Context): void {
+    for (const verification of this.#waiting) {
+      if (this.#running.size >= verificationsMax) return;
+      this.#waiting.delete(verification);
+      if (isCurrent(ctx, verification)) this.#start(ctx, verification);
+      else this.#remove(verification);
+    }
+  }
+
+  #start(ctx: Context, verification: Verification): void {
+    const sequence = ctx.nextSequence();
+    verification.sequence = sequence;
+    verification.progress = 0;
+    this.#running.set(sequence, verification);
+    ping(ctx, verification, sequence);
+    if (verification.verdict !== undefined) dial(ctx, verification.target, sequence);
+  }
+
+  /** Lets the accusation take effect, unless the member has refuted it in the meantime. */
+  #confirm(ctx: Context, verification: Verification): void {
+    this.#remove(verification);
+    const { target, verdict, expired } = verification;
+    if (isCurrent(ctx, verification)) {
+      const suspicion = ctx.suspicions.get(target.name);
+      if (suspicion !== undefined) suspicion.isVerified = true;
+      if (verdict !== undefined) applyDead(ctx, verdict.dead, verdict.cause);
+      else if (suspicion !== undefined && suspicion === expired) expireSuspicion(ctx, suspicion);
+    }
+    this.#startWaiting(ctx);
+  }
+
+  #remove(verification: Verification): void {
+    this.#byName.delete(verification.target.name);
+    this.#waiting.delete(verification);
+    if (verification.sequence !== undefined) this.#running.delete(verification.sequence);
+  }
+}
+
+/** Whether a dead message would make a member fail that has not yet ignored this node's own pings. */
+function needsVerification(ctx: Context, dead: Dead, member: Member): boolean {
+  const { node, from, incarnation } = dead;
+  if (ctx.options.actsAtOnce === true || from.length > nodeNameLengthMax) return false;
+  if (from === node || ctx.isSelf(node)) return false;
+  if (!isLive(member) || incarnation < member.incarnation) return false;
+  return ctx.suspicions.get(node)?.isVerified !== true;
+}
+
+/** Whether the accusation still applies: the member has not refuted it, moved, failed or left. */
+function isCurrent(ctx: Context, { target, incarnation }: Verification): boolean {
+  const member = ctx.members.get(target.name);
+  if (member === undefined || !isLive(member)) return false;
+  return member.incarnation <= incarnation && sameAddress(member, target);
+}
+
+function ping(ctx: Context, verification: Verification, sequence: number): void {
+  const { target, incarnation, verdict } = verification;
+  const from = ctx.options.name;
+  const accusation = verdict?.dead ?? { kind: 'suspect', incarnation, node: target.name, from };
+  const parts = [accusation, pingFor(ctx, target, sequence)].map((part) => ctx.codec.encode(part));
+  sendMessages(ctx, target, parts);
+  const share = 1 / (verdict === undefined ? suspectPings : verdictPings);
+  verification.progress += share;
+  ctx.arm(share * ctx.options.probeIntervalMs, { kind: 'verification', sequence });
+}
+
+function dial(ctx: Context, target: Member, sequence: number): void {
+  ctx.outputs.push({
+    kind: 'exchange',
+    exchange: ctx.exchanges.open({ kind: 'verification', sequence }),
+    to: addressOf(target),
+    request: pingFor(ctx, target, sequence),
+    expectsReply: true,
+    timeoutMs: ctx.options.probeIntervalMs,
+  });
+}

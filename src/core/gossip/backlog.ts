@@ -1,0 +1,56 @@
+/**
+ * Stops gossiping about a join when most nodes already know about it. If many nodes join at once, the gossip about
+ * their joins would fill all packets for minutes. So a node with a long gossip queue stops sending the joins that its
+ * push/pull partner already knows. The partner is chosen at random, so most nodes probably know those joins too. The
+ * remaining nodes learn about the joins from an extra push/pull ({@link ../joining/final-sync.ts}).
+ */
+
+import { nodeStateNumbers } from '../../model/member.ts';
+import type { NodeEntry, Uint64 } from '../../model/message.ts';
+import type { BroadcastQueue } from './broadcast-queue.ts';
+import type { Context } from '../context.ts';
+import { smallClusterNodes } from '../joining/final-sync.ts';
+
+/**
+ * Stops retransmitting an alive message if the push/pull partner already has the same information. Call this before
+ * merging the partner's state. Suspect and dead messages stay queued, because they must spread by gossip.
+ */
+export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): void {
+  if (!isInStartingFleet(ctx) || !hasBacklog(ctx, ctx.nodeBroadcasts)) return;
+  const { size } = ctx.nodeBroadcasts;
+  for (const { name, state, incarnation } of nodes) {
+    if (state !== nodeStateNumbers.alive || !ctx.nodeBroadcasts.has(name) || ctx.isSelf(name))
+      continue;
+    const member = ctx.members.get(name);
+    if (member?.nodeState === 'alive' && member.incarnation === incarnation)
+      ctx.nodeBroadcasts.retire(name);
+  }
+  // This node has dropped some retransmissions, and other nodes probably do the same. So this node might miss some
+  // joins. An extra push/pull finds those joins.
+  if (ctx.nodeBroadcasts.size < size) ctx.finalSync.require();
+}
+
+/** Returns the gossip queue key of a join intent. The key includes the time, so a later intent gets its own entry. */
+export function joinKey(name: string, time: Uint64): string {
+  return `${time} ${name}`;
+}
+
+export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, Uint64>): void {
+  if (!hasBacklog(ctx, ctx.intentBroadcasts)) return;
+  for (const [name, time] of statusTimes) ctx.intentBroadcasts.retire(joinKey(name, time));
+}
+
+/**
+ * Whether the cluster is growing because it is starting up. A cluster also grows when a partition heals, but then the
+ * gossip about joins must continue. This node assumes a partition if it has ever refuted a message about itself,
+ * because partitions cause false suspicions.
+ */
+function isInStartingFleet(ctx: Context): boolean {
+  return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);
+}
+
+function hasBacklog(ctx: Context, queue: BroadcastQueue): boolean {
+  // If push/pulls are turned off, only gossip spreads the joins. So every retransmission is needed.
+  if (ctx.options.pushPullIntervalMs === 0) return false;
+  return ctx.roster.size > smallClusterNodes && queue.size > smallClusterNodes;
+}

@@ -1,0 +1,131 @@
+/**
+ * Sends new broadcasts at once instead of at the next gossip interval (docs/internals/adr/0013). The first round of
+ * each broadcast is routed along the ring (the sorted list of live nodes), so that this round reaches every node. The
+ * remaining transmissions compensate for lost packets. They go to random nodes at the gossip intervals.
+ */
+
+import type { Member } from '../../model/member.ts';
+import { sample } from '../../model/random.ts';
+import { indexOnRing, relayIndexes } from './ring.ts';
+import type { Context } from '../context.ts';
+import { isLive } from '../context.ts';
+import { retransmitLimit } from '../scaling.ts';
+import {
+  hasFirstRounds,
+  hasRoomForMore,
+  sendUnsentBroadcasts,
+  unsentBroadcasts,
+} from './gossip.ts';
+
+/** Maximum number of gossip rounds that are sent in one burst, without a pause. */
+const burstRoundsMax = 4;
+
+/**
+ * Rate limit for sending new broadcasts, in gossip rounds per gossip interval. The limit is an average, so short bursts
+ * are allowed. A large cluster has a lower limit. At the limit, new broadcasts wait and are then sent together.
+ */
+const roundsPerInterval = 4;
+
+/**
+ * The lower rate limit for rounds that carry only user events and do not fill a packet. A datagram costs about the same
+ * CPU time however full it is, so a steady stream of events is sent in fewer and fuller packets. The limit for
+ * forwarded events is higher, because their delay adds up over the hops.
+ */
+const batchesPerInterval = { own: 1.25, forwarded: 3 } as const;
+
+/** Rounds of user events belong to one stream if they are at most this many gossip intervals apart. */
+const streamGapIntervals = 1.5;
+
+/**
+ * Cluster size at which the rate limit falls to its minimum: one gossip round per gossip interval. A smaller cluster
+ * allows more rounds, because each node has fewer broadcasts to forward.
+ */
+const largeClusterNodes = 320;
+
+export class FirstGossip {
+  /** The time at which the rate limit will allow a full burst of gossip rounds again. */
+  #restedAt = 0;
+  /** Like `#restedAt`, for the rate limit of user events. */
+  #eventsRestedAt = 0;
+  /** The number of rounds in the current stream of user events, and the time at which that stream counts as ended. */
+  #streamRounds = 0;
+  #streamEndsAt = -Infinity;
+  #armedFor = Infinity;
+  /** The time until which sending is paused. The pause starts if a gossip round could not send any broadcast. */
+  #quietUntil = -Infinity;
+
+  /** Called after each engine step. Sends new broadcasts, or sets a timer to send them later. */
+  consider(ctx: Context): void {
+    if (!hasFirstRounds(ctx) || unsentBroadcasts(ctx) === 0) return;
+    if (!ctx.hasPeers || ctx.now < this.#quietUntil) return;
+    const everyMs = roundEveryMs(ctx);
+    const burstMs = ((burstRoundsMax - 1) * ctx.options.gossipIntervalMs) / batchesPerInterval.own;
+    const nextAt = Math.max(
+      this.#restedAt - (burstRoundsMax - 1) * everyMs,
+      isPartialBatch(ctx) ? this.#eventsRestedAt - burstMs : -Infinity,
+    );
+    if (ctx.now < nextAt) {
+      if (nextAt >= this.#armedFor) return;
+      this.#armedFor = nextAt;
+      ctx.deadlines.arm(nextAt, { kind: 'first-gossip' });
+      return;
+    }
+    this.#restedAt = Math.max(this.#restedAt, ctx.now) + everyMs;
+    if (ctx.eventBroadcasts.unsent > 0) {
+      const batches = batchesPerInterval[ctx.hasEventsToForward ? 'forwarded' : 'own'];
+      // Rounds that were sent ahead of this limit build up no debt.
+      const restedAt = Math.min(Math.max(this.#eventsRestedAt, ctx.now), ctx.now + burstMs);
+      this.#eventsRestedAt = restedAt + ctx.options.gossipIntervalMs / batches;
+      ctx.hasEventsToForward = false;
+      this.#streamRounds = ctx.now < this.#streamEndsAt ? this.#streamRounds + 1 : 1;
+      this.#streamEndsAt = ctx.now + streamGapIntervals * ctx.options.gossipIntervalMs;
+    }
+    if (!sendUnsentBroadcasts(ctx, targets(ctx))) {
+      this.#quietUntil = ctx.now + ctx.options.gossipIntervalMs;
+    }
+  }
+
+  /** Whether user events keep arriving, so that a packet that waits will soon be fuller. */
+  isStreaming(ctx: Context): boolean {
+    return this.#streamRounds > burstRoundsMax && ctx.now < this.#streamEndsAt;
+  }
+
+  /** Called when the rate-limit timer fires. The next call of {@link consider} then sends the delayed broadcasts. */
+  due(): void {
+    this.#armedFor = Infinity;
+  }
+}
+
+/** Whether all new broadcasts are user events, and their packet has room for more. */
+function isPartialBatch(ctx: Context): boolean {
+  const events = ctx.eventBroadcasts;
+  if (events.unsent < unsentBroadcasts(ctx)) return false;
+  return hasRoomForMore(ctx, events.unsent, events.unsentBytes);
+}
+
+function roundEveryMs(ctx: Context): number {
+  const share = Math.max(1 / roundsPerInterval, ctx.liveNodes / largeClusterNodes);
+  return ctx.options.gossipIntervalMs * Math.min(1, share);
+}
+
+/**
+ * The receivers of the first gossip round of a new broadcast. They are chosen by their position in the ring (the sorted
+ * list of live nodes). If there is no ring, they are chosen at random.
+ */
+function targets(ctx: Context): readonly Member[] {
+  const { ring, options } = ctx;
+  const { gossipNodes, retransmitMult, name } = options;
+  const degree = Math.min(gossipNodes, retransmitLimit(retransmitMult, ctx.liveNodes));
+  const index = ring === undefined ? -1 : indexOnRing(ring, name);
+  const names =
+    ring === undefined || index < 0
+      ? sample(ctx.roster.names, degree, ctx.random, (other) => isTarget(ctx, other))
+      : relayIndexes(index, ring.length, degree).map((other) => ring[other] as string);
+  return names
+    .filter((other) => isTarget(ctx, other))
+    .map((other) => ctx.members.get(other) as Member);
+}
+
+function isTarget(ctx: Context, name: string): boolean {
+  return !ctx.isSelf(name) && isLive(ctx.members.get(name));
+}

@@ -1,0 +1,222 @@
+/** Sends broadcasts, both in gossip rounds and piggybacked on the packets of the failure detector. */
+
+import type { Address } from '../../model/address.ts';
+import type { Member } from '../../model/member.ts';
+import { sample } from '../../model/random.ts';
+import type { BroadcastQueue, PacketSpace } from './broadcast-queue.ts';
+import type { Context } from '../context.ts';
+import { isLive } from '../context.ts';
+import { retransmitLimit } from '../scaling.ts';
+import { compoundPartsMax } from '../../model/message-bounds.ts';
+
+/** Type byte of memberlist's user message, which wraps every Serf message. */
+const userMessageType = 8;
+
+/** The size of a compound message's header, and the extra bytes for each part. */
+const compoundHeaderBytes = 2;
+export const compoundPartBytes = 2;
+
+/** Maximum number of packets that one member gets in one gossip round. Further broadcasts wait for the next round. */
+const packetsPerRoundMax = 4;
+
+/** Wraps a Serf message in a memberlist user message, by putting one type byte in front. */
+export function wrapUserMessage(message: Uint8Array): Uint8Array {
+  const wrapped = new Uint8Array(message.length + 1);
+  wrapped[0] = userMessageType;
+  wrapped.set(message, 1);
+  return wrapped;
+}
+
+/**
+ * Sends one round of gossip to random members. For a recently failed member, calls `greet` to send a ping instead.
+ * During a stream of user events, the retransmissions of events wait until they fill a packet.
+ */
+export function gossip(ctx: Context, isStreaming: boolean, greet: (member: Member) => void): void {
+  ctx.tally.gossipRounds += 1;
+  for (const name of sample(ctx.roster.names, ctx.options.gossipNodes, ctx.random, isTarget(ctx))) {
+    const member = ctx.members.get(name);
+    if (member === undefined) continue;
+    if (isLive(member)) {
+      if ((isStreaming && hasOnlyFewEvents(ctx)) || !gossipTo(ctx, member)) return;
+    } else if (hasBroadcasts(ctx)) greet(member);
+  }
+}
+
+/** Sends one packet of broadcasts to a member. Returns whether there were any broadcasts to send. */
+export function gossipTo(ctx: Context, member: Member): boolean {
+  const parts: Uint8Array[] = [];
+  // A packet to a failed member is probably lost, so that packet does not count towards the retransmission limit.
+  fillWithBroadcasts(ctx, parts, { bytesFree: packetBudget(ctx), counts: isLive(member) });
+  if (parts.length > 0) sendMessages(ctx, member, parts);
+  return parts.length > 0;
+}
+
+/** Whether new broadcasts are sent at once, without waiting for the next gossip interval. */
+export function hasFirstRounds(ctx: Context): boolean {
+  return ctx.options.gossipAtOnce && ctx.options.gossipNodes > 0;
+}
+
+/** Number of broadcasts that were never sent. */
+export function unsentBroadcasts(ctx: Context): number {
+  return (
+    ctx.nodeBroadcasts.unsent +
+    ctx.intentBroadcasts.unsent +
+    ctx.queryBroadcasts.unsent +
+    ctx.eventBroadcasts.unsent
+  );
+}
+
+/**
+ * Sends the new broadcasts to each of `targets`, in at most `packetsPerRoundMax` packets per target.
+ * @returns whether at least one broadcast was sent
+ */
+export function sendUnsentBroadcasts(ctx: Context, targets: readonly Member[]): boolean {
+  if (targets.length === 0) return false;
+  for (let packet = 0; packet < packetsPerRoundMax; packet += 1) {
+    const parts: Uint8Array[] = [];
+    const copies = targets.length;
+    fillWithBroadcasts(ctx, parts, { bytesFree: packetBudget(ctx), counts: true, copies });
+    if (parts.length === 0) return packet > 0;
+    for (const member of targets) sendMessages(ctx, member, parts);
+  }
+  return true;
+}
+
+/** Sends `message`, and fills the rest of the packet with broadcasts. Used by the failure detector. */
+export function sendWithBroadcasts(ctx: Context, to: Address, message: Uint8Array): void {
+  const parts = [message];
+  if (hasBroadcasts(ctx)) {
+    const bytesFree = packetBudget(ctx) - message.length - compoundPartBytes;
+    fillWithBroadcasts(ctx, parts, { bytesFree, counts: true });
+  }
+  sendParts(ctx, to, parts, false);
+}
+
+/** Sends messages in one packet. Several messages are wrapped in a compound message. */
+export function sendParts(
+  ctx: Context,
+  to: Address,
+  parts: readonly Uint8Array[],
+  checksum: boolean,
+): void {
+  const only = parts.length === 1 ? parts[0] : undefined;
+  const message = only ?? ctx.codec.compound(parts);
+  ctx.outputs.push({ kind: 'send', to: { ip: to.ip, port: to.port }, message, checksum });
+}
+
+/** Sends messages in the given order. Uses as many packets as needed. */
+export function sendInPackets(ctx: Context, to: Address, messages: readonly Uint8Array[]): void {
+  const packets: Uint8Array[][] = [];
+  let free = 0;
+  for (const message of messages) {
+    const bytes = message.length + compoundPartBytes;
+    if (bytes > free || packets.at(-1)?.length === compoundPartsMax) {
+      packets.push([]);
+      free = packetBudget(ctx);
+    }
+    packets.at(-1)?.push(message);
+    free -= bytes;
+  }
+  for (const parts of packets) sendParts(ctx, to, parts, false);
+}
+
+/** Maximum size of a Serf message in a gossip packet. */
+export function gossipBytesMax(ctx: Context): number {
+  return packetBudget(ctx) - compoundPartBytes - 1;
+}
+
+/** The bytes available for the parts of a compound message. Each part costs {@link compoundPartBytes} extra. */
+export function packetBudget(ctx: Context): number {
+  const { packetBytesMax, packetOverheadBytes } = ctx.options;
+  return packetBytesMax - compoundHeaderBytes - packetOverheadBytes;
+}
+
+/** Sends a packet to a member. Adds a checksum if the member supports memberlist protocol 5 or later. */
+export function sendMessages(ctx: Context, to: Member, parts: readonly Uint8Array[]): void {
+  sendParts(ctx, to, parts, to.versions.protocolMax >= 5);
+}
+
+/** Whether a packet with `count` messages of `bytes` in total has room for another message of their average length. */
+export function hasRoomForMore(ctx: Context, count: number, bytes: number): boolean {
+  return (bytes / count + compoundPartBytes) * (count + 1) <= packetBudget(ctx);
+}
+
+/** Whether any broadcast is still queued. */
+export function hasBroadcasts(ctx: Context): boolean {
+  return queuedBroadcasts(ctx) > 0;
+}
+
+function queuedBroadcasts(ctx: Context): number {
+  return (
+    ctx.nodeBroadcasts.size +
+    ctx.intentBroadcasts.size +
+    ctx.queryBroadcasts.size +
+    ctx.eventBroadcasts.size
+  );
+}
+
+/** Whether only user events are queued, and those that wait for a retransmission do not fill a packet. */
+function hasOnlyFewEvents(ctx: Context): boolean {
+  const { size, unsent, bytes, unsentBytes } = ctx.eventBroadcasts;
+  return size === queuedBroadcasts(ctx) && hasRoomForMore(ctx, size - unsent, bytes - unsentBytes);
+}
+
+function isTarget(ctx: Context): (name: string) => boolean {
+  return (name) => {
+    const member = ctx.members.get(name);
+    if (member === undefined || ctx.isSelf(name)) return false;
+    // Recently failed members still get broadcasts, so that they can refute a false dead message.
+    const goneForMs = ctx.now - member.nodeStateSince;
+    return (
+      isLive(member) ||
+      (member.nodeState === 'failed' && goneForMs <= ctx.options.gossipToTheDeadMs)
+    );
+  };
+}
+
+interface Filling {
+  readonly bytesFree: number;
+  /** Whether sending this packet counts towards the retransmission limit of the broadcasts in it. */
+  readonly counts: boolean;
+  /** The number of receivers. Default 1. If this field is set, the packet takes only unsent broadcasts. */
+  readonly copies?: number;
+}
+
+/**
+ * Fills a packet with broadcasts. Membership messages have the highest priority, then intents, queries and events.
+ * Within the packet, the intents are placed before the other broadcasts. A Go agent must read a leave intent before the
+ * dead message. Otherwise the agent marks the member as failed instead of left.
+ */
+function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling): void {
+  const { counts, copies } = filling;
+  const { retransmitMult } = ctx.options;
+  const firstBroadcast = parts.length;
+  // Whether to take only broadcasts that were sent before. first-gossip.ts sends new broadcasts in separate packets.
+  const isForSent = counts && hasFirstRounds(ctx);
+  let { bytesFree } = filling;
+  const take = (queue: BroadcastQueue, nodes: number): void => {
+    if (queue.size === 0) return;
+    const space: PacketSpace = {
+      bytesFree,
+      overhead: compoundPartBytes,
+      partsMax: compoundPartsMax,
+      transmitsMax: counts ? retransmitLimit(retransmitMult, nodes) : undefined,
+      isForSent,
+    };
+    bytesFree =
+      copies === undefined ? queue.take(parts, space) : queue.takeUnsent(parts, space, copies);
+  };
+  take(ctx.nodeBroadcasts, ctx.roster.size);
+  const firstIntent = parts.length;
+  take(ctx.intentBroadcasts, ctx.knownMembers);
+  const intents = parts.length - firstIntent;
+  take(ctx.queryBroadcasts, ctx.knownMembers);
+  take(ctx.eventBroadcasts, ctx.knownMembers);
+  for (const { length } of parts.slice(firstIntent)) {
+    // Subtracts 1 for memberlist's type byte. Serf does not count that byte in the size of a message.
+    for (let copy = 0; copy < (copies ?? 1); copy += 1) ctx.tally.messageBytesSent.add(length - 1);
+  }
+  if (intents > 0 && firstIntent > firstBroadcast) {
+    parts.splice(firstBroadcast, 0, ...parts.splice(firstIntent, intents));
+  }
+}

@@ -1,0 +1,47 @@
+/** Tracks the exchanges (TCP requests) that this engine has started and that are waiting for a result. */
+
+import type { Address } from '../../model/address.ts';
+import type { JoinTarget } from '../input.ts';
+
+/** The reason for a push/pull. */
+export type PushPullPurpose =
+  | { readonly kind: 'push-pull'; readonly name: string }
+  | { readonly kind: 'reconnect'; readonly name: string }
+  | { readonly kind: 'join'; readonly command: number; readonly target: JoinTarget };
+
+/** Why a TCP stream was opened. The purpose decides how the result is handled. */
+export type ExchangePurpose =
+  | PushPullPurpose
+  /** A ping that checks which node is at the address `to`. If the expected member answers, a push/pull follows. */
+  | { readonly kind: 'identify'; readonly to: Address; readonly next: PushPullPurpose }
+  | { readonly kind: 'catalogue-pull'; readonly name: string }
+  | { readonly kind: 'fetch-outputs'; readonly command: number; readonly owner: string }
+  | { readonly kind: 'stream-probe'; readonly sequence: number }
+  | { readonly kind: 'ping'; readonly sequence: number }
+  | { readonly kind: 'tether'; readonly name: string; readonly tether: number }
+  | { readonly kind: 'address-check'; readonly sequence: number }
+  | { readonly kind: 'verification'; readonly sequence: number }
+  | { readonly kind: 'death-check'; readonly name: string; readonly token: number };
+
+export class Exchanges {
+  readonly #open = new Map<number, ExchangePurpose>();
+  #last = 0;
+
+  get size(): number {
+    return this.#open.size;
+  }
+
+  /** Registers a pending TCP request, and returns the number that identifies it. */
+  open(purpose: ExchangePurpose): number {
+    this.#last += 1;
+    this.#open.set(this.#last, purpose);
+    return this.#last;
+  }
+
+  /** Removes a pending TCP request and returns its purpose. Returns `undefined` if the request is not pending. */
+  close(exchange: number): ExchangePurpose | undefined {
+    const purpose = this.#open.get(exchange);
+    this.#open.delete(exchange);
+    return purpose;
+  }
+}

@@ -1,0 +1,142 @@
+/**
+ * Answers a burst of joins in one batch, so that the reply to each new node lists all the other new nodes. Without
+ * batching, the first nodes would have to learn of the later nodes by gossip, which takes nearly twice as long.
+ */
+
+import type { Address } from '../../model/address.ts';
+import { nodeStateNumbers } from '../../model/member.ts';
+import type { PushPull } from '../../model/message.ts';
+import type { Context } from '../context.ts';
+import { isLive } from '../context.ts';
+import { smallClusterNodes } from './final-sync.ts';
+import { sendInPackets } from '../gossip/gossip.ts';
+import { aliveOf } from '../membership/nodes.ts';
+import { localState, mergeQuietly } from './push-pull.ts';
+
+/** Maximum time between two consecutive joins of the same burst. */
+const gapMs = 50;
+
+/** How long a batch waits for one more join in a small cluster. A large cluster uses `gapMs`. */
+const smallGapMs = 20;
+
+/** How many joins are answered immediately at the start of a burst. Only the later joins are batched. */
+const promptJoins = 4;
+
+/** Maximum time that a join request waits for a batched reply: a quarter of Serf's shortest TCP timeout. */
+const waitMsMax = 250;
+
+/** Maximum number of joins in a batch. It is half the number of concurrent streams that a node accepts. */
+const batchJoinsMax = 128;
+
+/** Maximum size of the Serf state in a batched join request. A request with a larger state is answered at once. */
+const stateBytesMax = 4_096;
+
+/** How long a new node delays its join intent if the node was part of a burst of joins. */
+export const burstMs = 1_000;
+
+interface JoinRequest {
+  readonly stream: number;
+  readonly message: PushPull;
+  readonly from: Address;
+}
+
+export class JoinBatch {
+  readonly #waiting: JoinRequest[] = [];
+  /** The new nodes whose joins were answered immediately. The next batch announces these nodes to the cluster. */
+  #prompt: string[] = [];
+  #joinsInBurst = 0;
+  #lastJoinAt = -Infinity;
+  #answerBy = Infinity;
+  #isArmed = false;
+
+  /** Tries to add a join request to the batch. If this returns false, the caller must answer the request itself. */
+  add(ctx: Context, { stream, message, from }: JoinRequest): boolean {
+    if (ctx.localState !== 'alive' || !isFromNewcomer(ctx, message)) return false;
+    this.#joinsInBurst = ctx.now - this.#lastJoinAt < gapMs ? this.#joinsInBurst + 1 : 1;
+    this.#lastJoinAt = ctx.now;
+    if (this.#joinsInBurst === 1) this.#prompt = [];
+    if (this.#waiting.length === 0) {
+      if (this.#joinsInBurst <= promptJoins) {
+        this.#prompt.push(...namesIn(message));
+        return false;
+      }
+      this.#answerBy = ctx.now + Math.min(waitMsMax, ctx.options.streamTimeoutMs / 4);
+    }
+    // The state is copied, because the receive buffer is reused.
+    const userState = new Uint8Array(message.userState);
+    this.#waiting.push({ stream, message: { ...message, userState }, from });
+    this.#proceed(ctx);
+    return true;
+  }
+
+  due(ctx: Context): void {
+    this.#isArmed = false;
+    if (this.#waiting.length > 0) this.#proceed(ctx);
+  }
+
+  #proceed(ctx: Context): void {
+    const isSmall = ctx.roster.size + this.#waiting.length <= smallClusterNodes;
+    const dueAt = Math.min(this.#lastJoinAt + (isSmall ? smallGapMs : gapMs), this.#answerBy);
+    if (ctx.now >= dueAt || this.#waiting.length === batchJoinsMax) return this.#answer(ctx);
+    if (!this.#isArmed) ctx.deadlines.arm(dueAt, { kind: 'join-batch' });
+    this.#isArmed = true;
+  }
+
+  #answer(ctx: Context): void {
+    const requests = this.#waiting.splice(0);
+    for (const { message, from } of requests) mergeQuietly(ctx, message, from);
+    const message = localState(ctx, true);
+    for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
+    const batch = requests.flatMap((request) => namesIn(request.message));
+    const prompt = this.#prompt.splice(0);
+    // A large cluster gets no direct announcements, because they would take too many packets. Its members learn of the
+    // new nodes through extra push/pulls.
+    if (ctx.roster.size - batch.length > smallClusterNodes) return;
+    introduce(ctx, [...prompt, ...batch], new Set(batch));
+  }
+}
+
+function namesIn({ nodes }: PushPull): readonly string[] {
+  return nodes.map(({ name }) => name);
+}
+
+/**
+ * Sends the alive messages of the new nodes directly to all members that are not in the batch. Gossip alone would often
+ * miss a member: the new nodes already know each other, so they do not forward these messages.
+ */
+function introduce(ctx: Context, newcomers: readonly string[], batch: ReadonlySet<string>): void {
+  const alives = newcomers.flatMap((name) => {
+    const member = ctx.members.get(name);
+    return member?.nodeState === 'alive' ? [ctx.codec.encode(aliveOf(ctx, member))] : [];
+  });
+  for (const member of ctx.members.values()) {
+    if (!isLive(member) || batch.has(member.name) || ctx.isSelf(member.name)) continue;
+    sendInPackets(ctx, member, alives);
+  }
+}
+
+/**
+ * Whether a join request comes from a node that is new to the cluster. Only such requests are batched. A returning node
+ * needs its reply at once, to refute suspect and dead messages about its earlier process.
+ */
+function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boolean {
+  return (
+    join &&
+    nodes.length === 1 &&
+    userState.length <= stateBytesMax &&
+    nodes.every(({ name }) => !ctx.members.has(name))
+  );
+}
+
+/**
+ * Whether a join reply is a batched reply from a small cluster. Only a batched reply lists the joining node, because a
+ * normal reply is built before the join is merged.
+ *
+ * A false positive occurs if this node has restarted at its old address and is still listed as alive. This case is
+ * harmless, because the cluster already knows all nodes in the reply.
+ */
+export function isBatchReply(ctx: Context, { nodes }: PushPull): boolean {
+  if (ctx.hasMerged || nodes.length > smallClusterNodes) return false;
+  const own = nodes.find(({ name }) => ctx.isSelf(name));
+  return own?.state === nodeStateNumbers.alive && own.incarnation === ctx.self.incarnation;
+}

@@ -1,0 +1,118 @@
+/**
+ * Serf's part of a push/pull. It carries the Lamport clocks, the time of each member's last intent, the members that
+ * have left, and the recent user events.
+ */
+
+import { nodeStateNumbers } from '../../model/member.ts';
+import type { NodeEntry, PushPull, Uint64 } from '../../model/message.ts';
+import { lastLamportTime } from '../../model/lamport.ts';
+import type { LamportClock } from '../../model/lamport.ts';
+import type { SerfState } from '../../model/serf-message.ts';
+import { retireKnownJoins } from '../gossip/backlog.ts';
+import type { Context } from '../context.ts';
+import type { Origin } from '../membership/held-alive.ts';
+import { handleJoinIntent, handleLeaveIntent } from '../membership/members.ts';
+import { handleUserEvent, receiveUserEvent } from '../messaging/user-events.ts';
+
+export interface MergeOptions {
+  readonly ignoreOldEvents: boolean;
+  /** Whether this node is joining the cluster. If so, it accepts remote Lamport times that are far ahead of its own. */
+  readonly isEntering: boolean;
+}
+
+/** This node's Serf state, encoded. */
+export function localSerfState(ctx: Context): Uint8Array {
+  const statusTimes = new Map<string, Uint64>();
+  const leftMembers: string[] = [];
+  for (const member of ctx.members.values()) {
+    // Omits a leaving member. Receivers would read its `statusTime` as a join, and would then ignore the real leave
+    // intent, which has the same Lamport time.
+    if (member.memberState === 'none' || member.memberState === 'leaving') continue;
+    statusTimes.set(member.name, member.statusTime);
+    if (member.memberState === 'left') leftMembers.push(member.name);
+  }
+  return ctx.codec.encodeSerf({
+    kind: 'serf-state',
+    time: ctx.memberClock.time,
+    statusTimes,
+    leftMembers,
+    eventTime: ctx.eventClock.time,
+    events: ctx.events.slots,
+    queryTime: ctx.queryClock.time,
+  });
+}
+
+/** Merges a remote Serf state. Nothing is rebroadcast, because the other nodes already know the content. */
+export function mergeSerfState(
+  ctx: Context,
+  { userState, nodes }: PushPull,
+  origin: Origin,
+  options: MergeOptions,
+): void {
+  const decoded = ctx.codec.decodeSerf(userState);
+  if (!decoded.ok) return ctx.drop(decoded.reason);
+  const state = decoded.value;
+  if (state.kind !== 'serf-state') return ctx.drop('unknown-type');
+  witnessClock(ctx, ctx.memberClock, state.time, options);
+  witnessClock(ctx, ctx.eventClock, state.eventTime, options);
+  witnessClock(ctx, ctx.queryClock, state.queryTime, options);
+  mergeIntents(ctx, state, origin, returnedOf(ctx, nodes));
+  if (options.ignoreOldEvents && ctx.eventClock.accepts(state.eventTime)) {
+    ctx.events.ignoreBefore(state.eventTime);
+  }
+  for (const slot of state.events ?? []) {
+    for (const { name, payload } of slot?.events ?? []) {
+      const time = slot?.time ?? 0;
+      const event = { kind: 'user-event', time, name, payload, coalesce: false } as const;
+      if (options.ignoreOldEvents) handleUserEvent(ctx, event);
+      else receiveUserEvent(ctx, event, () => {});
+    }
+  }
+}
+
+/** The members that a remote state lists as gone, but that have since returned with a higher incarnation. */
+function returnedOf(ctx: Context, nodes: readonly NodeEntry[]): ReadonlySet<string> {
+  const returned = nodes.filter(({ name, state, incarnation }) => {
+    if (state < nodeStateNumbers.failed || ctx.isSelf(name)) return false;
+    const member = ctx.members.get(name);
+    return member?.nodeState === 'alive' && member.incarnation > incarnation;
+  });
+  return new Set(returned.map(({ name }) => name));
+}
+
+function mergeIntents(
+  ctx: Context,
+  state: SerfState,
+  origin: Origin,
+  returned: ReadonlySet<string>,
+): void {
+  const statusTimes = state.statusTimes ?? new Map<string, Uint64>();
+  retireKnownJoins(ctx, statusTimes);
+  const left = new Set(state.leftMembers);
+  for (const node of left) {
+    // Skips a member that has rejoined. Each push/pull raises the Lamport time of a leave by 1 (see below).
+    // So the old leave could become newer than the rejoin, and would then mark the member as left again.
+    if (returned.has(node)) continue;
+    const time = statusTimes.get(node) ?? 0;
+    if (typeof time !== 'number') ctx.drop('bad-time');
+    // Adds 1 to the remote Lamport time, so that the leave is accepted even if this node has stored the same time.
+    else
+      handleLeaveIntent(ctx, { kind: 'leave-intent', time: time + 1, node, prune: false }, origin);
+  }
+  for (const [node, time] of statusTimes) {
+    if (!left.has(node)) handleJoinIntent(ctx, { kind: 'join-intent', time, node }, origin);
+  }
+}
+
+/** Advances a local Lamport clock to a remote `time`. Passes `time - 1`, because `clock.witness` adds 1. */
+function witnessClock(
+  ctx: Context,
+  clock: LamportClock,
+  time: Uint64,
+  { isEntering }: MergeOptions,
+): void {
+  if (time === 0) return;
+  if (clock.accepts(time) || (isEntering && time <= lastLamportTime))
+    clock.witness(Number(time) - 1);
+  else ctx.drop('bad-time');
+}

@@ -1,0 +1,63 @@
+/**
+ * Resolves a name conflict by Serf's majority vote. Each member votes for the address that it has stored for the name.
+ * A node that gets no majority shuts down.
+ */
+
+import { ipFromBytes } from '../../model/address.ts';
+import type { Context } from '../context.ts';
+import { internalQueries } from '../messaging/internal-query-names.ts';
+import type { Queries } from '../messaging/queries.ts';
+
+export class NameVote {
+  #isVoting = false;
+
+  /** Called when another node claims this node's name. Starts a vote, unless a vote is already running. */
+  dispute(ctx: Context, queries: Queries): void {
+    ctx.noteThrottled('error', 'another node uses the name of this node', {
+      member: ctx.options.name,
+    });
+    if (!ctx.options.nameConflictResolution || this.#isVoting) return;
+    this.#isVoting = true;
+    let matching = 0;
+    const request = {
+      name: internalQueries.conflict,
+      payload: ctx.codec.encodeText(ctx.options.name),
+      filters: [],
+      requestAck: false,
+      relayFactor: 0,
+      timeoutMs: undefined,
+    };
+    const asked = queries.ask(ctx, request, {
+      onAck: () => {},
+      onResponse: (_from, payload) => {
+        if (isForThisNode(ctx, payload)) matching += 1;
+      },
+      onDone: ({ responses }) => {
+        this.#isVoting = false;
+        judge(ctx, matching, responses.length);
+      },
+    });
+    this.#isVoting = typeof asked === 'number';
+  }
+}
+
+function isForThisNode(ctx: Context, payload: Uint8Array): boolean {
+  const decoded = ctx.codec.decodeSerf(payload);
+  if (!decoded.ok || decoded.value.kind !== 'conflict-response') return false;
+  const { member } = decoded.value;
+  if (member?.address === undefined || member.address === null) return false;
+  const { ip, port } = ctx.options.advertise;
+  return ipFromBytes(member.address) === ip && member.port === port;
+}
+
+function judge(ctx: Context, matching: number, responses: number): void {
+  // If nobody voted, this node keeps running. In Serf, both nodes of a two-node cluster shut down in this case.
+  const isMajority = responses === 0 || matching >= Math.floor(responses / 2) + 1;
+  ctx.note(isMajority ? 'info' : 'error', 'name conflict settled', {
+    member: ctx.options.name,
+    outcome: isMajority ? 'stay' : 'give up',
+    matching,
+    responses,
+  });
+  if (!isMajority) ctx.outputs.push({ kind: 'name-lost', matching, responses });
+}

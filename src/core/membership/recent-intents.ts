@@ -1,0 +1,42 @@
+/** Stores join and leave intents about unknown members, because an intent can arrive before the alive message. */
+
+import { isLatestIntent } from '../../machines/order.ts';
+import type { LamportTime } from '../../model/lamport.ts';
+
+/** Maximum number of stored intents, one per unknown member. Above this limit, the oldest intent is dropped. */
+export const recentIntentsMax = 4096;
+
+export interface RecentIntent {
+  readonly kind: 'join' | 'leave';
+  readonly time: LamportTime;
+  readonly receivedAt: number;
+}
+
+export class RecentIntents {
+  readonly #byName = new Map<string, RecentIntent>();
+
+  get(name: string): RecentIntent | undefined {
+    return this.#byName.get(name);
+  }
+
+  /** Stores a member's join or leave intent if it is newer than the stored intent. Returns true in that case. */
+  upsert(name: string, intent: RecentIntent): boolean {
+    const kept = this.#byName.get(name);
+    if (!isLatestIntent(intent, kept)) return false;
+    // The entry is deleted and inserted again, so that the map stays in order of arrival.
+    this.#byName.delete(name);
+    this.#byName.set(name, intent);
+    if (this.#byName.size > recentIntentsMax) {
+      const oldest = this.#byName.keys().next();
+      if (oldest.done !== true) this.#byName.delete(oldest.value);
+    }
+    return true;
+  }
+
+  /** Forgets the intents that arrived earlier than the given time. */
+  purge(before: number): void {
+    for (const [name, intent] of this.#byName) {
+      if (intent.receivedAt < before) this.#byName.delete(name);
+    }
+  }
+}

@@ -1,0 +1,107 @@
+/** Asks the user's delegates (optional callbacks) before nodes are accepted. */
+
+import type { Address } from '../../model/address.ts';
+import { formatAddress, ipFromBytes } from '../../model/address.ts';
+import { sameBytes } from '../../model/bytes.ts';
+import { nodeStateNumbers } from '../../model/member.ts';
+import type { Member } from '../../model/member.ts';
+import type { Alive, NodeEntry, PushPull } from '../../model/message.ts';
+import { versionsFromBytes } from '../../model/versions.ts';
+import type { Candidate, Verdict } from './delegate-request.ts';
+import { foreignPool } from '../joining/consul-pool.ts';
+import type { HeldAlive } from './held-alive.ts';
+import type { Context } from '../context.ts';
+import { isLive } from '../context.ts';
+
+/**
+ * Passes an alive message to `take`, unless the user's delegate (a callback) rejects the message. The delegate is asked
+ * only about a node that is new, has returned, has a new address or has new tags.
+ */
+export function vetAlive(
+  ctx: Context,
+  received: HeldAlive,
+  about: { readonly member: Member | undefined; readonly address: Address },
+  take: (alive: HeldAlive) => void,
+): void {
+  const { alive, origin } = received;
+  if (!ctx.options.consults.alive || ctx.isSelf(alive.node)) return take(received);
+  if (!changesMember(alive, about.member, about.address)) return take(received);
+  const held = ctx.heldAlives.get(alive.node);
+  if (held !== undefined) {
+    if (alive.incarnation > held.alive.incarnation) ctx.heldAlives.set(alive.node, received);
+    return;
+  }
+  ctx.heldAlives.set(alive.node, received);
+  const candidate = candidateOf(ctx, { ...alive, name: alive.node }, about.address);
+  const via = formatAddress(origin.from);
+  ctx.delegateCalls.ask(ctx, { kind: 'alive', candidate, via }, nodeBytes, (verdict) => {
+    const latest = ctx.heldAlives.get(alive.node);
+    ctx.heldAlives.delete(alive.node);
+    if (!verdict.accept) ctx.drop('vetoed');
+    else if (latest !== undefined) take(latest);
+  });
+}
+
+/**
+ * During a join, checks that the remote member list belongs to this node's Consul gossip pool. Returns the reason for a
+ * mismatch, or `undefined` if the list is acceptable. Without the option `consul`, every list is acceptable.
+ */
+export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | undefined {
+  const { consulPool } = ctx.options;
+  if (consulPool === undefined || !join) return undefined;
+  const found = nodes
+    .filter(({ name, state }) => state === nodeStateNumbers.alive && !ctx.isSelf(name))
+    .map(({ name, meta }) => ({ name, tags: ctx.codec.readMeta(meta).tags }));
+  return foreignPool(consulPool, found);
+}
+
+/** Estimated size of one member, including tags. The estimate helps to limit the memory of pending delegate calls. */
+const nodeBytes = 1024;
+
+/**
+ * Asks the user's delegate (a callback) whether a remote member list may be merged. As in Serf, the delegate is asked
+ * only if the push/pull is part of a join.
+ *
+ * `settle` gets a copy of `remote`, because the receive buffer is reused before the delegate answers.
+ */
+export function vetMerge(
+  ctx: Context,
+  remote: PushPull,
+  from: Address,
+  settle: (verdict: Verdict, remote: PushPull) => void,
+): void {
+  if (!ctx.options.consults.merge || !remote.join) return settle({ accept: true }, remote);
+  const candidates = remote.nodes
+    .filter(({ state }) => state === nodeStateNumbers.alive)
+    .flatMap((entry) => {
+      const ip = ipFromBytes(entry.address);
+      return ip === undefined ? [] : [candidateOf(ctx, entry, { ip, port: entry.port })];
+    });
+  const via = formatAddress(from);
+  const kept = { ...remote, userState: remote.userState.slice() };
+  const bytes = kept.userState.length + nodeBytes * kept.nodes.length;
+  ctx.delegateCalls.ask(ctx, { kind: 'merge', candidates, via }, bytes, (verdict) =>
+    settle(verdict, kept),
+  );
+}
+
+function changesMember(alive: Alive, member: Member | undefined, address: Address): boolean {
+  if (member === undefined || !isLive(member)) return true;
+  const isElsewhere = member.ip !== address.ip || member.port !== address.port;
+  return isElsewhere || !sameBytes(member.meta, alive.meta);
+}
+
+function candidateOf(
+  ctx: Context,
+  entry: Pick<NodeEntry, 'name' | 'meta' | 'versions' | 'incarnation'>,
+  address: Address,
+): Candidate {
+  return {
+    name: entry.name,
+    ip: address.ip,
+    port: address.port,
+    tags: ctx.codec.readMeta(entry.meta).tags,
+    versions: versionsFromBytes(entry.versions),
+    incarnation: entry.incarnation,
+  };
+}

@@ -1,0 +1,89 @@
+/** Remembers recent items by Lamport time, to detect duplicates. */
+
+import type { LamportTime } from '../../model/lamport.ts';
+
+interface Slot<T> {
+  readonly time: LamportTime;
+  readonly items: readonly T[];
+  readonly bytes: number;
+}
+
+export interface LamportWindowOptions<T> {
+  /** Number of recent Lamport times whose items are remembered. */
+  readonly size: number;
+  readonly isSame: (a: T, b: T) => boolean;
+  /** Returns the size of an item in bytes. */
+  readonly bytesOf: (item: T) => number;
+}
+
+/** Maximum number of items that share one Lamport time. Only an attack reaches this limit. */
+const itemsMax = 1024;
+
+/**
+ * Maximum total size of the items that share one Lamport time. The limit also bounds the CPU time of the search for
+ * duplicates.
+ */
+const slotBytesMax = 1024 * 1024;
+
+/**
+ * Maximum total size of the stored items. The limit keeps push/pulls small, because a push/pull carries all stored
+ * events. The limit is enough for 512 events of Serf's maximum size: one for each Lamport time in the default window.
+ */
+export const windowBytesMax = 8 * 1024 * 1024;
+
+/**
+ * Remembers the items of the last `size` Lamport times. If the items exceed `windowBytesMax`, the oldest items are
+ * dropped early. A received item that is older than the window is treated as a duplicate.
+ */
+export class LamportWindow<T> {
+  readonly #slots: (Slot<T> | null)[];
+  readonly #options: LamportWindowOptions<T>;
+  #timeMin: LamportTime = 0;
+  #bytes = 0;
+
+  constructor(options: LamportWindowOptions<T>) {
+    this.#slots = Array<null>(options.size).fill(null);
+    this.#options = options;
+  }
+
+  get slots(): readonly (Slot<T> | null)[] {
+    return this.#slots;
+  }
+
+  /** Treats all items with a Lamport time below `time` as duplicates. */
+  ignoreBefore(time: LamportTime): void {
+    this.#timeMin = Math.max(this.#timeMin, time);
+  }
+
+  /**
+   * Adds an item.
+   * @param clock the value of the Lamport clock after it was updated with `time`
+   * @returns whether the item is new
+   */
+  add(time: LamportTime, item: T, clock: LamportTime): boolean {
+    const { isSame, bytesOf } = this.#options;
+    const size = this.#slots.length;
+    if (time < this.#timeMin || (clock > size && time < clock - size)) return false;
+    const index = time % size;
+    const slot = this.#slots[index];
+    const { items, bytes } = slot?.time === time ? slot : { items: [], bytes: 0 };
+    const grown = bytes + bytesOf(item);
+    if (items.length >= itemsMax || grown > slotBytesMax) return false;
+    if (items.some((other) => isSame(other, item))) return false;
+    this.#put(index, { time, items: [...items, item], bytes: grown });
+    while (this.#bytes > windowBytesMax) this.#forgetOldest();
+    return true;
+  }
+
+  #put(index: number, slot: Slot<T> | null): void {
+    this.#bytes += (slot?.bytes ?? 0) - (this.#slots[index]?.bytes ?? 0);
+    this.#slots[index] = slot;
+  }
+
+  #forgetOldest(): void {
+    const times = this.#slots.flatMap((slot) => (slot === null ? [] : [slot.time]));
+    const oldest = Math.min(...times);
+    this.#put(oldest % this.#slots.length, null);
+    this.ignoreBefore(oldest + 1);
+  }
+}

@@ -1,0 +1,126 @@
+/**
+ * Sends and receives queries. A received query is processed once and rebroadcast. This node answers a query only if
+ * this node matches the query's filters.
+ */
+
+import type { ErrorRecord } from '../../model/error.ts';
+import { queryFlags } from '../../model/serf-message.ts';
+import type { Query, QueryResponse } from '../../model/serf-message.ts';
+import { ReceivedQueries, acknowledge } from './received-queries.ts';
+import { OwnQueries, prepareQuery } from './own-queries.ts';
+import type { QueryHandlers, QueryRequest } from './own-queries.ts';
+import type { Context } from '../context.ts';
+import { gossipBytesMax } from '../gossip/gossip.ts';
+import { answerInternal } from './internal-queries.ts';
+import { isInternalQuery } from './internal-query-names.ts';
+import { LamportWindow } from './lamport-window.ts';
+
+/** Maximum number of this node's queries that run at once. */
+export const runningQueriesMax = 1024;
+
+/**
+ * CPU budget for all query filters in one packet. The unit is a step, which takes about 50 ns. When the budget is used
+ * up, the remaining filters do not match.
+ */
+export const packetFilterStepsMax = 1_000_000;
+
+const queryIdBytes = 4;
+
+export class Queries {
+  readonly #seen: LamportWindow<number>;
+  readonly #own = new OwnQueries();
+  readonly #received = new ReceivedQueries();
+  /** The CPU budget for the filters of all queries in one packet. The budget resets when `ctx.now` changes. */
+  #filterBudget = { at: Number.NaN, steps: 0, results: new Map<string, boolean>() };
+
+  constructor(slots: number) {
+    this.#seen = new LamportWindow<number>({
+      size: slots,
+      isSame: (a, b) => a === b,
+      bytesOf: () => queryIdBytes,
+    });
+  }
+
+  /**
+   * Sends a query to the cluster. If this node matches the filters, it receives the query too.
+   * @returns a query number to pass to {@link end}, or an error if the query was not sent
+   */
+  ask(ctx: Context, request: QueryRequest, handlers: QueryHandlers): number | ErrorRecord {
+    if (this.#own.size >= runningQueriesMax) return tooMany();
+    const prepared = prepareQuery(ctx, request);
+    const { query } = prepared;
+    const encoded = ctx.codec.encodeSerf(query);
+    const bytesMax = Math.min(ctx.options.queryBytesMax, gossipBytesMax(ctx));
+    if (encoded.length > bytesMax) return queryTooLarge(ctx, encoded.length, bytesMax);
+    this.#own.register(ctx, prepared, handlers);
+    if (this.handle(ctx, query)) ctx.queryBroadcasts.add(encoded);
+    return query.time as number;
+  }
+
+  /** Ends a query early. */
+  end(query: number): void {
+    this.#own.end(query, 'ended');
+  }
+
+  /** Ends a query at its timeout. */
+  deadline(query: number): void {
+    this.#own.end(query, 'timeout');
+  }
+
+  /** Handles a response to a query of this node. */
+  respond(ctx: Context, response: QueryResponse): void {
+    this.#own.respond(ctx, response);
+  }
+
+  /** Sends the user's answer to a query; returns an error, or `undefined`. */
+  answer(ctx: Context, id: number, payload: Uint8Array): ErrorRecord | undefined {
+    return this.#received.respond(ctx, id, payload);
+  }
+
+  /**
+   * Handles a received query.
+   * @returns whether it is new and must be rebroadcast
+   */
+  handle(ctx: Context, query: Query): boolean {
+    const { time } = query;
+    if (!ctx.queryClock.accepts(time)) {
+      ctx.drop('bad-time');
+      return false;
+    }
+    ctx.queryClock.witness(time);
+    if (!this.#seen.add(time, query.id, ctx.queryClock.time)) return false;
+    const self = { name: ctx.options.name, tags: ctx.tags };
+    if (query.filters !== null && this.#filterBudget.at !== ctx.now) {
+      this.#filterBudget = { at: ctx.now, steps: packetFilterStepsMax, results: new Map() };
+    }
+    if (ctx.codec.matchesFilters(query.filters, self, this.#filterBudget)) {
+      if ((query.flags & queryFlags.ack) !== 0) acknowledge(ctx, query);
+      if (isInternalQuery(query.name)) answerInternal(ctx, query, this.#received);
+      else this.#received.emit(ctx, query);
+    } else if (this.#filterBudget.steps <= 0) ctx.drop('too-large');
+    // The query is rebroadcast even if its filters exclude this node. The filters might match other nodes.
+    return (query.flags & queryFlags.noBroadcast) === 0;
+  }
+
+  /** Treats all queries with a Lamport time below `time` as duplicates. */
+  ignoreBefore(time: number): void {
+    this.#seen.ignoreBefore(time);
+  }
+}
+
+function queryTooLarge(ctx: Context, bytes: number, bytesMax: number): ErrorRecord {
+  const limit = bytesMax < gossipBytesMax(ctx) ? 'queryBytesMax' : 'packetBytesMax';
+  return {
+    code: 'ERR_QUERY_SIZE',
+    message: `the query takes ${bytes} bytes encoded, and at most ${bytesMax} can be asked: shorten name, payload or filters, or raise ${limit}`,
+    details: { bytes, bytesMax },
+  };
+}
+
+function tooMany(): ErrorRecord {
+  return {
+    code: 'ERR_OVERLOAD',
+    message: `${runningQueriesMax} queries of this node are running: wait for some to end`,
+    details: { runningQueriesMax },
+  };
+}

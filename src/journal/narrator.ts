@@ -1,0 +1,185 @@
+/** Describes the history of one node in English, as a series of steps. A step is a change and its consequences. */
+
+import { evolve } from '../model/evolve.ts';
+import type { Members } from '../model/evolve.ts';
+import type { Fact } from '../model/fact.ts';
+import type { Member, MemberStatus } from '../model/member.ts';
+import type { AddressBook } from './address-book.ts';
+import type { JournalEntry } from './journal.ts';
+import { consequenceText, sentenceOf } from './sentences.ts';
+import type { Setting } from './sentences.ts';
+
+/** A member's status, with two extra values. `reaped`: the member was removed. `unknown`: there is no data. */
+export type KnownStatus = MemberStatus | 'reaped' | 'unknown';
+
+/** One step of a member's history: a change and its consequences, with an English text that describes them. */
+export interface NarratedFact {
+  readonly entries: JournalEntry[];
+  text: string;
+}
+
+export interface NarratorOptions {
+  /** The member's record as it was before the first journal entry. */
+  readonly before: Member | undefined;
+  /** The name of the local node, whose journal is being described. */
+  readonly observer: string;
+  readonly book: AddressBook;
+}
+
+export class Narrator {
+  readonly #name: string;
+  readonly #observer: string;
+  readonly #book: AddressBook;
+  readonly #members: Members = new Map();
+  /** The latest narrated fact. Later facts that are consequences of the same change are added to it. */
+  #open: NarratedFact | undefined;
+  #suspectedAt: number | undefined;
+  #confirmations = 0;
+  #since: number | undefined;
+  #wasListed: boolean;
+
+  constructor(name: string, { before, observer, book }: NarratorOptions) {
+    this.#name = name;
+    this.#observer = observer;
+    this.#book = book;
+    this.#wasListed = before !== undefined && isListed(before);
+    if (before === undefined) return;
+    this.#members.set(name, before);
+    this.#since = before.goneSince ?? before.nodeStateSince;
+    if (before.nodeState === 'suspect') this.#suspectedAt = before.nodeStateSince;
+  }
+
+  /** The node's record after all changes narrated so far; `undefined` if the node has been forgotten. */
+  get member(): Member | undefined {
+    return this.#members.get(this.#name);
+  }
+
+  /** The node's status after all changes narrated so far. */
+  get status(): KnownStatus {
+    const member = this.#members.get(this.#name);
+    if (member !== undefined && isListed(member)) return member.status;
+    return this.#wasListed ? 'reaped' : 'unknown';
+  }
+
+  /** When the node got its current status; `undefined` if the time is unknown. */
+  get since(): number | undefined {
+    return this.status === 'unknown' ? undefined : this.#since;
+  }
+
+  /** Adds a journal entry to the history. If the previous entry caused this entry, the two entries form one step. */
+  narrate(entry: JournalEntry): { readonly narrated: NarratedFact; readonly isNew: boolean } {
+    const { fact } = entry;
+    const before = this.#members.get(this.#name);
+    const statusBefore = this.status;
+    evolve(this.#members, fact);
+    const after = this.#members.get(this.#name);
+    this.#wasListed ||= after !== undefined && isListed(after);
+    if (this.status !== statusBefore) this.#since = fact.at;
+    const result = this.#continue(entry) ?? this.#begin(entry, before);
+    this.#count(fact);
+    return result;
+  }
+
+  #continue(
+    entry: JournalEntry,
+  ): { readonly narrated: NarratedFact; readonly isNew: false } | undefined {
+    const { fact } = entry;
+    const narrated = this.#open;
+    const first = narrated?.entries[0]?.fact;
+    if (narrated === undefined || first === undefined || !follows(entry, narrated.entries.at(-1))) {
+      return undefined;
+    }
+    narrated.entries.push(entry);
+    if (isMissed(fact)) narrated.text = missedText(this.status, this.#observer);
+    else narrated.text += consequenceText(fact, first);
+    return { narrated, isNew: false };
+  }
+
+  #begin(entry: JournalEntry, before: Member | undefined) {
+    const { fact } = entry;
+    const text = isMissed(fact)
+      ? missedText(this.status, this.#observer)
+      : sentenceOf(fact, this.#settingOf(fact, before));
+    const narrated: NarratedFact = { entries: [entry], text };
+    this.#open = narrated;
+    return { narrated, isNew: true };
+  }
+
+  #settingOf(fact: Fact, before: Member | undefined): Setting {
+    const isConfirmation = fact.kind === 'suspicion-confirmed';
+    return {
+      observer: this.#observer,
+      before,
+      suspectedAt: this.#suspectedAt,
+      confirmations: this.#confirmations + Number(isConfirmation),
+      nameAt: (address) => this.#book.nameAt(address, fact),
+    };
+  }
+
+  #count(fact: Fact): void {
+    if (fact.kind === 'node-suspected') {
+      this.#suspectedAt = fact.at;
+      this.#confirmations = 0;
+    } else if (fact.kind === 'suspicion-confirmed') {
+      this.#confirmations += 1;
+    } else if (suspicionEnds.has(fact.kind)) {
+      this.#suspectedAt = undefined;
+    }
+  }
+}
+
+const suspicionEnds: ReadonlySet<Fact['kind']> = new Set([
+  'node-joined',
+  'node-refuted',
+  'node-failed',
+  'node-left',
+] as const);
+
+/** Whether `entry` is a consequence of `last`, the entry right before it. */
+function follows(entry: JournalEntry, last: JournalEntry | undefined): boolean {
+  if (last === undefined || entry.index !== last.index + 1) return false;
+  return isMissed(entry.fact) ? isMissed(last.fact) : isConsequence(entry.fact, last.fact);
+}
+
+/** Whether the previous change directly caused `fact`. For example, `node-failed` causes `member-failed`. */
+function isConsequence(fact: Fact, { kind }: Fact): boolean {
+  switch (fact.kind) {
+    case 'member-joined':
+      return kind === 'node-joined';
+    case 'member-updated':
+      return kind === 'node-refreshed' || kind === 'node-refuted';
+    case 'member-failed':
+    case 'member-left':
+      return kind === 'node-failed' || kind === 'node-left';
+    case 'member-reaped':
+      return fact.reason === 'prune' && kind.startsWith('member-');
+    case 'node-joined':
+    case 'node-refreshed':
+    case 'node-refuted':
+    case 'node-suspected':
+    case 'suspicion-confirmed':
+    case 'node-failed':
+    case 'node-left':
+    case 'node-forgotten':
+    case 'name-conflicted':
+    case 'member-leaving':
+    case 'member-stayed':
+    case 'member-time-advanced':
+      return false;
+    default:
+      return fact satisfies never;
+  }
+}
+
+/** Whether this change was inferred afterwards, by comparing two member lists. */
+export function isMissed(fact: Fact | undefined): boolean {
+  return fact?.cause.kind === 'checkpoint';
+}
+
+function missedText(status: KnownStatus, observer: string): string {
+  return `What happened to it was missed, because the main thread of ${observer} was blocked for long or its engine was started again: how it came about is not known. Afterwards it was ${status}.`;
+}
+
+function isListed({ memberState }: Member): boolean {
+  return memberState !== 'none';
+}

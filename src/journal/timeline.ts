@@ -1,0 +1,112 @@
+/** The history of the cluster as English sentences, in the order in which this node learned of the changes. */
+
+import type { Fact } from '../model/fact.ts';
+import type { Member } from '../model/member.ts';
+import { AddressBook } from './address-book.ts';
+import type { Journal, JournalEntry } from './journal.ts';
+import { Narrator } from './narrator.ts';
+import type { KnownStatus, NarratedFact } from './narrator.ts';
+import { changedTags } from './sentences.ts';
+
+export interface TimelineStep {
+  /** The journal index of the step's first entry. It identifies the step, and orders the steps. */
+  readonly index: number;
+  /** When the step happened, in Unix milliseconds by the local node's clock. */
+  readonly at: number;
+  /** The name of the node that the step is about. */
+  readonly name: string;
+  /** The status of the node `name` after the step. */
+  readonly status: KnownStatus;
+  readonly text: string;
+}
+
+/** Converts journal entries to timeline steps. Each call of `read` continues where the previous call stopped. */
+export class Timeline {
+  readonly #journal: Pick<Journal, 'base' | 'since'>;
+  readonly #observer: string;
+  readonly #book: AddressBook;
+  readonly #narrators = new Map<string, Narrator>();
+  #lastIndex = 0;
+
+  /** `observer` is the name of the node that the journal belongs to. */
+  constructor(journal: Pick<Journal, 'base' | 'since'>, observer: string) {
+    this.#journal = journal;
+    this.#observer = observer;
+    this.#book = new AddressBook(journal.base.values());
+    for (const member of journal.base.values()) this.#begin(member.name, member);
+  }
+
+  /** The steps since the last call, oldest first. Changes without a visible effect are omitted. */
+  read(): readonly TimelineStep[] {
+    const entries = this.#journal.since(this.#lastIndex);
+    for (const { fact } of entries) this.#book.take(fact);
+    const steps = new Map<NarratedFact, { readonly name: string; readonly status: KnownStatus }>();
+    for (const entry of entries) {
+      const { name } = entry.fact;
+      const narrator = this.#narrators.get(name) ?? this.#begin(name, undefined);
+      const { narrated } = narrator.narrate(entry);
+      steps.set(narrated, { name, status: narrator.status });
+      this.#lastIndex = entry.index;
+    }
+    this.#dropPast(entries);
+    return [...steps].flatMap(
+      ([
+        {
+          entries: [first, ...others],
+          text,
+        },
+        { name, status },
+      ]) => {
+        if (first === undefined) return [];
+        const matters = [first, ...others].some(({ fact }) => isNoteworthy(fact, first.fact));
+        const { index, fact } = first;
+        return matters ? [{ index, at: fact.at, name, status, text }] : [];
+      },
+    );
+  }
+
+  /** Forgets the past. This clean-up limits memory use when a web page shows the timeline for months. */
+  #dropPast(entries: readonly JournalEntry[]): void {
+    this.#book.forgetPast();
+    for (const {
+      fact: { name },
+    } of entries) {
+      if (this.#narrators.get(name)?.member === undefined) this.#narrators.delete(name);
+    }
+  }
+
+  #begin(name: string, before: Member | undefined): Narrator {
+    const narrator = new Narrator(name, { before, observer: this.#observer, book: this.#book });
+    this.#narrators.set(name, narrator);
+    return narrator;
+  }
+}
+
+/** Whether the timeline should show this change. `first` is the change that began the same timeline step. */
+function isNoteworthy(fact: Fact, first: Fact): boolean {
+  switch (fact.kind) {
+    case 'member-updated':
+      return !('tags' in first) || changedTags(fact.previousTags, first.tags).length > 0;
+    case 'node-joined':
+    case 'node-refuted':
+    case 'node-suspected':
+    case 'suspicion-confirmed':
+    case 'node-failed':
+    case 'node-left':
+    case 'name-conflicted':
+    case 'member-joined':
+    case 'member-leaving':
+    case 'member-stayed':
+    case 'member-left':
+    case 'member-failed':
+    case 'member-reaped':
+      return true;
+    case 'node-refreshed':
+      return fact.cause.kind === 'refutation';
+    case 'node-forgotten':
+    case 'member-time-advanced':
+      return false;
+    default:
+      return fact satisfies never;
+  }
+}

@@ -1,0 +1,124 @@
+/** User events: emitting them to all members, and receiving them. */
+
+import { filter, map, share } from 'rxjs';
+import type { Observable } from 'rxjs';
+
+import type { LamportTime } from '../../model/lamport.ts';
+import type { UserEvent } from '../../streams/user-events.ts';
+import { observed } from '../../system/operations.ts';
+import type { OperationInfo } from '../../system/operations.ts';
+import { abortable } from '../abort.ts';
+import type { WaitOptions } from '../abort.ts';
+import type { EventDefinition } from './definitions.ts';
+import type { InvalidMessage } from './inbox.ts';
+import { parseBoolean } from '../../model/parse-option.ts';
+import { nameOf } from './definitions.ts';
+import type { NodeParts } from '../node-parts.ts';
+import { refuseUnknown } from '../options/option-values.ts';
+import { encodeFor, payloadBytes } from './payload-codec.ts';
+import type { PayloadInput } from './payload-codec.ts';
+
+/** The options of `node.emit`. */
+export interface EmitOptions extends WaitOptions {
+  /** If `true`, receivers may merge a burst of events with this name, and keep only the latest. Default `false`. */
+  readonly coalesce?: boolean | undefined;
+}
+
+/** The result of emitting an event. */
+export interface EmitResult {
+  /** The Lamport time of the event. */
+  readonly time: LamportTime;
+}
+
+/** The methods of a node for user events. See docs/reference/MESSAGING.md for the guarantees. */
+export interface EventApi {
+  /**
+   * Sends a user event to all members, including this node. Resolves when the event has been delivered locally and
+   * queued for gossip. If the gossip queue is full, the call waits until the queue has room.
+   *
+   * @throws FolkmootError `ERR_EVENT_SIZE` if the encoded event exceeds `limits.userEventBytesMax`, or does not fit in
+   * a packet. `ERR_OPTION` if the payload does not match the definition. `ERR_OVERLOAD` if 512 calls are already
+   * waiting.
+   */
+  emit<In>(
+    event: EventDefinition<In, unknown>,
+    payload: In,
+    options?: EmitOptions,
+  ): Promise<EmitResult>;
+  emit(event: string, payload?: PayloadInput, options?: EmitOptions): Promise<EmitResult>;
+  /** Emits each user event at most once, in the order of arrival, with its payload as bytes. Completes at shutdown. */
+  readonly event$: Observable<UserEvent>;
+  /**
+   * Emits the user events that have the given name. If `event` is a definition, the payloads are decoded, and events
+   * that cannot be decoded go to `invalid$`. If `event` is a plain name, the payloads are bytes.
+   *
+   * @throws FolkmootError `ERR_OPTION` if `event` is neither a name nor a result of `defineEvent`.
+   */
+  on<Out>(event: EventDefinition<never, Out>): Observable<UserEvent<Out>>;
+  on(event: string): Observable<UserEvent>;
+  /**
+   * Emits each message that was not delivered. Either a definition could not decode the message, or the delegate
+   * `validateMessage` refused it. `stats()` counts these messages. Completes at shutdown.
+   */
+  readonly invalid$: Observable<InvalidMessage>;
+}
+
+type AnyEvent = EventDefinition<never, unknown>;
+
+export function eventsOf({ commands, inbox }: NodeParts): EventApi {
+  /** One shared stream per event definition, so that each event is decoded and counted only once. */
+  const streams = new WeakMap<AnyEvent, Observable<UserEvent<unknown>>>();
+
+  async function emit(
+    event: AnyEvent | string,
+    value?: unknown,
+    options: EmitOptions = {},
+  ): Promise<EmitResult> {
+    refuseUnknown('emit', options, ['coalesce', 'signal']);
+    const { signal } = options;
+    const coalesce = parseBoolean('coalesce', options.coalesce ?? false);
+    const name = nameOf('event', event);
+    const payload =
+      typeof event === 'string'
+        ? payloadBytes(value)
+        : encodeFor<unknown>(`event ${name}`, event, value);
+    await commands.admit('emit an event', signal);
+    const info = (): OperationInfo => ({
+      name: `folkmoot event ${name}`,
+      kind: 'producer',
+      attributes: { 'folkmoot.event': name },
+    });
+    const sent = observed(info, () =>
+      commands.run({ kind: 'user-event', name, payload, coalesce }),
+    );
+    const { time } = await abortable(sent, signal);
+    return { time };
+  }
+
+  function decoded(definition: AnyEvent, event: UserEvent): UserEvent<unknown> | undefined {
+    const { name, payload } = event;
+    try {
+      return { ...event, payload: definition.decode(payload) };
+    } catch (error) {
+      inbox.undecodable({ kind: 'user-event', name, payload, from: undefined }, error);
+      return undefined;
+    }
+  }
+
+  function on(target: AnyEvent | string): Observable<UserEvent<unknown>> {
+    const name = nameOf('event', target);
+    const named$ = inbox.event$.pipe(filter((event) => event.name === name));
+    if (typeof target === 'string') return named$;
+    const stream =
+      streams.get(target) ??
+      named$.pipe(
+        map((event) => decoded(target, event)),
+        filter((event) => event !== undefined),
+        share(),
+      );
+    streams.set(target, stream);
+    return stream;
+  }
+
+  return { emit, on: on as EventApi['on'], event$: inbox.event$, invalid$: inbox.invalid$ };
+}

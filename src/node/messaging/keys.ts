@@ -1,0 +1,106 @@
+/** Manages the encryption keys of all members, with the operations `install`, `use`, `remove` and `list`. */
+
+import type { KeyOperation, KeyReport } from '../../core/messaging/keyring.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { abortable } from '../abort.ts';
+import type { WaitOptions } from '../abort.ts';
+import { parseBoolean } from '../../model/parse-option.ts';
+import { callQueue } from '../call-queue.ts';
+import type { NodeParts } from '../node-parts.ts';
+import { parseKey, refuseUnknown } from '../options/option-values.ts';
+import type { KeyInput } from '../options/option-values.ts';
+import { parseRelayFactor } from './query-options.ts';
+
+/** Maximum number of operations on encryption keys that may be running or waiting on one node. */
+export const keyOperationsMax = 64;
+
+/** The options of the methods of `node.keys`. */
+export interface KeyOptions extends WaitOptions {
+  /** How many other members relay a copy of each answer, from 0 to 255. Default 0. */
+  readonly relayFactor?: number | undefined;
+  /** If `true` and some members fail, the call returns its report instead of throwing `ERR_KEYS`. Default `false`. */
+  readonly allowPartial?: boolean | undefined;
+}
+
+/**
+ * Key operations, as in `serf keys`. Each operation goes to every member, and resolves when all members have completed
+ * it. Operations run one after the other. Pass keys as bytes or base64. Reports contain the keys in base64.
+ *
+ * To rotate a key, call `install` and then `use` with the new key. Then call `remove` with the old key. Start each step
+ * only after the previous step has succeeded.
+ *
+ * @throws FolkmootError `ERR_KEYS` if a member failed, did not answer or truncated its list of keys. The other members
+ * keep the change, and `details` is the {@link KeyReport}. `ERR_OPTION` for an invalid key.
+ */
+export interface NodeKeys {
+  /** Adds a key to every keyring, so that members accept messages encrypted with it. */
+  install(key: KeyInput, options?: KeyOptions): Promise<KeyReport>;
+  /** Makes an installed key the primary key, with which members encrypt all messages. */
+  use(key: KeyInput, options?: KeyOptions): Promise<KeyReport>;
+  /** Removes a key from every keyring. The primary key cannot be removed. */
+  remove(key: KeyInput, options?: KeyOptions): Promise<KeyReport>;
+  /** Lists the keys. For each key, the report says how many members have it, and how many use it as primary key. */
+  list(options?: KeyOptions): Promise<KeyReport>;
+}
+
+export function keysOf({ commands, options: { runtime } }: NodeParts): NodeKeys {
+  // Run one operation at a time. Otherwise `use` could reach some members before `install` does, and fail there.
+  const inOrder = callQueue(keyOperationsMax, tooMany);
+  const run = async (operation: KeyOperation, input?: KeyInput, options: KeyOptions = {}) => {
+    const key = operation === 'list' ? new Uint8Array(0) : parseKey('key', input);
+    refuseUnknown('keys', options, ['relayFactor', 'allowPartial', 'signal']);
+    const relayFactor = parseRelayFactor(options.relayFactor);
+    const allowPartial = parseBoolean('allowPartial', options.allowPartial ?? false);
+    const { signal } = options;
+    if (runtime.keyStage !== undefined) throw staged();
+    const result = inOrder(async () => {
+      await commands.admit('change keys', signal);
+      return commands.run({ kind: 'keys', operation, key, relayFactor });
+    });
+    const report = await abortable(result, signal);
+    if (!allowPartial) demandSuccess(report);
+    return report;
+  };
+  return {
+    install: (key, options) => run('install', key, options),
+    use: (key, options) => run('use', key, options),
+    remove: (key, options) => run('remove', key, options),
+    list: (options) => run('list', undefined, options),
+  };
+}
+
+function demandSuccess(report: KeyReport): void {
+  const { operation, nodes, errors, silent, truncated } = report;
+  if (errors === 0 && silent.length === 0 && truncated.length === 0) return;
+  const failed = [
+    ...(errors > 0 ? [`${errors} of ${nodes} members reported failure (${reasons(report)})`] : []),
+    ...(silent.length > 0 ? [`no answer came from ${some(silent)}`] : []),
+    ...(truncated.length > 0 ? [`the list of ${some(truncated)} is cut`] : []),
+  ];
+  const message = `The key operation ${operation} did not succeed everywhere: ${failed.join('; ')}. It can be repeated as it is.`;
+  throw new FolkmootError('ERR_KEYS', message, { ...report });
+}
+
+/** Maximum number of member names in an error message. The full list of names is in the error's `details`. */
+const namesShownMax = 5;
+
+function reasons({ messages, truncated }: KeyReport): string {
+  const failed = [...messages].filter(([name]) => !truncated.includes(name));
+  return some(failed.map(([name, text]) => `${name}: ${text}`));
+}
+
+function some(texts: readonly string[]): string {
+  const shown = texts.slice(0, namesShownMax).join(', ');
+  return texts.length > namesShownMax ? `${shown} and ${texts.length - namesShownMax} more` : shown;
+}
+
+function staged(): FolkmootError {
+  const message =
+    'Keys cannot be listed or changed while the first key is being turned on, because they could travel unencrypted. Finish its last stage first.';
+  return new FolkmootError('ERR_STATE', message, { state: 'staged' });
+}
+
+function tooMany(): FolkmootError {
+  const message = `${keyOperationsMax} key operations are already waiting: await some of them first`;
+  return new FolkmootError('ERR_OVERLOAD', message, { keyOperationsMax });
+}

@@ -1,0 +1,84 @@
+/** Parses the options of a query: its recipients, its timeout, and how it is acknowledged and relayed. */
+
+import type { Command } from '../../core/input.ts';
+import { relayFactorMax } from '../../model/message-bounds.ts';
+import type { QueryFilter } from '../../model/serf-message.ts';
+import type { WaitOptions } from '../abort.ts';
+import type { TagsInput } from '../options/option-values.ts';
+import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
+import { optionError, parseTagTexts, refuseUnknown } from '../options/option-values.ts';
+
+/** The options of `node.query`. */
+export interface QueryOptions extends WaitOptions {
+  /**
+   * How long to accept answers, in milliseconds, up to one hour. The default is 3.2 s in a small LAN, and is longer in
+   * a larger cluster (see `limits.queryTimeoutMult`).
+   */
+  readonly timeoutMs?: number | undefined;
+  /** The names of the members that should answer. The array must not be empty. Default: all members. */
+  readonly nodes?: readonly string[] | undefined;
+  /**
+   * Selects members by their tags. Give a regular expression in RE2 syntax for each tag name. The expression may match
+   * any part of the tag's value. A missing tag counts as an empty string. Default: all members.
+   */
+  readonly tags?: TagsInput | undefined;
+  /** Whether members send an ack as soon as they receive the query. Default `false`. */
+  readonly requestAck?: boolean | undefined;
+  /** How many other members relay a copy of each answer, from 0 to 255. Relays help in lossy networks. Default 0. */
+  readonly relayFactor?: number | undefined;
+}
+
+type QueryParameters = Pick<
+  Extract<Command, { kind: 'query' }>,
+  'filters' | 'requestAck' | 'relayFactor' | 'timeoutMs'
+>;
+
+/** Maximum value of `timeoutMs`: one hour. */
+const queryTimeoutMsMax = 60 * 60 * 1_000;
+
+/** @throws FolkmootError `ERR_OPTION` */
+export async function parseQueryOptions(options: QueryOptions): Promise<QueryParameters> {
+  refuseUnknown('query', options, [
+    'timeoutMs',
+    'nodes',
+    'tags',
+    'requestAck',
+    'relayFactor',
+    'signal',
+  ]);
+  const { timeoutMs, requestAck = false, relayFactor } = options;
+  return {
+    filters: [...nodeFilter(options.nodes), ...(await tagFilters(options.tags))],
+    requestAck: parseBoolean('requestAck', requestAck),
+    relayFactor: parseRelayFactor(relayFactor),
+    timeoutMs:
+      timeoutMs === undefined
+        ? undefined
+        : parseInteger('timeoutMs', timeoutMs, { min: 1, max: queryTimeoutMsMax }),
+  };
+}
+
+/** @throws FolkmootError `ERR_OPTION` */
+export function parseRelayFactor(relayFactor: number | undefined): number {
+  return parseInteger('relayFactor', relayFactor ?? 0, { min: 0, max: relayFactorMax });
+}
+
+function nodeFilter(nodes: unknown): readonly QueryFilter[] {
+  if (nodes === undefined) return [];
+  const isList = Array.isArray(nodes) && nodes.every((name) => typeof name === 'string');
+  // Refuse an empty array, because an empty filter would select all members instead of none.
+  if (isList && nodes.length > 0) return [{ kind: 'nodes', names: nodes }];
+  throw optionError('nodes', nodes, 'Give the names of members, one at least; or leave it out.');
+}
+
+async function tagFilters(tags: TagsInput | undefined): Promise<readonly QueryFilter[]> {
+  if (tags === undefined) return [];
+  const expressions = parseTagTexts(tags);
+  // Import `filters.ts` lazily, because it loads RE2. Most nodes never need RE2 on the main thread.
+  const { isUsableExpression } = await import('../../wire/filters.ts');
+  return Array.from(expressions, ([tag, expression]) => {
+    if (isUsableExpression(expression)) return { kind: 'tag', tag, expression };
+    const remedy = 'Give a regular expression in RE2 syntax, at most 1,024 characters of it.';
+    throw optionError(`tags.${tag}`, expression, remedy);
+  });
+}

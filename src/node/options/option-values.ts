@@ -1,0 +1,150 @@
+/** Parses the values of individual options. Each error says what is wrong and how to correct it. */
+
+import type { Address, Cidr } from '../../model/address.ts';
+import { parseCidr, parseIp } from '../../model/address.ts';
+import { FolkmootError } from '../../model/error.ts';
+import type { Tags } from '../../model/member.ts';
+import { metaBytesMax } from '../../model/message-bounds.ts';
+import { optionError } from '../../model/option-error.ts';
+import { limits } from '../../wire/limits.ts';
+import { encodeTags } from '../../wire/tags.ts';
+import { parseHostPort } from '../../model/host-port.ts';
+import { isObject } from '../../model/is-object.ts';
+
+export { refuseUnknown } from '../../model/known-options.ts';
+export { optionError };
+
+/** Tags, as a plain object or a `Map` of strings. */
+export type TagsInput = Tags | Readonly<Record<string, string>>;
+
+/** An encryption key: 16, 24 or 32 bytes, or the base64 string that `folkmoot keygen` prints. */
+export type KeyInput = string | Uint8Array;
+
+const { labelBytesMax } = limits;
+
+/** Maximum length of a node name. Serf has the same limit if its name validation is on. */
+const nameBytesMax = 128;
+
+/** Maximum number of encryption keys. A node might have to try every key on a packet, which costs CPU time. */
+const keysMax = 64;
+
+const keySizes: readonly number[] = [16, 24, 32];
+
+/** Parses an address to listen on or to advertise. Refuses a host name, which might resolve to several addresses. */
+export function parseSocketAddress(
+  option: string,
+  text: unknown,
+  defaults: { readonly ip: string; readonly port: number },
+): Address {
+  const parts = typeof text === 'string' ? parseHostPort(text) : undefined;
+  const ip = parts === undefined || parts.host === '' ? defaults.ip : parseIp(parts.host);
+  if (parts === undefined || ip === undefined || ip === '') {
+    throw optionError(option, text, "Give an IP address and port, such as '127.0.0.1:7946'.");
+  }
+  return { ip, port: parts.port ?? defaults.port };
+}
+
+/**
+ * Validates the name of this node. Folkmoot is stricter than Serf's default. The name must not be empty, because other
+ * nodes address this node by name. The name must also fit in 128 bytes, to save room in packets.
+ */
+export function parseName(name: unknown): string {
+  if (typeof name !== 'string' || name === '') {
+    throw optionError('name', name, 'Give a string that is not empty.');
+  }
+  const bytes = Buffer.byteLength(name);
+  if (bytes <= nameBytesMax) return name;
+  throw optionError('name', name, `Give at most ${nameBytesMax} bytes of UTF-8, not ${bytes}.`);
+}
+
+/** Validates the option `label`, which separates clusters on one network. An empty string means no label. */
+export function parseLabel(label: unknown): string {
+  if (typeof label === 'string' && Buffer.byteLength(label) <= labelBytesMax) return label;
+  throw optionError('label', label, `Give a string of at most ${labelBytesMax} bytes of UTF-8.`);
+}
+
+/**
+ * Validates tags, and copies them into a new `Map`.
+ *
+ * @throws FolkmootError `ERR_OPTION` if a value is not a string. `ERR_TAGS_SIZE` if the encoded tags exceed 512 bytes.
+ */
+export function parseTags(input: unknown): Tags {
+  const tags = parseTagTexts(input);
+  const bytes = encodeTags(tags).length;
+  if (bytes <= metaBytesMax) return tags;
+  const message = `The tags take ${bytes} bytes when encoded, ${metaBytesMax} is the most that fits into gossip. Shorten or drop some.`;
+  throw new FolkmootError('ERR_TAGS_SIZE', message, { bytes, bytesMax: metaBytesMax });
+}
+
+/** Copies tags or tag filters into a new `Map`. The input must be an object or a `Map` of strings. */
+export function parseTagTexts(input: unknown): Tags {
+  // Refuse arrays and sets, because copying them would give wrong tags or no tags.
+  if (!isObject(input) || input instanceof Set) {
+    throw optionError('tags', input, "Give an object or Map of strings, such as { role: 'web' }.");
+  }
+  const tags = new Map<string, string>();
+  for (const [key, value] of input instanceof Map ? input : Object.entries(input)) {
+    if (typeof key !== 'string' || typeof value !== 'string') {
+      throw optionError(`tags.${String(key)}`, value, 'Names and values of tags must be strings.');
+    }
+    tags.set(key, value);
+  }
+  return tags;
+}
+
+/** Parses all keys, and removes duplicates. The primary key comes first. */
+export function parseKeys(primary: KeyInput | undefined, others: unknown): readonly Uint8Array[] {
+  const list = others === undefined ? [] : others;
+  if (!Array.isArray(list) || list.length > keysMax) {
+    throw optionError('keys', '(hidden)', `Give a list of at most ${keysMax} keys.`);
+  }
+  const keys = new Map<string, Uint8Array>();
+  const add = (option: string, input: unknown): void => {
+    const key = parseKey(option, input);
+    keys.set(Buffer.from(key).toString('base64'), key);
+  };
+  if (primary !== undefined) add('encryptKey', primary);
+  for (const [index, input] of list.entries()) add(`keys[${index}]`, input);
+  return [...keys.values()];
+}
+
+export function parseCidrs(texts: unknown): readonly Cidr[] {
+  if (!Array.isArray(texts)) {
+    throw optionError('allowedCidrs', texts, "Give a list such as ['10.0.0.0/8'].");
+  }
+  return texts.map((text: unknown) => {
+    const block = typeof text === 'string' ? parseCidr(text) : undefined;
+    if (block !== undefined) return block;
+    throw optionError('allowedCidrs', text, "Give blocks such as '10.0.0.0/8' or 'fd00::/8'.");
+  });
+}
+
+/** Validates that a value is one of `choices`. */
+export function parseChoice<T extends string>(
+  option: string,
+  value: unknown,
+  choices: readonly T[],
+): T {
+  const choice = choices.find((candidate) => candidate === value);
+  if (choice !== undefined) return choice;
+  throw optionError(option, value, `Give ${choices.map((text) => `'${text}'`).join(' or ')}.`);
+}
+
+/** Parses one key, given as bytes or as base64. */
+export function parseKey(option: string, input: unknown): Uint8Array {
+  const sizes = `${keySizes.slice(0, -1).join(', ')} or ${keySizes.at(-1)} bytes`;
+  const remedy = `Give ${sizes}, or the same in base64.`;
+  // Trim the key, because a key that was read from a file ends with a line break.
+  const text = typeof input === 'string' ? input.trim() : undefined;
+  const bytes = text === undefined ? input : Buffer.from(text, 'base64');
+  // Check the base64 by encoding the bytes again, because `Buffer.from` silently skips invalid characters.
+  const isText = text === undefined || Buffer.from(text, 'base64').toString('base64') === text;
+  if (!(bytes instanceof Uint8Array) || !isText) throw optionError(option, '(hidden)', remedy);
+  if (keySizes.includes(bytes.length)) return Uint8Array.from(bytes);
+  throw optionError(option, '(hidden)', `${remedy} This one has ${bytes.length}.`);
+}
+
+/** Whether an IP address is a wildcard, which stands for all addresses of the machine. */
+export function isWildcard(ip: string): boolean {
+  return ip === '0.0.0.0' || ip === '::';
+}

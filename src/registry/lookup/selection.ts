@@ -1,0 +1,88 @@
+/** The filters and the reliability rating for instances. Both are applied before a strategy orders the instances. */
+
+import { nameKey } from '../../model/service.ts';
+import type { ResolveOptions, ServiceInstance } from '../api.ts';
+
+export interface Selection {
+  /** The tags that an instance must have, in lower case ({@link nameKey}). */
+  readonly tags: readonly string[];
+  /** The zone that an instance must be in. `undefined` selects all zones. */
+  readonly zone: string | undefined;
+  readonly hasPort: boolean;
+  readonly healthy: NonNullable<ResolveOptions['healthy']>;
+}
+
+export function selectionOf({
+  tag = [],
+  zone,
+  hasPort = false,
+  healthy = true,
+}: Pick<ResolveOptions, 'tag' | 'zone' | 'hasPort' | 'healthy'>): Selection {
+  return {
+    tags: typeof tag === 'string' ? [nameKey(tag)] : [...new Set(tag.map(nameKey))],
+    zone,
+    hasPort,
+    healthy,
+  };
+}
+
+/** Whether an instance passes the filters `tags`, `zone` and `hasPort`. The instance's health is ignored. */
+export function isMeant(
+  instance: ServiceInstance<unknown>,
+  { tags, zone, hasPort }: Selection,
+): boolean {
+  if (hasPort && instance.port === 0) return false;
+  if (zone !== undefined && instance.zone !== zone) return false;
+  return tags.every((tag) => instance.tags.some((own) => nameKey(own) === tag));
+}
+
+/** Whether an instance's health satisfies the option `healthy`. */
+export function isFit(instance: ServiceInstance<unknown>, { healthy }: Selection): boolean {
+  switch (healthy) {
+    case false:
+      return true;
+    case true:
+      return isHealthy(instance);
+    case 'passing':
+      return isHealthy(instance) && instance.status === 'passing';
+    default:
+      return healthy satisfies never;
+  }
+}
+
+/**
+ * Whether an instance can be used: its mode is `serving`, its status is not critical, and its member has not failed.
+ * If `isStale` is set, a failure of the member is ignored, because the registry keeps the instance on purpose.
+ */
+export function isHealthy(instance: ServiceInstance<unknown>): boolean {
+  const { mode, status, nodeStatus, isStale } = instance;
+  return mode === 'serving' && status !== 'critical' && (nodeStatus !== 'failed' || isStale);
+}
+
+/** Whether a look-up may return this unhealthy instance in order to reach `minHealthy`. */
+export function mayFillUp({ mode }: ServiceInstance<unknown>): boolean {
+  return mode === 'serving';
+}
+
+/**
+ * Rates how unreliable an instance is. Every strategy prefers lower numbers. The order is: healthy (0), member is
+ * suspected or leaving (1), stale (2), critical (3), stale and critical (4), member has failed (5), not serving (6).
+ */
+export function doubt(instance: ServiceInstance<unknown>): number {
+  if (instance.mode !== 'serving') return 6;
+  if (instance.nodeStatus === 'failed' && !instance.isStale) return 5;
+  const isCritical = instance.status === 'critical';
+  if (instance.isStale) return isCritical ? 4 : 2;
+  if (isCritical) return 3;
+  return instance.nodeStatus === 'alive' ? 0 : 1;
+}
+
+/**
+ * Like {@link doubt}, for a look-up by key. It ignores suspicion and staleness. Each node has its own opinion of those,
+ * so the nodes would disagree about the key's owner.
+ */
+export function doubtForKey(instance: ServiceInstance<unknown>): number {
+  if (isHealthy(instance)) return instance.nodeStatus === 'leaving' ? 1 : 0;
+  const level = doubt(instance);
+  return level === 4 ? 3 : level;
+}

@@ -1,0 +1,267 @@
+/** Validates the options of a service that a user registers. */
+
+import { isIPv6 } from 'node:net';
+
+import { summaryOf } from '../../checks/check-spec.ts';
+import type { CheckSpec } from '../../checks/check-spec.ts';
+import {
+  isServiceAddress,
+  nodeRecordId,
+  nodeRecordService,
+  reservedIdPrefix,
+  serviceAddressBytesMax,
+  weightMax,
+} from '../../model/service.ts';
+import type { ServiceMode, ServiceRecord, TaggedAddress } from '../../model/service.ts';
+import { timerMsMax } from '../../model/timer.ts';
+import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
+import {
+  isWildcard,
+  optionError,
+  parseChoice,
+  refuseUnknown,
+} from '../../node/options/option-values.ts';
+import { serviceRecordBytes } from '../../wire/service-record.ts';
+import type { CheckInput } from './check-input.ts';
+import { resolveChecks } from './check-options.ts';
+import type { ResolvedChecks } from './check-options.ts';
+import { parseZone } from './registry-options.ts';
+import type { RegistryLimits } from './registry-options.ts';
+import type { ServiceMeta } from '../service-definition.ts';
+import { isText, limitError, parseServiceName, parseTexts } from './service-values.ts';
+import { portMax } from '../../model/default-ports.ts';
+import { isObject } from '../../model/is-object.ts';
+
+/** The options of a service to register. */
+export interface ServiceInput {
+  /** The name of the service, with up to 255 characters. Look-ups ignore letter case. Default: none; it is required. */
+  readonly service: string;
+  /**
+   * An id that is unique on this node. You need it to register several instances of one service. Default: the service
+   * name.
+   */
+  readonly id?: string;
+  /** The IP address or host name that clients connect to. Default: the node's address. */
+  readonly address?: string;
+  /**
+   * The port that clients connect to, or 0 if the service has no port. Folkmoot's clients skip instances without a
+   * port. Default 0.
+   */
+  readonly port?: number;
+  /** Additional addresses by name, such as `{ wan: { address, port } }`. Default: none. */
+  readonly taggedAddresses?: Readonly<Record<string, TaggedAddress>>;
+  /** Strings by which clients can filter instances. Their order is preserved. Default: none. */
+  readonly tags?: readonly string[];
+  /** String keys and values that clients can read. Default: none. */
+  readonly meta?: ServiceMeta;
+  /**
+   * The relative share of requests for this instance, under the strategies `weighted` and `rendezvous`. It is an
+   * integer from 0 to 65,535. Default 1.
+   */
+  readonly weight?: number;
+  /** The weight while the instance's status is `warning`. Default: the value of `weight`. */
+  readonly warningWeight?: number;
+  /** The zone of the instance, for the strategy `zone-first`. Default: the registry's zone. */
+  readonly zone?: string;
+  /**
+   * The health checks of the instance. The worst check determines the instance's status. An instance without checks is
+   * as healthy as its node. Default: none. More: docs/reference/CHECKS.md.
+   */
+  readonly checks?: readonly CheckInput[];
+  /** The initial mode: `'serving'`, `'maintenance'` or `'draining'`. Default `'serving'`. */
+  readonly mode?: ServiceMode;
+  /**
+   * How long other nodes keep listing the instance while this node restarts, in milliseconds. Default 0. More:
+   * docs/reference/REGISTRY.md#when-a-node-restarts.
+   */
+  readonly restartGraceMs?: number;
+  /** Consul's `EnableTagOverride`, which Folkmoot stores but does not act on. Default `false`. */
+  readonly enableTagOverride?: boolean;
+}
+
+/** The options for the node itself: the node's own checks and its maintenance mode. */
+export type NodeRecordInput = Pick<ServiceInput, 'checks' | 'mode'>;
+
+/** A validated service: the record that other nodes get, and the checks that run on this node. */
+export interface ResolvedService extends ResolvedChecks {
+  readonly record: Omit<ServiceRecord, 'checks'>;
+}
+
+/** The settings for validating a service: the registry's limits, and the defaults of the service's options. */
+export interface ServiceSetting {
+  /** A suffix for each service id. It keeps the ids unique if several processes share the node. */
+  readonly idSuffix?: string;
+  readonly zone: string;
+  readonly limits: RegistryLimits;
+  /** The IP address that the node advertises to other members. */
+  readonly nodeAddress: string;
+}
+
+export const serviceModes: readonly ServiceMode[] = ['serving', 'draining', 'maintenance'];
+
+/** The defaults of a service's options. The type `Required` turns a missing default into a compile error. */
+export const serviceDefaults: Required<Omit<ServiceInput, 'service' | 'id' | 'warningWeight'>> =
+  Object.freeze({
+    address: '',
+    port: 0,
+    taggedAddresses: {},
+    tags: [],
+    meta: {},
+    weight: 1,
+    /** The registry's zone overrides this default. */
+    zone: '',
+    checks: [],
+    mode: 'serving',
+    restartGraceMs: 0,
+    enableTagOverride: false,
+  });
+
+const portRule = { min: 0, max: portMax };
+const weightRule = { min: 0, max: weightMax };
+
+/** The options that `update` can change. */
+export const changeableOptions: readonly string[] = [
+  ...Object.keys(serviceDefaults),
+  'warningWeight',
+];
+
+/** @throws FolkmootError `ERR_OPTION`, `ERR_SERVICE_LIMIT`. */
+export function resolveService(input: ServiceInput, setting: ServiceSetting): ResolvedService {
+  if (typeof input !== 'object' || input === null) {
+    throw optionError('service', input, "Give what to register: { service: 'log', port: 8080 }.");
+  }
+  refuseUnknown('', input, ['service', 'id', ...changeableOptions]);
+  const service = parseServiceName(input.service);
+  return resolveRecord({ service, id: parseId(input.id ?? service, setting) }, input, setting);
+}
+
+/** @throws FolkmootError the same errors as {@link resolveService}. */
+export function resolveNodeRecord(
+  input: NodeRecordInput,
+  setting: ServiceSetting,
+): ResolvedService {
+  const names = { service: nodeRecordService, id: nodeRecordId + (setting.idSuffix ?? '') };
+  return resolveRecord(names, input, setting);
+}
+
+function resolveRecord(
+  names: Pick<ServiceRecord, 'service' | 'id'>,
+  input: Partial<ServiceInput>,
+  { limits, nodeAddress, zone }: ServiceSetting,
+): ResolvedService {
+  const given = { ...serviceDefaults, zone, ...givenIn(input) };
+  const port = parseInteger('port', given.port, portRule);
+  const address = parseAddress(given.address);
+  const record = {
+    ...names,
+    address,
+    port,
+    tags: parseServiceTags(given.tags, limits),
+    meta: parseMeta(given.meta, limits),
+    weight: parseInteger('weight', given.weight, weightRule),
+    zone: parseZone('zone', given.zone),
+    mode: parseChoice('mode', given.mode, serviceModes),
+    ...optionalFields(given),
+  };
+  const own = { address: address === '' ? nodeAddress : address, port };
+  const checks = resolveChecks(given.checks, own, limits);
+  demandSize({ ...record, checks: checks.specs.map(asCritical) }, limits);
+  return { record, ...checks };
+}
+
+/** The optional fields of a record. Each is omitted if it has its default value. */
+function optionalFields(given: typeof serviceDefaults & Pick<ServiceInput, 'warningWeight'>) {
+  const { warningWeight } = given;
+  const taggedAddresses = parseTaggedAddresses(given.taggedAddresses);
+  const restartGraceMs = parseInteger('restartGraceMs', given.restartGraceMs, {
+    min: 0,
+    max: timerMsMax,
+  });
+  const enableTagOverride = parseBoolean('enableTagOverride', given.enableTagOverride);
+  return {
+    ...(taggedAddresses.size > 0 && { taggedAddresses }),
+    ...(warningWeight !== undefined && {
+      warningWeight: parseInteger('warningWeight', warningWeight, weightRule),
+    }),
+    ...(restartGraceMs > 0 && { restartGraceMs }),
+    ...(enableTagOverride && { enableTagOverride }),
+  };
+}
+
+/** Removes options that are `undefined` or `null`, so that their defaults apply. */
+function givenIn(input: Partial<ServiceInput>): Partial<ServiceInput> {
+  const given = Object.entries(input).filter(([, value]) => value !== undefined && value !== null);
+  return Object.fromEntries(given);
+}
+
+function parseId(id: unknown, { limits, idSuffix = '' }: ServiceSetting): string {
+  const { serviceIdBytesMax: max } = limits;
+  if (!isText(id) || id === '') throw optionError('id', id, 'Give a string that is not empty.');
+  if (id.startsWith(reservedIdPrefix)) {
+    throw optionError('id', id, `Ids that begin with '${reservedIdPrefix}' are reserved.`);
+  }
+  const value = Buffer.byteLength(id + idSuffix);
+  if (value > max) throw limitError('serviceIdBytesMax', { value, max }, 'Give a shorter id.');
+  return id + idSuffix;
+}
+
+function parseAddress(address: unknown): string {
+  const isOne = isText(address) && address.length <= serviceAddressBytesMax;
+  if (!isOne || !isServiceAddress(address) || (address.includes(':') && !isIPv6(address))) {
+    throw optionError('address', address, 'Give an IP address or a host name, without a port.');
+  }
+  // Refuse a wildcard address such as 0.0.0.0: clients would connect to their own machine instead of the service.
+  if (!isWildcard(address)) return address;
+  const remedy =
+    'Clients cannot connect to a wildcard. Omit the option to use the address of the node.';
+  throw optionError('address', address, remedy);
+}
+
+function parseTaggedAddresses(input: unknown): ReadonlyMap<string, TaggedAddress> {
+  const remedy = "Give addresses by name, such as { wan: { address: 'example.com', port: 443 } }.";
+  if (!isObject(input)) throw optionError('taggedAddresses', input, remedy);
+  const addresses = new Map<string, TaggedAddress>();
+  for (const [name, tagged] of Object.entries(input)) {
+    const option = `taggedAddresses.${name}`;
+    if (!isText(name) || !isObject(tagged)) throw optionError(option, tagged, remedy);
+    refuseUnknown(option, tagged, ['address', 'port']);
+    const { address, port = 0 } = tagged;
+    if (!isText(address)) throw optionError(`${option}.address`, address, 'Give a string.');
+    addresses.set(name, { address, port: parseInteger(`${option}.port`, port, portRule) });
+  }
+  return addresses;
+}
+
+function parseServiceTags(tags: unknown, { tagsMax: max }: RegistryLimits): readonly string[] {
+  if (!Array.isArray(tags)) throw optionError('tags', tags, "Give a list, such as ['v2'].");
+  if (tags.length > max)
+    throw limitError('tagsMax', { value: tags.length, max }, 'Give fewer tags.');
+  return Array.from(tags, (tag: unknown, index) => {
+    if (isText(tag)) return tag;
+    throw optionError(`tags[${index}]`, tag, 'Give a string.');
+  });
+}
+
+function parseMeta(
+  input: unknown,
+  { metaBytesMax: max }: RegistryLimits,
+): ReadonlyMap<string, string> {
+  const meta = new Map(Object.entries(parseTexts('meta', input)));
+  let value = 0;
+  for (const [key, text] of meta) value += Buffer.byteLength(key) + Buffer.byteLength(text);
+  if (value <= max) return meta;
+  const remedy = 'Store larger data elsewhere, and put its location into the metadata.';
+  throw limitError('metaBytesMax', { value, max }, remedy);
+}
+
+/** A dummy summary of a check, for measuring the record's size. The status does not affect that size. */
+function asCritical(spec: CheckSpec): ServiceRecord['checks'][number] {
+  return summaryOf(spec, 'critical');
+}
+
+function demandSize(record: ServiceRecord, { recordBytesMax: max }: RegistryLimits): void {
+  const value = serviceRecordBytes(record);
+  if (value <= max) return;
+  const remedy = 'Shorten its tags, its metadata, or the names and notes of its checks.';
+  throw limitError('recordBytesMax', { value, max }, remedy);
+}

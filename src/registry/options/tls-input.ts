@@ -1,0 +1,97 @@
+/**
+ * Parses and validates the certificates of a health check. Without this validation, Node.js would silently ignore an
+ * invalid `ca`, and trust the system's certificates instead.
+ */
+
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+
+import type { CheckTls } from '../../checks/check-spec.ts';
+import { parseBoolean } from '../../model/parse-option.ts';
+import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
+import { isText } from './service-values.ts';
+
+type Own = Required<Pick<CheckTls, 'cert' | 'key'>>;
+
+/** @throws FolkmootError `ERR_OPTION`. The error never contains a private key. */
+export function parseTls(option: string, input: unknown): CheckTls {
+  if (typeof input !== 'object' || input === null) {
+    throw optionError(
+      option,
+      typeof input === 'string' ? '(hidden)' : input,
+      'Give { ca, cert, key, servername, skipVerify }, or {}.',
+    );
+  }
+  refuseUnknown(option, input, ['ca', 'cert', 'key', 'servername', 'skipVerify']);
+  const { ca, cert, key, servername, skipVerify }: { [name in keyof CheckTls]?: unknown } = input;
+  if (servername !== undefined && (!isText(servername) || servername === '')) {
+    throw optionError(`${option}.servername`, servername, 'Give the name in the certificate.');
+  }
+  return {
+    ...(ca !== undefined && { ca: parseCertificates(`${option}.ca`, ca) }),
+    ...parseOwn(option, cert, key),
+    ...(servername !== undefined && { servername }),
+    ...(skipVerify !== undefined && {
+      skipVerify: parseBoolean(`${option}.skipVerify`, skipVerify),
+    }),
+  };
+}
+
+/** Parses the client certificate and its private key. Throws if only one of the two is given. */
+function parseOwn(option: string, certInput: unknown, keyInput: unknown): Own | undefined {
+  const cert = certInput === undefined ? undefined : parseCertificates(`${option}.cert`, certInput);
+  const key = keyInput === undefined ? undefined : pemOf(`${option}.key`, keyInput, 'PRIVATE KEY');
+  if (cert === undefined && key === undefined) return undefined;
+  if (cert === undefined || key === undefined) {
+    const missing = cert === undefined ? 'cert' : 'key';
+    throw optionError(`${option}.${missing}`, undefined, 'Give cert and key together.');
+  }
+  if (!isPair(option, { cert, key })) {
+    throw optionError(`${option}.key`, '(hidden)', 'This is the key of another certificate.');
+  }
+  return { cert, key };
+}
+
+function isPair(option: string, { cert, key }: Own): boolean {
+  try {
+    return new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
+  } catch {
+    const remedy = 'Give a private key in PEM that no passphrase protects.';
+    throw optionError(`${option}.key`, '(hidden)', remedy);
+  }
+}
+
+function parseCertificates(option: string, input: unknown): string {
+  const text = pemOf(option, input, 'CERTIFICATE');
+  const blocks = text.match(/-----BEGIN [^-]*CERTIFICATE-----[^-]*(?:-----END [^-]*-----)?/g) ?? [];
+  for (const [index, block] of blocks.entries()) {
+    try {
+      new X509Certificate(block).toString();
+    } catch {
+      const remedy = `Its certificate ${index + 1} of ${blocks.length} is cut off or damaged.`;
+      throw optionError(option, '(hidden)', remedy);
+    }
+  }
+  return text;
+}
+
+/** The two characters that appear when a UTF-16 file is read as UTF-8. Valid PEM contains neither. */
+const leftOfUtf16 = /[\0\uFFFD]/g;
+
+/**
+ * Normalises PEM data (a string or bytes) for OpenSSL. Removes a byte-order mark and indentation. Also turns an escaped
+ * newline, which is common in environment variables, into a real line break.
+ */
+function pemOf(option: string, input: unknown, label: string): string {
+  const given = input instanceof Uint8Array ? new TextDecoder().decode(input) : input;
+  if (given === '')
+    throw optionError(option, given, 'The file that it was read from may be empty.');
+  const plain = isText(given) ? given.replaceAll(leftOfUtf16, '') : '';
+  const lines = plain.replaceAll(String.raw`\n`, '\n').split(/\r\n?|\n/);
+  const text = lines.map((line) => line.trim()).join('\n');
+  if (new RegExp(`^-----BEGIN [^-]*${label}-----$`, 'm').test(text)) return text;
+  const remedy =
+    input instanceof Uint8Array
+      ? `The file must be in PEM (-----BEGIN ${label}-----).`
+      : `Give the text of the file in PEM (-----BEGIN ${label}-----), not its path.`;
+  throw optionError(option, '(hidden)', remedy);
+}

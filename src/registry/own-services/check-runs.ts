@@ -1,0 +1,53 @@
+/** Runs check functions on the main thread. The registrar (the scheduler of checks) requests each run. */
+
+import type { CheckRun, CheckRunResult } from '../../checks/registrar-protocol.ts';
+import { judgeCall } from '../../model/check-result.ts';
+import type { CheckJudgement } from '../../model/check-result.ts';
+import type { CheckFunction } from '../options/check-options.ts';
+
+/** Maximum length of a check function's output, in characters. A longer output is truncated. */
+export const functionOutputLengthMax = 4_096;
+
+export class CheckRuns {
+  readonly #find: (id: string, check: string) => CheckFunction | undefined;
+  /** The function that each check is running at the moment, keyed by service id and check name. */
+  readonly #running = new Map<string, CheckFunction>();
+
+  constructor(find: (id: string, check: string) => CheckFunction | undefined) {
+    this.#find = find;
+  }
+
+  /** Runs the function of a check. Never rejects, and resolves no later than the check's timeout. */
+  async run({ run, id, check, timeoutMs }: CheckRun): Promise<CheckRunResult> {
+    const probe = this.#find(id, check);
+    if (probe === undefined) return { run, ...critical('there is no such check function') };
+    // Do not call the function again while its previous call is still running.
+    const key = JSON.stringify([id, check]);
+    if (this.#running.get(key) === probe) {
+      return { run, ...critical('its last run has not ended yet') };
+    }
+    this.#running.set(key, probe);
+    const timeout = new AbortController();
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise<CheckJudgement>((resolve) => {
+      timer = setTimeout(() => {
+        resolve(critical(`no answer within ${timeoutMs} ms`));
+        timeout.abort(new DOMException(`no answer within ${timeoutMs} ms`, 'TimeoutError'));
+      }, timeoutMs);
+      timer.unref();
+    });
+    const verdict = judgeCall(() => probe(timeout.signal)).finally(() => {
+      if (this.#running.get(key) === probe) this.#running.delete(key);
+    });
+    try {
+      const { status, output } = await Promise.race([verdict, late]);
+      return { run, status, output: output.slice(0, functionOutputLengthMax) };
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+}
+
+function critical(output: string): CheckJudgement {
+  return { status: 'critical', output };
+}

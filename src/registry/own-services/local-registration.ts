@@ -1,0 +1,487 @@
+/** One service of this node. Sends each change, in order, to the registrar (the scheduler of checks). */
+
+import type {
+  CheckSpec,
+  CheckStart,
+  ModeState,
+  RegistrationSpec,
+} from '../../checks/check-spec.ts';
+import type { CheckOutcome } from '../../machines/check-machine.ts';
+import { checkStatusOf } from '../../model/check-result.ts';
+import { errorCode } from '../../model/error-message.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { isObject } from '../../model/is-object.ts';
+import { nodeRecordService } from '../../model/service.ts';
+import type { CheckStatus, ServiceMode } from '../../model/service.ts';
+import { abortable, admitSignal } from '../../node/abort.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import { parseInteger } from '../../model/parse-option.ts';
+import { optionError, parseChoice, refuseUnknown } from '../../node/options/option-values.ts';
+import type {
+  DrainOptions,
+  Registration,
+  ServiceChange,
+  ServiceInput,
+  ServiceInstance,
+  ServiceMeta,
+} from '../api.ts';
+import { timerMsMax } from '../../model/timer.ts';
+import { callQueue } from '../../node/call-queue.ts';
+import { checkIdOf } from '../options/check-ids.ts';
+import type { CheckIds } from '../options/check-ids.ts';
+import type { CheckInput } from '../options/check-input.ts';
+import type { CheckFunction } from '../options/check-options.ts';
+import { checkStatuses } from '../options/check-options.ts';
+import { CheckReports } from './check-reports.ts';
+import { modeStateOf, ownModeOf, parseMaintenance } from './own-mode.ts';
+import type { OwnMode } from './own-mode.ts';
+import type { AskRegistrar } from './registrar-client.ts';
+import { overridden, startsOf } from './saved-service.ts';
+import type { SavedService } from './saved-service.ts';
+import { changeableOptions } from '../options/service-options.ts';
+import type { ResolvedService } from '../options/service-options.ts';
+
+/** Maximum number of pending calls on one registration. Further calls fail with `ERR_OVERLOAD`. */
+export const registrationCallsMax = 1_024;
+
+export const drainGraceMsDefault = 1_000;
+
+/** What a registration needs from the registry. */
+export interface RegistrationSetting {
+  readonly log: NodeLogger;
+  readonly ask: AskRegistrar;
+  /** Validates a service. Throws if it is invalid. */
+  resolve(input: ServiceInput): ResolvedService;
+  /** Returns the instance with this id, in the form that is published to all nodes. */
+  instance(id: string): ServiceInstance | undefined;
+  readonly checkIds: CheckIds;
+  readonly recordBytesMax?: number;
+  /** The default value for the service option `restartGraceMs`. */
+  readonly restartGraceMs: number | undefined;
+  /** Milliseconds since the Unix epoch. */
+  now(): number;
+  /** Returns the node's maintenance reason, or `undefined` if the node is not in maintenance. */
+  nodeMaintenance(): string | undefined;
+  /** Called and awaited when the saved state of a service changes. `isRenewal` is true if only a TTL was renewed. */
+  changed(isRenewal: boolean): Promise<void>;
+  /** Starts monitoring the main thread. Called before a service with an event-loop check is registered. */
+  watchMain(): Promise<void>;
+  /** Called when the checks of the registration have changed. */
+  checksChanged(registration: LocalRegistration): void;
+  /** Called when the service is no longer registered. */
+  ended(registration: LocalRegistration): void;
+  /** Resolves after `ms` milliseconds, and keeps the process alive until then. */
+  pause(ms: number, signal: AbortSignal | undefined): Promise<void>;
+}
+
+/** A check as the user gave it, plus its assigned name. */
+export type NamedCheck = CheckInput & { readonly name: string };
+
+/** A service whose checks all have names. */
+export type NamedService = Omit<ServiceInput, 'checks'> & {
+  readonly id: string;
+  readonly checks: readonly NamedCheck[];
+};
+
+/** Details about the checks of a new or edited registration. `starts` lists the initial states of the checks. */
+export interface CheckChanges {
+  readonly starts?: readonly CheckStart[];
+  /** The names of the checks that an API client is adding. The names are saved in `SavedService.added`. */
+  readonly added?: readonly string[];
+}
+
+/** The state that a new registration inherits, either from the registration it replaces or from an earlier process. */
+export interface Earlier extends CheckChanges {
+  readonly state?: Omit<SavedService, 'input'> | undefined;
+}
+
+export interface Edit extends CheckChanges {
+  /** Computes the new options from the current options. It runs after all earlier queued calls have finished. */
+  input(this: void, before: NamedService): ServiceInput;
+  readonly mode?: ServiceMode | undefined;
+}
+
+/** What the partitions of an instance add to its registration. */
+export interface Attachment {
+  /** Published beside the user's metadata. The user's `update` keeps it, and it is not saved for a restart. */
+  readonly meta: ServiceMeta;
+  /** Awaited by `drain`, after the drain has been broadcast. */
+  handOver(signal: AbortSignal | undefined): Promise<void>;
+}
+
+export class LocalRegistration implements Registration {
+  readonly service: string;
+  readonly id: string;
+  readonly #setting: RegistrationSetting;
+  #input: ServiceInput;
+  #resolved: ResolvedService;
+  /** The new options during an update. Their checks can start to run before the update has finished. */
+  #next: ResolvedService | undefined;
+  #mode: OwnMode;
+  readonly #reports = new CheckReports();
+  #added: readonly string[] = [];
+  #saved: { readonly from: readonly unknown[]; readonly value: SavedService } | undefined;
+  /** Whether the service has ever been registered successfully. */
+  #wasKnown = false;
+  /** Whether the registrar knows the service. The registrar forgets all services when it restarts. */
+  #isKnown = false;
+  #hasEnded = false;
+  readonly #inOrder = callQueue(registrationCallsMax, () => {
+    const message = `${registrationCallsMax} calls for ${this.service} (${this.id}) are waiting already. Await them.`;
+    return new FolkmootError('ERR_OVERLOAD', message, { bound: 'registrationCallsMax' });
+  });
+  #deregistration: Promise<void> | undefined;
+  #attachment: Attachment | undefined;
+
+  constructor(input: ServiceInput, setting: RegistrationSetting) {
+    this.#setting = setting;
+    this.#input = input;
+    this.#resolved = this.#resolve(input, []);
+    this.#mode = ownModeOf(this.#resolved.record.mode);
+    this.service = this.#resolved.record.service;
+    this.id = this.#resolved.record.id;
+  }
+
+  get instance(): ServiceInstance | undefined {
+    return this.#hasEnded ? undefined : this.#setting.instance(this.id);
+  }
+
+  get isDraining(): boolean {
+    return this.#mode.isDraining;
+  }
+
+  get specs(): readonly CheckSpec[] {
+    return this.#resolved.specs;
+  }
+
+  /** The checks as the user gave them, plus their assigned names and ids. */
+  get checks(): readonly NamedCheck[] {
+    return (this.#input.checks ?? []).map((check, index) => {
+      const spec = this.specs[index] as CheckSpec; // `specs` has one entry per check, in the same order.
+      return { ...check, name: spec.name, id: checkIdOf(spec) };
+    });
+  }
+
+  /** The current options of the service. */
+  get input(): NamedService {
+    return { ...this.#input, id: this.#input.id ?? this.service, checks: this.checks };
+  }
+
+  /**
+   * The state that is saved for a restart, or `undefined` until the service is registered. The same object is returned
+   * until something changes, so callers can cache its serialised form.
+   */
+  get saved(): SavedService | undefined {
+    if (!this.#wasKnown) return undefined;
+    const isOfNode = this.service === nodeRecordService;
+    const maintenance = isOfNode ? this.#setting.nodeMaintenance() : this.#mode.maintenance;
+    const verdicts = this.instance?.checks;
+    // `from` is the cache key of `#saved`. The key does not need to contain the service's options,
+    // because every change of the options also increments `#reports.revision`.
+    const from = [this.#mode, maintenance, verdicts, this.#reports.revision];
+    if (this.#saved?.from.every((part, index) => part === from[index])) return this.#saved.value;
+    const { mode, ...input } = this.input;
+    const value = {
+      // Save the mode `draining` only if the user set it with the option `mode`.
+      // A drain that was started by calling `drain()` must not survive a restart.
+      input: mode === 'draining' && this.#mode.isDraining ? { ...input, mode } : input,
+      added: this.#added,
+      ...(maintenance !== undefined && { maintenance }),
+      ...this.#reports.saved(verdicts ?? []),
+    };
+    this.#saved = { from, value };
+    return value;
+  }
+
+  get hasEventLoopCheck(): boolean {
+    if (this.#hasEnded) return false;
+    return watchesMain(this.#resolved) || (this.#next !== undefined && watchesMain(this.#next));
+  }
+
+  checkFunction(check: string): CheckFunction | undefined {
+    return this.#next?.functions.get(check) ?? this.#resolved.functions.get(check);
+  }
+
+  /** Registers the service for the first time. If that fails, the registration ends. */
+  async begin({ state, starts = [], added = [] }: Earlier): Promise<void> {
+    this.#mode = { ...this.#mode, maintenance: state?.maintenance ?? this.#mode.maintenance };
+    const resumed = state === undefined ? [] : startsOf(state, this.specs, this.#setting.now());
+    const changes = {
+      starts: overridden(resumed, starts),
+      added: [...(state?.added ?? []), ...added],
+    };
+    // Reserve the check ids synchronously. Otherwise a service registered in the same tick could take the same ids.
+    this.#setting.checkIds.hold(this.id, this.specs);
+    try {
+      await this.#inOrder(() => this.#register(this.#input, this.#resolved, changes));
+    } catch (error) {
+      this.end();
+      throw error;
+    }
+    await this.#setting.changed(false);
+  }
+
+  async update(change: ServiceChange): Promise<void> {
+    refuseUnknown('', change, changeableOptions);
+    await this.edit({ input: () => ({ ...this.#input, ...given(change) }), mode: change.mode });
+  }
+
+  /** Replaces the options of the service. Waits for all earlier calls, then calls `input` to get the new options. */
+  async edit({ input: edited, mode, ...changes }: Edit): Promise<void> {
+    await this.#inOrder(async () => {
+      this.#demandLive('update');
+      const input = edited(this.input);
+      const resolved = this.#resolve(input, this.specs);
+      const before = this.#mode;
+      if (mode !== undefined) this.#mode = ownModeOf(mode, before);
+      try {
+        await this.#register(input, resolved, changes);
+      } catch (error) {
+        this.#mode = before;
+        throw error;
+      }
+    });
+    await this.#setting.changed(false);
+  }
+
+  /** Replaces the attachment, and publishes its metadata. If that fails, the earlier attachment stays. */
+  async attach(attachment: Attachment | undefined): Promise<void> {
+    await this.#inOrder(async () => {
+      this.#demandLive('update');
+      const before = this.#attachment;
+      this.#attachment = attachment;
+      try {
+        await this.#register(this.#input, this.#resolve(this.#input, this.specs), {});
+      } catch (error) {
+        this.#attachment = before;
+        throw error;
+      }
+    });
+  }
+
+  async maintenance(isOn: boolean, reason = ''): Promise<void> {
+    const maintenance = parseMaintenance(isOn, reason);
+    const { service, id } = this;
+    this.#setting.log.info({ service, id, isOn, reason }, 'maintenance of a service');
+    await this.#inOrder(async () => {
+      this.#demandLive('change the mode of');
+      this.#mode = { ...this.#mode, maintenance };
+      await this.#sendMode(false);
+    });
+    await this.#setting.changed(false);
+  }
+
+  /** Called when maintenance mode has been turned on or off for the whole node. */
+  async modeChanged(): Promise<void> {
+    await this.#inOrder(async () => {
+      if (!this.#hasEnded) await this.#sendMode(false);
+    });
+  }
+
+  async drain(options: DrainOptions = {}): Promise<void> {
+    refuseUnknown('', options, ['graceMs', 'signal']);
+    const { graceMs = drainGraceMsDefault, signal } = options;
+    parseInteger('graceMs', graceMs, { min: 0, max: timerMsMax });
+    admitSignal(signal);
+    // `#sendMode(true)` resolves only after the new mode has been broadcast. Return that promise inside an object.
+    // Otherwise `#inOrder` would await the promise, and later calls would have to wait for the broadcast.
+    const begun = this.#inOrder(async () => {
+      this.#demandLive('drain');
+      this.#mode = { ...this.#mode, isDraining: true };
+      await this.#makeKnown();
+      return { spread: this.#sendMode(true) };
+    });
+    const spread = begun.then((sent) => sent.spread);
+    await abortable(spread, signal);
+    await Promise.all([this.#setting.pause(graceMs, signal), this.#attachment?.handOver(signal)]);
+  }
+
+  async report(check: string, said: CheckStatus, output = ''): Promise<void> {
+    const status = parseChoice('status', checkStatusOf(said) ?? said, checkStatuses);
+    if (typeof output !== 'string') throw optionError('output', output, 'Give a string.');
+    const isRenewal = await this.#inOrder(async () => {
+      this.#demandLive('report on');
+      const spec = this.#resolved.specs.find(({ name }) => name === check);
+      if (spec?.probe.kind !== 'ttl') {
+        const names = this.#resolved.specs.filter(({ probe }) => probe.kind === 'ttl');
+        const known = names.map(({ name }) => `'${name}'`).join(', ') || 'none';
+        throw optionError('check', check, `Give the name of a TTL check; it has ${known}.`);
+      }
+      const verdict = (): unknown =>
+        this.instance?.checks.find(({ name }) => name === check)?.status;
+      const before = verdict();
+      await this.#sendReport(check, { status, output });
+      return this.#reports.reported(check, output, this.#setting.now()) && verdict() === before;
+    });
+    await this.#setting.changed(isRenewal);
+  }
+
+  /** Sends a new result to the alias check with the name `check`. */
+  async tell(check: string, outcome: CheckOutcome): Promise<void> {
+    await this.#inOrder(async () => {
+      const isAlias = this.specs.some(
+        ({ name, probe }) => name === check && probe.kind === 'alias',
+      );
+      if (isAlias && !this.#hasEnded) await this.#sendReport(check, outcome);
+    });
+  }
+
+  async deregister(): Promise<void> {
+    const hasEnded = this.#hasEnded;
+    await this.remove(false);
+    if (!hasEnded) await this.#setting.changed(false);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    return this.deregister();
+  }
+
+  /** Deregisters the service without updating the saved state. With `awaitSpread`, also waits for the broadcast. */
+  async remove(awaitSpread: boolean): Promise<void> {
+    this.#deregistration ??= this.#remove(awaitSpread).catch((error: unknown) => {
+      this.#deregistration = undefined;
+      throw error;
+    });
+    return this.#deregistration;
+  }
+
+  /** Registers the service again after the registrar has restarted. The checks keep their last status. */
+  async restore(): Promise<void> {
+    this.#isKnown = false;
+    await this.#inOrder(async () => {
+      if (!this.#hasEnded) await this.#makeKnown();
+    });
+  }
+
+  /** Marks the registration as ended, after a deregistration, an expiry or a failed start. */
+  end(): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#setting.ended(this);
+  }
+
+  async #remove(awaitSpread: boolean): Promise<void> {
+    await this.#inOrder(async () => {
+      if (this.#hasEnded) return;
+      await this.#sendDeregistration(awaitSpread).catch((error: unknown) => {
+        // Ignore `ERR_STATE`: the node has ended, so all members drop its services anyway.
+        if (errorCode(error) !== 'ERR_STATE') throw error;
+      });
+      this.end();
+    });
+  }
+
+  #resolve(input: ServiceInput, before: readonly CheckSpec[]): ResolvedService {
+    const { checkIds, restartGraceMs } = this.#setting;
+    const hasDefault = restartGraceMs !== undefined && input.restartGraceMs === undefined;
+    const whole = withMeta(input, this.#attachment?.meta);
+    const resolved = this.#setting.resolve(hasDefault ? { ...whole, restartGraceMs } : whole);
+    return checkIds.identified(resolved, input.checks ?? [], before);
+  }
+
+  async #register(
+    input: ServiceInput,
+    resolved: ResolvedService,
+    { starts = [], added = [] }: CheckChanges,
+  ): Promise<void> {
+    const { checkIds } = this.#setting;
+    const { specs } = resolved;
+    this.#next = resolved;
+    checkIds.hold(this.id, [...this.specs, ...specs]);
+    try {
+      await this.#sendToRegistrar(resolved, starts);
+      this.#input = input;
+      this.#resolved = resolved;
+      this.#reports.registered(specs, starts, this.#setting.now());
+      const names = new Set([...this.#added, ...added]);
+      this.#added = specs.map(({ name }) => name).filter((name) => names.has(name));
+    } finally {
+      this.#next = undefined;
+      if (!this.#hasEnded) {
+        checkIds.hold(this.id, this.specs);
+        this.#setting.checksChanged(this);
+      }
+    }
+  }
+
+  async #makeKnown(): Promise<void> {
+    if (!this.#isKnown) await this.#sendToRegistrar(this.#resolved, []);
+  }
+
+  async #sendToRegistrar(resolved: ResolvedService, starts: readonly CheckStart[]): Promise<void> {
+    await this.#setting.ask(
+      'register a service',
+      () => ({ kind: 'register', registration: this.#spec(resolved, starts) }),
+      async () => {
+        if (watchesMain(resolved)) await this.#setting.watchMain();
+      },
+    );
+    if (this.#hasEnded) {
+      // The service was deregistered automatically while this request was in flight. Undo the registration.
+      await this.#sendDeregistration(false);
+      this.#demandLive('register');
+    }
+    this.#isKnown = true;
+    this.#wasKnown = true;
+  }
+
+  async #sendDeregistration(awaitSpread: boolean): Promise<void> {
+    const request = { kind: 'deregister', id: this.id, awaitSpread } as const;
+    await this.#setting.ask('deregister a service', () => request);
+  }
+
+  #spec({ record, specs }: ResolvedService, starts: readonly CheckStart[]): RegistrationSpec {
+    const { recordBytesMax } = this.#setting;
+    const spec = {
+      record: { ...record, ...this.#state },
+      checks: specs,
+      ...(recordBytesMax !== undefined && { recordBytesMax }),
+      ...(starts.length > 0 && { starts }),
+    };
+    const resumed = this.#wasKnown && !this.#isKnown ? this.instance?.checks : undefined;
+    return resumed === undefined ? spec : { ...spec, resumed };
+  }
+
+  async #sendReport(check: string, outcome: CheckOutcome): Promise<void> {
+    const { id } = this;
+    await this.#setting.ask(
+      'report on a service',
+      () => ({ kind: 'report', id, check, ...outcome }),
+      () => this.#makeKnown(),
+    );
+  }
+
+  async #sendMode(awaitSpread: boolean): Promise<void> {
+    const { id } = this;
+    await this.#setting.ask(
+      'change the mode of a service',
+      () => ({ kind: 'set-mode', id, ...this.#state, awaitSpread }),
+      () => this.#makeKnown(),
+    );
+  }
+
+  get #state(): ModeState {
+    return modeStateOf(this.#mode, this.#setting.nodeMaintenance());
+  }
+
+  #demandLive(what: string): void {
+    if (!this.#hasEnded) return;
+    const message = `Cannot ${what} ${this.service} (${this.id}): it is deregistered. Register it again.`;
+    throw new FolkmootError('ERR_STATE', message, { state: 'deregistered' });
+  }
+}
+
+/** Metadata that is not an object stays as it is, so that the validation refuses it. */
+function withMeta(input: ServiceInput, added: ServiceMeta | undefined): ServiceInput {
+  if (added === undefined || !isObject(input.meta ?? {})) return input;
+  return { ...input, meta: { ...input.meta, ...added } };
+}
+
+function watchesMain({ specs }: ResolvedService): boolean {
+  return specs.some(({ probe }) => probe.kind === 'event-loop');
+}
+
+/** Removes fields that are `undefined`, so that they do not overwrite the current values. */
+function given(change: ServiceChange): ServiceChange {
+  return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
+}

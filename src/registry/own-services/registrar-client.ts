@@ -1,0 +1,50 @@
+/** Sends requests to the registrar (the scheduler of checks). Retries a request if the engine's thread dies. */
+
+import type { RegistrarRequest } from '../../checks/registrar-protocol.ts';
+import { errorCode } from '../../model/error-message.ts';
+import { FolkmootError } from '../../model/error.ts';
+import type { CheckOutput } from '../../model/service.ts';
+import type { NodeInternals } from '../../node/internals.ts';
+
+/** Maximum number of attempts for one request. A request is retried only if the engine's thread dies. */
+export const registrarTriesMax = 3;
+
+/**
+ * Sends a request to the registrar (the scheduler of checks). `what` describes the request for error messages, such as
+ * "register a service". `prepare` runs before each attempt. Use `prepare` to resend state that the registrar has lost
+ * in a restart.
+ */
+export type AskRegistrar = (
+  what: string,
+  request: () => RegistrarRequest,
+  prepare?: () => Promise<void>,
+) => Promise<readonly CheckOutput[]>;
+
+/**
+ * Creates the function that sends requests to the registrar. Retrying is safe, because requests are idempotent. Each
+ * attempt builds the request again by calling `request`, so a retry sends the current state.
+ *
+ * @throws FolkmootError the error of the registrar. `ERR_STATE` if the node is not running. `ERR_WORKER` if the
+ * engine's thread dies in every attempt.
+ */
+export function registrarClient({
+  commands,
+  runtime,
+}: Pick<NodeInternals, 'commands' | 'runtime'>): AskRegistrar {
+  const ask = async (request: RegistrarRequest): Promise<readonly CheckOutput[]> => {
+    const reply = await runtime.registrar(request);
+    if (reply.ok) return reply.outputs;
+    throw FolkmootError.from(reply.error);
+  };
+  return async (what, request, prepare) => {
+    for (let tries = 1; ; tries += 1) {
+      await commands.admit(what, undefined);
+      try {
+        await prepare?.();
+        return await ask(request());
+      } catch (error) {
+        if (errorCode(error) !== 'ERR_WORKER' || tries >= registrarTriesMax) throw error;
+      }
+    }
+  };
+}

@@ -1,0 +1,258 @@
+/** Manages this node's services. Also manages node maintenance, and the heartbeat for event-loop checks. */
+
+import { Subject } from 'rxjs';
+import type { Observable } from 'rxjs';
+
+import { MainBeat } from '../../checks/main-beat.ts';
+import type { Expiry } from '../../checks/registrar-protocol.ts';
+import { isLoopback } from '../../model/address.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { nodeRecordService } from '../../model/service.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import { ReadOnlyMap } from '../../streams/read-only-map.ts';
+import type { DrainOptions, Registration, ServiceInput, ServiceInstance } from '../api.ts';
+import { CheckIds } from '../options/check-ids.ts';
+import type { CheckFunction } from '../options/check-options.ts';
+import { LocalRegistration } from './local-registration.ts';
+import type { Earlier, RegistrationSetting } from './local-registration.ts';
+import { parseMaintenance } from './own-mode.ts';
+import type { AskRegistrar } from './registrar-client.ts';
+import { limitError } from '../options/service-values.ts';
+import type { ResolvedService } from '../options/service-options.ts';
+
+export interface RegistrationsOptions {
+  readonly ask: AskRegistrar;
+  readonly log: NodeLogger;
+  readonly servicesMax: number;
+  readonly recordBytesMax?: number;
+  /** The IP address that the node advertises to other members. */
+  readonly nodeAddress: string;
+  instance(this: void, id: string): ServiceInstance | undefined;
+  /** The ids of this node's services, according to the main thread's copy of the catalogue. */
+  ownIds(this: void): Iterable<string>;
+  pause(this: void, ms: number, signal: AbortSignal | undefined): Promise<void>;
+}
+
+/** Called when the saved state changes. `isRenewal` means that only the TTL of a check was renewed. */
+export type ChangeListener = (isRenewal: boolean) => Promise<void>;
+
+export class Registrations {
+  readonly #options: RegistrationsOptions;
+  readonly #byId = new Map<string, LocalRegistration>();
+  /** The registration for the node's own checks and maintenance state, if there is one. */
+  #node: LocalRegistration | undefined;
+  readonly #checkIds = new CheckIds();
+  readonly #aliased = new Set<LocalRegistration>();
+  readonly #aliasedChanged = new Subject<void>();
+  readonly #expired = new Subject<Expired>();
+  /** The heartbeat of the main thread. It exists only while at least one event-loop check is registered. */
+  #beat: MainBeat | undefined;
+  /** The heartbeat that was last sent to the registrar, which schedules checks. Unset after a registrar restart. */
+  #beatKnown: MainBeat | undefined;
+  #maintenanceReason: string | undefined;
+  #isClosed = false;
+
+  onChange: ChangeListener | undefined;
+  /** The default `restartGraceMs` of services. A new default applies only to later registrations. */
+  restartGraceMs: number | undefined;
+  readonly view: ReadonlyMap<string, Registration> = new ReadOnlyMap(this.#byId);
+  readonly expired$: Observable<Expired> = this.#expired.asObservable();
+  /** The registrations that have alias checks. */
+  readonly aliased: ReadonlySet<LocalRegistration> = this.#aliased;
+  /** Emits when the checks of a registration in `aliased` have changed. */
+  readonly aliased$: Observable<void> = this.#aliasedChanged.asObservable();
+
+  constructor(options: RegistrationsOptions) {
+    this.#options = options;
+  }
+
+  get node(): LocalRegistration | undefined {
+    return this.#node;
+  }
+
+  /** All registrations. The registration for the node's own checks and maintenance, if any, comes first. */
+  get all(): readonly LocalRegistration[] {
+    return [...(this.#node === undefined ? [] : [this.#node]), ...this.#byId.values()];
+  }
+
+  /** The node's maintenance reason, or `undefined` if the node is not in maintenance. */
+  get maintenanceReason(): string | undefined {
+    return this.#maintenanceReason;
+  }
+
+  /** Finds a registration by its id. The search includes the registration for the node's own checks. */
+  get(id: string): LocalRegistration | undefined {
+    return id === this.#node?.id ? this.#node : this.#byId.get(id);
+  }
+
+  /** The registration that has the check with this id. */
+  withCheck(checkId: string): LocalRegistration | undefined {
+    const id = this.#checkIds.ownerOf(checkId);
+    return id === undefined ? undefined : this.get(id);
+  }
+
+  /** Registers a service. The callback `resolve` must throw if `input`, or a later update, is invalid. */
+  async register(
+    input: ServiceInput,
+    resolve: (input: ServiceInput) => ResolvedService,
+    earlier: Earlier = {},
+  ): Promise<Registration> {
+    if (this.#isClosed) throw closedError();
+    const registration = new LocalRegistration(input, { ...this.#setting(), resolve });
+    const { id, service } = registration;
+    const known = this.get(id);
+    if (known !== undefined) {
+      const message = `This node already has a service ${known.service} with the id '${id}'. Give the new ${service} another id, or update the existing service.`;
+      throw new FolkmootError('ERR_STATE', message, { state: 'registered', id });
+    }
+    const { servicesMax: max } = this.#options;
+    const isOfNode = service === nodeRecordService;
+    if (!isOfNode && this.#byId.size >= max) {
+      const remedy = 'Deregister some, or raise the limit.';
+      throw limitError('servicesPerNodeMax', { value: this.#byId.size + 1, max }, remedy);
+    }
+    if (isOfNode) this.#node = registration;
+    else this.#byId.set(id, registration);
+    await registration.begin(earlier);
+    this.#warnOfLoopback(registration);
+    return registration;
+  }
+
+  checkFunction(id: string, check: string): CheckFunction | undefined {
+    return this.get(id)?.checkFunction(check);
+  }
+
+  /** Called when a service was deregistered automatically, because one of its checks was critical for too long. */
+  expire({ id, check }: Expiry): void {
+    const registration = this.get(id);
+    if (registration === undefined) return;
+    registration.end();
+    this.#changed(false).catch((error: unknown) => {
+      this.#options.log.warn({ id, err: error }, 'the end of a service could not be saved');
+    });
+    this.#expired.next({ service: registration.service, id, check });
+  }
+
+  /**
+   * Registers the current services again after a restart of the engine's thread.
+   * Also removes any service of this node that is still in the catalogue but has no registration.
+   */
+  restore(): void {
+    this.#beatKnown = undefined;
+    const { ask, log, ownIds } = this.#options;
+    const fail = (id: string) => (error: unknown) => {
+      log.warn({ id, err: error }, 'a service could not be registered again');
+    };
+    for (const registration of this.all) {
+      registration.restore().catch(fail(registration.id));
+    }
+    for (const id of ownIds()) {
+      if (this.get(id) !== undefined) continue;
+      const request = () => ({ kind: 'deregister', id, awaitSpread: false }) as const;
+      ask('deregister a service', request).catch(fail(id));
+    }
+  }
+
+  async maintenance(isOn: boolean, reason = ''): Promise<void> {
+    this.#maintenanceReason = parseMaintenance(isOn, reason);
+    this.#options.log.info({ isOn, reason }, 'maintenance of the whole node');
+    await Promise.all(this.all.map((registration) => registration.modeChanged()));
+    await this.#changed(false);
+  }
+
+  async drain(options?: DrainOptions): Promise<void> {
+    await Promise.all([...this.#byId.values()].map((registration) => registration.drain(options)));
+  }
+
+  /** Deregisters all services. Resolves when the removals have been broadcast, or when the node has ended. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all(this.all.map((registration) => registration.remove(true)));
+    this.end();
+  }
+
+  /** Called when the node is shut down. */
+  end(): void {
+    this.#isClosed = true;
+    this.#stopBeat();
+    this.#aliased.clear();
+    this.#aliasedChanged.complete();
+    this.#expired.complete();
+  }
+
+  /**
+   * Warns if a service has a loopback address, because other machines cannot reach such an address.
+   * This mistake is common, because many servers listen on a loopback address by default.
+   */
+  #warnOfLoopback({ service, id, instance }: LocalRegistration): void {
+    const { log, nodeAddress } = this.#options;
+    const address = instance?.address ?? nodeAddress;
+    if (!isLoopback(address) || isLoopback(nodeAddress)) return;
+    const text =
+      'a service is registered at an address that other machines cannot reach: listen on all addresses, or give the one where it is reached';
+    log.warn({ service, id, address, nodeAddress }, text);
+  }
+
+  async #changed(isRenewal: boolean): Promise<void> {
+    if (!this.#isClosed) await this.onChange?.(isRenewal);
+  }
+
+  #setting(): Omit<RegistrationSetting, 'resolve'> {
+    return {
+      ...this.#options,
+      restartGraceMs: this.restartGraceMs,
+      checkIds: this.#checkIds,
+      now: () => Date.now(),
+      nodeMaintenance: () => this.#maintenanceReason,
+      changed: (isRenewal) => this.#changed(isRenewal),
+      watchMain: () => this.#watchMain(),
+      checksChanged: (registration) => {
+        this.#stopBeatIfUnused();
+        this.#aliased.delete(registration);
+        if (!registration.specs.some(({ probe }) => probe.kind === 'alias')) return;
+        this.#aliased.add(registration);
+        this.#aliasedChanged.next();
+      },
+      ended: (registration) => {
+        if (registration === this.#node) this.#node = undefined;
+        else this.#byId.delete(registration.id);
+        this.#checkIds.hold(registration.id, []);
+        this.#aliased.delete(registration);
+        this.#stopBeatIfUnused();
+      },
+    };
+  }
+
+  async #watchMain(): Promise<void> {
+    const beat = (this.#beat ??= new MainBeat());
+    if (this.#beatKnown === beat) return;
+    await this.#options.ask('watch the event loop', () => ({
+      kind: 'watch-main',
+      beat: beat.buffer,
+      beatIntervalMs: beat.intervalMs,
+    }));
+    this.#beatKnown = beat;
+  }
+
+  #stopBeatIfUnused(): void {
+    if (this.#beat === undefined) return;
+    const isUsed = this.all.some(({ hasEventLoopCheck }) => hasEventLoopCheck);
+    if (!isUsed) this.#stopBeat();
+  }
+
+  #stopBeat(): void {
+    this.#beat?.stop();
+    this.#beat = undefined;
+  }
+}
+
+export interface Expired {
+  readonly service: string;
+  readonly id: string;
+  readonly check: string;
+}
+
+function closedError(): FolkmootError {
+  const message = 'The registry is closed. Open another one with createRegistry.';
+  return new FolkmootError('ERR_STATE', message, { state: 'closed' });
+}

@@ -1,0 +1,59 @@
+/** A registration as plain JSON, so that a later process can resume the registration. */
+
+import type { CheckSpec, CheckStart } from '../../checks/check-spec.ts';
+import type { CheckStatus } from '../../model/service.ts';
+import type { ServiceInput } from '../api.ts';
+
+export interface SavedService {
+  /** The options of the service. If the saved registration is for the node's own checks, only `checks` is used. */
+  readonly input: ServiceInput & { readonly id: string };
+  /** The names of the checks that the agent's clients added. Checks from the agent's configuration are not listed. */
+  readonly added: readonly string[];
+  /** The maintenance reason. It is present only while the service is in maintenance. */
+  readonly maintenance?: string;
+  /** The last report of each TTL check. */
+  readonly reports: readonly SavedReport[];
+  /** The last status of each non-TTL check. After a restart, the check has this status until its first result. */
+  readonly statuses?: readonly SavedStatus[];
+}
+
+export interface SavedStatus {
+  readonly check: string;
+  readonly status: CheckStatus;
+}
+
+export interface SavedReport extends SavedStatus {
+  readonly output: string;
+  /** When the check's TTL was last renewed, in Unix milliseconds. */
+  readonly at: number;
+}
+
+/** Computes the initial states of a saved service's checks, for resuming the service at the time `now`. */
+export function startsOf(
+  { reports, statuses = [] }: Omit<SavedService, 'input'>,
+  specs: readonly CheckSpec[],
+  now: number,
+): readonly CheckStart[] {
+  return specs.flatMap(({ name, probe }): CheckStart[] => {
+    const isIts = ({ check }: SavedStatus): boolean => check === name;
+    if (probe.kind !== 'ttl') return statuses.filter(isIts).map(({ status }) => ({ name, status }));
+    return reports.filter(isIts).map(({ status, output, at }) => {
+      // The elapsed time `now - at` is negative if the system clock was set back. Treat that as 0.
+      const ttlLeftMs = Math.max(0, probe.ttlMs - Math.max(0, now - at));
+      return { name, status: ttlLeftMs > 0 ? status : 'critical', output, ttlLeftMs };
+    });
+  });
+}
+
+/** Merges the initial check states `starts` into `resumed`. Each entry in `starts` restarts the TTL of its check. */
+export function overridden(
+  resumed: readonly CheckStart[],
+  starts: readonly CheckStart[],
+): readonly CheckStart[] {
+  const byName = new Map(resumed.map((start) => [start.name, start]));
+  for (const start of starts) {
+    const { ttlLeftMs: _left, ...before } = byName.get(start.name) ?? start;
+    byName.set(start.name, { ...before, ...start });
+  }
+  return [...byName.values()];
+}

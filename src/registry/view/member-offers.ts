@@ -1,0 +1,46 @@
+/** Supplies each member's services to the service index, together with that member's address and status. */
+
+import { capableEpoch } from '../../catalogue/capability.ts';
+import { unmapIp } from '../../model/address.ts';
+import type { Member } from '../../model/member.ts';
+import type { OwnerPart } from './catalogue-store.ts';
+import type { EpochOffer } from './restart-grace.ts';
+
+export interface MemberSources {
+  readonly self: string;
+  readonly members: ReadonlyMap<string, Member>;
+  part(this: void, owner: string): OwnerPart | undefined;
+  /** Whether `owner` is a failed member whose services the frozen registry keeps. */
+  isHeld(this: void, owner: string): boolean;
+}
+
+export function memberOffers({
+  self,
+  members,
+  part: partOf,
+  isHeld,
+}: MemberSources): (owner: string) => EpochOffer | undefined {
+  return (owner) => {
+    const part = partOf(owner);
+    const member = members.get(owner);
+    if (part === undefined || member === undefined || member.status === 'left') return undefined;
+    if (owner !== self && isOfFormerEpoch(part, member)) return undefined;
+    const { status: nodeStatus } = member;
+    const isStale = nodeStatus === 'failed' && isHeld(owner);
+    const own = { address: unmapIp(member.ip), epoch: part.epoch, nodeStatus, isStale };
+    return {
+      epoch: part.epoch,
+      services: part.services,
+      stateOf: ({ record: { address } }) => (address === '' ? own : { ...own, address }),
+    };
+  };
+}
+
+/**
+ * Whether `part` (a member's service list) dates from before the member's latest restart. The caller hides these
+ * outdated services at once, even though the catalogue still has them.
+ */
+function isOfFormerEpoch(part: OwnerPart, { tags }: Member): boolean {
+  const epoch = capableEpoch(tags);
+  return epoch === undefined || part.epoch < epoch;
+}

@@ -1,0 +1,227 @@
+/** An index of all known instances, by service. Its data comes from gossip, or from a server such as Consul. */
+
+import { nameKey, nodeRecordService, recordStatus, spellingIn } from '../../model/service.ts';
+import type { ServiceInstance, ServiceSummary } from '../api.ts';
+import type { KnownService } from './catalogue-store.ts';
+import { byNodeAndId, InstanceList } from './instance-list.ts';
+
+/** The fields of an instance that this node computes locally, instead of copying them from the service record. */
+export interface InstanceState {
+  /** The address to connect to. Unlike the address in the record, it is never empty. */
+  readonly address: string;
+  readonly epoch: number;
+  readonly nodeStatus: ServiceInstance['nodeStatus'];
+  readonly isStale: boolean;
+}
+
+/** The current services of one owner (the member that offers them). */
+export interface Offer {
+  /** The services by id. The map must contain the same object for a service as long as that service is unchanged. */
+  readonly services: ReadonlyMap<string, KnownService>;
+  stateOf(this: void, service: KnownService): InstanceState;
+}
+
+/** Returns the current services of the member named `owner`, or `undefined` if it has none. */
+export type Offers = (owner: string) => Offer | undefined;
+
+interface Listed {
+  /** The lower-case name ({@link nameKey}) of the instance's service. */
+  readonly key: string;
+  readonly known: KnownService;
+  readonly instance: ServiceInstance;
+}
+
+const none: readonly ServiceInstance[] = [];
+
+/** A change of one instance. A new instance has no `before`, and a removed instance has no `now`. */
+export interface InstanceChange {
+  readonly before: ServiceInstance | undefined;
+  readonly now: ServiceInstance | undefined;
+}
+
+/** The changed instances, keyed by the lower-case name ({@link nameKey}) of their service. */
+export type ServiceChanges = ReadonlyMap<string, readonly InstanceChange[]>;
+
+export class ServiceIndex {
+  readonly #offers: Offers;
+  /** The instances of each service, keyed by lower-case name ({@link nameKey}). An empty list is removed. */
+  readonly #services = new Map<string, InstanceList>();
+  readonly #byOwner = new Map<string, ReadonlyMap<string, Listed>>();
+  #revision = 0;
+
+  constructor(offers: Offers) {
+    this.#offers = offers;
+  }
+
+  /** A counter that increases with every change of any service. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  /** The lower-case name ({@link nameKey}) of each service that has an instance. */
+  get services(): Iterable<string> {
+    return this.#services.keys();
+  }
+
+  /** A service's instances, healthy or not, ordered by node and id. The array is reused until an instance changes. */
+  instancesOf(service: string): readonly ServiceInstance[] {
+    return this.#services.get(nameKey(service))?.instances ?? none;
+  }
+
+  /** The summary of a service, or `undefined` if the service has no instances. */
+  summaryOf(service: string): ServiceSummary | undefined {
+    const list = this.#services.get(nameKey(service));
+    if (list === undefined || service === nodeRecordService) return undefined;
+    return { service: list.name, instances: list.size, healthy: list.healthy, tags: list.tags };
+  }
+
+  /** The instances that a node offers, ordered by id. */
+  offeredBy(node: string): readonly ServiceInstance[] {
+    const listed = this.#byOwner.get(node)?.values() ?? [];
+    return Array.from(listed, ({ instance }) => instance)
+      .filter(({ service }) => service !== nodeRecordService)
+      .sort(byNodeAndId);
+  }
+
+  /** Corrects the letter case of a node's name. If the node offers no services, the name is returned unchanged. */
+  spellingOf(node: string): string {
+    return spellingIn(this.#byOwner, node);
+  }
+
+  instance(node: string, id: string): ServiceInstance | undefined {
+    return this.#byOwner.get(node)?.get(id)?.instance;
+  }
+
+  /** Reloads the instances of the members named in `owners`, and returns the changes. */
+  refresh(owners: Iterable<string>): ServiceChanges {
+    const changed = new Map<string, InstanceChange[]>();
+    for (const owner of owners) this.#refreshOwner(owner, changed);
+    if (changed.size > 0) this.#revision += 1;
+    return changed;
+  }
+
+  #refreshOwner(owner: string, changed: Map<string, InstanceChange[]>): void {
+    const before = this.#byOwner.get(owner);
+    const after = this.#listOwner(owner, before);
+    const note = (service: string, change: InstanceChange): void => {
+      const changes = changed.get(service);
+      if (changes === undefined) changed.set(service, [change]);
+      else changes.push(change);
+    };
+    for (const [id, listed] of before ?? []) {
+      if (after.get(id)?.key === listed.key) continue;
+      this.#remove(listed);
+      note(listed.key, { before: listed.instance, now: undefined });
+    }
+    for (const [id, { key, instance }] of after) {
+      const old = before?.get(id);
+      if (old?.instance === instance) continue;
+      this.#listOf(key).put(instance);
+      note(key, { before: old?.key === key ? old.instance : undefined, now: instance });
+    }
+    if (after.size === 0) this.#byOwner.delete(owner);
+    else this.#byOwner.set(owner, after);
+  }
+
+  #listOf(service: string): InstanceList {
+    const known = this.#services.get(service);
+    if (known !== undefined) return known;
+    const list = new InstanceList();
+    this.#services.set(service, list);
+    return list;
+  }
+
+  #remove({ key, instance }: Listed): void {
+    const list = this.#listOf(key);
+    list.remove(instance);
+    if (list.size === 0) this.#services.delete(key);
+  }
+
+  #listOwner(
+    owner: string,
+    before: ReadonlyMap<string, Listed> | undefined,
+  ): ReadonlyMap<string, Listed> {
+    const listed = new Map<string, Listed>();
+    const offer = this.#offers(owner);
+    for (const [id, known] of offer?.services ?? []) {
+      const state = offer?.stateOf(known) as InstanceState; // The loop runs only if `offer` is defined.
+      const old = before?.get(id);
+      const isSameRecord = old !== undefined && old.known === known;
+      listed.set(id, isSameRecord ? inState(old, state) : listedAs(owner, known, state));
+    }
+    return listed;
+  }
+}
+
+/**
+ * Copies an instance, and applies `state` to the copy. Copying is faster than rebuilding the instance from its
+ * record. The speed matters, because a mass failure changes thousands of instances at once.
+ */
+function inState(listed: Listed, state: InstanceState): Listed {
+  if (isAsBefore(listed, state)) return listed;
+  const { address, epoch, nodeStatus, isStale } = state;
+  const instance = Object.freeze({ ...listed.instance, address, epoch, nodeStatus, isStale });
+  return { ...listed, instance };
+}
+
+function isAsBefore({ instance }: Listed, state: InstanceState): boolean {
+  return (
+    instance.address === state.address &&
+    instance.epoch === state.epoch &&
+    instance.nodeStatus === state.nodeStatus &&
+    instance.isStale === state.isStale
+  );
+}
+
+function listedAs(node: string, known: KnownService, state: InstanceState): Listed {
+  return { key: nameKey(known.record.service), known, instance: instanceOf(node, known, state) };
+}
+
+function instanceOf(node: string, known: KnownService, state: InstanceState): ServiceInstance {
+  const { version, time, record } = known;
+  const { address, epoch, nodeStatus, isStale } = state;
+  const {
+    service,
+    id,
+    address: givenAddress,
+    port,
+    tags,
+    meta,
+    weight,
+    zone,
+    mode,
+    checks,
+    taggedAddresses,
+    ...later
+  } = record;
+  return Object.freeze({
+    service,
+    id,
+    node,
+    address,
+    port,
+    tags: Object.freeze([...tags]),
+    meta: objectOf(meta),
+    weight,
+    zone,
+    mode,
+    status: recordStatus(record),
+    checks: Object.freeze([...checks]),
+    nodeStatus,
+    isStale,
+    epoch,
+    version,
+    time,
+    // Add new fields at the end, so that the field order in the JSON for RPC clients stays the same.
+    ...(givenAddress !== '' && { givenAddress }),
+    ...(taggedAddresses !== undefined && { taggedAddresses: objectOf(taggedAddresses) }),
+    ...later,
+  });
+}
+
+/** Converts a map to an object without a prototype, so that keys such as `__proto__` or `toString` are safe. */
+function objectOf<T>(map: ReadonlyMap<string, T>): Readonly<Record<string, T>> {
+  const object = Object.create(null) as Record<string, T>;
+  for (const [key, value] of map) object[key] = value;
+  return Object.freeze(object);
+}

@@ -1,0 +1,169 @@
+/** Delivers a batch of engine outputs to the runtime's listener, and returns the listener's results to the engine. */
+
+import type { CheckRun, RegistrarReply } from '../../checks/registrar-protocol.ts';
+import type { DelegateRequest } from '../../core/membership/delegate-request.ts';
+import type { CommandValue } from '../../core/output.ts';
+import { factsBetween } from '../../journal/difference.ts';
+import { FolkmootError } from '../../model/error.ts';
+import type { Fact } from '../../model/fact.ts';
+import type { Member } from '../../model/member.ts';
+import { processNow } from '../../system/process-now.ts';
+import { checkResult } from '../check-result.ts';
+import type { EngineInstance } from '../engine-instance.ts';
+import type { RegistryUpdates, EngineMessage, Batch } from './port-protocol.ts';
+import type { PendingRequests } from '../supervision/pending-requests.ts';
+import type { QueryProgress, RuntimeListener } from '../runtime.ts';
+import type { SlicedJob } from '../../system/sliced-queue.ts';
+
+/** Approximate number of member changes (facts) to deliver before yielding to the event loop. */
+const factsPerStep = 16;
+const ownersPerStep = 4;
+
+/** The number of members to compare with a checkpoint (the full state) before yielding to the event loop. */
+const membersPerStep = 64;
+
+export interface DispatcherParts {
+  readonly listener: RuntimeListener;
+  readonly commands: PendingRequests<CommandValue, QueryProgress | 'accepted'>;
+  readonly registrar: PendingRequests<RegistrarReply>;
+}
+
+/**
+ * Delivers batches of engine outputs to the listener. The result of a health check or user callback goes only to the
+ * engine that asked for it. A restarted engine must not get old results, because it reuses the request ids.
+ */
+export class BatchDispatcher {
+  readonly #listener: RuntimeListener;
+  readonly #commands: DispatcherParts['commands'];
+  readonly #registrar: DispatcherParts['registrar'];
+
+  constructor({ listener, commands, registrar }: DispatcherParts) {
+    this.#listener = listener;
+    this.#commands = commands;
+    this.#registrar = registrar;
+  }
+
+  /**
+   * Delivers a batch in the order documented at {@link Batch}. Does not catch the listener's errors.
+   *
+   * @param known The members that the listener already knows. Used only if the batch contains the full state.
+   */
+  *dispatch(batch: Batch, instance: EngineInstance, known: ReadonlyMap<string, Member>): SlicedJob {
+    const listener = this.#listener;
+    if (batch.checkpoint !== undefined) {
+      yield* this.#approach(batch.checkpoint.members, known);
+      listener.checkpoint(batch.checkpoint);
+    }
+    yield* this.#dispatchInOrder(batch, instance);
+    if (batch.registry !== undefined) yield* this.#dispatchRegistry(batch.registry, instance);
+    for (const note of batch.notes) listener.note(note);
+    for (const { id, result } of batch.answers) {
+      if (result.ok) this.#commands.answer(id, result.value);
+      else this.#commands.refuse(id, FolkmootError.from(result.error));
+    }
+    if (batch.nameLost !== undefined) listener.nameLost(batch.nameLost);
+  }
+
+  /**
+   * Prepares the listener for a large checkpoint. Applying many changes at once would block
+   * the event loop. So this method compares the checkpoint with the known members, and delivers the differences in
+   * small steps. The listener gets the checkpoint itself afterwards.
+   */
+  *#approach(members: readonly Member[], known: ReadonlyMap<string, Member>): SlicedJob {
+    if (members.length <= membersPerStep) return;
+    for (let from = 0; from < members.length; from += membersPerStep) {
+      const some = members.slice(from, from + membersPerStep);
+      const before = some.flatMap(({ name }) => known.get(name) ?? []);
+      yield* this.#dispatchFacts(
+        factsBetween(new Map(before.map((one) => [one.name, one])), some, processNow()),
+      );
+      yield;
+    }
+  }
+
+  *#dispatchInOrder({ facts, messages }: Batch, instance: EngineInstance): SlicedJob {
+    let dispatched = 0;
+    for (const { facts: before, message } of messages) {
+      yield* this.#dispatchFacts(facts.slice(dispatched, before));
+      dispatched = before;
+      this.#dispatchMessage(message, instance);
+    }
+    yield* this.#dispatchFacts(facts.slice(dispatched));
+  }
+
+  /**
+   * Delivers member changes (facts) in small steps. Consecutive facts about the same member are delivered in one step,
+   * so that the listener never sees a half-updated member.
+   */
+  *#dispatchFacts(facts: readonly Fact[]): SlicedJob {
+    for (let from = 0; from < facts.length;) {
+      if (from > 0) yield;
+      let to = from + factsPerStep;
+      while (to < facts.length && facts[to]?.name === facts[to - 1]?.name) to += 1;
+      this.#listener.facts(facts.slice(from, to));
+      from = to;
+    }
+  }
+
+  #dispatchMessage(message: EngineMessage, instance: EngineInstance): void {
+    const listener = this.#listener;
+    switch (message.kind) {
+      case 'user-event':
+        listener.userEvent?.(message.event);
+        return;
+      case 'query':
+        listener.query?.(message.query);
+        return;
+      case 'consult':
+        void this.#askDelegate(message.id, message.consultation, instance); // Never rejects.
+        return;
+      case 'query-asked':
+        this.#commands.progress(message.id, 'accepted');
+        return;
+      case 'query-progress':
+        this.#commands.progress(message.id, { from: message.from, payload: message.payload });
+        return;
+      case 'paused':
+        listener.paused?.({ forMs: message.forMs, at: message.at });
+        return;
+      default:
+        message satisfies never;
+    }
+  }
+
+  *#dispatchRegistry(
+    { catalogue, expiries, runs, replies }: RegistryUpdates,
+    instance: EngineInstance,
+  ): SlicedJob {
+    const listener = this.#listener;
+    for (let from = 0; from < catalogue.length; from += ownersPerStep) {
+      if (from > 0) yield;
+      listener.catalogue?.(catalogue.slice(from, from + ownersPerStep));
+    }
+    for (const expiry of expiries) listener.expired?.(expiry);
+    for (const run of runs) void this.#runCheck(run, instance); // Never rejects.
+    for (const { id, reply } of replies) this.#registrar.answer(id, reply);
+  }
+
+  async #runCheck(run: CheckRun, instance: EngineInstance): Promise<void> {
+    instance.post({ kind: 'check-ran', result: await checkResult(run, this.#listener) });
+  }
+
+  async #askDelegate(
+    call: number,
+    request: DelegateRequest,
+    instance: EngineInstance,
+  ): Promise<void> {
+    const listener = this.#listener;
+    try {
+      const verdict = await listener.askDelegate?.(request);
+      if (verdict !== undefined) instance.post({ kind: 'verdict', consult: call, verdict });
+    } catch (error) {
+      listener.note({
+        level: 'error',
+        text: 'a delegate failed to give a verdict',
+        fields: { err: error },
+      });
+    }
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * Manages tethers. A tether is an idle TCP connection that is kept open to detect the end of the peer's process. A
+ * tether carries no data, except for one "farewell" byte that announces an intentional close.
+ */
+
+import type { Input } from '../../core/input.ts';
+import type { Connection, ConnectionListener } from './transport.ts';
+
+/** The byte that announces an intentional close. If a connection closes without this byte, the peer's process died. */
+export const farewell = Uint8Array.of(0);
+
+export class TetherKeeper {
+  /** The open tethers (idle connections to peers), by tether id. The engine limits how many there are. */
+  readonly #held = new Map<number, Connection>();
+  readonly #report: (input: Extract<Input, { kind: 'tether-closed' }>) => void;
+
+  constructor(report: (input: Extract<Input, { kind: 'tether-closed' }>) => void) {
+    this.#report = report;
+  }
+
+  /**
+   * Keeps a connection open to detect the peer's death. Returns the listener for the connection's later events.
+   * `hasEarlyFarewell` is true if the farewell byte arrived together with the peer's ping or ack.
+   */
+  hold(tether: number, connection: Connection, hasEarlyFarewell: boolean): ConnectionListener {
+    this.#held.set(tether, connection);
+    connection.keepAlive();
+    let hasParted = hasEarlyFarewell;
+    return {
+      data: () => {
+        hasParted = true;
+      },
+      ended: () => connection.destroy(),
+      closed: () => {
+        if (this.#held.delete(tether)) this.#report({ kind: 'tether-closed', tether, hasParted });
+      },
+    };
+  }
+
+  /** Tells the engine that a tether is lost. Call this if the connection closed before {@link hold} was called. */
+  lost(tether: number): void {
+    this.#report({ kind: 'tether-closed', tether, hasParted: false });
+  }
+
+  /**
+   * Tells all connected peers that the connections are about to close on purpose. Call this when the thread ends but
+   * the process keeps running. The writes are synchronous, so the thread may exit right afterwards.
+   */
+  farewell(): void {
+    for (const connection of this.#held.values()) connection.write(farewell);
+  }
+
+  /** Closes a tether (an idle connection), after telling the peer that the close is intentional. */
+  release(tether: number): void {
+    const connection = this.#held.get(tether);
+    this.#held.delete(tether);
+    connection?.write(farewell);
+    connection?.end();
+  }
+}
