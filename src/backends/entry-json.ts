@@ -126,8 +126,8 @@ export function laterFields(stored: Json): Partial<ServiceRecord> {
 
 /** Reads the optional fields of a stored check. */
 export function checkDetails({ kind, id, title, notes }: Json): Partial<CheckSummary> {
-  const said = Object.entries({ kind, id, title, notes }).filter(([, value]) => isNamed(value));
-  return Object.fromEntries(said);
+  const given = Object.entries({ kind, id, title, notes }).filter(([, value]) => isNamed(value));
+  return Object.fromEntries(given);
 }
 
 /** Parses JSON, or returns `undefined` if the text is invalid. Other software might have written invalid JSON. */
@@ -164,9 +164,9 @@ export function metaOf(value: unknown): ReadonlyMap<string, string> {
 function checksOf(value: unknown): readonly StoredCheck[] {
   const checks = new Map<string, StoredCheck>();
   for (const stored of listOf(value).map(objectOf)) {
-    const { name, status: said, kind, output, ranAt, tookMs } = stored;
+    const { name, status: given, kind, output, ranAt, tookMs } = stored;
     if (!isNamed(name)) continue;
-    const status = said === 'passing' || said === 'warning' ? said : 'critical';
+    const status = given === 'passing' || given === 'warning' ? given : 'critical';
     checks.set(name, {
       summary: { name, status, ...checkDetails(stored) },
       output: {

@@ -9,8 +9,9 @@ export function throttledLog(log: NodeLogger, now: () => number): NodeLogger {
   const at = (level: keyof NodeLogger) => {
     return (fields: object, text: string): void => {
       const reason = 'reason' in fields ? String(fields.reason) : '';
-      const unsaid = throttle.suppressed(`${text} ${reason}`, now());
-      if (unsaid !== undefined) log[level](unsaid === 0 ? fields : { ...fields, unsaid }, text);
+      const suppressed = throttle.suppressed(`${text} ${reason}`, now());
+      if (suppressed !== undefined)
+        log[level](suppressed === 0 ? fields : { ...fields, unsaid: suppressed }, text);
     };
   };
   return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };

@@ -52,9 +52,9 @@ export async function runScriptProbe(
     }
     const { code, killedBy } = await exitOf(child, signal);
     const settings = Object.entries(probe.env ?? {}).map(([name, value]) => `${name}=${value}`);
-    const said = withoutSecrets(output.toString(), secretsOfCommand([...args, ...settings]));
-    if (killedBy !== null) return critical(`killed by ${killedBy}`, said);
-    return { status: statusOf(code), output: said };
+    const printed = withoutSecrets(output.toString(), secretsOfCommand([...args, ...settings]));
+    if (killedBy !== null) return critical(`killed by ${killedBy}`, printed);
+    return { status: statusOf(code), output: printed };
   } catch (error) {
     return notStarted(file, error);
   }

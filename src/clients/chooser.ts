@@ -12,8 +12,8 @@ import { readyOrLate } from './registry-ready.ts';
 import { RetryBudget } from './retry-budget.ts';
 import { meaningOf, readingsOf } from './service-host.ts';
 import type { ServiceHost, ServiceName } from './service-host.ts';
-import { ranks, Standing } from './instance-ranker.ts';
-import type { StandingContext } from './instance-ranker.ts';
+import { ranks, InstanceRanker } from './instance-ranker.ts';
+import type { RankingContext } from './instance-ranker.ts';
 
 /** Maximum number of requests that may wait for an instance, per client. Further requests fail. */
 const waitingMax = 1_024;
@@ -31,7 +31,7 @@ export interface FailedAttempt {
 }
 
 /** The state that all `Chooser` objects of one client share. */
-export interface SharedState extends StandingContext {
+export interface SharedState extends RankingContext {
   readonly options: ResolvedClientOptions;
   readonly ejections: Ejections;
   /** The number of requests that wait for an instance. */
@@ -40,7 +40,7 @@ export interface SharedState extends StandingContext {
 
 export class Chooser {
   readonly target: ServiceHost;
-  readonly standing: Standing;
+  readonly ranker: InstanceRanker;
   /** Limits the retries of requests for this host name. `undefined` if the option `retryBudget` is off. */
   readonly budget: RetryBudget | undefined;
   readonly #shared: SharedState;
@@ -54,7 +54,7 @@ export class Chooser {
     const { registry, options, now } = shared;
     this.target = target;
     this.#shared = shared;
-    this.standing = new Standing(target, shared);
+    this.ranker = new InstanceRanker(target, shared);
     this.budget = options.retryBudget && new RetryBudget(options.retryBudget, now);
     // Do not prepare a query for an invalid service name. The error is thrown later, when a request calls `resolve`.
     const readings = isServiceName(target.service) ? readingsOf(target) : [];
@@ -72,7 +72,7 @@ export class Chooser {
     }
     const query = this.#query();
     if (query === undefined) return this.#best(this.#observed(key));
-    this.standing.observe(query.instances);
+    this.ranker.observe(query.instances);
     const picked = query.pick();
     if (picked === undefined) return undefined;
     // Fast path: the balancing strategy usually picks a good instance. The other instances then need no sorting.
@@ -206,7 +206,7 @@ export class Chooser {
 
   #observed(key: string | undefined): readonly ServiceInstance[] {
     const instances = this.#resolve(key);
-    this.standing.observe(this.#query()?.instances ?? instances);
+    this.ranker.observe(this.#query()?.instances ?? instances);
     return instances;
   }
 
@@ -239,7 +239,7 @@ export class Chooser {
   }
 
   #rank(instance: ServiceInstance): number {
-    const rank = this.standing.rank(instance);
+    const rank = this.ranker.rank(instance);
     return this.#shared.ejections.has(instance) ? Math.max(rank, ranks.refusing) : rank;
   }
 

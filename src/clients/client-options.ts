@@ -70,7 +70,7 @@ export interface ClientOptions extends Pick<
 }
 
 /** The options for ranking instances, shared by HTTP and gRPC clients. A feature that is off is `undefined`. */
-export interface StandingOptions {
+export interface RankingOptions {
   readonly suffix: string;
   readonly silenceMs: number;
   readonly outlierDetection: ResolvedOutlierDetection | undefined;
@@ -78,7 +78,7 @@ export interface StandingOptions {
   readonly preferZone: ResolvedZonePreference | undefined;
 }
 
-export interface ResolvedClientOptions extends StandingOptions {
+export interface ResolvedClientOptions extends RankingOptions {
   readonly attemptsMax: number;
   readonly ejectMs: number;
   readonly waitMs: number;
@@ -118,7 +118,7 @@ export const askedForOptions = 'options';
 export function resolveClientOptions(options: ClientOptions): ResolvedClientOptions {
   const { healthy, minHealthy, near, strategy, zone } = options;
   return {
-    ...resolveStandingOptions(options),
+    ...resolveRankingOptions(options),
     attemptsMax: parseInteger('attemptsMax', options.attemptsMax ?? 3, { min: 1 }),
     ejectMs: parseInteger('ejectMs', options.ejectMs ?? 10_000, { min: 0 }),
     waitMs: parseInteger('waitMs', options.waitMs ?? 0, { min: 0 }),
@@ -142,7 +142,7 @@ export function resolveClientOptions(options: ClientOptions): ResolvedClientOpti
 }
 
 /** @throws FolkmootError `ERR_OPTION` for a value that is not valid. */
-export function resolveStandingOptions(options: ClientOptions): StandingOptions {
+export function resolveRankingOptions(options: ClientOptions): RankingOptions {
   return {
     suffix: parseSuffix(options.suffix ?? defaultSuffix),
     silenceMs: parseInteger('silenceMs', options.silenceMs ?? 1_000, { min: 1 }),

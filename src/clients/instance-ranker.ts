@@ -3,7 +3,7 @@
 import type { Random } from '../model/random.ts';
 import type { ServiceInstance } from '../registry/api.ts';
 import { addressOf } from './address-of.ts';
-import type { ServiceReader, StandingOptions } from './client-options.ts';
+import type { ServiceReader, RankingOptions } from './client-options.ts';
 import { OutlierDetector } from './outlier-detector.ts';
 import type { Trial } from './outlier-detector.ts';
 import { meaningOf } from './service-host.ts';
@@ -12,9 +12,9 @@ import type { SilenceWatch } from './silence-watch.ts';
 import { SlowStart } from './slow-start.ts';
 import { countInZone, ZonePreference } from './zone-preference.ts';
 
-export interface StandingContext {
+export interface RankingContext {
   readonly registry: ServiceReader;
-  readonly options: StandingOptions;
+  readonly options: RankingOptions;
   readonly silences: SilenceWatch;
   readonly now: () => number;
   readonly random: Random;
@@ -33,14 +33,14 @@ export const ranks = {
   silent: 6,
 } as const;
 
-export class Standing {
+export class InstanceRanker {
   readonly #silences: SilenceWatch;
   readonly #detector: OutlierDetector | undefined;
   readonly #slowStart: SlowStart | undefined;
   readonly #zones: ZonePreference | undefined;
   #instances: readonly ServiceInstance[] = [];
 
-  constructor(name: ServiceName, { registry, options, silences, now, random }: StandingContext) {
+  constructor(name: ServiceName, { registry, options, silences, now, random }: RankingContext) {
     const { outlierDetection, slowStart, preferZone } = options;
     const census = {
       usable: () => this.#instances.filter((instance) => !this.#isOutlier(instance)),

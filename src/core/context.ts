@@ -40,7 +40,8 @@ import type { Timer } from './timer.ts';
 export type LocalState = 'idle' | 'alive' | 'leaving' | 'left';
 
 /**
- * Which members answer this node's own pings ({@link ./detection/self-check.ts}). With any value but `most`, the node is cut off.
+ * Which members answer this node's own pings ({@link ./detection/self-check.ts}). With any value but `most`, the node
+ * is cut off.
  * `relayed` means that the silent members do answer another member.
  */
 export type Reach = 'most' | 'few' | 'relayed' | 'none';

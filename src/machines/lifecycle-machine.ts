@@ -3,7 +3,7 @@
 import { and, assign, setup } from 'xstate';
 import {
   advanced,
-  believed,
+  withClaim,
   heardBySwim,
   isIntent,
   joinedWith,
@@ -52,7 +52,7 @@ export const lifecycleMachine = setup({
   actions: {
     ...effects,
     /** Updates the context from an accepted SWIM message, in the same way as `nodeMachine`. */
-    believe: assign(({ context, event }) => believed(context, event)),
+    believe: assign(({ context, event }) => withClaim(context, event)),
     /** Runs when the member joins. Applies any join or leave intent that arrived earlier. */
     join: assign(({ context }) => memberTable.remember(context, joinedWith(context))),
     advance: assign(({ context, event }) => (isIntent(event) ? advanced(context, event) : {})),

@@ -100,7 +100,7 @@ export function heardBySwim(
 }
 
 /** Returns the context fields to update when a SWIM message is accepted. */
-export function believed(
+export function withClaim(
   context: LifecycleContext,
   event: LifecycleEvent,
 ): Partial<LifecycleContext> {

@@ -23,9 +23,9 @@ const words: ReadonlyMap<string, CheckStatus> = new Map([
 ]);
 
 /** Converts a boolean or a word such as `ok` to a status. Returns `undefined` for any other value. */
-export function checkStatusOf(said: unknown): CheckStatus | undefined {
-  if (typeof said === 'boolean') return said ? 'passing' : 'critical';
-  return typeof said === 'string' ? words.get(said.trim().toLowerCase()) : undefined;
+export function checkStatusOf(result: unknown): CheckStatus | undefined {
+  if (typeof result === 'boolean') return result ? 'passing' : 'critical';
+  return typeof result === 'string' ? words.get(result.trim().toLowerCase()) : undefined;
 }
 
 /** The result of a health check: its status, and a human-readable message. */
@@ -35,13 +35,14 @@ export interface CheckJudgement {
 }
 
 /** Interprets a {@link CheckResult}. An invalid result is critical, and the output explains why. */
-export function judgeResult(said: unknown): CheckJudgement {
-  if (said === undefined) return { status: 'passing', output: '' };
-  if (said instanceof Error) return { status: 'critical', output: reasonOf(said) };
-  if (typeof said !== 'object' || said === null || !('status' in said)) return judgeWord(said);
-  const { status, output } = judgeWord(said.status);
-  const hasOutput = 'output' in said && said.output !== undefined;
-  return { status, output: hasOutput ? textOf(said.output) : output };
+export function judgeResult(result: unknown): CheckJudgement {
+  if (result === undefined) return { status: 'passing', output: '' };
+  if (result instanceof Error) return { status: 'critical', output: reasonOf(result) };
+  if (typeof result !== 'object' || result === null || !('status' in result))
+    return judgeWord(result);
+  const { status, output } = judgeWord(result.status);
+  const hasOutput = 'output' in result && result.output !== undefined;
+  return { status, output: hasOutput ? textOf(result.output) : output };
 }
 
 /** Calls a check function and interprets its result. If the function throws, the result is critical. */
@@ -53,13 +54,13 @@ export async function judgeCall(call: () => unknown): Promise<CheckJudgement> {
   }
 }
 
-function judgeWord(said: unknown): CheckJudgement {
-  const status = checkStatusOf(said);
+function judgeWord(result: unknown): CheckJudgement {
+  const status = checkStatusOf(result);
   if (status === 'passing' || status === 'warning') return { status, output: '' };
-  if (said === false) return { status: 'critical', output: '' };
+  if (result === false) return { status: 'critical', output: '' };
   // A string that is not a status is a description of the problem.
-  if (typeof said === 'string' && said !== '') return { status: 'critical', output: said };
-  const what = said === '' ? 'an empty string' : shown(said);
+  if (typeof result === 'string' && result !== '') return { status: 'critical', output: result };
+  const what = result === '' ? 'an empty string' : shown(result);
   const remedy =
     "Return nothing, true or 'passing' if all is well, or a string that describes the problem.";
   return {

@@ -167,11 +167,11 @@ function ask(
 }
 
 /** Normalises whatever a delegate has returned. Only `true` and `{ accept: true }` mean acceptance. */
-function verdictOf(said: unknown): Verdict {
-  if (said === true) return { accept: true };
-  if (typeof said !== 'object' || said === null || !('accept' in said)) return refusal;
-  if (said.accept === true) return { accept: true };
-  return 'reason' in said ? { accept: false, reason: String(said.reason) } : refusal;
+function verdictOf(answer: unknown): Verdict {
+  if (answer === true) return { accept: true };
+  if (typeof answer !== 'object' || answer === null || !('accept' in answer)) return refusal;
+  if (answer.accept === true) return { accept: true };
+  return 'reason' in answer ? { accept: false, reason: String(answer.reason) } : refusal;
 }
 
 const refusal: Verdict = { accept: false, reason: 'refused by a delegate' };

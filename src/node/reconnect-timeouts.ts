@@ -9,7 +9,7 @@ import type { NodeParts } from './node-parts.ts';
 const sendingMax = 32;
 
 /** Calls the delegate `reconnectTimeoutMs` for each member that fails or leaves, until the node shuts down. */
-export function keepGoneMembers(parts: NodeParts): void {
+export function applyReconnectTimeouts(parts: NodeParts): void {
   const { view, lifecycle } = parts.projection;
   /** The names of the members that are waiting for a call of the delegate. */
   const pending = new Set<string>();

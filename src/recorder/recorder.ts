@@ -153,6 +153,6 @@ export class Recorder {
  * entries are omitted, because their wording may change.
  */
 export function digestOutputs(outputs: readonly Output[], guard: KeyGuard): number {
-  const said = outputs.filter(({ kind }) => kind !== 'fact' && kind !== 'note');
-  return said.length === 0 ? 0 : digestOf(said, guard);
+  const actions = outputs.filter(({ kind }) => kind !== 'fact' && kind !== 'note');
+  return actions.length === 0 ? 0 : digestOf(actions, guard);
 }

@@ -46,11 +46,11 @@ export function runForSeeds(command: string, signal: AbortSignal): Promise<reado
       signal.removeEventListener('abort', aborted);
       if (code === 0) return resolve(output.split(/\s+/).filter((word) => word !== ''));
       const how = code === null ? `was ended by ${killedBy}` : `ended with exit code ${code}`;
-      const said = withoutSecrets(errors, secretsOfCommand([command]))
+      const stderr = withoutSecrets(errors, secretsOfCommand([command]))
         .slice(-errorCharactersMax)
         .replaceAll(/[\p{Cc}\s]+/gu, ' ')
         .trim();
-      return reject(new Error(`the command ${how}${said === '' ? '' : `: ${said}`}`));
+      return reject(new Error(`the command ${how}${stderr === '' ? '' : `: ${stderr}`}`));
     });
   });
 }

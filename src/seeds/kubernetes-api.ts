@@ -161,7 +161,7 @@ async function bodyOf(response: IncomingMessage): Promise<Body | undefined> {
 }
 
 function refusal(status: number, body: Body | undefined, namespace: string): Error {
-  const said = typeof body?.message === 'string' ? ` (${body.message.slice(0, 400)})` : '';
+  const detail = typeof body?.message === 'string' ? ` (${body.message.slice(0, 400)})` : '';
   const remedies: Readonly<Record<number, string>> = {
     400: ': check label_selector and field_selector',
     401: ": it does not accept the service account's token",
@@ -169,7 +169,9 @@ function refusal(status: number, body: Body | undefined, namespace: string): Err
       `: bind the service account to a Role in the namespace ${namespace} with the rule ` +
       '{ apiGroups: [""], resources: ["pods"], verbs: ["list"] }',
   };
-  return new Error(`the Kubernetes API server answered ${status}${said}${remedies[status] ?? ''}`);
+  return new Error(
+    `the Kubernetes API server answered ${status}${detail}${remedies[status] ?? ''}`,
+  );
 }
 
 function serverOf({ host, port }: Access): string {

@@ -83,8 +83,8 @@ function differenceOf(node: SimulatedNode, truth: Truth): string | undefined {
     if (seen === undefined || seen.memberState === 'none')
       return `${node.id} does not know ${name}`;
     if (seen === self && self.status === 'alive') continue;
-    const said = describeDifference(seen, self);
-    if (said !== undefined) return `${node.id} sees ${name} ${said}`;
+    const difference = describeDifference(seen, self);
+    if (difference !== undefined) return `${node.id} sees ${name} ${difference}`;
   }
   // All live nodes are listed correctly. Every other member must be paused, or be listed as left or failed.
   if (members.size === truth.own.size) return undefined;

@@ -9,7 +9,7 @@ import type { Arbitrary } from 'fast-check';
 import { optionError } from '../node/options/option-values.ts';
 import type { Fault } from './servers/fault.ts';
 import { FaultModel } from './servers/fault-model.ts';
-import type { ChangeKind, FaultKind, Wish } from './servers/fault-model.ts';
+import type { ChangeKind, FaultKind, FaultRequest } from './servers/fault-model.ts';
 import { namesOf as serversNamed } from './servers/names.ts';
 import { Schedule } from './servers/schedule.ts';
 
@@ -63,13 +63,13 @@ export function faults(
   constraints: FaultConstraints = {},
 ): Arbitrary<Fault> {
   return fc
-    .tuple(wishes(constraints), fc.boolean())
-    .map(([wish, isDone]) => {
+    .tuple(faultRequests(constraints), fc.boolean())
+    .map(([request, isDone]) => {
       const model = new FaultModel(nodes, 0);
-      const begun = model.grant({ ...wish, isEnd: false });
+      const begun = model.grant({ ...request, isEnd: false });
       if (begun === undefined || !isDone) return begun;
       model.apply(begun);
-      return model.grant({ ...wish, isEnd: true });
+      return model.grant({ ...request, isEnd: true });
     })
     .filter((fault) => fault !== undefined);
 }
@@ -77,14 +77,14 @@ export function faults(
 /** Generates a schedule: a cluster and its faults. Pass the schedule to both `startCluster` and `cluster.play`. */
 export function schedules(constraints: ScheduleConstraints = {}): Arbitrary<Schedule> {
   const { faultsMax = 8, waitSecondsMax = 60, runningMin = 1 } = constraints;
-  const happening = fc.tuple(wishes(constraints), fc.nat(waitSecondsMax));
+  const happening = fc.tuple(faultRequests(constraints), fc.nat(waitSecondsMax));
   return fc
     .tuple(clusters(constraints), fc.array(happening, { maxLength: faultsMax }))
     .map(([{ nodes, seed }, happenings]) => {
       const model = new FaultModel(nodes, runningMin);
       const steps: Fault[] = [];
-      for (const [wish, seconds] of happenings) {
-        const fault = model.grant(wish);
+      for (const [request, seconds] of happenings) {
+        const fault = model.grant(request);
         if (fault === undefined) continue;
         model.apply(fault);
         steps.push(fault);
@@ -94,7 +94,10 @@ export function schedules(constraints: ScheduleConstraints = {}): Arbitrary<Sche
     });
 }
 
-function wishes({ kinds = faultKinds, actions = [] }: FaultConstraints): Arbitrary<Wish> {
+function faultRequests({
+  kinds = faultKinds,
+  actions = [],
+}: FaultConstraints): Arbitrary<FaultRequest> {
   const unknown = kinds.find((kind) => !allKinds.includes(kind));
   if (unknown !== undefined || kinds.length + actions.length === 0) {
     throw optionError('kinds', unknown ?? kinds, `Give one or more of ${allKinds.join(', ')}.`);

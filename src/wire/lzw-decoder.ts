@@ -1,7 +1,7 @@
 /** Decompresses LZW in the format of Go's `compress/lzw`: LSB first, 8-bit literals (the GIF variant). */
 
 import { lzw } from './lzw-codes.ts';
-import { leaveSpace, takeSpace } from './spare-buffer.ts';
+import { releaseBuffer, takeSpareBuffer } from './spare-buffer.ts';
 import { WireError, wireErrors } from './wire-error.ts';
 
 const badCode = new WireError('compression', 'the compressed data has a code out of turn');
@@ -17,7 +17,7 @@ const lengthsScratch = new Uint16Array(lzw.codesMax);
 /**
  * Decompresses `packed[start, end)` to at most `bytesMax` bytes. Throws a `WireError` for an invalid code or a missing
  * end code, as Go does. Bytes after the end code are ignored. To let the next call reuse the result's memory, pass the
- * result to `leaveSpace`.
+ * result to `releaseBuffer`.
  */
 export function decodeLzw(
   packed: Uint8Array,
@@ -27,7 +27,7 @@ export function decodeLzw(
   try {
     return unpack(packed, range, decoder);
   } catch (error) {
-    leaveSpace(decoder.output());
+    releaseBuffer(decoder.output());
     throw error;
   }
 }
@@ -75,7 +75,7 @@ class LzwDecoder {
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
-    this.#bytes = takeSpace() ?? new Uint8Array(Math.min(initialBytes, bytesMax));
+    this.#bytes = takeSpareBuffer() ?? new Uint8Array(Math.min(initialBytes, bytesMax));
   }
 
   output(): Uint8Array {

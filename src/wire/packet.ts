@@ -18,7 +18,7 @@ import { messageTypes } from './message-types.ts';
 import { expectedLabel, outgoing } from './security.ts';
 import type { Security } from './security.ts';
 import { encodeText } from './text.ts';
-import { leaveSpace } from './spare-buffer.ts';
+import { releaseBuffer } from './spare-buffer.ts';
 import { assertSendable, dropReasonOf, WireError, wireErrors } from './wire-error.ts';
 
 export interface SealPacketOptions {
@@ -156,7 +156,7 @@ class Unfolding implements OpenedPacket {
       this.#budget -= inner.length;
       this.unfold(inner, 0, inner.length, nesting + 1);
       // The buffer `inner` can be reused, because the decoded messages share no memory with it.
-      leaveSpace(inner);
+      releaseBuffer(inner);
       return;
     }
     const lost = readCompound(bytes, { start, end }, (partStart, partEnd) => {

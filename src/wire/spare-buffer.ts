@@ -7,14 +7,14 @@
 let spare: WeakRef<Uint8Array> | undefined;
 
 /** Takes the spare buffer, if there is one. The buffer may have any size, and still contains old data. */
-export function takeSpace(): Uint8Array | undefined {
+export function takeSpareBuffer(): Uint8Array | undefined {
   const space = spare?.deref();
   spare = undefined;
   return space;
 }
 
 /** Offers the memory of `message` for reuse. `message` must not be used afterwards. */
-export function leaveSpace(message: Uint8Array): void {
+export function releaseBuffer(message: Uint8Array): void {
   const space = new Uint8Array(message.buffer);
   if (space.length > (spare?.deref()?.length ?? 0)) spare = new WeakRef(space);
 }

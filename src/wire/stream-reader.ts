@@ -13,7 +13,7 @@ import type { Security } from './security.ts';
 import { StreamBody } from './stream-body.ts';
 import { envelopeHeaderBytes, streamAssociated } from './stream-envelope.ts';
 import { decodeText } from './text.ts';
-import { leaveSpace } from './spare-buffer.ts';
+import { releaseBuffer } from './spare-buffer.ts';
 import { WireError, wireErrors } from './wire-error.ts';
 
 interface StreamReaderOptions {
@@ -118,7 +118,7 @@ export class StreamReader {
    */
   release(): void {
     if (this.#result.kind === 'message') this.#result = released;
-    if (this.#unfolded !== undefined) leaveSpace(this.#unfolded);
+    if (this.#unfolded !== undefined) releaseBuffer(this.#unfolded);
     this.#unfolded = undefined;
   }
 

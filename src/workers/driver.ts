@@ -318,12 +318,12 @@ export class Driver {
 
   /** Logs that the process was paused. Logs at most once a minute, because a CPU quota can cause frequent pauses. */
   #notePause(pausedMs: number): void {
-    const unsaid = this.#pauseThrottle.suppressed('paused', this.#tick());
-    if (unsaid === undefined) return;
+    const suppressed = this.#pauseThrottle.suppressed('paused', this.#tick());
+    if (suppressed === undefined) return;
     this.#listener.note({
       level: 'warn',
       text: 'this process did not run for a while; silent members get more time to answer',
-      fields: { pausedMs: Math.round(pausedMs), ...(unsaid > 0 && { unsaid }) },
+      fields: { pausedMs: Math.round(pausedMs), ...(suppressed > 0 && { unsaid: suppressed }) },
     });
   }
 

@@ -10,12 +10,12 @@ export function inFlags(reason: string): string {
     )?.groups ?? {};
   const flag = flagNames[name];
   if (flag === undefined) return reason;
-  const said = name.endsWith('Ms')
+  const problem = name.endsWith('Ms')
     ? rest
         .replace('Give a whole number from', 'Give a duration from')
         .replaceAll(/\d+/g, (ms) => formatGoDuration(Number(ms)))
     : rest;
-  return `-${flag} is not valid: ${said}`;
+  return `-${flag} is not valid: ${problem}`;
 }
 
 /** The API options that have a flag of the same name. */

@@ -114,8 +114,8 @@ async function run(
     const messages = columns(failures(error));
     context.err(messages === '' ? '\n' : `${messages}\n\n`);
     fail(context, `${failed}: ${reasonOf(error)}`);
-    const said = `${messages}\n${reasonOf(error)}`;
-    for (const [pattern, remedy] of remedies) if (pattern.test(said)) fail(context, remedy);
+    const output = `${messages}\n${reasonOf(error)}`;
+    for (const [pattern, remedy] of remedies) if (pattern.test(output)) fail(context, remedy);
     return 1;
   }
   context.out(`==> ${done}\n`);
@@ -128,7 +128,7 @@ async function run(
 }
 
 /** Advice for errors that members report. The patterns match the messages of both Serf and Folkmoot. */
-const remedies: readonly (readonly [said: RegExp, remedy: string])[] = [
+const remedies: readonly (readonly [output: RegExp, remedy: string])[] = [
   [/not enabled/i, 'Start all members with a key first: -encrypt or -keyring-file.'],
   [/primary key is not allowed/i, 'Have all members use another one first: folkmoot keys -use KEY'],
   [/not in the keyring/i, 'Give it to all members first: folkmoot keys -install KEY'],

@@ -20,14 +20,14 @@ export function showProgress(context: CommandContext, text: string): Progress {
   if (!context.isErrTerminal) {
     return { say: () => undefined, print: context.out, [Symbol.dispose]: () => undefined };
   }
-  let said = text;
+  let label = text;
   let frame = 0;
   const draw = (): void => {
     const spinner = styleText('cyan', frames[frame % frames.length] ?? '', {
       validateStream: false,
     });
     const colour = context.terminal?.colour ?? false;
-    context.err(`${eraseLine}${colour ? spinner : '-'} ${said}`);
+    context.err(`${eraseLine}${colour ? spinner : '-'} ${label}`);
     frame += 1;
   };
   draw();
@@ -35,7 +35,7 @@ export function showProgress(context: CommandContext, text: string): Progress {
   timer.unref();
   return {
     say: (next) => {
-      said = next;
+      label = next;
     },
     print: (result) => {
       context.err(eraseLine);

@@ -69,9 +69,9 @@ function untilAborted({ signal }: CommandContext): Promise<number> {
 /** Returns the message to show for an error. Rethrows unexpected errors, so that their stack is shown. */
 export function reasonOf(error: unknown): string {
   if (!FolkmootError.is(error)) throw error;
-  const said = error.details['error'];
-  if (error.code !== 'ERR_RPC' || typeof said !== 'string') return error.message;
-  return keyErrors.has(said) ? `${said}\n${keyRemedy}` : said;
+  const agentError = error.details['error'];
+  if (error.code !== 'ERR_RPC' || typeof agentError !== 'string') return error.message;
+  return keyErrors.has(agentError) ? `${agentError}\n${keyRemedy}` : agentError;
 }
 
 const portRemedy =

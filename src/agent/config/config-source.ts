@@ -30,15 +30,16 @@ export function mergeSources(
   const over = [...environment, ...flags];
   const config = over.reduce((below, source) => overlayConfig(below, source.config), base);
   const origins = new Map<string, string>();
-  for (const { where, config: said } of files) {
-    for (const name of Object.keys(said)) origins.set(name, `${where}: ${fileName(name)}`);
+  for (const { where, config: given } of files) {
+    for (const name of Object.keys(given)) origins.set(name, `${where}: ${fileName(name)}`);
   }
-  for (const { where, config: said } of over) {
-    for (const name of Object.keys(said)) origins.set(name, where);
+  for (const { where, config: given } of over) {
+    for (const name of Object.keys(given)) origins.set(name, where);
   }
   const declarers = new Map<object, string>();
-  for (const { where, config: said } of [...files, ...over]) {
-    for (const one of [...(said.services ?? []), ...(said.checks ?? [])]) declarers.set(one, where);
+  for (const { where, config: given } of [...files, ...over]) {
+    for (const one of [...(given.services ?? []), ...(given.checks ?? [])])
+      declarers.set(one, where);
   }
   return {
     config,

@@ -24,7 +24,7 @@ import { resolveConsul } from './resolve-consul.ts';
 import { resolveDns } from './resolve-dns.ts';
 import { resolveHttp } from './resolve-http.ts';
 import { resolveDiscovery, resolveJoin, resolveVerify } from './resolve-joins.ts';
-import { atLeast, whole, wholes } from './resolve-numbers.ts';
+import { atLeast, whole, wholeNumbers } from './resolve-numbers.ts';
 import { interfaceOf, resolveAddresses, systemNetwork } from './resolve-addresses.ts';
 import type { AgentAddresses, HostNetwork } from './resolve-addresses.ts';
 import { resolveRegistry } from './resolve-registry.ts';
@@ -198,7 +198,7 @@ function resolveLimits(merged: MergedConfig, warnings: string[]): LimitsInput {
   const { config } = merged;
   const names = [...Object.entries(serfLimits), ...nodeLimits.map((name) => [name, name] as const)];
   return {
-    ...wholes(merged, names),
+    ...wholeNumbers(merged, names),
     broadcastTimeoutMs: atLeast(merged, 'broadcastTimeoutMs', warnings),
     nameConflictResolution: config.disableNameResolution !== true,
     coordinates: config.disableCoordinates !== true,

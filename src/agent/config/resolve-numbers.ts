@@ -30,7 +30,7 @@ export function whole(
 }
 
 /** Calls {@link whole} for several configuration keys. Returns the values that are set, keyed by API option name. */
-export function wholes(
+export function wholeNumbers(
   merged: MergedConfig,
   keys: readonly (readonly [option: string, name: RangedName])[],
 ): Readonly<Record<string, number>> {

@@ -10,7 +10,7 @@ import type { MergedConfig } from './config-source.ts';
 import { judgeDeclarations } from './judge-services.ts';
 import type { Declarations } from './judge-services.ts';
 import { registryLimitName, registryLimits } from './limit-keys.ts';
-import { wholes } from './resolve-numbers.ts';
+import { wholeNumbers } from './resolve-numbers.ts';
 
 /** The location of the file in which an agent stores the services that clients have registered. */
 export interface StatePlace {
@@ -36,7 +36,7 @@ export function resolveRegistry(
   const { registry, dnsAddr, httpAddr, enableScriptChecks } = merged.config;
   const zone = named(merged, 'zone', () => parseZone('zone', merged.config.zone ?? ''));
   const keys = registryLimits.map((limit) => [limit, registryLimitName(limit)] as const);
-  const limits = { ...registryDefaults.limits, ...wholes(merged, keys) };
+  const limits = { ...registryDefaults.limits, ...wholeNumbers(merged, keys) };
   const declarations = judgeDeclarations(merged, { zone, limits });
   const hasAny = declarations.services.length + declarations.nodeChecks.length > 0;
   if (registry ?? (zone !== '' || hasAny || (dnsAddr ?? httpAddr) !== undefined)) {

@@ -256,8 +256,8 @@ function named(
     const status = statusOf(Status);
     const { text: notes, details } = readNotes(Notes);
     const isWritten = ownId !== undefined && CheckID === checkId(ownId, Name);
-    const said = isWritten ? details : { kind: Type, id: CheckID === name ? '' : CheckID };
-    const summary = { name, status, ...checkDetails({ ...said, notes }) };
+    const fields = isWritten ? details : { kind: Type, id: CheckID === name ? '' : CheckID };
+    const summary = { name, status, ...checkDetails({ ...fields, notes }) };
     const kind = summary.kind ?? Type ?? '';
     return { summary, output: { name, status, kind, output: Output, ranAt: undefined, tookMs: 0 } };
   });

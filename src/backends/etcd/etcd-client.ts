@@ -189,8 +189,8 @@ function faultOf({ status, text }: Answer): Fault | undefined {
   if (status < 300 && !text.startsWith('{"error"')) return undefined;
   const outer = objectOf(parseJson(firstMessage(text)));
   const { code, grpc_code, message, error } = { ...outer, ...objectOf(outer['error']) };
-  const said = [message, error, text].find((each) => typeof each === 'string');
-  return { code: grpc_code ?? code, message: firstLine(String(said)) };
+  const reason = [message, error, text].find((each) => typeof each === 'string');
+  return { code: grpc_code ?? code, message: firstLine(String(reason)) };
 }
 
 function isServed(answer: Answer): boolean {

@@ -159,8 +159,8 @@ function bestPick(
   args: experimental.PickArgs,
   channel: ChannelInstances,
 ): experimental.PickResult {
-  const { instances, standing } = channel;
-  standing.observe(instances);
+  const { instances, ranker } = channel;
+  ranker.observe(instances);
   let picked = picker.pick(args);
   let best = picked;
   let bestRank = rankOf(picked, channel);

@@ -5,15 +5,15 @@ import type { Metadata } from '@grpc/grpc-js';
 import { addressOf } from '../address-of.ts';
 import type { ServiceName } from '../service-host.ts';
 import type { SilenceWatch } from '../silence-watch.ts';
-import { ranks, Standing } from '../instance-ranker.ts';
-import type { StandingContext } from '../instance-ranker.ts';
+import { ranks, InstanceRanker } from '../instance-ranker.ts';
+import type { RankingContext } from '../instance-ranker.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 
 /** Returns whether grpc-js would retry a call that ends with the status `UNAVAILABLE`. */
 export type RetryRule = (method: string, metadata: Metadata) => boolean;
 
 export class ChannelInstances {
-  readonly standing: Standing;
+  readonly ranker: InstanceRanker;
   readonly silences: SilenceWatch;
   readonly isRetried: RetryRule;
   /** Whether a new call could go to a node that answers pings and is not suspected. The balancer sets this field. */
@@ -21,8 +21,8 @@ export class ChannelInstances {
   #instances: readonly ServiceInstance[] = [];
   #byAddress: ReadonlyMap<string, ServiceInstance> = new Map();
 
-  constructor(name: ServiceName, context: StandingContext, isRetried: RetryRule) {
-    this.standing = new Standing(name, context);
+  constructor(name: ServiceName, context: RankingContext, isRetried: RetryRule) {
+    this.ranker = new InstanceRanker(name, context);
     this.silences = context.silences;
     this.isRetried = isRetried;
   }
@@ -43,7 +43,7 @@ export class ChannelInstances {
   rankAt(address: string): number {
     const instance = this.at(address);
     if (instance === undefined) return ranks.fine;
-    const rank = this.standing.rank(instance);
+    const rank = this.ranker.rank(instance);
     const isSuspected = instance.nodeStatus === 'suspect' || instance.nodeStatus === 'failed';
     return isSuspected ? Math.max(rank, ranks.suspected) : rank;
   }

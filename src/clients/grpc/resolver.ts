@@ -7,7 +7,7 @@ import type { Subscription } from 'rxjs';
 
 import { errorMessage } from '../../model/error-message.ts';
 import { addressOf } from '../address-of.ts';
-import { askedForOptions, demandRegistry, resolveStandingOptions } from '../client-options.ts';
+import { askedForOptions, demandRegistry, resolveRankingOptions } from '../client-options.ts';
 import type { ClientOptions, ServiceReader } from '../client-options.ts';
 import { readyOrLate } from '../registry-ready.ts';
 import { meaningOf, readingsOf } from '../service-host.ts';
@@ -95,7 +95,7 @@ export function folkmootResolver(
   refuseUnknown('', options, resolverOptions);
   // Validate the options by calling `watch`. Nothing subscribes to the result, so no watch is started.
   demandRegistry(registry, 'watch').watch(askedForOptions, watchOptions(options));
-  const shared = resolveStandingOptions(options);
+  const shared = resolveRankingOptions(options);
   const { loadBalancer = 'round_robin' } = options;
   if (!experimental.isLoadBalancerNameRegistered(loadBalancer)) {
     throw optionError('loadBalancer', loadBalancer, "Give 'round_robin' or 'pick_first'.");

@@ -46,7 +46,7 @@ export class WatchedCall extends InFlight implements CallListener {
     super(instance);
     this.#channel = channel;
     this.#listener = listener;
-    this.#trial = channel.standing.begin(instance);
+    this.#trial = channel.ranker.begin(instance);
   }
 
   start(

@@ -186,7 +186,7 @@ export class ServiceLink implements ConnectionOwner {
     silences.delete(connection);
     connection.socket.destroy();
     if (failure === 'refused') ejections.add(instance);
-    (this.#trial ?? this.chooser.standing.begin(instance))?.end('failure');
+    (this.#trial ?? this.chooser.ranker.begin(instance))?.end('failure');
     this.#failures.push({ instance, failure, error });
   }
 
@@ -203,7 +203,7 @@ export class ServiceLink implements ConnectionOwner {
     if (request === undefined) return;
     this.#receivedBefore = connection.received;
     this.#context.router.silences.add(connection);
-    this.#trial = this.chooser.standing.begin(connection.instance);
+    this.#trial = this.chooser.ranker.begin(connection.instance);
     if (this.#trial !== undefined) judgeRequest(request, this.socket, this.#trial);
     if (!connection.isEstablished) process.nextTick(() => this.#announce(connection.instance));
   }

@@ -325,7 +325,7 @@ export class Failover implements AttemptOwner, OpenRequest {
 
   #dispatch(instance: ServiceInstance): boolean {
     const options = this.#origin.optionsFor(instance, this.#options, this.body, this.#deadline);
-    const trial = this.#chooser.standing.begin(instance);
+    const trial = this.#chooser.ranker.begin(instance);
     const attempt = isLegacy(this.handler)
       ? new LegacyAttempt(this, instance, trial)
       : new CurrentAttempt(this, instance, trial);

@@ -48,13 +48,13 @@ export function failedAddress(
   const dialled = { ip: target.ip, port: target.port };
   const address = asked?.address ?? formatAddress(target);
   // The engine's text for `closed` is too technical for users, so use a simpler text.
-  const said = reason === 'closed' ? 'it closed the connection instead of answering' : text;
+  const description = reason === 'closed' ? 'it closed the connection instead of answering' : text;
   const isOtherLabel = reason === 'remote-error' && text.includes(wireErrors.label.message);
   return {
     address,
     dialled,
     reason,
-    text: said,
+    text: description,
     remedy: isOtherLabel ? keyOrLabel : remedies[reason],
   };
 }

@@ -6,7 +6,7 @@ import { Answers } from './answers.ts';
 import type { AnswerApi } from './answers.ts';
 import { eventsOf } from './events.ts';
 import type { EventApi } from './events.ts';
-import { keepGoneMembers } from '../reconnect-timeouts.ts';
+import { applyReconnectTimeouts } from '../reconnect-timeouts.ts';
 import type { NameConflict } from './inbox.ts';
 import { keysOf } from './keys.ts';
 import type { NodeKeys } from './keys.ts';
@@ -45,7 +45,7 @@ export function messagingOf(parts: NodeParts): Messaging {
 export function obeyDelegates(parts: NodeParts): void {
   const { logger: log, delegates } = parts.options;
   const { reconnectTimeoutMs, nameConflict } = delegates;
-  if (reconnectTimeoutMs !== undefined) keepGoneMembers(parts);
+  if (reconnectTimeoutMs !== undefined) applyReconnectTimeouts(parts);
   if (nameConflict === undefined) return;
   parts.inbox.conflict$.subscribe((conflict) => {
     try {

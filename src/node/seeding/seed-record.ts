@@ -25,7 +25,7 @@ const refusals: ReadonlySet<Reason> = new Set([
  * The inconclusive join failures. Such a failure does not show whether a cluster exists. For example, the address might
  * belong to a proxy that has no backend.
  */
-const doubts: ReadonlySet<Reason> = new Set(['closed', 'unreadable', 'overload']);
+const inconclusiveReasons: ReadonlySet<Reason> = new Set(['closed', 'unreadable', 'overload']);
 
 export class SeedRecord {
   readonly #source: string;
@@ -65,7 +65,7 @@ export class SeedRecord {
 
   /** Whether the node is unsure that a cluster exists, because a look-up or a dial had an inconclusive failure. */
   get isInDoubt(): boolean {
-    return this.#isAnswerInDoubt || this.#reasons.some((reason) => doubts.has(reason));
+    return this.#isAnswerInDoubt || this.#reasons.some((reason) => inconclusiveReasons.has(reason));
   }
 
   get stats(): SeedStats {

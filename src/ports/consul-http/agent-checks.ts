@@ -10,7 +10,7 @@ import { ConsulError } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
 import { filterFields } from './filter/filter-fields.ts';
 import { keysOfHealth } from './keys-of-change.ts';
-import { said } from './node-errors.ts';
+import { withConsulErrors } from './node-errors.ts';
 import type { AgentRoute, Routes } from './route.ts';
 
 export const agentCheckRoutes: Routes<AgentRoute> = {
@@ -40,13 +40,13 @@ async function register({ body }: ApiRequest, cluster: ConsulCluster): Promise<v
   if (serviceId !== '' && !registry.registrations.has(serviceId)) {
     throw new ConsulError(500, `ServiceID ${JSON.stringify(serviceId)} does not exist`);
   }
-  await said(() => registry.own.putCheck(serviceId, check));
+  await withConsulErrors(() => registry.own.putCheck(serviceId, check));
 }
 
 /** Removes a check, if it exists. As in Consul, removing a maintenance check turns maintenance mode off. */
 async function deregister(_: ApiRequest, { registry }: ConsulCluster, id: string): Promise<void> {
   const [, serviceId] = /^_service_maintenance:(.+)$/s.exec(id) ?? [];
-  await said(async () => {
+  await withConsulErrors(async () => {
     if (id === '_node_maintenance') await registry.own.maintenance(false, '');
     else if (serviceId === undefined) await registry.own.removeCheck(id);
     else await registry.registrations.get(serviceId)?.maintenance(false);
@@ -82,7 +82,7 @@ async function report(
   if (registration === undefined || name === undefined || before === undefined) {
     throw new ConsulError(500, `CheckID ${JSON.stringify(id)} does not have associated TTL`);
   }
-  await said(() => registration.report(name, status, output));
+  await withConsulErrors(() => registration.report(name, status, output));
   // Wake the blocking queries if the check's output has changed. Nothing else would wake them, because outputs are not
   // part of the gossiped catalogue.
   if (outputOf() !== before) cluster.ownChanged(registration, keysOfHealth);

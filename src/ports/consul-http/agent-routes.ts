@@ -12,7 +12,7 @@ import type { ApiRequest } from './consul-request.ts';
 import { consulMetrics } from './metrics-answer.ts';
 import { agentCoordinateRoutes, coordinateShape } from './coordinate-routes.ts';
 import { fireRoutes } from './event-routes.ts';
-import { said } from './node-errors.ts';
+import { withConsulErrors } from './node-errors.ts';
 import { targetsOf } from './prometheus-targets.ts';
 import type { AgentRoute, Routes } from './route.ts';
 import { refuseFilter } from './scope.ts';
@@ -36,13 +36,15 @@ export const agentRoutes: Routes<AgentRoute> = {
   'agent/join': {
     method: 'PUT',
     run: async (_, { node }, address) => {
-      await said(() => node.join([address]));
+      await withConsulErrors(() => node.join([address]));
     },
   },
   'agent/force-leave': {
     method: 'PUT',
     run: async ({ query }, { node }, name) => {
-      const { known } = await said(() => node.forceLeave(name, { prune: query.has('prune') }));
+      const { known } = await withConsulErrors(() =>
+        node.forceLeave(name, { prune: query.has('prune') }),
+      );
       if (!known) throw new ConsulError(500, `agent: No node found with name '${name}'`);
     },
   },
@@ -118,7 +120,7 @@ async function selfOf(cluster: ConsulCluster): Promise<object> {
 
 /** Makes the node leave the cluster. A standalone agent then sends the response and exits. */
 async function leave(_: ApiRequest, { node, actions }: ConsulCluster): Promise<Answer> {
-  await said(() => node.leave());
+  await withConsulErrors(() => node.leave());
   return new Answer(200, '', {}, () => actions?.end());
 }
 

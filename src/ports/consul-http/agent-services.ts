@@ -13,7 +13,7 @@ import type { ConsulCluster } from './cluster.ts';
 import { booleanOf, ConsulError, waitMsOf } from './consul-request.ts';
 import type { ApiRequest } from './consul-request.ts';
 import { filterFields } from './filter/filter-fields.ts';
-import { said } from './node-errors.ts';
+import { withConsulErrors } from './node-errors.ts';
 import type { AgentRoute, Routes } from './route.ts';
 import { serviceOfDefinition } from './service-body.ts';
 import { agentServiceShape } from './shapes.ts';
@@ -85,7 +85,7 @@ async function register({ body, query }: ApiRequest, cluster: ConsulCluster): Pr
   const replace = query.get('replace-existing-checks');
   const isReplaced = replace === '' || booleanOf(replace) === true;
   const { own } = cluster.registry;
-  await said(async () => {
+  await withConsulErrors(async () => {
     await own.put(service, { keepChecks: !isReplaced });
     const registration = own.get(service.id);
     // Consul models maintenance as a check, so replacing the checks also ends maintenance.
@@ -107,13 +107,13 @@ async function maintain(
     throw new ConsulError(404, `No service registered with ID "${id}"`);
   }
   const reason = registration.instance?.maintenanceReason ?? query.get('reason') ?? '';
-  await said(() => registration.maintenance(isOn, reason));
+  await withConsulErrors(() => registration.maintenance(isOn, reason));
 }
 
 async function maintainNode({ query }: ApiRequest, { registry }: ConsulCluster): Promise<void> {
   const isOn = enableOf(query);
   const reason = registry.own.maintenanceReason ?? query.get('reason') ?? '';
-  await said(() => registry.own.maintenance(isOn, reason));
+  await withConsulErrors(() => registry.own.maintenance(isOn, reason));
 }
 
 function enableOf(query: URLSearchParams): boolean {

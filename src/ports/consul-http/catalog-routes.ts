@@ -3,7 +3,7 @@
 import type { Member } from '../../model/member.ts';
 import { nameKey } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { arrangement, filterOf } from './filter-and-sort.ts';
+import { filterAndSort, filterOf } from './filter-and-sort.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { wanted } from './consul-request.ts';
 import { filterFields } from './filter/filter-fields.ts';
@@ -12,7 +12,7 @@ import { catalogServiceShape, metaOf, nodeServiceShape, nodeShape } from './shap
 
 export const catalogRoutes: Routes<ReadRoute> = {
   'catalog/nodes': (_, query, cluster) => {
-    const arrange = arrangement(query, cluster, filterFields.node);
+    const arrange = filterAndSort(query, cluster, filterFields.node);
     return {
       key: 'nodes',
       read: () => {
@@ -43,7 +43,7 @@ export const catalogRoutes: Routes<ReadRoute> = {
     };
   },
   'catalog/service': (name, query, cluster) => {
-    const arrange = arrangement(query, cluster, filterFields.catalogService);
+    const arrange = filterAndSort(query, cluster, filterFields.catalogService);
     return {
       key: `service/${wanted(name, 'service name')}`,
       read: () => {

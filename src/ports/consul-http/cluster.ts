@@ -21,7 +21,7 @@ import { Indexes } from './indexes.ts';
 import { keysOfChange, keysOfHealth, keysOfOffer } from './keys-of-change.ts';
 import { OpenResponses } from './open-responses.ts';
 import { OwnServices } from './own-services.ts';
-import { ReadyAnswers } from './response-cache.ts';
+import { ResponseCache } from './response-cache.ts';
 import { ServiceList } from './service-list.ts';
 import { metaOf } from './shapes.ts';
 import type { ShapeContext } from './shapes.ts';
@@ -44,7 +44,7 @@ export class ConsulCluster {
   readonly indexes: Indexes;
   readonly context: ShapeContext;
   readonly entryTexts: EntryTexts;
-  readonly ready: ReadyAnswers;
+  readonly cache: ResponseCache;
   readonly events = new EventLog();
   readonly responses = new OpenResponses();
   /** The actions of a standalone agent; `undefined` for a node that is embedded in a program. */
@@ -83,7 +83,7 @@ export class ConsulCluster {
       own: new OwnServices(node.name, registry),
     };
     this.entryTexts = new EntryTexts(this.context);
-    this.ready = new ReadyAnswers(this.indexes, this.context.own);
+    this.cache = new ResponseCache(this.indexes, this.context.own);
     for (const member of node.members.values()) this.#note(member, member.status);
     this.#serviceList = new ServiceList(registry);
     this.#subscription.add(

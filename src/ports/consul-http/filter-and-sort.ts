@@ -13,7 +13,7 @@ type Arrange = <T>(items: readonly T[], nodeOf: (item: T) => string) => readonly
  *
  * @throws ConsulError if the filter is not valid.
  */
-export function arrangement(
+export function filterAndSort(
   query: URLSearchParams,
   cluster: ConsulCluster,
   fields: FilterFields,

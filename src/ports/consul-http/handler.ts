@@ -108,7 +108,7 @@ async function answerTo(
       const asked = { method, path, query, body: await bodyOf(request), signal };
       const running = route.run(asked, cluster, rest);
       const result = await (method === 'PUT'
-        ? running.finally(() => cluster.ready.clear())
+        ? running.finally(() => cluster.cache.clear())
         : running);
       return result instanceof Answer ? result : json(query, result);
     }
@@ -182,7 +182,7 @@ async function readWhenNew(
   await cluster.context.own.refresh();
   // Do not cache a response that is sorted by distance (`near`). The cache would not notice changed coordinates.
   const asked = { url, key, mayKeep: !query.has('near') };
-  return cluster.ready.get(asked, async (index) => {
+  return cluster.cache.get(asked, async (index) => {
     const shownIndex = ownIndex?.() ?? String(index);
     return json(query, await readable.read()).with({
       'X-Consul-Index': shownIndex,

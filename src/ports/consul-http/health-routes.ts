@@ -1,7 +1,7 @@
 /** The endpoints `health/…`: services with their checks, and lists of checks. */
 
 import type { ServiceInstance } from '../../registry/api.ts';
-import { arrangement } from './filter-and-sort.ts';
+import { filterAndSort } from './filter-and-sort.ts';
 import { hasMeta, isIn } from './catalog-routes.ts';
 import { nodeChecks, serviceChecks } from './check-shapes.ts';
 import type { HealthCheck } from './check-shapes.ts';
@@ -39,7 +39,7 @@ export const healthRoutes: Routes<ReadRoute> = {
 function entries(...[name, query, cluster]: Parameters<ReadRoute>): ReturnType<ReadRoute> {
   const mustPass = booleanOf(query.get('passing'));
   if (mustPass === undefined) throw new ConsulError(400, 'Invalid value for ?passing');
-  const arrange = arrangement(query, cluster, filterFields.entry);
+  const arrange = filterAndSort(query, cluster, filterFields.entry);
   const instances = (): readonly ServiceInstance[] =>
     cluster.instances(name).filter(isIn(cluster, query));
   return {
@@ -60,7 +60,7 @@ function checksIn(
   cluster: ConsulCluster,
   read: () => readonly HealthCheck[],
 ): () => readonly HealthCheck[] {
-  const arrange = arrangement(query, cluster, filterFields.check);
+  const arrange = filterAndSort(query, cluster, filterFields.check);
   return () => arrange(read(), ({ Node }) => Node);
 }
 

@@ -4,7 +4,7 @@ import { FolkmootError } from '../../model/error.ts';
 import { ConsulError } from './consul-request.ts';
 
 /** Runs `command`. A `FolkmootError` becomes status 400 if the request was invalid, and 500 otherwise. */
-export async function said<T>(command: () => Promise<T>): Promise<T> {
+export async function withConsulErrors<T>(command: () => Promise<T>): Promise<T> {
   try {
     return await command();
   } catch (error) {

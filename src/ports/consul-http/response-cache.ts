@@ -40,7 +40,7 @@ const bytesMax = 32 * 1024 * 1024;
 /** Matches the keys whose responses are safe to cache, because their index rises with every change of the data. */
 const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 
-export class ReadyAnswers {
+export class ResponseCache {
   readonly #indexes: Indexes;
   readonly #own: OwnServices;
   readonly #byUrl = new Map<string, Kept>();

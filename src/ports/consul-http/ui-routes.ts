@@ -2,7 +2,7 @@
 
 import type { Member } from '../../model/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { arrangement, filterOf } from './filter-and-sort.ts';
+import { filterAndSort, filterOf } from './filter-and-sort.ts';
 import { nodeChecks, serviceChecks } from './check-shapes.ts';
 import type { HealthCheck } from './check-shapes.ts';
 import type { ConsulCluster } from './cluster.ts';
@@ -28,7 +28,7 @@ export const uiRoutes: Routes<ReadRoute> = {
     };
   },
   'internal/ui/nodes': (_, query, cluster) => {
-    const arrange = arrangement(query, cluster, filterFields.nodeInfo);
+    const arrange = filterAndSort(query, cluster, filterFields.nodeInfo);
     return {
       key: 'all',
       read: () => {

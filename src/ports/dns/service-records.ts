@@ -3,7 +3,7 @@
 import { ipToBytes, parseIp, unmapIp } from '../../model/address.ts';
 import { weightMax, weightOf } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { doubt } from '../../registry/lookup/selection.ts';
+import { healthRank } from '../../registry/lookup/selection.ts';
 import { isDnsName } from './dns-name.ts';
 import type { MemberNames } from './member-names.ts';
 import { addressRecord } from './message.ts';
@@ -35,7 +35,7 @@ export function addressRecords(
   const seen = new Set<string>();
   for (const instance of instances) {
     for (const ip of ipsOf(instance, setting)) {
-      if (!seen.has(ip)) ranks.set(addressRecord(setting.named, ip), doubt(instance));
+      if (!seen.has(ip)) ranks.set(addressRecord(setting.named, ip), healthRank(instance));
       seen.add(ip);
     }
   }
@@ -63,7 +63,7 @@ export function srvRecords(instances: readonly ServiceInstance[], setting: Recor
     seen.add(`${target}:${port}`);
     if (ip !== undefined) additionals.set(target, addressRecord({ ...named, name: target }, ip));
     const weight = srvWeight(instance, scale);
-    ranks.set({ ...named, type: 'SRV', priority, weight, port, target }, doubt(instance));
+    ranks.set({ ...named, type: 'SRV', priority, weight, port, target }, healthRank(instance));
   }
   return { records: [...ranks.keys()], ranks, additionals: [...additionals.values()] };
 }

@@ -2,7 +2,7 @@
 
 import type { ServiceInstance } from '../api.ts';
 import type { ResolveRequest } from './resolve-request.ts';
-import { doubt, doubtForKey, isFit, isMeant, mayFillUp } from './selection.ts';
+import { healthRank, healthRankForKey, isFit, isMeant, mayFillUp } from './selection.ts';
 import type { Selection } from './selection.ts';
 
 /** Instances grouped by reliability. The most reliable group comes first. No group is empty. */
@@ -35,7 +35,7 @@ export function ranked<T extends ServiceInstance<unknown>>(
   // The cast is safe, because the cached ranking was made from this same array.
   if (found !== undefined) return found as Ranking<T>;
   if (known.size >= rankingsMax) known.clear();
-  const ranking = rank(instances, selection, isByKey ? doubtForKey : doubt);
+  const ranking = rank(instances, selection, isByKey ? healthRankForKey : healthRank);
   known.set(key, ranking);
   return ranking;
 }
@@ -43,7 +43,7 @@ export function ranked<T extends ServiceInstance<unknown>>(
 function rank<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   selection: Selection,
-  rate: typeof doubt,
+  rate: typeof healthRank,
 ): Ranking<T> {
   const meant = instances.filter((instance) => isMeant(instance, selection));
   const fit = meant.filter((instance) => isFit(instance, selection));
@@ -53,7 +53,7 @@ function rank<T extends ServiceInstance<unknown>>(
 
 function byDoubt<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
-  rate: typeof doubt,
+  rate: typeof healthRank,
 ): Levels<T> {
   const levels: T[][] = [];
   for (const instance of instances) (levels[rate(instance)] ??= []).push(instance);

@@ -68,7 +68,7 @@ export function mayFillUp({ mode }: ServiceInstance<unknown>): boolean {
  * Rates how unreliable an instance is. Every strategy prefers lower numbers. The order is: healthy (0), member is
  * suspected or leaving (1), stale (2), critical (3), stale and critical (4), member has failed (5), not serving (6).
  */
-export function doubt(instance: ServiceInstance<unknown>): number {
+export function healthRank(instance: ServiceInstance<unknown>): number {
   if (instance.mode !== 'serving') return 6;
   if (instance.nodeStatus === 'failed' && !instance.isStale) return 5;
   const isCritical = instance.status === 'critical';
@@ -78,11 +78,11 @@ export function doubt(instance: ServiceInstance<unknown>): number {
 }
 
 /**
- * Like {@link doubt}, for a look-up by key. It ignores suspicion and staleness. Each node has its own opinion of those,
+ * Like {@link healthRank}, for a look-up by key. It ignores suspicion and staleness. Each node has its own opinion of those,
  * so the nodes would disagree about the key's owner.
  */
-export function doubtForKey(instance: ServiceInstance<unknown>): number {
+export function healthRankForKey(instance: ServiceInstance<unknown>): number {
   if (isHealthy(instance)) return instance.nodeStatus === 'leaving' ? 1 : 0;
-  const level = doubt(instance);
+  const level = healthRank(instance);
   return level === 4 ? 3 : level;
 }

@@ -39,10 +39,10 @@ export class CheckReports {
   }
 
   /** Stores a report. Returns `true` if the check's previous report had the same output. */
-  reported(check: string, said: string, now: number): boolean {
+  reported(check: string, text: string, now: number): boolean {
     this.revision += 1;
     const known = this.#byCheck.get(check);
-    const output = clipped(said);
+    const output = clipped(text);
     if (known !== undefined) this.#byCheck.set(check, { ...known, output, at: now });
     return known?.output === output;
   }

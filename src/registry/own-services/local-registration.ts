@@ -91,7 +91,7 @@ export interface CheckChanges {
 }
 
 /** The state that a new registration inherits, either from the registration it replaces or from an earlier process. */
-export interface Earlier extends CheckChanges {
+export interface ResumedState extends CheckChanges {
   readonly state?: Omit<SavedService, 'input'> | undefined;
 }
 
@@ -203,7 +203,7 @@ export class LocalRegistration implements Registration {
   }
 
   /** Registers the service for the first time. If that fails, the registration ends. */
-  async begin({ state, starts = [], added = [] }: Earlier): Promise<void> {
+  async begin({ state, starts = [], added = [] }: ResumedState): Promise<void> {
     this.#mode = { ...this.#mode, maintenance: state?.maintenance ?? this.#mode.maintenance };
     const resumed = state === undefined ? [] : startsOf(state, this.specs, this.#setting.now());
     const changes = {
@@ -296,8 +296,8 @@ export class LocalRegistration implements Registration {
     await Promise.all([this.#setting.pause(graceMs, signal), this.#attachment?.handOver(signal)]);
   }
 
-  async report(check: string, said: CheckStatus, output = ''): Promise<void> {
-    const status = parseChoice('status', checkStatusOf(said) ?? said, checkStatuses);
+  async report(check: string, given: CheckStatus, output = ''): Promise<void> {
+    const status = parseChoice('status', checkStatusOf(given) ?? given, checkStatuses);
     if (typeof output !== 'string') throw optionError('output', output, 'Give a string.');
     const isRenewal = await this.#inOrder(async () => {
       this.#demandLive('report on');

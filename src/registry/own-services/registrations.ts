@@ -14,7 +14,7 @@ import type { DrainOptions, Registration, ServiceInput, ServiceInstance } from '
 import { CheckIds } from '../options/check-ids.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 import { LocalRegistration } from './local-registration.ts';
-import type { Earlier, RegistrationSetting } from './local-registration.ts';
+import type { ResumedState, RegistrationSetting } from './local-registration.ts';
 import { parseMaintenance } from './own-mode.ts';
 import type { AskRegistrar } from './registrar-client.ts';
 import { limitError } from '../options/service-values.ts';
@@ -95,7 +95,7 @@ export class Registrations {
   async register(
     input: ServiceInput,
     resolve: (input: ServiceInput) => ResolvedService,
-    earlier: Earlier = {},
+    resumed: ResumedState = {},
   ): Promise<Registration> {
     if (this.#isClosed) throw closedError();
     const registration = new LocalRegistration(input, { ...this.#setting(), resolve });
@@ -113,7 +113,7 @@ export class Registrations {
     }
     if (isOfNode) this.#node = registration;
     else this.#byId.set(id, registration);
-    await registration.begin(earlier);
+    await registration.begin(resumed);
     this.#warnOfLoopback(registration);
     return registration;
   }

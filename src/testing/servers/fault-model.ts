@@ -13,7 +13,7 @@ export type ChangeKind = 'stop' | 'add';
  * The random choices for one fault. Smaller numbers give simpler faults. The chosen fault may be impossible in the
  * cluster's current state, so {@link FaultModel.grant} decides what really happens.
  */
-export interface Wish {
+export interface FaultRequest {
   readonly kind: FaultKind | ChangeKind | 'do';
   /** Whether to end an active fault of this kind. If no such fault is active, a new fault starts instead. */
   readonly isEnd: boolean;
@@ -53,10 +53,10 @@ export class FaultModel implements FaultState {
   }
 
   /** Turns random choices into a fault that is possible now. Returns `undefined` if there is no such fault. */
-  grant(wish: Wish): Fault | undefined {
-    const end = this.#end(wish);
-    if (wish.isEnd && end !== undefined) return end;
-    return this.#begin(wish) ?? end;
+  grant(request: FaultRequest): Fault | undefined {
+    const end = this.#end(request);
+    if (request.isEnd && end !== undefined) return end;
+    return this.#begin(request) ?? end;
   }
 
   apply(fault: Fault): void {
@@ -91,7 +91,7 @@ export class FaultModel implements FaultState {
     }
   }
 
-  #begin({ kind, who, way, lossRate, delayMs, what }: Wish): Fault | undefined {
+  #begin({ kind, who, way, lossRate, delayMs, what }: FaultRequest): Fault | undefined {
     const running = this.#nodes.filter((node) => this.isRunning(node));
     const active = running.filter((node) => !this.isPaused(node));
     switch (kind) {
@@ -123,7 +123,7 @@ export class FaultModel implements FaultState {
     }
   }
 
-  #end({ kind, who }: Wish): Fault | undefined {
+  #end({ kind, who }: FaultRequest): Fault | undefined {
     switch (kind) {
       case 'cut':
         return this.isCut ? { kind: 'heal' } : undefined;

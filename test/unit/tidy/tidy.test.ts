@@ -96,7 +96,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   http: ['system', 'model', 'clients', 'types:registry'],
   grpc: ['system', 'model', 'clients', 'types:registry'],
   net: ['model', 'clients', 'types:registry'],
-  fastify: ['model', 'node', 'clients', 'registry', 'serving'],
+  fastify: ['system', 'model', 'node', 'clients', 'registry', 'serving'],
   dns: ['system', 'model', 'node', 'registry'],
   ui: ['system', 'model', 'catalogue', 'types:coordinates', 'journal', 'node', 'registry'],
   'consul-http': [

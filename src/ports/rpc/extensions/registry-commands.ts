@@ -170,10 +170,10 @@ async function report(open: () => Registry, body: unknown): Promise<RegisteredAn
   const { registration, fields } = registrationOf(open(), body);
   const { service, id } = registration;
   const { output = '' } = fields;
-  const said = textOf(fields, 'status');
-  const status = checkStatusOf(said);
+  const given = textOf(fields, 'status');
+  const status = checkStatusOf(given);
   if (status === undefined) {
-    throw bodyError(`status: ${said} is none of passing, warning and critical.`, said);
+    throw bodyError(`status: ${given} is none of passing, warning and critical.`, given);
   }
   if (typeof output !== 'string') throw bodyError('output: give a string.', output);
   await registration.report(textOf(fields, 'check'), status, output);

@@ -173,7 +173,7 @@ describe('the encryption key', () => {
     expect((await resolve({})).node.encryptKey).toBeUndefined();
   });
 
-  it('is never shown when it is none', async () => {
+  it('is not shown in the error if it is not a valid key', async () => {
     const refused = resolve({ encryptKey: 'hunter2' });
     await expect(refused).rejects.toThrow(/^a\.json: encrypt_key: Invalid encryption key: give/);
     await expect(refused).rejects.not.toThrow(/hunter2/);

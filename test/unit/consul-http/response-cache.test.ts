@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { Answer } from '../../../src/ports/consul-http/answer.ts';
 import { Indexes } from '../../../src/ports/consul-http/indexes.ts';
 import type { OwnServices } from '../../../src/ports/consul-http/own-services.ts';
-import { ReadyAnswers, sharedUrl } from '../../../src/ports/consul-http/response-cache.ts';
+import { ResponseCache, sharedUrl } from '../../../src/ports/consul-http/response-cache.ts';
 
 it.each([
   ['checks', true],
@@ -12,7 +12,7 @@ it.each([
   ['all', true],
 ])('one answer is made for all who ask for %s at once (may be kept: %s)', async (key, mayKeep) => {
   const indexes = new Indexes('a', () => 0);
-  const answers = new ReadyAnswers(indexes, { revision: 0 } as OwnServices);
+  const answers = new ResponseCache(indexes, { revision: 0 } as OwnServices);
   const ask = () =>
     answers.get({ url: '/v1/list', key, mayKeep }, async (index) => new Answer(200, `${index}`));
   const before = Array.from({ length: 100 }, ask);
@@ -32,7 +32,7 @@ it.each([
 });
 
 it('lets the event loop run between different answers that take long to make', async () => {
-  const answers = new ReadyAnswers(new Indexes('a', () => 0), { revision: 0 } as OwnServices);
+  const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OwnServices);
   const order: string[] = [];
   const make = async (): Promise<Answer> => {
     order.push('answer');
