@@ -296,8 +296,8 @@ export class LocalRegistration implements Registration {
     await Promise.all([this.#setting.pause(graceMs, signal), this.#attachment?.handOver(signal)]);
   }
 
-  async report(check: string, given: CheckStatus, output = ''): Promise<void> {
-    const status = parseChoice('status', checkStatusOf(given) ?? given, checkStatuses);
+  async report(check: string, reported: CheckStatus, output = ''): Promise<void> {
+    const status = parseChoice('status', checkStatusOf(reported) ?? reported, checkStatuses);
     if (typeof output !== 'string') throw optionError('output', output, 'Give a string.');
     const isRenewal = await this.#inOrder(async () => {
       this.#demandLive('report on');
