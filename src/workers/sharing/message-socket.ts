@@ -25,6 +25,7 @@ export class MessageSocket<In, Out> {
     this.#socket = socket;
     // Ignore errors, because a `close` event always follows.
     socket.on('error', () => undefined);
+    ignoreFailedWrites(socket);
     socket.on('readable', () => this.#drain(receive));
   }
 
@@ -65,6 +66,16 @@ export class MessageSocket<In, Out> {
     socket.destroy();
     return undefined;
   }
+}
+
+/**
+ * A write fails when the peer has ended, and Node.js would then destroy the socket. But a process that was blocked has
+ * not yet read the peer's last messages, and needs them to take over. The socket closes once they are read.
+ */
+function ignoreFailedWrites(socket: Socket): void {
+  const [write, writev] = [socket._write.bind(socket), socket._writev?.bind(socket)];
+  socket._write = (chunk, encoding, done) => write(chunk, encoding, () => done());
+  if (writev) socket._writev = (chunks, done) => writev(chunks, () => done());
 }
 
 /**

@@ -65,8 +65,6 @@ export class SecondaryInstance implements EngineInstance {
   #startBeat(intervalMs: number): void {
     const beat = (): void => this.#messages.send({ kind: 'beat', intervalMs });
     beat();
-    // If the primary has ended, writing a heartbeat fails and destroys the socket. Any unread messages are then lost.
-    // So delay the write with `setImmediate`. Node.js reads the socket before it runs that callback.
-    this.#beat ??= setInterval(() => setImmediate(beat), intervalMs).unref();
+    this.#beat ??= setInterval(beat, intervalMs).unref();
   }
 }
