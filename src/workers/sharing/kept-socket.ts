@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync } from 'node:fs';
+import { access } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { dirname } from 'node:path';
@@ -13,6 +14,7 @@ export class KeptSocket {
   readonly #serve: (socket: Socket) => void;
   #server: Server | undefined;
   #timer: NodeJS.Timeout | undefined;
+  #isLooking = false;
 
   constructor(path: string, serve: (socket: Socket) => void) {
     this.#path = path;
@@ -21,7 +23,7 @@ export class KeptSocket {
 
   /** Starts to listen. On failure, rejects with the system's error. The socket does not keep the process alive. */
   async open(): Promise<void> {
-    this.#timer = setInterval(() => this.keep(), lookEveryMs).unref();
+    this.#timer = setInterval(() => void this.#look(), lookEveryMs).unref();
     await this.#listen();
   }
 
@@ -36,6 +38,14 @@ export class KeptSocket {
     clearInterval(this.#timer);
     this.#timer = undefined;
     this.#server?.close();
+  }
+
+  /** Looks for the socket file without blocking, and never twice at once, because the disk may be slow. */
+  async #look(): Promise<void> {
+    if (this.#isLooking) return;
+    this.#isLooking = true;
+    await access(this.#path).catch(() => this.keep());
+    this.#isLooking = false;
   }
 
   async #restore(): Promise<void> {
