@@ -21,13 +21,12 @@ const selfContained = new Set(['unit', 'property', 'sim']);
  * one at a time needs much CPU time: `interop` mostly waits for the timers of other programs.
  */
 const tracks = [
-  {
-    // No unit test is long.
-    names: [...(isLong && !isAll ? [] : ['unit']), 'integration', ...(isLong ? ['released'] : [])],
-    isShownAtEnd: false,
-  },
+  // No unit test is long.
+  { names: [...(isLong && !isAll ? [] : ['unit']), 'integration'], isShownAtEnd: false },
   { names: ['interop'], isShownAtEnd: true },
   { names: ['property', 'sim'], isShownAtEnd: true },
+  // A release's tests start many processes at once, and cannot be changed. So they wait for the others with deadlines.
+  { names: isLong ? ['released'] : [], after: ['integration', 'interop'], isShownAtEnd: false },
 ];
 const projects = tracks.flatMap(({ names }) => names);
 /** What has no deadlines must not make those late that have, and takes the time that these leave. */
@@ -53,7 +52,7 @@ if (unknown.length > 0) {
   console.error(`No such project: ${unknown.join(', ')}. There are ${projects.join(', ')}.`);
   finish([{ name: 'arguments', passed: 0, failed: 1, skipped: 0, seconds: 0 }]);
 } else if (setUp()) {
-  finish((await Promise.all(tracks.map(runTrack))).flat());
+  finish(await runTracks());
 } else {
   finish([{ name: 'set-up', passed: 0, failed: 1, skipped: 0, seconds: 0 }]);
 }
@@ -70,6 +69,15 @@ function setUp() {
     console.error(error.message);
     return false;
   }
+}
+
+async function runTracks() {
+  const runs = [];
+  for (const { after = [], ...track } of tracks) {
+    const earlier = runs.filter((_, at) => tracks[at].names.some((name) => after.includes(name)));
+    runs.push(Promise.all(earlier).then(() => runTrack(track)));
+  }
+  return (await Promise.all(runs)).flat();
 }
 
 /** Runs projects one after the other. */
