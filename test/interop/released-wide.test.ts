@@ -78,7 +78,8 @@ const isReady = folders.every((id) =>
   peerRecords.some((one) => one.id === id && one.status === 'ready'),
 );
 
-describe.skipIf(!isReady).concurrent('a cluster of 4aefce7, 917c1fb and this version', () => {
+// Not concurrent: all nodes share this thread, and changing 1,024 services blocks it for longer than a join may take.
+describe.skipIf(!isReady)('a cluster of 4aefce7, 917c1fb and this version', () => {
   it('has wide records at nodes of this version, and goes on following the others at all', async () => {
     await using crew = new Crew();
     const { owner, olds, warnings, newcomer } = await cluster(crew);
