@@ -24,9 +24,14 @@ const tracks = [
   // No unit test is long.
   { names: [...(isLong && !isAll ? [] : ['unit']), 'integration'], isShownAtEnd: false },
   { names: ['interop'], isShownAtEnd: true },
-  { names: ['property', 'sim'], isShownAtEnd: true },
   // A release's tests start many processes at once, and cannot be changed. So they wait for the others with deadlines.
   { names: isLong ? ['released'] : [], after: ['integration', 'interop'], isShownAtEnd: false },
+  // The long simulations fill both cores for minutes, which even at a low priority delays real nodes.
+  {
+    names: ['property', 'sim'],
+    after: isLong ? ['integration', 'interop', 'released'] : [],
+    isShownAtEnd: !isLong,
+  },
 ];
 const projects = tracks.flatMap(({ names }) => names);
 /** What has no deadlines must not make those late that have, and takes the time that these leave. */
