@@ -6,7 +6,6 @@ import { randomUUID } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { createServer, request as send } from 'node:http';
 import { json, text } from 'node:stream/consumers';
-import { setTimeout as pause } from 'node:timers/promises';
 import { createNode, formatAddress, readinessOf, stopOnSignals } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 
@@ -18,14 +17,15 @@ stopOnSignals(registry);
 
 const [log, ids, self] = [[], new Set(), randomUUID()];
 const origins = { __proto__: null, [self]: [] }; // The records, by the process that took them.
-const peers = new Set(); // Each has `counts`: how many records of each origin that peer has.
+const peers = new Map(); // By signal. Each has `counts`: how many records of each origin it has.
 const changes = new EventEmitter().setMaxListeners(0);
-let isLeaving = false;
+let [isLeaving, turn] = [false, 0];
+const warn = (error) => console.error(error.message);
 const counts = () => Object.fromEntries(Object.entries(origins).map(([o, r]) => [o, r.length]));
 const merge = (message) => (message.records.forEach(append), message.counts);
 const messageTo = (known, names = Object.keys(origins)) => ({
   counts: counts(),
-  records: names.flatMap((origin) => origins[origin].slice(known[origin] ?? 0)).slice(0, 2_000),
+  records: names.flatMap((origin) => origins[origin].slice(known[origin] ?? 0)).slice(0, 8_000),
 });
 
 function append({ origin, index, id, body }) {
@@ -39,23 +39,22 @@ async function replicated(wanted) {
   const has = (peer) => Object.entries(wanted).every(([o, n]) => (peer.counts[o] ?? 0) >= n);
   const isSafe = (peer) => peer.isHandOver === isLeaving && has(peer);
   const patience = () => (peers.size ? {} : { signal: AbortSignal.timeout(isLeaving ? 0 : 5_000) });
-  while (![...peers].some(isSafe)) await once(changes, 'change', patience());
+  while (![...peers.values()].some(isSafe)) await once(changes, 'change', patience());
+}
+
+function follow({ node, address, port }, signal) {
+  console.log(`following ${node}`);
+  peers.set(signal, { url: `http://${formatAddress({ ip: address, port })}/sync`, counts: {} });
+  signal.addEventListener('abort', () => peers.delete(signal) && changes.emit('change'));
 }
 
 /** Sends this server's own records to a peer, and gets what this server lacks in return. */
-async function replicate({ node, address, port }, signal) {
-  const [url, peer] = [`http://${formatAddress({ ip: address, port })}/sync`, { counts: {} }];
-  console.log(`following ${node}`);
-  signal.addEventListener('abort', () => peers.delete(peer) && changes.emit('change'));
-  for (peers.add(peer); ; changes.emit('change')) {
-    await pause(200 * peers.size, undefined, { signal }); // Five exchanges a second in all.
-    const isHandOver = isLeaving;
-    const body = JSON.stringify(messageTo(peer.counts, isHandOver ? undefined : [self]));
-    const request = send(url, { method: 'POST', signal }).end(body);
-    const reply = new Promise((ok, fail) => request.on('response', ok).on('error', fail));
-    const confirm = async (r) => Object.assign(peer, { counts: merge(await json(r)), isHandOver });
-    await reply.then(confirm).catch((error) => console.error(`${node}: ${error.message}`));
-  }
+async function sync([signal, peer], isHandOver = isLeaving) {
+  const body = JSON.stringify(messageTo(peer.counts, isHandOver ? undefined : [self]));
+  const request = send(peer.url, { method: 'POST', signal }).end(body);
+  const reply = await new Promise((ok, fail) => request.on('response', ok).on('error', fail));
+  Object.assign(peer, { counts: merge(await json(reply)), isHandOver });
+  changes.emit('change');
 }
 
 async function answer(request) {
@@ -76,5 +75,6 @@ const server = createServer(async (request, response) => {
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 });
 const handOver = () => ((isLeaving = true), replicated(counts()).catch(() => {}));
-registry.follow('log', replicate, { healthy: true }); // A peer that drains is no place for a copy.
+setInterval(() => peers.size && sync([...peers][turn++ % peers.size]).catch(warn), 500).unref();
+registry.follow('log', follow, { healthy: true }); // A peer that drains is no place for a copy.
 await registry.serve('log', server.listen(PORT), { handOver });

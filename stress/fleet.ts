@@ -20,8 +20,8 @@ import { stressScenario, tableLines } from './support/scenario.ts';
 const formedMsMax = 3_000;
 const replacements = 2;
 const podsMin = 3;
-/** The niceness of ready pods, which gives them nine times the share of a starting pod. */
-const readyNice = -10;
+/** The niceness of pods that serve, which gives them nine times the share of a starting pod. */
+const servingNice = -10;
 const gossipPort = 7_946;
 const httpPort = 8_080;
 /** How long the last records may take to reach every pod. */
@@ -132,7 +132,7 @@ async function runFleet(cluster: Cluster, source: string, plan: Plan): Promise<O
   report(`${source}: one cluster after ${formed}`);
 
   await settle(cluster, size);
-  const favouring = favourReadyPods(cluster);
+  const favouring = favourServingPods(cluster);
   const caller = await startCaller(cluster, plan);
   for (let round = 0; round < replacements; round += 1) {
     const old = cluster.podsOf('log');
@@ -263,17 +263,18 @@ async function settle(cluster: Cluster, size: number): Promise<void> {
 }
 
 /**
- * Runs the pods that are ready before those that start. In a real cluster, seventeen starting pods would not take
- * the processor from the three that serve all requests.
+ * Runs the pods that serve before those that start. In a real cluster, seventeen starting pods would not take the
+ * processor from the three that serve all requests. A pod gets requests as soon as it listens, before its probe passes.
  */
-function favourReadyPods(cluster: Cluster): NodeJS.Timeout {
+function favourServingPods(cluster: Cluster): NodeJS.Timeout {
   const favoured = new Set<Pod>();
   const favour = (): void => {
     for (const pod of cluster.podsOf('log')) {
       const { child } = pod.container;
-      if (!pod.isReady || child?.hasEnded !== false || favoured.has(pod)) continue;
+      if (favoured.has(pod) || child?.hasEnded !== false) continue;
+      if (!hasPort(pod, 'tcp', httpPort)) continue;
       favoured.add(pod);
-      runFirst([{ child }], readyNice);
+      runFirst([{ child }], servingNice);
     }
   };
   return setInterval(favour, 250).unref();
