@@ -1,13 +1,17 @@
-/** A client that pipelines slow requests does not keep the server from serving others. */
+/** A client may send requests without waiting for the responses. */
 
 import { connect } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 
-import { encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
+import { encodeHeader, encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
 import { commands, extensionBody, requestHeader } from '../../../src/ports/rpc/protocol.ts';
 import { RpcServer } from '../../../src/ports/rpc/server/rpc-server.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { ScriptedBackend } from '../../unit/rpc/scripted-backend.ts';
+
+const header = (Command: string, Seq = 1) => valueOf(requestHeader, { Command, Seq });
+const handshake = [header('handshake'), valueOf(commands.handshake.request, { Version: 1 })];
 
 it('lets the event loop run between pipelined requests that take long', async () => {
   const order: string[] = [];
@@ -22,11 +26,33 @@ it('lets the event loop run between pipelined requests that take long', async ()
     extensions: new Map([['folkmoot-slow', { ask }]]),
   });
   await server.open();
-  const header = (Command: string) => valueOf(requestHeader, { Command, Seq: 1 });
-  const handshake = [header('handshake'), valueOf(commands.handshake.request, { Version: 1 })];
   const slow = [header('folkmoot-slow'), valueOf(extensionBody, { Json: '' })];
   const socket = connect(server.address.port, '127.0.0.1').resume();
   socket.end(encodeValues(...handshake, ...slow, ...slow));
   await waitFor(() => order.length === 4);
   expect(order).toEqual(['request', 'others', 'request', 'others']);
+});
+
+it('emits pipelined events together, and answers them in order after the client has closed its side', async () => {
+  const emitted: { name: string; resolve: () => void; reject: (error: Error) => void }[] = [];
+  const backend = Object.assign(new ScriptedBackend(), {
+    emit: (name: string) =>
+      new Promise<void>((resolve, reject) => emitted.push({ name, resolve, reject })),
+  });
+  await using server = new RpcServer(backend, { listen: { ip: '127.0.0.1', port: 0 } });
+  await server.open();
+  const events = ['a', 'b', 'c'].flatMap((Name, index) => [
+    header('event', 2 + index),
+    valueOf(commands.event.request, { Name, Payload: null, Coalesce: false }),
+  ]);
+  const socket = connect(server.address.port, '127.0.0.1');
+  const received = buffer(socket);
+  socket.end(encodeValues(...handshake, ...events));
+  await waitFor(() => emitted.length === 3);
+  expect(emitted.map(({ name }) => name)).toEqual(['a', 'b', 'c']);
+  emitted[2]?.resolve();
+  emitted[1]?.reject(new Error('refused'));
+  emitted[0]?.resolve();
+  const responses = ['', '', 'refused', ''].map((error, index) => encodeHeader(index + 1, error));
+  expect(await received).toEqual(Buffer.concat(responses));
 });

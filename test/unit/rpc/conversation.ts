@@ -66,6 +66,7 @@ export class Conversation {
     } catch {
       this.isClosed = true;
     }
+    await this.session.settle();
   }
 
   #next(): Uint8Array | undefined {

@@ -68,7 +68,7 @@ export class ClientConnection implements Holder {
     socket.on('data', (chunk: Buffer) => this.#take(chunk));
     socket.on('end', () => {
       this.#isFinished = true;
-      if (!this.#isWorking) this.end(rpcLimits.writeTimeoutMs);
+      if (!this.#isWorking) void this.#endWhenAnswered();
     });
     // Ignore errors, because a `close` event always follows. Without a listener, an error would crash the process.
     socket.on('error', () => undefined);
@@ -128,13 +128,20 @@ export class ClientConnection implements Holder {
         sliceEndsAt = performance.now() + sliceMs;
       }
     } catch (error) {
+      await this.#session.settle();
       this.#refuse(errorMessage(error));
     }
     this.#isWorking = false;
     if (this.#isOver) return;
     this.#account();
-    if (this.#isFinished) this.end(rpcLimits.writeTimeoutMs);
+    if (this.#isFinished) await this.#endWhenAnswered();
     else if (this.#socket.isPaused()) this.#socket.resume();
+  }
+
+  /** A client that has closed its side of the connection still gets all responses. */
+  async #endWhenAnswered(): Promise<void> {
+    await this.#session.settle();
+    if (!this.#socket.destroyed) this.end(rpcLimits.writeTimeoutMs);
   }
 
   #next(): Uint8Array | undefined {

@@ -18,6 +18,8 @@ export interface Exchange<Body = unknown> {
   readonly cache: MembersCache;
   readonly statsCache: StatsCache;
   readonly streams: ClientStreams;
+  /** If this request runs concurrently with earlier ones: resolves when they have been answered. */
+  readonly previous: Promise<unknown> | undefined;
   /** Sends the response. An empty `error` means success. `body` is either a value or its encoded bytes. */
   answer(this: void, error: string, body?: Body | Uint8Array): AfterRequest;
 }

@@ -1,7 +1,7 @@
 /**
  * The protocol state of one client: handshake, authentication, and the dispatch of requests. As in Serf's Go agent,
- * requests run one at a time, and stream records are sent between responses. Only consecutive service registrations may
- * run concurrently. Their responses still stay in order.
+ * requests run one at a time, and stream records are sent between responses. Only consecutive service registrations, or
+ * consecutive user events, may run concurrently. Their responses still stay in order.
  */
 
 import type { Observable } from 'rxjs';
@@ -66,8 +66,13 @@ interface Pending {
   readonly refusal: string | undefined;
 }
 
-/** Maximum number of concurrent requests on one connection. */
-const overlappingMax = 64;
+/**
+ * Maximum number of concurrent requests on one connection, by the kind of request. If events ran one at a time, a client
+ * could send only one event for each round trip to the worker thread.
+ */
+const overlappingMax = { extension: 64, event: 16 } as const;
+
+type OverlapKind = keyof typeof overlappingMax;
 
 export class Session {
   readonly #options: SessionOptions;
@@ -80,6 +85,7 @@ export class Session {
   #lastCommand = '';
   /** The responses to the requests that run concurrently, oldest first. */
   readonly #overlapping: Promise<AfterRequest>[] = [];
+  #overlapKind: OverlapKind | undefined;
 
   constructor(options: SessionOptions) {
     this.#options = options;
@@ -119,17 +125,10 @@ export class Session {
     this.#pending = undefined;
     const { command, seq, refusal } = pending;
     if (refusal !== undefined) return this.#refuse(seq, refusal);
-    if (typeof command !== 'string') {
-      const { Json } = decodeValue(extensionBody, value);
-      const exchange = this.#exchange(extensionBody, seq);
-      const answered = runExtension(exchange, command, Json, this.#overlapping.at(-1));
-      if (!mayOverlap(command)) return answered;
-      this.#overlapping.push(answered);
-      return 'go-on';
-    }
-    // The cast is safe, because `command` selects both this schema and the handler that gets the decoded value.
-    const shape = commands[command].request as ValueShape<unknown> | undefined;
-    return this.#run(command, seq, shape === undefined ? undefined : decodeValue(shape, value));
+    const handled = this.#runWithBody(command, seq, value);
+    if (this.#overlapKind === undefined || typeof handled === 'string') return handled;
+    this.#overlapping.push(handled);
+    return 'go-on';
   }
 
   /** Ends the event streams, the log stream and the queries of this client. */
@@ -142,8 +141,10 @@ export class Session {
     const { Command: name = this.#lastCommand, Seq: seq = this.#lastSeq } = header;
     this.#lastCommand = name;
     this.#lastSeq = seq;
-    const hasRoom = this.#overlapping.length < overlappingMax;
-    if (!this.isOverlapping || (hasRoom && mayOverlap(this.#commandOf(name))))
+    const kind = overlapKindOf(this.#commandOf(name));
+    const isSameKind = kind !== undefined && kind === this.#overlapKind;
+    this.#overlapKind = kind;
+    if (!this.isOverlapping || (isSameKind && this.#overlapping.length < overlappingMax[kind]))
       return this.#begin(name, seq);
     return this.settle().then(() => this.#begin(name, seq));
   }
@@ -175,6 +176,17 @@ export class Session {
     return isExtensionName(name) ? this.#options.extensions.get(name) : undefined;
   }
 
+  #runWithBody(command: CommandName | RpcExtension, seq: Uint64, value: Uint8Array): Handled {
+    if (typeof command !== 'string') {
+      const { Json } = decodeValue(extensionBody, value);
+      const exchange = this.#exchange(extensionBody, seq);
+      return runExtension(exchange, command, Json, exchange.previous);
+    }
+    // The cast is safe, because `command` selects both this schema and the handler that gets the decoded value.
+    const shape = commands[command].request as ValueShape<unknown> | undefined;
+    return this.#run(command, seq, shape === undefined ? undefined : decodeValue(shape, value));
+  }
+
   #run(command: CommandName, seq: Uint64, body: unknown): Handled {
     // The casts are safe, because the body was decoded with the schema of this command.
     if (command === 'handshake') return this.#shakeHands(seq, body as RequestOf<'handshake'>);
@@ -200,6 +212,7 @@ export class Session {
       cache,
       statsCache,
       streams: this.#streams,
+      previous: this.#overlapping.at(-1),
       answer: (error, body) => {
         const header = encodeHeader(seq, error === '' ? error : (reword?.(error) ?? error));
         if (shape === undefined || body === undefined) send([header]);
@@ -241,8 +254,9 @@ export class Session {
   }
 }
 
-function mayOverlap(command: CommandName | RpcExtension | undefined): boolean {
-  return typeof command === 'object' && 'ask' in command && command.mayOverlap === true;
+function overlapKindOf(command: CommandName | RpcExtension | undefined): OverlapKind | undefined {
+  if (typeof command !== 'object') return command === 'event' ? 'event' : undefined;
+  return 'ask' in command && command.mayOverlap === true ? 'extension' : undefined;
 }
 
 type Handler = (exchange: Exchange, body: unknown) => Handled;
