@@ -1,5 +1,5 @@
 /**
- * The five rules at the top of docs/reference/CLIENTS.md hold for both HTTP clients, whatever faults the instances
+ * The five rules of docs/reference/CLIENTS.md#rules hold for both HTTP clients, whatever faults the instances
  * suffer.
  */
 // @module-tag long
