@@ -18,7 +18,7 @@ export const eventLoad: Scenario = {
   title: 'User events: the cost of a steady stream',
   about:
     'One member emits events of 64 bytes at a steady rate, and an RPC client at every agent receives them. "CPU" is the CPU time of all agents together while the events are emitted, in percent of one core. "Delay" is the median time until an event has reached every member. An event that some member lacks 15 s after the last one was emitted counts with that time. "Datagrams" is the number that one agent sends in a second.',
-  kinds: ['go', 'released', 'untuned', 'ours'],
+  kinds: ['go', 'ours'],
   figures: {
     CPU: { unit: '%', better: 'lower' },
     delay: { unit: 'ms', better: 'lower' },

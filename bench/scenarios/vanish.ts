@@ -31,12 +31,12 @@ export const vanish: Scenario = {
     `In a second test, a new process joins the cluster and is killed ${youngMs} ms later. The table calls this process the "young process".`,
     'The rows "known as failed" show the time until all three callers have reported the failure of the member.',
   ].join(' '),
-  kinds: ['released', 'ours'],
+  kinds: ['ours'],
   figures,
   cases: [only],
   quickCases: [only],
-  run: ({ kind }) =>
-    withFleet(kind === 'released' ? kind : 'ours', async (fleet) => ({
+  run: () =>
+    withFleet('ours', async (fleet) => ({
       ...(await vanishMachine(fleet)),
       'young process known as failed': await killYoung(fleet),
     })),
