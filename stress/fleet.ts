@@ -6,6 +6,7 @@
 
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
+import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { percentile } from '../bench/statistics.ts';
@@ -20,7 +21,7 @@ import { stressScenario, tableLines } from './support/scenario.ts';
 const formedMsMax = 3_000;
 const replacements = 2;
 const podsMin = 3;
-/** The niceness of pods that serve, which gives them nine times the share of a starting pod. */
+/** The niceness of everything but the pods that start, which get a ninth of the share. */
 const servingNice = -10;
 const gossipPort = 7_946;
 const httpPort = 8_080;
@@ -86,6 +87,8 @@ export default stressScenario({
       const missing = missingForKubernetes.join(', ');
       return { ok: false, lines: [`This needs ${missing}: npm run setup says how to get them.`] };
     }
+    // The control plane and the pods inherit it.
+    if (process.getuid?.() === 0) setPriority(servingNice);
     const floor = await timeToStartAlone({ size: pods, ...load });
     const outcomes: Outcome[] = [];
     for (const source of seeds.split(',')) {
@@ -272,9 +275,8 @@ function favourServingPods(cluster: Cluster): NodeJS.Timeout {
     for (const pod of cluster.podsOf('log')) {
       const { child } = pod.container;
       if (favoured.has(pod) || child?.hasEnded !== false) continue;
-      if (!hasPort(pod, 'tcp', httpPort)) continue;
-      favoured.add(pod);
-      runFirst([{ child }], servingNice);
+      if (hasPort(pod, 'tcp', httpPort)) favoured.add(pod);
+      runFirst([{ child }], favoured.has(pod) ? servingNice : 0);
     }
   };
   return setInterval(favour, 250).unref();
