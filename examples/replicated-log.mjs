@@ -19,8 +19,7 @@ const [log, ids, self] = [[], new Set(), randomUUID()];
 const origins = { __proto__: null, [self]: [] }; // The records, by the process that took them.
 const peers = new Map(); // By signal. Each has `counts`: how many records of each origin it has.
 const changes = new EventEmitter().setMaxListeners(0);
-let [isLeaving, turn] = [false, 0];
-const warn = (error) => console.error(error.message);
+let [isLeaving, started, ended] = [false, 0, 0]; // At most two syncs run at a time.
 const counts = () => Object.fromEntries(Object.entries(origins).map(([o, r]) => [o, r.length]));
 const merge = (message) => (message.records.forEach(append), message.counts);
 const messageTo = (known, names = Object.keys(origins)) => ({
@@ -48,13 +47,13 @@ function follow({ node, address, port }, signal) {
   signal.addEventListener('abort', () => peers.delete(signal) && changes.emit('change'));
 }
 
-/** Sends this server's own records to a peer, and gets what this server lacks in return. */
-async function sync([signal, peer], isHandOver = isLeaving) {
+/** Sends this server's own records to the next peer, and gets what this server lacks in return. */
+async function sync(isHandOver = isLeaving) {
+  const [signal, peer] = [...peers][started++ % peers.size];
   const body = JSON.stringify(messageTo(peer.counts, isHandOver ? undefined : [self]));
   const request = send(peer.url, { method: 'POST', signal }).end(body);
   const reply = await new Promise((ok, fail) => request.on('response', ok).on('error', fail));
   Object.assign(peer, { counts: merge(await json(reply)), isHandOver });
-  changes.emit('change');
 }
 
 async function answer(request) {
@@ -75,6 +74,7 @@ const server = createServer(async (request, response) => {
   response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
 });
 const handOver = () => ((isLeaving = true), replicated(counts()).catch(() => {}));
-setInterval(() => peers.size && sync([...peers][turn++ % peers.size]).catch(warn), 500).unref();
+const synced = (error) => (error && console.error(error.message), ended++, changes.emit('change'));
+setInterval(() => peers.size && started - ended < 2 && sync().then(synced, synced), 500).unref();
 registry.follow('log', follow, { healthy: true }); // A peer that drains is no place for a copy.
 await registry.serve('log', server.listen(PORT), { handOver });
