@@ -9,7 +9,7 @@ import type { CheckOutput, CheckStatus, ServiceRecord, TaggedAddress } from '../
 import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
 import type { Follower, Following, FollowOptions } from '../node/follow.ts';
-import type { GrpcServer, ServeOptions } from '../serving/serve-options.ts';
+import type { GrpcServer, ServeOptions } from './serving/serve-options.ts';
 import type { RegistryLimits } from './options/registry-options.ts';
 import type { ServiceDefinition, ServiceMeta } from './service-definition.ts';
 import type { ServiceInput } from './options/service-options.ts';

@@ -9,10 +9,10 @@ import { ReadOnlyMap } from '../streams/read-only-map.ts';
 import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
 import { optionError, refuseUnknown } from '../node/options/option-values.ts';
-import { lifetimes, lifetimesOf } from '../serving/lifetime.ts';
-import type { Lifetime } from '../serving/lifetime.ts';
-import { serve } from '../serving/serve.ts';
-import type { GrpcServer, ServeOptions } from '../serving/serve-options.ts';
+import { lifetimes, lifetimesOf } from './serving/lifetime.ts';
+import type { Lifetime } from './serving/lifetime.ts';
+import { serve } from './serving/serve.ts';
+import type { GrpcServer, ServeOptions } from './serving/serve-options.ts';
 import type {
   DrainOptions,
   Registration,

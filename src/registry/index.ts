@@ -5,8 +5,8 @@
  * value changes at each restart.
  */
 export { capabilityKey as registryTag } from '../catalogue/capability.ts';
-export { readinessOf } from '../serving/readiness.ts';
-export { stopOnSignals } from '../serving/stop-on-signals.ts';
+export { readinessOf } from './serving/readiness.ts';
+export { stopOnSignals } from '../node/stop-on-signals.ts';
 export { checkDefaults } from './options/check-input.ts';
 export { createRegistry } from './create-registry.ts';
 export { defineService } from './define-service.ts';
@@ -47,8 +47,8 @@ export type {
 export type { PartitionState } from '../machines/partition-machine.ts';
 export type { CheckResult } from '../model/check-result.ts';
 export type { Follower, Following, PeerHandler } from '../node/follow.ts';
-export type { Health } from '../serving/health.ts';
-export type { GrpcServer, ServeOptions } from '../serving/serve-options.ts';
+export type { Health } from './serving/health.ts';
+export type { GrpcServer, ServeOptions } from './serving/serve-options.ts';
 export type { CheckInput, CheckOptions, CheckTlsInput, Pem } from './options/check-input.ts';
 export type { Difference, FieldDifference } from './comparison.ts';
 export type { RegistryNode } from './create-registry.ts';

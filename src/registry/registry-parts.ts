@@ -6,7 +6,7 @@ import type { CatalogueStats } from '../catalogue/view.ts';
 import type { FolkmootError } from '../model/error.ts';
 import type { CheckOutput } from '../model/service.ts';
 import type { FolkmootNode } from '../node/api.ts';
-import type { LifetimeParts } from '../serving/lifetime.ts';
+import type { LifetimeParts } from './serving/lifetime.ts';
 import type { Freeze, Registry, RegistryStats, ServiceInput, ServiceMeta } from './api.ts';
 import type { Clock } from './clock.ts';
 import type { Registrations } from './own-services/registrations.ts';

@@ -14,10 +14,10 @@ import type { StopOptions } from '../node/api.ts';
 import type { Follower, Following } from '../node/follow.ts';
 import { parseInteger } from '../model/parse-option.ts';
 import { optionError, refuseUnknown } from '../node/options/option-values.ts';
-import { followService } from '../serving/follow-service.ts';
-import { Lifetime, lifetimes } from '../serving/lifetime.ts';
-import { serve } from '../serving/serve.ts';
-import type { GrpcServer, ServeOptions } from '../serving/serve-options.ts';
+import { followService } from './serving/follow-service.ts';
+import { Lifetime, lifetimes } from './serving/lifetime.ts';
+import { serve } from './serving/serve.ts';
+import type { GrpcServer, ServeOptions } from './serving/serve-options.ts';
 import type {
   ChangeSet,
   DrainOptions,

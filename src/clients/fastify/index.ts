@@ -2,6 +2,6 @@
 
 export { folkmoot, folkmoot as default } from './plugin.ts';
 
-export type { Health } from '../../serving/health.ts';
+export type { Health } from '../../registry/serving/health.ts';
 export type { FastifyService } from './plugin.ts';
 export type { FolkmootFastifyOptions } from './service-options.ts';

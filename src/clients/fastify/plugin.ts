@@ -5,12 +5,12 @@ import type { FastifyInstance } from 'fastify';
 import { demandRegistry } from '../client-options.ts';
 import { keepDeadlineIn, withDeadlineOf } from '../../system/deadline.ts';
 import type { Served } from '../../registry/api.ts';
-import { ownCheckHeader } from '../../serving/health.ts';
-import { lifetimesOf } from '../../serving/lifetime.ts';
-import { nodeServerOf } from '../../serving/node-server.ts';
-import { ServedService } from '../../serving/served-service.ts';
-import { addressInfo } from '../../serving/server-service.ts';
-import type { OwnCheck } from '../../serving/server-service.ts';
+import { ownCheckHeader } from '../../registry/serving/health.ts';
+import { lifetimesOf } from '../../registry/serving/lifetime.ts';
+import { nodeServerOf } from '../../registry/serving/node-server.ts';
+import { ServedService } from '../../registry/serving/served-service.ts';
+import { addressInfo } from '../../registry/serving/server-service.ts';
+import type { OwnCheck } from '../../registry/serving/server-service.ts';
 import { healthCheckOf, healthRoute, judgeOptions, serviceInput } from './service-options.ts';
 import type { FolkmootFastifyOptions } from './service-options.ts';
 

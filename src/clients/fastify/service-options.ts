@@ -8,10 +8,10 @@ import { FolkmootError } from '../../model/error.ts';
 import type { Registry, ServiceInput } from '../../registry/api.ts';
 import { registryDefaults } from '../../registry/options/registry-options.ts';
 import { resolveService } from '../../registry/options/service-options.ts';
-import { healthPathDefault, judgeServeOptions } from '../../serving/serve-options.ts';
-import type { ServeOptions } from '../../serving/serve-options.ts';
-import { anyAddress, ownCheckOf, serviceOptionsOf } from '../../serving/server-service.ts';
-import type { OwnCheck } from '../../serving/server-service.ts';
+import { healthPathDefault, judgeServeOptions } from '../../registry/serving/serve-options.ts';
+import type { ServeOptions } from '../../registry/serving/serve-options.ts';
+import { anyAddress, ownCheckOf, serviceOptionsOf } from '../../registry/serving/server-service.ts';
+import type { OwnCheck } from '../../registry/serving/server-service.ts';
 
 /**
  * The options of `registry.serve`, plus the registry and the service name. Fastify's standard plugin options (`prefix`,

@@ -2,7 +2,7 @@
 
 import type { IncomingMessage } from 'node:http';
 
-import { readinessOf } from '../../serving/readiness.ts';
+import { readinessOf } from '../../registry/serving/readiness.ts';
 import { text } from './answer.ts';
 import type { Answer } from './answer.ts';
 import type { ConsulCluster } from './cluster.ts';

@@ -8,7 +8,7 @@ import { errorCode } from '../../model/error-message.ts';
 import { partitionsMetaKey } from '../../model/partitions-meta.ts';
 import { nameKey } from '../../model/service.ts';
 import { abortable } from '../../node/abort.ts';
-import { lifetimesOf } from '../../serving/lifetime.ts';
+import { lifetimesOf } from '../serving/lifetime.ts';
 import type { Registry } from '../api.ts';
 import { LocalRegistration } from '../own-services/local-registration.ts';
 import { encodeClaim } from './claim.ts';

@@ -10,7 +10,7 @@ import { optionError } from '../../model/option-error.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import { nameKey } from '../../model/service.ts';
 import { timerMsMax } from '../../model/timer.ts';
-import { lifetimeOf } from '../../serving/lifetime.ts';
+import { lifetimeOf } from '../serving/lifetime.ts';
 import type { Registry, ServiceInstance } from '../api.ts';
 import type { Clock } from '../clock.ts';
 import { rendezvousHash } from '../lookup/rendezvous.ts';

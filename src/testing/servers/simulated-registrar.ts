@@ -6,7 +6,7 @@ import { Registrar } from '../../checks/registrar.ts';
 import type { RegistrarOptions } from '../../checks/registrar.ts';
 import { isFrom } from '../../model/check-kinds.ts';
 import { FolkmootError } from '../../model/error.ts';
-import { ownCheckHeader } from '../../serving/health.ts';
+import { ownCheckHeader } from '../../registry/serving/health.ts';
 import type { DrivenRegistrar } from '../../workers/registrar-host.ts';
 
 export function simulatedRegistrar(options: RegistrarOptions): Promise<DrivenRegistrar> {

@@ -2,15 +2,10 @@
 
 import type { Observable } from 'rxjs';
 
-import { refuseUnknown } from '../model/known-options.ts';
-import { Followers } from '../node/follow.ts';
-import type { Follower, Following } from '../node/follow.ts';
-import type {
-  ChangeSet,
-  FollowServiceOptions,
-  ServiceInstance,
-  WatchOptions,
-} from '../registry/api.ts';
+import { refuseUnknown } from '../../model/known-options.ts';
+import { Followers } from '../../node/follow.ts';
+import type { Follower, Following } from '../../node/follow.ts';
+import type { ChangeSet, FollowServiceOptions, ServiceInstance, WatchOptions } from '../api.ts';
 import type { Lifetime } from './lifetime.ts';
 
 export interface FollowedService<Meta> {

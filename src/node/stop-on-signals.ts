@@ -6,10 +6,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { FolkmootError } from '../model/error.ts';
 import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
-import { abortable } from '../node/abort.ts';
-import type { StopOptions } from '../node/api.ts';
+import { abortable } from './abort.ts';
+import type { StopOptions } from './api.ts';
 import { parseBoolean } from '../model/parse-option.ts';
-import { stopTimeoutOf } from '../node/stopping.ts';
+import { stopTimeoutOf } from './stopping.ts';
 import { processSignals } from '../system/signals.ts';
 
 /** What `stopOnSignals` can stop: a node, or a registry on any backend. */

@@ -1,6 +1,6 @@
 /** Closes a server after all its services have drained, so that no request is lost. */
 
-import { FolkmootError } from '../model/error.ts';
+import { FolkmootError } from '../../model/error.ts';
 import type { ServedService, SharedServer } from './served-service.ts';
 import { until } from './traffic.ts';
 import type { Traffic } from './traffic.ts';

@@ -1,8 +1,8 @@
 /** Computes the responses of a server's health route. */
 
-import { judgeCall, withoutCredentials } from '../model/check-result.ts';
-import type { CheckResult } from '../model/check-result.ts';
-import type { ServiceMode } from '../model/service.ts';
+import { judgeCall, withoutCredentials } from '../../model/check-result.ts';
+import type { CheckResult } from '../../model/check-result.ts';
+import type { ServiceMode } from '../../model/service.ts';
 
 /** What the `health` function of `serve` may return. A check function returns the same type. */
 export type Health = CheckResult;

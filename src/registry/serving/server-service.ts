@@ -5,11 +5,11 @@ import { networkInterfaces } from 'node:os';
 import { Server as TlsServer } from 'node:tls';
 import type { TlsOptions } from 'node:tls';
 
-import { formatAddress } from '../model/address.ts';
-import { FolkmootError } from '../model/error.ts';
-import { isWildcard } from '../node/options/option-values.ts';
-import type { ServiceOptions } from '../registry/api.ts';
-import type { CheckInput } from '../registry/options/check-input.ts';
+import { formatAddress } from '../../model/address.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { isWildcard } from '../../node/options/option-values.ts';
+import type { ServiceOptions } from '../api.ts';
+import type { CheckInput } from '../options/check-input.ts';
 import { ownCheckHeader } from './health.ts';
 import type { HealthFunction } from './health.ts';
 import { healthPathDefault } from './serve-options.ts';

@@ -1,7 +1,7 @@
 /** Computes the answer for a program's readiness probe. */
 
-import type { FolkmootNode } from '../node/api.ts';
-import { internalsOf } from '../node/internals.ts';
+import type { FolkmootNode } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
 import { lifetimesOf } from './lifetime.ts';
 import type { ServingStatus } from './lifetime.ts';
 

@@ -1,10 +1,10 @@
 /** The options for registering a server as a service. `registry.serve` and the Fastify plugin both use them. */
 
-import { FolkmootError } from '../model/error.ts';
-import { optionError } from '../model/option-error.ts';
-import { parseInteger } from '../model/parse-option.ts';
-import type { CheckOptions } from '../registry/options/check-input.ts';
-import type { ServiceInput } from '../registry/options/service-options.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { optionError } from '../../model/option-error.ts';
+import { parseInteger } from '../../model/parse-option.ts';
+import type { CheckOptions } from '../options/check-input.ts';
+import type { ServiceInput } from '../options/service-options.ts';
 import type { HealthFunction } from './health.ts';
 
 /** A `Server` of `@grpc/grpc-js`. The type names only a few methods, so that it needs no import of that package. */

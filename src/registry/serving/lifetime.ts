@@ -1,12 +1,12 @@
 /** Tracks what `registry.serve` and `registry.follow` have started, and stops all of it in the right order. */
 
-import { optionError } from '../model/option-error.ts';
-import type { FolkmootNode, StopOptions } from '../node/api.ts';
-import { internalsOf } from '../node/internals.ts';
-import { silentLogger } from '../node/logger.ts';
-import type { NodeLogger } from '../node/logger.ts';
-import { stopTimeoutOf, windDown } from '../node/stopping.ts';
-import type { ServiceInput } from '../registry/options/service-options.ts';
+import { optionError } from '../../model/option-error.ts';
+import type { FolkmootNode, StopOptions } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
+import { silentLogger } from '../../node/logger.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import { stopTimeoutOf, windDown } from '../../node/stopping.ts';
+import type { ServiceInput } from '../options/service-options.ts';
 
 /** `ready`, or the reason why a server should not get requests. */
 export type ServingStatus = 'ready' | 'starting' | 'critical' | 'maintenance' | 'stopping';

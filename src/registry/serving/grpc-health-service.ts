@@ -1,7 +1,7 @@
 /** The standard health service of gRPC, `grpc.health.v1.Health`, for the services of one server. */
 
-import { decodeHealthRequest, encodeHealthResponse } from '../checks/grpc-health.ts';
-import type { ServingStatus } from '../checks/grpc-health.ts';
+import { decodeHealthRequest, encodeHealthResponse } from '../../checks/grpc-health.ts';
+import type { ServingStatus } from '../../checks/grpc-health.ts';
 import { implementsService } from './grpc-internals.ts';
 import type { ServedService } from './served-service.ts';
 

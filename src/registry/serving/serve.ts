@@ -3,10 +3,10 @@
 import { Server } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { FolkmootError } from '../model/error.ts';
-import { optionError } from '../model/option-error.ts';
-import type { Registry, Served, ServiceMeta } from '../registry/api.ts';
-import type { ServiceDefinition } from '../registry/service-definition.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { optionError } from '../../model/option-error.ts';
+import type { Registry, Served, ServiceMeta } from '../api.ts';
+import type { ServiceDefinition } from '../service-definition.ts';
 import { grpcEndpoint, isGrpcServer } from './grpc-server.ts';
 import { lifetimeOf, lifetimesOf } from './lifetime.ts';
 import { nodeEndpoint } from './node-server.ts';

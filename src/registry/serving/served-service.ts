@@ -1,14 +1,14 @@
 /** Manages the lifecycle of a server's service, from its registration to the shutdown of the server. */
 
-import { Deferred } from '../model/deferred.ts';
-import { errorCode } from '../model/error-message.ts';
-import { FolkmootError } from '../model/error.ts';
-import type { ServiceMode } from '../model/service.ts';
-import { abortable } from '../node/abort.ts';
-import type { StopOptions } from '../node/api.ts';
-import type { NodeLogger } from '../node/logger.ts';
-import { stopTimeoutOf } from '../node/stopping.ts';
-import type { Registration, Served } from '../registry/api.ts';
+import { Deferred } from '../../model/deferred.ts';
+import { errorCode } from '../../model/error-message.ts';
+import { FolkmootError } from '../../model/error.ts';
+import type { ServiceMode } from '../../model/service.ts';
+import { abortable } from '../../node/abort.ts';
+import type { StopOptions } from '../../node/api.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import { stopTimeoutOf } from '../../node/stopping.ts';
+import type { Registration, Served } from '../api.ts';
 import { healthAnswer } from './health.ts';
 import type { HealthAnswer } from './health.ts';
 import type { Lifetime, RunningServer, ServingStatus } from './lifetime.ts';
