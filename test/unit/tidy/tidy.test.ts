@@ -12,38 +12,105 @@ const tracked = trackedFiles();
 const groupFolders = new Set(['clients', 'backends', 'ports', 'diagnostics']);
 
 const protocol = ['model', 'coordinates', 'machines', 'catalogue', 'wire', 'core'];
-const onTop = [
+const belowNode = [
   ...protocol,
   'system',
   'recorder',
   'journal',
   'snapshot',
+  'seeds',
   'streams',
   'checks',
   'workers',
 ];
 
-/** What each folder may import from; itself always. `types:` grants type imports only. */
+/**
+ * The folders from the lowest to the highest, each with the lower folders that it may import. `types:` allows type
+ * imports only.
+ */
 const layers: Readonly<Record<string, readonly string[]>> = {
   model: [],
-  system: ['model'],
   coordinates: ['model'],
   machines: ['model'],
   catalogue: ['model'],
-  // The codec is an argument of the core, so its interface is the core's.
-  wire: ['model', 'coordinates', 'types:core'],
   core: ['model', 'coordinates', 'machines', 'catalogue'],
+  // The codec is an argument of the core, so the core defines its interface.
+  wire: ['model', 'coordinates', 'types:core'],
+  system: ['model'],
   journal: ['model', 'core', 'catalogue'],
   recorder: ['model', 'core', 'wire'],
   snapshot: ['model', 'core', 'journal'],
-  streams: ['model', 'machines', 'core', 'journal'],
+  seeds: ['model', 'system'],
   checks: ['system', 'model', 'machines', 'wire', 'seeds', 'types:core'],
   workers: [...protocol, 'system', 'recorder', 'journal', 'snapshot', 'checks'],
-  seeds: ['model', 'system'],
-  node: [...onTop, 'seeds'],
-  // What ties the life of a server and of a process to a node or a registry.
-  serving: ['system', 'model', 'checks', 'node', 'types:registry'],
-  index: [...onTop, 'seeds', 'node', 'serving'],
+  streams: ['model', 'machines', 'core', 'journal'],
+  node: belowNode,
+  registry: [
+    'system',
+    'model',
+    'coordinates',
+    'machines',
+    'catalogue',
+    'wire',
+    'checks',
+    'streams',
+    'node',
+    'types:core',
+    'types:workers',
+  ],
+  index: [...belowNode, 'node', 'registry'],
+  // The clients know only the registry's interface.
+  clients: ['system', 'model', 'types:registry'],
+  undici: ['system', 'model', 'clients', 'types:registry'],
+  http: ['system', 'model', 'clients', 'types:registry'],
+  grpc: ['system', 'model', 'clients', 'types:registry'],
+  net: ['model', 'clients', 'types:registry'],
+  fastify: ['system', 'model', 'node', 'clients', 'registry'],
+  metrics: ['model', 'node', 'types:registry'],
+  opentelemetry: ['system', 'node', 'metrics'],
+  doctor: ['system', 'model', 'node', 'index', 'types:registry'],
+  dns: ['system', 'model', 'node', 'registry'],
+  ui: ['system', 'model', 'catalogue', 'types:coordinates', 'journal', 'node', 'registry'],
+  'consul-http': [
+    'system',
+    'model',
+    'coordinates',
+    'wire',
+    'checks',
+    'node',
+    'registry',
+    'dns',
+    'metrics',
+    'ui',
+  ],
+  rpc: [
+    'doctor',
+    'system',
+    'model',
+    'journal',
+    'types:coordinates',
+    'wire',
+    'streams',
+    'node',
+    'index',
+    'types:registry',
+  ],
+  observer: ['system', 'model', 'types:coordinates', 'wire', 'streams', 'node', 'registry', 'rpc'],
+  backends: ['system', 'model', 'wire', 'checks', 'node', 'registry', 'types:coordinates', 'core'],
+  consul: ['model', 'checks', 'node', 'registry', 'backends'],
+  etcd: ['model', 'checks', 'node', 'registry', 'backends'],
+  zookeeper: ['system', 'model', 'checks', 'node', 'registry', 'backends'],
+  mirror: [
+    'system',
+    'model',
+    'types:node',
+    'types:rpc',
+    'registry',
+    'types:backends',
+    'consul',
+    'etcd',
+    'zookeeper',
+  ],
   agent: [
     'system',
     'model',
@@ -59,76 +126,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
     'consul-http',
     'mirror',
   ],
-  // Two registries side by side.
-  mirror: [
-    'system',
-    'model',
-    'types:node',
-    'types:rpc',
-    'registry',
-    'types:backends',
-    'consul',
-    'etcd',
-    'zookeeper',
-  ],
-  registry: [
-    'system',
-    'model',
-    'coordinates',
-    'machines',
-    'catalogue',
-    'wire',
-    'checks',
-    'streams',
-    'node',
-    'serving',
-    'types:core',
-    'types:workers',
-  ],
-  // Registries on other servers than gossip's members.
-  backends: ['system', 'model', 'wire', 'checks', 'node', 'registry', 'types:coordinates', 'core'],
-  consul: ['model', 'checks', 'node', 'registry', 'backends'],
-  etcd: ['model', 'checks', 'node', 'registry', 'backends'],
-  zookeeper: ['system', 'model', 'checks', 'node', 'registry', 'backends'],
-  // What is built on the registry knows its interface only.
-  clients: ['system', 'model', 'types:registry'],
-  undici: ['system', 'model', 'clients', 'types:registry'],
-  http: ['system', 'model', 'clients', 'types:registry'],
-  grpc: ['system', 'model', 'clients', 'types:registry'],
-  net: ['model', 'clients', 'types:registry'],
-  fastify: ['system', 'model', 'node', 'clients', 'registry', 'serving'],
-  dns: ['system', 'model', 'node', 'registry'],
-  ui: ['system', 'model', 'catalogue', 'types:coordinates', 'journal', 'node', 'registry'],
-  'consul-http': [
-    'system',
-    'model',
-    'coordinates',
-    'wire',
-    'checks',
-    'node',
-    'serving',
-    'registry',
-    'dns',
-    'metrics',
-    'ui',
-  ],
-  metrics: ['model', 'node', 'types:registry'],
-  opentelemetry: ['system', 'node', 'metrics'],
-  doctor: ['system', 'model', 'node', 'index', 'types:registry'],
-  rpc: [
-    'doctor',
-    'system',
-    'model',
-    'journal',
-    'types:coordinates',
-    'wire',
-    'streams',
-    'node',
-    'index',
-    'types:registry',
-  ],
-  observer: ['system', 'model', 'types:coordinates', 'wire', 'streams', 'node', 'registry', 'rpc'],
-  testing: [...onTop, 'seeds', 'node', 'serving', 'index'],
+  testing: [...belowNode, 'node', 'registry', 'index'],
 };
 
 /** Packages that the pure folders may use: they read no clock and know no host. */
@@ -146,7 +144,25 @@ describe('the layers', () => {
     expect([...new Set(unplaced)]).toEqual([]);
   });
 
-  it('import downwards only', () => {
+  it('are in an order in which no folder may import a higher one, not even for a type', () => {
+    const order = Object.keys(layers);
+    const upwards = Object.entries(layers).flatMap(([folder, allowed], height) =>
+      allowed
+        .filter((target) => !order.slice(0, height).includes(target.replace('types:', '')))
+        .map((target) => `${folder} may import ${target}`),
+    );
+    expect(upwards).toEqual([]);
+  });
+
+  it('keep the folders of a group together, so that the groups have an order too', () => {
+    const topFolderOf = new Map(sources.map((file) => [folderOf(file), file.path.split('/')[1]]));
+    const topFolders = Object.keys(layers)
+      .map((folder) => topFolderOf.get(folder))
+      .filter((folder, at, all) => folder !== all[at - 1]);
+    expect(topFolders).toEqual([...new Set(topFolders)]);
+  });
+
+  it('import only the folders that they are allowed to', () => {
     const upwards = sources.flatMap((file) =>
       importsOf(file)
         .filter(({ from, isType }) => from.startsWith('.') && !mayImport(file, from, isType))
@@ -155,7 +171,7 @@ describe('the layers', () => {
     expect(upwards).toEqual([]);
   });
 
-  it('have no file that imports itself by way of others, be it for a type', () => {
+  it('have no import cycle between files, not even for a type', () => {
     expect(circlesIn(sources)).toEqual([]);
   });
 
