@@ -1,8 +1,7 @@
 /** Delivers a batch of engine outputs to the runtime's listener, and returns the listener's results to the engine. */
 
-import type { CheckRun, RegistrarReply } from '../../checks/registrar-protocol.ts';
+import type { CheckRun } from '../../checks/registrar-protocol.ts';
 import type { DelegateRequest } from '../../core/membership/delegate-request.ts';
-import type { CommandValue } from '../../core/output.ts';
 import { factsBetween } from '../../journal/difference.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { Fact } from '../../model/fact.ts';
@@ -12,7 +11,7 @@ import { checkResult } from '../check-result.ts';
 import type { EngineInstance } from '../engine-instance.ts';
 import type { RegistryUpdates, EngineMessage, Batch } from './port-protocol.ts';
 import type { PendingRequests } from '../supervision/pending-requests.ts';
-import type { QueryProgress, RuntimeListener } from '../runtime.ts';
+import type { RuntimeListener } from '../runtime.ts';
 import type { SlicedJob } from '../../system/sliced-queue.ts';
 
 /** Approximate number of member changes (facts) to deliver before yielding to the event loop. */
@@ -22,25 +21,17 @@ const ownersPerStep = 4;
 /** The number of members to compare with a checkpoint (the full state) before yielding to the event loop. */
 const membersPerStep = 64;
 
-export interface DispatcherParts {
-  readonly listener: RuntimeListener;
-  readonly commands: PendingRequests<CommandValue, QueryProgress | 'accepted'>;
-  readonly registrar: PendingRequests<RegistrarReply>;
-}
-
 /**
  * Delivers batches of engine outputs to the listener. The result of a health check or user callback goes only to the
  * engine that asked for it. A restarted engine must not get old results, because it reuses the request ids.
  */
 export class BatchDispatcher {
   readonly #listener: RuntimeListener;
-  readonly #commands: DispatcherParts['commands'];
-  readonly #registrar: DispatcherParts['registrar'];
+  readonly #requests: PendingRequests;
 
-  constructor({ listener, commands, registrar }: DispatcherParts) {
+  constructor(listener: RuntimeListener, requests: PendingRequests) {
     this.#listener = listener;
-    this.#commands = commands;
-    this.#registrar = registrar;
+    this.#requests = requests;
   }
 
   /**
@@ -58,8 +49,8 @@ export class BatchDispatcher {
     if (batch.registry !== undefined) yield* this.#dispatchRegistry(batch.registry, instance);
     for (const note of batch.notes) listener.note(note);
     for (const { id, result } of batch.answers) {
-      if (result.ok) this.#commands.answer(id, result.value);
-      else this.#commands.refuse(id, FolkmootError.from(result.error));
+      if (result.ok) this.#requests.answer(id, result.value);
+      else this.#requests.refuse(id, FolkmootError.from(result.error));
     }
     if (batch.nameLost !== undefined) listener.nameLost(batch.nameLost);
   }
@@ -118,10 +109,10 @@ export class BatchDispatcher {
         void this.#askDelegate(message.id, message.consultation, instance); // Never rejects.
         return;
       case 'query-asked':
-        this.#commands.progress(message.id, 'accepted');
+        this.#requests.progress(message.id, 'accepted');
         return;
       case 'query-progress':
-        this.#commands.progress(message.id, { from: message.from, payload: message.payload });
+        this.#requests.progress(message.id, { from: message.from, payload: message.payload });
         return;
       case 'paused':
         listener.paused?.({ forMs: message.forMs, at: message.at });
@@ -142,7 +133,7 @@ export class BatchDispatcher {
     }
     for (const expiry of expiries) listener.expired?.(expiry);
     for (const run of runs) void this.#runCheck(run, instance); // Never rejects.
-    for (const { id, reply } of replies) this.#registrar.answer(id, reply);
+    for (const { id, reply } of replies) this.#requests.answer(id, reply);
   }
 
   async #runCheck(run: CheckRun, instance: EngineInstance): Promise<void> {

@@ -39,7 +39,7 @@ export const batchesUntakenMax = 16;
  */
 export const factsUntakenPerMember = 4;
 
-/** Maximum number of pending commands and other requests per runtime. Further requests fail with `ERR_OVERLOAD`. */
+/** Maximum number of a runtime's pending requests of one kind, such as commands. Further requests fail with `ERR_OVERLOAD`. */
 export const requestsPendingMax = 1024;
 
 /** The engine's outputs for the node's user, except for member changes (facts). */

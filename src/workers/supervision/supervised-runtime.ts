@@ -18,14 +18,13 @@ import { FolkmootError } from '../../model/error.ts';
 import { CatalogueOpening } from './catalogue-opening.ts';
 import type { Launch, EngineInstance, Loss } from '../engine-instance.ts';
 import { LifetimeStats } from './lifetime-stats.ts';
-import type { ToHost, Batch } from '../channel/port-protocol.ts';
+import type { Batch, ToEngine, ToHost } from '../channel/port-protocol.ts';
 import { PendingRequests } from './pending-requests.ts';
+import type { Answers, Progress } from './pending-requests.ts';
 import type { PortPlaceholder } from '../network/port-placeholder.ts';
 import { ReadModel } from './read-model.ts';
 import type {
   CommandListener,
-  DriverStats,
-  QueryProgress,
   Runtime,
   RuntimeListener,
   RuntimeOptions,
@@ -71,18 +70,13 @@ export class SupervisedRuntime implements Runtime {
   readonly #options: SupervisedOptions;
   readonly #actor: Actor<typeof supervisionMachine>;
   readonly #readModel = new ReadModel();
-  readonly #commands = new PendingRequests<CommandValue, QueryProgress | 'accepted'>();
-  readonly #stats = new PendingRequests<DriverStats>();
+  readonly #requests = new PendingRequests();
   readonly #lifetime = new LifetimeStats();
-  readonly #coordinates = new PendingRequests<CoordinateView>();
-  readonly #recordings = new PendingRequests<Uint8Array | undefined>();
-  readonly #registrar = new PendingRequests<RegistrarReply>();
   readonly #dispatcher: BatchDispatcher;
   /** Queues the engine's messages to keep them in order, because delivering one batch can take several ticks. */
   readonly #reports = new SlicedQueue();
   readonly #opening: CatalogueOpening;
-  /** The recorded inputs (flight recording) of the last engine that crashed. */
-  #lastWords: Uint8Array | undefined;
+  #crashRecording: Uint8Array | undefined;
   /** The current encryption keys. `undefined` until the keyring first changes. */
   #keys: readonly Uint8Array[] | undefined;
   #settleStart: { resolve(): void; reject(error: unknown): void } | undefined;
@@ -97,11 +91,7 @@ export class SupervisedRuntime implements Runtime {
 
   constructor(options: SupervisedOptions) {
     this.#options = options;
-    this.#dispatcher = new BatchDispatcher({
-      listener: options.listener,
-      commands: this.#commands,
-      registrar: this.#registrar,
-    });
+    this.#dispatcher = new BatchDispatcher(options.listener, this.#requests);
     const runtime = {
       running: () => this.running(),
       open: (start: CatalogueStart) => this.command({ kind: 'open-catalogue', start }),
@@ -131,11 +121,11 @@ export class SupervisedRuntime implements Runtime {
   }
 
   command(command: Command, listener?: CommandListener): Promise<CommandValue> {
-    if (this.#state !== 'running') return Promise.reject(this.#unavailable());
-    return this.#commands.ask(
+    return this.#ask(
+      'command',
       (id) => {
         listener?.asked?.(id);
-        this.#instance?.post({ kind: 'command', id, command });
+        return { kind: 'command', id, command };
       },
       (progress) => {
         if (progress === 'accepted') listener?.accepted?.();
@@ -145,32 +135,27 @@ export class SupervisedRuntime implements Runtime {
   }
 
   async stats(): Promise<RuntimeStats> {
-    if (this.#state !== 'running') throw this.#unavailable();
-    const stats = await this.#stats.ask((id) => this.#instance?.post({ kind: 'stats', id }));
+    const stats = await this.#ask('stats', (id) => ({ kind: 'stats', id }));
     return { ...stats, restarts: this.#restarts };
   }
 
-  async coordinates(names?: readonly string[]): Promise<CoordinateView> {
-    if (this.#state !== 'running') throw this.#unavailable();
-    return this.#coordinates.ask((id) => this.#instance?.post({ kind: 'coordinates', id, names }));
+  coordinates(names?: readonly string[]): Promise<CoordinateView> {
+    return this.#ask('coordinates', (id) => ({ kind: 'coordinates', id, names }));
   }
 
   openCatalogue(start: CatalogueStart): Promise<void> {
     return this.#opening.open(start);
   }
 
-  async registrar(request: RegistrarRequest): Promise<RegistrarReply> {
-    if (this.#state !== 'running') throw this.#unavailable();
-    const put = (id: number): void => this.#instance?.post({ kind: 'registrar', id, request });
-    // One of these two is always pending in an agent. It must not take the place of a service's request.
+  registrar(request: RegistrarRequest): Promise<RegistrarReply> {
     const isForResults = request.kind === 'take-results' || request.kind === 'release-results';
-    return isForResults ? this.#registrar.askUnlimited(put) : this.#registrar.ask(put);
+    const kind = isForResults ? 'check-results' : 'registrar';
+    return this.#ask(kind, (id) => ({ kind: 'registrar', id, request }));
   }
 
   async recording(of: 'present' | 'lost'): Promise<Uint8Array | undefined> {
-    if (of === 'lost') return this.#lastWords;
-    if (this.#state !== 'running') throw this.#unavailable();
-    return this.#recordings.ask((id) => this.#instance?.post({ kind: 'recording', id }));
+    if (of === 'lost') return this.#crashRecording;
+    return this.#ask('recording', (id) => ({ kind: 'recording', id }));
   }
 
   close(): Promise<void> {
@@ -296,14 +281,14 @@ export class SupervisedRuntime implements Runtime {
         void this.#handOverPort(instance); // Never rejects.
         return;
       case 'stats':
-        this.#stats.answer(message.id, this.#lifetime.of(instance, message.stats));
+        this.#requests.answer(message.id, this.#lifetime.of(instance, message.stats));
         return;
       case 'coordinates':
-        this.#coordinates.answer(message.id, message.coordinates);
+        this.#requests.answer(message.id, message.coordinates);
         return;
       case 'recording':
-        if (message.id === 0) this.#lastWords = message.bytes;
-        else this.#recordings.answer(message.id, message.bytes);
+        if (message.id === 0) this.#crashRecording = message.bytes;
+        else this.#requests.answer(message.id, message.bytes);
         return;
       case 'keys':
         this.#keys = message.keys;
@@ -339,7 +324,7 @@ export class SupervisedRuntime implements Runtime {
   #lost(loss: Loss): void {
     this.#instance = undefined;
     this.#loss = loss;
-    this.#refuseQuestions();
+    this.#requests.refuseAll(() => this.#unavailable());
     const local = this.#readModel.member(this.#options.runtime.engine.name)?.memberState;
     if (local === 'leaving' || local === 'left') {
       // Do not restart the engine of a node that was leaving, because the node would rejoin the cluster.
@@ -370,17 +355,18 @@ export class SupervisedRuntime implements Runtime {
     if (this.#state !== 'given-up') this.#actor.send({ type: 'stop' });
     this.#state = 'stopped';
     this.#stopTimer();
-    this.#refuseQuestions();
+    this.#requests.refuseAll(() => this.#unavailable());
     await instance?.close();
     await this.#options.release();
   }
 
-  #refuseQuestions(): void {
-    this.#commands.refuseAll(() => this.#unavailable());
-    this.#stats.refuseAll(() => this.#unavailable());
-    this.#coordinates.refuseAll(() => this.#unavailable());
-    this.#recordings.refuseAll(() => this.#unavailable());
-    this.#registrar.refuseAll(() => this.#unavailable());
+  #ask<Kind extends keyof Answers>(
+    kind: Kind,
+    request: (id: number) => ToEngine,
+    progress?: (progress: Progress) => void,
+  ): Promise<Answers[Kind]> {
+    if (this.#state !== 'running') return Promise.reject(this.#unavailable());
+    return this.#requests.ask(kind, (id) => this.#instance?.post(request(id)), progress);
   }
 
   /** Resolves as soon as an engine is running. Rejects if the runtime has closed or has stopped restarting engines. */

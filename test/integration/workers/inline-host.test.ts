@@ -200,11 +200,15 @@ describe('an inline engine', () => {
     );
     running.push(runtime);
     const asked = Array.from({ length: 1_100 }, () => runtime.stats());
+    const otherKind = runtime.coordinates();
     const outcomes = await Promise.allSettled(asked);
     const refused = outcomes.filter(({ status }) => status === 'rejected');
     expect(refused).toHaveLength(1_100 - 1_024);
     expect(refused[0]).toMatchObject({
       reason: { code: 'ERR_OVERLOAD', details: { requestsPendingMax: 1024 } },
     });
+    // The limit holds for each kind of request, and an answer makes room again.
+    await expect(otherKind).resolves.toBeDefined();
+    await expect(runtime.stats()).resolves.toMatchObject({ restarts: 0 });
   });
 });
