@@ -71,6 +71,10 @@ export class Projection implements RuntimeListener {
     return this.view.members.get(this.#options.name) ?? this.#local;
   }
 
+  get members(): ReadonlyMap<string, Member> {
+    return this.view.known;
+  }
+
   facts(facts: readonly Fact[]): void {
     this.view.apply(facts);
     this.#rememberLocal();

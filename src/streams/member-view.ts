@@ -95,7 +95,7 @@ export class MemberView {
     this.#journal = options.journal;
   }
 
-  /** All known nodes, including those that only the SWIM layer knows. */
+  /** All known nodes, including those that only the SWIM layer knows. A restarted engine resumes from them. */
   get known(): ReadonlyMap<string, Member> {
     return this.#known;
   }

@@ -18,6 +18,7 @@ import type { DropReason } from '../core/codec.ts';
 import type { Address } from '../model/address.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 import type { Fact } from '../model/fact.ts';
+import type { Member } from '../model/member.ts';
 import type { RecorderBounds } from '../recorder/bounds.ts';
 import type { SnapshotStats } from '../snapshot/snapshot-file.ts';
 import type { Stage } from '../wire/security.ts';
@@ -102,6 +103,8 @@ export type DriverStats = Omit<RuntimeStats, 'restarts'>;
  * starting. If a listener throws, the error becomes an uncaught exception, but the runtime continues.
  */
 export interface RuntimeListener {
+  /** All nodes that result from the facts and checkpoints so far. A restarted engine resumes from them. */
+  readonly members: ReadonlyMap<string, Member>;
   /** Receives all member changes since the previous call of `facts` or {@link checkpoint}, in order. */
   facts(facts: readonly Fact[]): void;
   /**

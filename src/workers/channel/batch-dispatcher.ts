@@ -34,15 +34,11 @@ export class BatchDispatcher {
     this.#requests = requests;
   }
 
-  /**
-   * Delivers a batch in the order documented at {@link Batch}. Does not catch the listener's errors.
-   *
-   * @param known The members that the listener already knows. Used only if the batch contains the full state.
-   */
-  *dispatch(batch: Batch, instance: EngineInstance, known: ReadonlyMap<string, Member>): SlicedJob {
+  /** Delivers a batch in the order documented at {@link Batch}. Does not catch the listener's errors. */
+  *dispatch(batch: Batch, instance: EngineInstance): SlicedJob {
     const listener = this.#listener;
     if (batch.checkpoint !== undefined) {
-      yield* this.#approach(batch.checkpoint.members, known);
+      yield* this.#approach(batch.checkpoint.members);
       listener.checkpoint(batch.checkpoint);
     }
     yield* this.#dispatchInOrder(batch, instance);
@@ -60,11 +56,11 @@ export class BatchDispatcher {
    * the event loop. So this method compares the checkpoint with the known members, and delivers the differences in
    * small steps. The listener gets the checkpoint itself afterwards.
    */
-  *#approach(members: readonly Member[], known: ReadonlyMap<string, Member>): SlicedJob {
+  *#approach(members: readonly Member[]): SlicedJob {
     if (members.length <= membersPerStep) return;
     for (let from = 0; from < members.length; from += membersPerStep) {
       const some = members.slice(from, from + membersPerStep);
-      const before = some.flatMap(({ name }) => known.get(name) ?? []);
+      const before = some.flatMap(({ name }) => this.#listener.members.get(name) ?? []);
       yield* this.#dispatchFacts(
         factsBetween(new Map(before.map((one) => [one.name, one])), some, processNow()),
       );

@@ -10,19 +10,20 @@ import type { CatalogueStart } from '../../catalogue/settings.ts';
 import type { RegistrarReply, RegistrarRequest } from '../../checks/registrar-protocol.ts';
 import type { CoordinateView } from '../../coordinates/proximity.ts';
 import type { Command, JoinTarget } from '../../core/input.ts';
+import type { Clocks } from '../../core/options.ts';
 import type { CommandValue } from '../../core/output.ts';
 import { supervisionMachine } from '../../machines/supervision-machine.ts';
 import type { SupervisionOptions, SupervisionState } from '../../machines/supervision-machine.ts';
 import type { Address } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { CatalogueOpening } from './catalogue-opening.ts';
+import { CatalogueReplica } from './catalogue-replica.ts';
 import type { Launch, EngineInstance, Loss } from '../engine-instance.ts';
 import { LifetimeStats } from './lifetime-stats.ts';
 import type { Batch, ToEngine, ToHost } from '../channel/port-protocol.ts';
 import { PendingRequests } from './pending-requests.ts';
 import type { Answers, Progress } from './pending-requests.ts';
 import type { PortPlaceholder } from '../network/port-placeholder.ts';
-import { ReadModel } from './read-model.ts';
 import type {
   CommandListener,
   Runtime,
@@ -69,13 +70,14 @@ export class SupervisedRuntime implements Runtime {
   readonly started: Promise<void>;
   readonly #options: SupervisedOptions;
   readonly #actor: Actor<typeof supervisionMachine>;
-  readonly #readModel = new ReadModel();
+  readonly #catalogue = new CatalogueReplica();
   readonly #requests = new PendingRequests();
   readonly #lifetime = new LifetimeStats();
   readonly #dispatcher: BatchDispatcher;
   /** Queues the engine's messages to keep them in order, because delivering one batch can take several ticks. */
   readonly #reports = new SlicedQueue();
   readonly #opening: CatalogueOpening;
+  #clocks: Clocks | undefined;
   #crashRecording: Uint8Array | undefined;
   /** The current encryption keys. `undefined` until the keyring first changes. */
   #keys: readonly Uint8Array[] | undefined;
@@ -228,12 +230,12 @@ export class SupervisedRuntime implements Runtime {
 
   /** Returns the options for the next engine. A restarted engine keeps the port and resumes from the saved state. */
   #instanceOptions(): RuntimeOptions {
-    const { runtime } = this.#options;
+    const { runtime, listener } = this.#options;
     const start = this.#opening.forNextInstance();
-    const resume = this.#readModel.checkpoint();
-    if (this.#addresses === undefined || resume === undefined) return runtime;
+    if (this.#addresses === undefined || this.#clocks === undefined) return runtime;
+    const resume = { members: [...listener.members.values()], ...this.#clocks };
     const owner = runtime.engine.name;
-    const tags = this.#readModel.member(owner)?.tags ?? runtime.engine.tags;
+    const tags = listener.members.get(owner)?.tags ?? runtime.engine.tags;
     const { bound, advertised } = this.#addresses;
     return {
       ...runtime,
@@ -247,7 +249,7 @@ export class SupervisedRuntime implements Runtime {
         ...(start !== undefined && {
           catalogue: {
             ...start,
-            resume: this.#readModel.catalogueForNextInstance({ owner, epoch: start.epoch }),
+            resume: this.#catalogue.statesForNextInstance({ owner, epoch: start.epoch }),
           },
         }),
       },
@@ -306,10 +308,10 @@ export class SupervisedRuntime implements Runtime {
   }
 
   *#deliver(batch: Batch, instance: EngineInstance): SlicedJob {
-    const known = this.#readModel.members;
-    this.#readModel.apply(batch);
+    this.#clocks = batch.clocks;
+    if (batch.registry !== undefined) this.#catalogue.apply(batch.registry.catalogue);
     try {
-      for (const step of this.#dispatcher.dispatch(batch, instance, known)) {
+      for (const step of this.#dispatcher.dispatch(batch, instance)) {
         yield step;
         if (this.#state === 'stopped') return;
       }
@@ -325,7 +327,8 @@ export class SupervisedRuntime implements Runtime {
     this.#instance = undefined;
     this.#loss = loss;
     this.#requests.refuseAll(() => this.#unavailable());
-    const local = this.#readModel.member(this.#options.runtime.engine.name)?.memberState;
+    const { runtime, listener } = this.#options;
+    const local = listener.members.get(runtime.engine.name)?.memberState;
     if (local === 'leaving' || local === 'left') {
       // Do not restart the engine of a node that was leaving, because the node would rejoin the cluster.
       this.#notifySupervision('given-up');

@@ -19,9 +19,14 @@ const options = JSON.stringify({ ...rest, engine: { ...engine, tags: undefined }
 const prologue = `
   import { startWorker } from '${modulesUrl}workers/worker-host.js';
   import { startInline } from '${modulesUrl}workers/inline-host.js';
+  import { evolve } from '${modulesUrl}model/evolve.js';
   const silent = () => undefined;
+  const members = new Map();
   const listener = {
-    facts: silent, checkpoint: silent, note: silent, nameLost: silent, supervision: silent,
+    members,
+    facts: (facts) => facts.forEach((fact) => evolve(members, fact)),
+    checkpoint: (state) => state.members.forEach((member) => members.set(member.name, member)),
+    note: silent, nameLost: silent, supervision: silent,
   };
   const options = ${options};
   options.engine.tags = new Map();
