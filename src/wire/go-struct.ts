@@ -1,6 +1,6 @@
 /**
  * Builds a reader for a Go struct from a table of its fields. A table needs less code than a `switch`, but is slower.
- * So use a table only for rare messages.
+ * So the frequent gossip messages have readers of their own.
  */
 
 import { fieldCount, StructFields } from './fields.ts';

@@ -5,16 +5,17 @@
 
 import type { Bytes, Uint64 } from '../../model/message.ts';
 import { shownMap } from '../../streams/json.ts';
-import { StructFields } from '../../wire/fields.ts';
+import { encodeKey } from '../../wire/fields.ts';
+import { goStruct } from '../../wire/go-struct.ts';
 import type { MsgpackReader } from '../../wire/msgpack-reader.ts';
 import type { MsgpackWriter } from '../../wire/msgpack-writer.ts';
 
 export interface ValueShape<T> {
-  /** Returns the default for a field that was not sent (Go's zero value). A mutable value is always a new object. */
+  /** Returns the default for a field that was not sent (Go's zero value). */
   zero(): T;
   write(writer: MsgpackWriter, value: T): void;
   /** Decodes a value. Throws a `WireError` if the data does not match this schema. */
-  read(reader: MsgpackReader): T;
+  read(this: void, reader: MsgpackReader): T;
 }
 
 /** The TypeScript type of the values that a `ValueShape` encodes and decodes. */
@@ -126,23 +127,14 @@ export function textMap<T>(item: ValueShape<T>): ValueShape<ReadonlyMap<string, 
 export function struct<T extends object>(shapes: {
   readonly [Name in keyof T]: ValueShape<T[Name]>;
 }): ValueShape<Readonly<T>> {
-  const fields = new StructFields(...Object.keys(shapes));
-  // `unknown` is safe here, because each field is always used with its own schema from `shapes`.
-  const shapeOf = new Map<string, ValueShape<unknown>>(Object.entries(shapes));
-  const get = (name: string): ValueShape<unknown> => shapeOf.get(name) as ValueShape<unknown>;
-  const declared = fields.declared.map((name) => ({ name, shape: get(name) }));
-  const sorted = fields.sorted.map((name, index) => ({
-    name,
-    key: fields.keys[index] as Uint8Array,
-    shape: get(name),
-  }));
-  const zero = (): Record<string, unknown> => {
-    const value: Record<string, unknown> = {};
-    for (const { name, shape } of declared) value[name] = shape.zero();
-    return value;
-  };
+  const declared = Object.entries<ValueShape<unknown>>(shapes);
+  const sorted = declared
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, shape]) => ({ name, key: encodeKey(name), shape }));
+  const zero = Object.fromEntries(declared.map(([name, shape]) => [name, shape.zero()]));
+  const fields = declared.map(([name, { read }]) => [name, [name, read, zero[name]]] as const);
   return {
-    zero: () => zero() as T,
+    zero: () => zero as T,
     write(writer, value) {
       writer.map(sorted.length);
       for (const { name, key, shape } of sorted) {
@@ -150,16 +142,6 @@ export function struct<T extends object>(shapes: {
         shape.write(writer, (value as Record<string, unknown>)[name]);
       }
     },
-    read(reader) {
-      const value = zero();
-      const shape = reader.struct();
-      const count = shape < 0 ? -1 - shape : shape;
-      for (let index = 0; index < count; index += 1) {
-        const name = reader.field(fields, shape, index);
-        if (name === undefined) reader.skip();
-        else value[name] = get(name).read(reader);
-      }
-      return value as T;
-    },
+    read: goStruct(Object.fromEntries(fields)) as ValueShape<T>['read'],
   };
 }
