@@ -14,7 +14,10 @@ import type { FolkmootNode } from '../node/api.ts';
 import { describeFailure } from '../node/joining/join.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { silentLogger, standardError } from '../node/logger.ts';
-import { createNode } from '../node/node.ts';
+import { warnOfOpenPort } from '../node/open-port.ts';
+import { resolveOptions } from '../node/options/options.ts';
+import { startNode } from '../node/running-node.ts';
+import { workerStarter } from '../node/start-runtime.ts';
 import { parseSocketAddress } from '../node/options/option-values.ts';
 import { gossipPort } from '../model/default-ports.ts';
 import type { NodeOptions } from '../node/options/options.ts';
@@ -72,7 +75,10 @@ async function open(flags: StartFlags): Promise<FolkmootNode> {
     // Choose the port before creating the node, because the port is part of the node's name.
     const port = bind.port === 0 ? await freePort(bind.ip) : bind.port;
     try {
-      return await createNode(nodeOptions(flags, { ip: bind.ip, port }));
+      const options = resolveOptions(nodeOptions(flags, { ip: bind.ip, port }));
+      const node = await startNode(options, workerStarter(options));
+      warnOfOpenPort(options, node.bound);
+      return node;
     } catch (error) {
       const isTaken = FolkmootError.is(error) && error.code === 'ERR_BIND' && bind.port === 0;
       if (!isTaken || attempt === openAttemptsMax) throw error;

@@ -9,18 +9,24 @@ import type { ResolvedOptions } from './options/options.ts';
 /** Starts a runtime, which hosts the engine. Resolves when the node is listening. Rejects with a `FolkmootError`. */
 export type StartRuntime = (options: RuntimeOptions, listener: RuntimeListener) => Promise<Runtime>;
 
-/** Chooses the start function for the option `runtime`. `pool` holds a worker thread that was started early. */
-export function runtimeStarter(
-  { runtimeKind, transport, logger }: ResolvedOptions,
-  pool?: ThreadPool,
-): StartRuntime {
+/**
+ * Runs the engine in a worker thread. `pool` holds a thread that was started early. The `folkmoot` command calls this
+ * function directly, so that its bundle needs no copy of the engine for the `inline` runtime.
+ */
+export function workerStarter({ logger }: ResolvedOptions, pool?: ThreadPool): StartRuntime {
+  return async (options, listener) => {
+    if (options.sharing === undefined) return startWorker(options, listener, { pool });
+    const { startShared } = await import('../workers/sharing/shared-runtime.ts');
+    return startShared(options, listener, options.sharing, (text) => logger.warn({}, text));
+  };
+}
+
+/** Chooses the start function for the option `runtime`. */
+export function runtimeStarter(resolved: ResolvedOptions): StartRuntime {
+  const { runtimeKind, transport } = resolved;
   switch (runtimeKind) {
     case 'worker':
-      return async (options, listener) => {
-        if (options.sharing === undefined) return startWorker(options, listener, { pool });
-        const { startShared } = await import('../workers/sharing/shared-runtime.ts');
-        return startShared(options, listener, options.sharing, (text) => logger.warn({}, text));
-      };
+      return workerStarter(resolved);
     case 'inline':
       return async (options, listener) => {
         // Import lazily, because only the `inline` runtime needs the engine's code on the main thread.

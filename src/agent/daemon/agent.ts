@@ -14,7 +14,7 @@ import { warnOfOpenPort } from '../../node/open-port.ts';
 import { parseTags } from '../../node/options/option-values.ts';
 import { resolveOptions } from '../../node/options/options.ts';
 import { startNode } from '../../node/running-node.ts';
-import { runtimeStarter } from '../../node/start-runtime.ts';
+import { workerStarter } from '../../node/start-runtime.ts';
 import { parseLogLevel } from '../../ports/rpc/log-level.ts';
 import { RpcServer } from '../../ports/rpc/server/rpc-server.ts';
 import type { RpcServerStats } from '../../ports/rpc/server/rpc-server.ts';
@@ -96,7 +96,7 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   const logger = componentLogger(log.logger, 'serf');
   own.info({}, 'Serf agent starting');
   const options = withSeeds(resolveOptions({ ...resolved.node, tags, logger }), resolved.join);
-  node = await startNode(options, runtimeStarter(options, setting.host.pool));
+  node = await startNode(options, workerStarter(options, setting.host.pool));
   const running = node;
   closers.add(async () => {
     own.info({}, 'requesting serf shutdown');
