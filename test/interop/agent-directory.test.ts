@@ -96,7 +96,7 @@ async function whatItIs(address: string): Promise<object> {
 }
 
 describeWithPeers('a directory that is days old', (peer) => {
-  it('makes the same of a Go agent, of ours, and of the Go agent again', async () => {
+  it('gives the same result with a Go agent, then a Folkmoot agent, then the Go agent again', async () => {
     await using crew = new Crew();
     const folder = await mkdtemp(join(tmpdir(), 'folkmoot-directory-'));
     crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });

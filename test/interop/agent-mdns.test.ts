@@ -38,7 +38,7 @@ const startOurs = ({ ip, prefix }: NamespaceHost) =>
 
 describe.runIf(hasNamespaces)('two hosts that know nothing of each other', () => {
   describeWithPeers('with the same -discover', (peer) => {
-    it('meet when ours comes second: it finds the Go agent', async () => {
+    it('meet when Folkmoot starts second and finds the Go agent', async () => {
       await using crew = new Crew();
       await using agents = new Crew();
       const [one, two] = await twoHosts(crew);
@@ -51,7 +51,7 @@ describe.runIf(hasNamespaces)('two hosts that know nothing of each other', () =>
       });
     });
 
-    it('meet when the Go agent comes second: it finds ours', async () => {
+    it('meet when the Go agent starts second and finds Folkmoot', async () => {
       await using crew = new Crew();
       await using agents = new Crew();
       const [one, two] = await twoHosts(crew);

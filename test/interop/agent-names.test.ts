@@ -35,7 +35,7 @@ describeWithPeers('a name that two have', (peer) => {
   it.each<[holder: Kind, stranger: Kind]>([
     ['go', 'ours'],
     ['ours', 'go'],
-  ])('is kept by the one whom most know (%s), and given up by the other (%s)', async (...kinds) => {
+  ])('is kept by the agent that most members know (%s), and given up by the other (%s)', async (...kinds) => {
     await using crew = new Crew();
     const [holder, stranger] = await Promise.all(
       kinds.map((kind) => start(crew, peer, kind, 'same')),

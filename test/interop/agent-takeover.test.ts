@@ -19,7 +19,7 @@ const keys = [1, 2, 3].map((byte) => Buffer.alloc(32, byte).toString('base64'));
 const [first = '', second = '', third = ''] = keys;
 
 describeWithPeers('the directory of an agent', (peer) => {
-  it('is taken over from a Go agent by ours, and back', async () => {
+  it('is taken over from a Go agent by a Folkmoot agent, and back', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'folkmoot-takeover-'));
     try {
       await using crew = new Crew();

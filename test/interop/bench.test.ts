@@ -13,7 +13,7 @@ const program = fileURLToPath(new URL('../../bench/run.mjs', import.meta.url));
 describeWithPeers(
   'a benchmark',
   () => {
-    it('gives a table of Go agents and ours, with ratios', async () => {
+    it('gives a table of Go agents and Folkmoot, with ratios', async () => {
       const args = [program, 'join', '--quick', '--kinds', 'go,ours'];
       const { stdout } = await promisify(execFile)(process.execPath, args);
       expect(stdout).toMatch(

@@ -105,7 +105,7 @@ describeWithPeers('three Go agents and three nodes of ours', (peer) => {
   );
 });
 
-describe('nodes of ours with a label', { concurrent: true }, () => {
+describe('Folkmoot nodes with a label', { concurrent: true }, () => {
   it.each([
     { encrypted: false, ip: '127.0.0.1' },
     { encrypted: true, ip: '127.0.0.1' },

@@ -128,7 +128,7 @@ describe.skipIf(consul === '')('the consul command', () => {
     expect(handled()).toEqual(versions);
   });
 
-  it('hears from ours what it does not have', async () => {
+  it('gets an error from Folkmoot for what Folkmoot does not implement', async () => {
     expect(await run('Folkmoot', 'kv get x')).toMatch(/501/);
     expect(await run('Folkmoot', 'operator raft list-peers')).toMatch(/no servers to operate/);
   });

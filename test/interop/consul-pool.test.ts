@@ -95,7 +95,7 @@ describe.skipIf(status !== 'ready')(`Consul's pool (${version ?? reason ?? 'not 
     expect(await consul.get('catalog/node/db-1')).toMatchObject({ Node: { ID: Node.ID } });
   });
 
-  it('has the services of a node, which are as well as it is', async () => {
+  it('has the services of a node, with the same health', async () => {
     const options = { url: consul.url, token };
     const instances = (query = ''): Promise<unknown> => consul.get(`health/service/api${query}`);
     await using node = await member('api-1');

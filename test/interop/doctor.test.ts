@@ -116,7 +116,7 @@ async function expectFindings(
 const whole = /with packets of 1,400 bytes/;
 
 describe.runIf(hasNamespaces).concurrent('the doctor', () => {
-  it('finds ways that are open, that lose packets of real size, and that are blocked', async () => {
+  it('finds paths that are open, that lose full-size packets, and that are blocked', async () => {
     await using crew = new Crew();
     await using agents = new Crew();
     const on = await ward(crew, agents, 2);
@@ -158,7 +158,7 @@ describe.runIf(hasNamespaces).concurrent('the doctor', () => {
     });
   });
 
-  it('finds UDP that goes one way only, and which, where a third member passes word', async () => {
+  it('finds UDP that works in one direction only, and which one, if a third member relays the result', async () => {
     await using crew = new Crew();
     await using agents = new Crew();
     const on = await ward(crew, agents, 3);

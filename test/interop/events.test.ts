@@ -90,7 +90,7 @@ describeWithPeers('two Go agents and two nodes of ours', (peer) => {
     expect(hearers.find(({ name }) => name === 'our-1')?.heard()).toHaveLength(60);
   }); // TestUserEventCoalesce_Basic
 
-  it('replay what was said before to who comes late, Go agent or ours, unless it is not wanted', async () => {
+  it('replay earlier events to a late joiner, Go agent or Folkmoot, unless it ignores them', async () => {
     await using crew = new Crew();
     const { agents, ours, hearers } = await startMixedCluster(crew, { peer });
     const sent = ['old 1', 'old 2', 'old 3', 'old 4'];

@@ -31,7 +31,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     ]);
   });
 
-  it('a node of ours that is killed has failed for all, and is alive again for all once restarted', async () => {
+  it('a Folkmoot node that is killed has failed for all, and is alive again for all once restarted', async () => {
     await using crew = new Crew();
     const { go1, go2, our1, our2, our2Options } = await startCluster(crew, peer);
     await our2.host.kill();
@@ -49,7 +49,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     ]);
   });
 
-  it('a node of ours that comes back without joining is found by the Go agents', async () => {
+  it('a Folkmoot node that comes back without joining is found by the Go agents', async () => {
     await using crew = new Crew();
     const { go1, go2, our1, our2, our2Options } = await startCluster(crew, peer);
     await our2.host.kill();

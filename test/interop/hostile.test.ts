@@ -84,7 +84,7 @@ describeWithPeers('a node of ours that does not fit in', (peer) => {
   });
 });
 
-describe('a node of ours', { concurrent: true }, () => {
+describe('a Folkmoot node', { concurrent: true }, () => {
   it.each([
     { first: 'blue', second: 'green' },
     { first: 'blue', second: '' },

@@ -15,7 +15,7 @@ const second = new Uint8Array(24).fill(2);
 const third = new Uint8Array(16).fill(3);
 
 describeWithPeers('a keyring file', (peer) => {
-  it('of ours is one that a Go agent starts with, and one that it rewrites is ours to read', async () => {
+  it('of Folkmoot starts a Go agent, and Folkmoot reads it after the agent has rewritten it', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'folkmoot-keyring-'));
     try {
       await using crew = new Crew();

@@ -83,7 +83,7 @@ describeWithPeers('an encrypted cluster of two Go agents and two nodes of ours',
     },
   );
 
-  it('tells either side who did not do it, and why', async () => {
+  it('reports to both sides which members failed, and why', async () => {
     await using crew = new Crew();
     const key = newKeyText();
     const { agents, ours } = await startMixedCluster(crew, { peer, encrypt: key });

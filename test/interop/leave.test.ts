@@ -12,7 +12,7 @@ import type { Peer } from '../support/peers.ts';
 import { aliveView, allSee, allSeeStatus } from '../support/view.ts';
 
 describeWithPeers('in a cluster of both kinds', (peer) => {
-  it('who leaves has left for all, on both sides', async () => {
+  it('a member that leaves has left for all, on both sides', async () => {
     await using crew = new Crew();
     const { go1, go2, our1, our2 } = await startCluster(crew, peer);
     await go2.leave();
@@ -27,7 +27,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     expect(go1.log).not.toContain('EventMemberFailed');
   });
 
-  it('who left and starts again is alive for all', async () => {
+  it('a member that left and starts again is alive for all', async () => {
     await using crew = new Crew();
     const { go1, go2, our1, our2 } = await startCluster(crew, peer);
     await go2.leave();
@@ -42,7 +42,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     await allSee([go1, go2, our1, again], aliveView([go1, go2, our1, again]));
   });
 
-  it('a failed Go agent that ours force out has left for all', async () => {
+  it('a failed Go agent that Folkmoot forces out has left for all', async () => {
     await using crew = new Crew();
     const { go1, go2, our1, our2 } = await startCluster(crew, peer);
     await go2.kill();
@@ -52,7 +52,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     await our2.hears('member-leave go-2');
   });
 
-  it('a failed node of ours that a Go agent forces out has left for all', async () => {
+  it('a failed Folkmoot node that a Go agent forces out has left for all', async () => {
     await using crew = new Crew();
     const { go1, go2, our1, our2 } = await startCluster(crew, peer);
     await our2.host.kill();
@@ -62,7 +62,7 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     await our1.hears('member-leave our-2');
   });
 
-  it('who is pruned is gone for all, by whichever side', async () => {
+  it('a pruned member is gone for all, whichever side pruned it', async () => {
     await using crew = new Crew();
     const { go1, go2, our1, our2 } = await startCluster(crew, peer);
     await go2.kill();

@@ -221,7 +221,7 @@ describe.skipIf(status !== 'ready')(`beside Consul (${version ?? reason ?? 'not 
     await onGossip.close();
   });
 
-  it('compare refuses what is no registry', async () => {
+  it('compare refuses a value that is not a registry', async () => {
     const wrong = await begin('compare -from=gossip -to=redis://x').end();
     expect(wrong).toMatchObject({
       exitCode: 1,

@@ -12,7 +12,7 @@ import { waitFor } from '../support/wait-for.ts';
 const suspicionMsMin = 4_000;
 
 describeWithPeers('in a cluster of both kinds', (peer) => {
-  it('Go agents hear that a killed node of ours has failed before any suspicion could have ended', async () => {
+  it('Go agents hear that a killed Folkmoot node has failed before any suspicion could have ended', async () => {
     await using crew = new Crew();
     const go1 = crew.add(await startGoAgent({ peer, name: 'go-1' }));
     const go2 = crew.add(await startGoAgent({ peer, name: 'go-2', join: [go1.address] }));

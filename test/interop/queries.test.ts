@@ -50,7 +50,7 @@ async function startAnswering(crew: Crew, peer: Peer) {
 const everybody = ['go-1', 'go-2', 'our-1', 'our-2'];
 
 describeWithPeers('queries among two Go agents and two nodes of ours', (peer) => {
-  it('of a Go agent are acknowledged and answered by ours, as its filters have it', async () => {
+  it('of a Go agent are acknowledged and answered by Folkmoot, according to their filters', async () => {
     await using crew = new Crew();
     const { agents } = await startAnswering(crew, peer);
     const [go1, go2] = agents;
@@ -82,7 +82,7 @@ describeWithPeers('queries among two Go agents and two nodes of ours', (peer) =>
     for (const node of ours) expect((await node.stats()).drops).not.toHaveProperty('malformed');
   });
 
-  it('of ours are acknowledged and answered by Go agents, as our filters have it', async () => {
+  it('of Folkmoot are acknowledged and answered by Go agents, according to their filters', async () => {
     await using crew = new Crew();
     const { ours } = await startAnswering(crew, peer);
     const [our1, our2] = ours;
@@ -102,7 +102,7 @@ describeWithPeers('queries among two Go agents and two nodes of ours', (peer) =>
     expect(await some.summary).toMatchObject({ expected: ['go-1'], acks: [], end: 'answered' });
   });
 
-  it('of ours are answered through relays, Go agents among them, and count once', async () => {
+  it('of Folkmoot are answered through relays, Go agents among them, and count once', async () => {
     await using crew = new Crew();
     const { ours } = await startAnswering(crew, peer);
     const options = { relayFactor: 3, requestAck: true, timeoutMs: 5_000 };
@@ -114,7 +114,7 @@ describeWithPeers('queries among two Go agents and two nodes of ours', (peer) =>
     expect(duplicates).toBeGreaterThan(2);
   });
 
-  it('show a Go agent that ours are reachable, and ours that Go agents are', async () => {
+  it('show a Go agent that Folkmoot nodes are reachable, and the reverse', async () => {
     await using crew = new Crew();
     const { agents, ours } = await startMixedCluster(crew, { peer });
     const said = await agents[0].serf('reachability', '-verbose');

@@ -83,7 +83,7 @@ describeRegistry({
     });
 
     it.concurrent(
-      'puts right what the agent has otherwise, but not what an operator has added',
+      'repairs registrations that differ in the agent, but keeps what an operator has added',
       async () => {
         const { warnings, logger } = keptWarnings();
         await using owner = await connect({

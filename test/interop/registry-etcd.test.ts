@@ -51,7 +51,7 @@ describeRegistry({
       expect(await etcd.read('folkmoot/services/plain/')).toEqual({});
     });
 
-    it("reads what others have registered, in gRPC's layout and in ours", async () => {
+    it("reads what others have registered, in gRPC's layout and in Folkmoot's", async () => {
       const { a } = registries();
       const theirs = { Op: 0, Addr: '10.0.0.7:99', Metadata: { version: 3 } };
       await etcd.put('folkmoot/grpc/Old_Service/10.0.0.7:99', theirs);
@@ -94,7 +94,7 @@ describeRegistry({
       await etcd.deleteAll('folkmoot/services/listed-');
     });
 
-    it('puts right both layouts of services that it does not follow', async () => {
+    it('repairs both layouts of services that it does not follow', async () => {
       await using owner = await connect({ name: 'blind', services: ['other'], ttlMs: 2_000 });
       await owner.register({ service: 'unseen', id: 'changed', port: 1 });
       await owner.register({ service: 'unseen', id: 'deleted', port: 2 });
@@ -131,7 +131,7 @@ describeRegistry({
       expect([...counts]).toEqual([1]);
     });
 
-    it('puts right what a backup of etcd brings back', async () => {
+    it('repairs the outdated entries that a restored backup of etcd brings back', async () => {
       const { a, b } = registries();
       // The lease in the backup has to be the present one.
       await using owner = await connect({ ttlMs: 6_000 });

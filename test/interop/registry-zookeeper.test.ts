@@ -145,7 +145,7 @@ describeRegistry({
       }
     });
 
-    it.concurrent('puts right both layouts of services that it does not follow', async () => {
+    it.concurrent('repairs both layouts of services that it does not follow', async () => {
       await using owner = await connectZooKeeper({ ...below('blind'), services: ['other'] });
       await using other = await byHand();
       const { connection } = other;

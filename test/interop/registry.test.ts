@@ -136,7 +136,7 @@ describeWithPeers('three Go agents and three registries of ours', (peer) => {
     expect(updatesIn(lines)).toEqual([]);
   });
 
-  it('would be told of by the Go agents if they got any of it: so the silence means something', async () => {
+  it('would be logged by the Go agents if they received any of its messages', async () => {
     await using crew = new Crew();
     const agent = crew.add(await startGoAgent({ peer, name: 'go-1', profile: 'lan' }));
     const message = { kind: 'catalogue-pull', isComplete: true, heads: [] } as const;

@@ -50,7 +50,7 @@ describeWithPeers('our client', (peer) => {
     options: Partial<GoAgentOptions> & { readonly name: string },
   ): Promise<GoAgent> => crew.add(await startGoAgent({ peer, ...options }));
 
-  it('reads members, numbers and places from a Go agent, joins, and forces leaves', async () => {
+  it('reads members, statistics and coordinates from a Go agent, joins, and forces leaves', async () => {
     await using crew = new Crew();
     const a = await start(crew, { name: 'a', tags: { role: 'web' } });
     const b = await start(crew, { name: 'b' });
@@ -198,7 +198,7 @@ describeWithPeers('our client', (peer) => {
     await expect(stranger.stats()).rejects.toThrow('Authentication required');
   });
 
-  it('says so where a Go agent does not know a command of ours', async () => {
+  it('says so where a Go agent does not know a Folkmoot command', async () => {
     await using crew = new Crew();
     const a = await start(crew, { name: 'a' });
     const client = await connectTo(crew, a);
@@ -244,7 +244,7 @@ describeWithPeers('our client', (peer) => {
 const run = promisify(execFile);
 const serfRpc = fileURLToPath(new URL('../support/serf-rpc-client.mjs', import.meta.url));
 
-it('the npm package serf-rpc drives an agent of ours by each of its commands', async () => {
+it('the npm package serf-rpc drives a Folkmoot agent by each of its commands', async () => {
   await using crew = new Crew();
   const encrypted = { flags: ['-profile=lan', `-encrypt=${firstKey}`] };
   const config = { rpc_auth: 'sekret' };

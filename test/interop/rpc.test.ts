@@ -185,7 +185,7 @@ class Pair {
 }
 
 describeWithPeers('the serf command', (peer) => {
-  it('shows members, places and numbers of a node of ours as of a Go agent', async () => {
+  it('shows the members, coordinates and statistics of a Folkmoot node as those of a Go agent', async () => {
     await using crew = new Crew();
     const pair = await Pair.start(crew, peer);
     expect(
@@ -249,7 +249,7 @@ describeWithPeers('the serf command', (peer) => {
     }
   });
 
-  it('asks queries and sends events through a node of ours as through a Go agent', async () => {
+  it('asks queries and sends events through a Folkmoot node as through a Go agent', async () => {
     await using crew = new Crew();
     const pair = await Pair.start(crew, peer);
     expect(
@@ -281,7 +281,7 @@ describeWithPeers('the serf command', (peer) => {
     }
   });
 
-  it('changes tags, keys and membership through a node of ours as through a Go agent', async () => {
+  it('changes tags, keys and membership through a Folkmoot node as through a Go agent', async () => {
     await using crew = new Crew();
     const pair = await Pair.start(crew, peer);
     expect(
@@ -320,7 +320,7 @@ describeWithPeers('the serf command', (peer) => {
     expect(again[1]).toBe(again[0]);
   });
 
-  it('follows the log and the events of a node of ours, until that node has left', async () => {
+  it('follows the log and the events of a Folkmoot node, until that node has left', async () => {
     await using crew = new Crew();
     const pair = await Pair.start(crew, peer);
     const watching = [pair.go, pair.ours].map((side) =>

@@ -18,7 +18,7 @@ import { joined, replayOptions, replayed } from '../unit/snapshot/world.ts';
 import type { PlainState } from '../unit/snapshot/world.ts';
 
 describeWithPeers('a snapshot file', (peer) => {
-  it('of ours brings a Go agent back into its cluster, with its clocks', async () => {
+  it('of Folkmoot brings a Go agent back into its cluster, with its clocks', async () => {
     await using crew = new Crew();
     await using place = await makePlace();
     const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
@@ -30,7 +30,7 @@ describeWithPeers('a snapshot file', (peer) => {
     expect(two.log).not.toContain('Unrecognized snapshot line');
   });
 
-  it('of a Go agent says to us who was there and what was heard, while it runs and when it is killed', async () => {
+  it('of a Go agent gives Folkmoot its members and clocks, while it runs and after it is killed', async () => {
     await using crew = new Crew();
     await using place = await makePlace();
     const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
@@ -45,7 +45,7 @@ describeWithPeers('a snapshot file', (peer) => {
     expect((await read(place.path)).nodes).toEqual(both);
   });
 
-  it('of a Go agent that left tells us nobody, unless we rejoin after a leave', async () => {
+  it('of a Go agent that left lists no members, unless the node rejoins after a leave', async () => {
     await using crew = new Crew();
     await using place = await makePlace();
     const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
@@ -57,7 +57,7 @@ describeWithPeers('a snapshot file', (peer) => {
     expect((await read(place.path, true)).nodes).toMatchObject({ 'go one': one.address });
   });
 
-  it('of ours that left brings a Go agent back nowhere', async () => {
+  it('of a Folkmoot node that left makes a Go agent rejoin nobody', async () => {
     await using crew = new Crew();
     await using place = await makePlace();
     const one = crew.add(await startGoAgent({ peer, name: 'go one' }));
@@ -68,7 +68,7 @@ describeWithPeers('a snapshot file', (peer) => {
     expect((await clocksOf(two)).events).toBe(1);
   });
 
-  it('of a Go agent that was killed, gone on with by ours, brings the Go agent back', async () => {
+  it('of a killed Go agent, continued by Folkmoot, brings the Go agent back', async () => {
     await using crew = new Crew();
     await using place = await makePlace();
     const one = crew.add(await startGoAgent({ peer, name: 'go one' }));

@@ -14,7 +14,7 @@ import { allSeeStatus } from '../support/view.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 describeWithPeers('a snapshot file of a running node', (peer) => {
-  it('of ours, killed, brings a Go agent back in its place, and the agent’s ours: no event comes twice', async () => {
+  it('of a killed Folkmoot node brings a Go agent back in its place, and the reverse, and no event comes twice', async () => {
     await using crew = new Crew();
     const world = await makeWorld(crew, peer);
     const { one, place } = world;
@@ -60,7 +60,7 @@ describeWithPeers('a snapshot file of a running node', (peer) => {
     expect(names(back).filter((name) => name !== 'tick')).toEqual(['fourth', 'fifth']);
   });
 
-  it('of a node that left, ours or a Go agent, brings the other back nowhere', async () => {
+  it('of a node that left, Folkmoot or Go, makes the other rejoin nobody', async () => {
     await using crew = new Crew();
     const world = await makeWorld(crew, peer);
     const { one, place } = world;

@@ -42,7 +42,7 @@ describe('a pause', () => {
     ).toSurvive();
   });
 
-  it('of half the cluster at once ends where it began', () => {
+  it('of half the cluster at once ends with the same members as before', () => {
     expect(
       story('a stalled hypervisor', [
         ...boot(8),
@@ -201,7 +201,7 @@ describe('clocks', () => {
   });
 });
 
-it('shows why a driver must drain before it judges', () => {
+it('shows why a driver must read its sockets before it acts on a timeout', () => {
   const hiccups: Operation[] = [
     ...boot(8),
     { kind: 'mark' },

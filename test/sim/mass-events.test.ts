@@ -17,7 +17,7 @@ it('a change overtakes the services of a fleet that has just started', () => {
   expect(new Fleet(150, 1).start()['a change at all']).toBeLessThanOrEqual(500);
 });
 
-it('a settled fleet has nothing to tell, and knows of a death at once', () => {
+it('a settled fleet has no events at first, and notices a crash at once', () => {
   const sim = createSimulation();
   sim.startSettled(20);
   sim.assertConverged();

@@ -74,7 +74,7 @@ it('beyond the last Lamport time messages are dropped and counted, and membershi
   sim.runUntilConverged();
 });
 
-it('services of the last epoch reach the others, and change', () => {
+it('services with the highest possible epoch reach the others, and can change', () => {
   const sim = createSimulation({ nodes: 2, registry: true });
   sim.start({ id: 'last', registry: false, via: ['n1'] });
   sim.command('last', {

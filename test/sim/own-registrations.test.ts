@@ -176,7 +176,7 @@ describe('a service that is put again', () => {
 });
 
 describe('what is saved', () => {
-  it('is announced before each call resolves, and says what is only a heartbeat', async () => {
+  it('is announced before each call resolves, and a mere renewal is marked as such', async () => {
     const { at, on } = await start();
     const told: string[] = [];
     at('a').own.onChange = async (isRenewal) => {

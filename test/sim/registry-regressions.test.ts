@@ -183,7 +183,7 @@ describe('a restart', () => {
     ).toSurvive({ registry });
   });
 
-  it('is not undone by a peer that still tells of the life before (chitchat #132)', () => {
+  it('is not undone by a peer that still gossips the previous run (chitchat #132)', () => {
     expect(
       story('chitchat #132', [
         ...boot(6),
@@ -237,7 +237,7 @@ describe('a restart', () => {
     ).toSurvive({ registry, limits: { deadNodeReclaimMs: 1_000 } });
   });
 
-  it('of the engine alone changes nothing for anybody (its main side remembers)', () => {
+  it('of the engine alone changes nothing for anybody (its main thread remembers)', () => {
     for (const seed of seeds) {
       const sim = createSimulation({ seed, nodes: 6, registry });
       sim.runUntilConverged();
@@ -264,7 +264,7 @@ describe('a restart', () => {
 });
 
 describe('an engine that is lost twice in a row', () => {
-  it('never uses a version again that the life before told others of', () => {
+  it('never reuses a version that the previous engine has published', () => {
     const services = { a: 'x'.repeat(900) };
     const lost: Operation = { kind: 'crash', nodes: ['n3'] };
     expect(
@@ -286,7 +286,7 @@ describe('an engine that is lost twice in a row', () => {
   });
 });
 
-describe('who was forgotten', () => {
+describe('a forgotten member', () => {
   const limits = { reconnectTimeoutMs: 30_000, reapIntervalMs: 5_000, tombstoneTimeoutMs: 30_000 };
 
   it('does not come back with a peer that missed it (chitchat #161)', () => {

@@ -56,7 +56,7 @@ describe('a run', () => {
     expect(first?.traceHash).toBe(second?.traceHash);
   });
 
-  it('of another seed is another', () => {
+  it('differs with another seed', () => {
     const [first, second] = [1, 2].map((seed) => runScenario(scenario, { seed }));
     expect(first?.traceHash).not.toBe(second?.traceHash);
   });

@@ -196,7 +196,7 @@ describe('user code on simulated nodes', () => {
 });
 
 describe('a test of simulated servers', () => {
-  it('is told what code threw, in whichever place', async () => {
+  it('reports an error that user code threw, wherever it was thrown', async () => {
     const broken = new Error('no such table');
     const start = (code: ServerCode<void>) => startCluster({ nodes: 2, seed: 9 }, code);
     await expect(
@@ -216,7 +216,7 @@ describe('a test of simulated servers', () => {
     await expect(cluster.run(60_000)).rejects.toThrow(/the code of n2 threw[^]*simulation: 9/);
   });
 
-  it('is told what takes too long', async () => {
+  it('reports what takes too long', async () => {
     const never = new Promise(() => undefined);
     const start = startCluster({ nodes: 2 }, () => never);
     await expect(start).rejects.toThrow('after 60000 virtual ms the code of n1 has not returned');
@@ -248,7 +248,7 @@ describe('a test of simulated servers', () => {
     expect(most).toBeGreaterThan(0);
   });
 
-  it('is refused by name what a simulated node cannot have', async () => {
+  it('gets an error that names an option which a simulated node does not support', async () => {
     const start = (node: object) => startCluster({ nodes: 2, node }, () => null);
     await expect(start({ snapshot: 'here' })).rejects.toThrow(/snapshot[^]*no files/);
     await expect(start({ bind: '127.0.0.1:1' })).rejects.toThrow(/address of its own/);

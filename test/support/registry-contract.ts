@@ -154,7 +154,7 @@ export function describeRegistry(contract: Contract): void {
       expect(b.isReady).toBe(true);
     });
 
-    it('tells others of verdicts and outputs, and keeps them from what is not well', async () => {
+    it('publishes statuses and outputs, and hides unhealthy instances from others', async () => {
       const checks = [
         { name: 'beat', ttlMs: 600_000 },
         { name: 'fn', run: () => 'degraded' },

@@ -30,7 +30,7 @@ const statuses = (view: Readonly<Record<string, { readonly status: string }>>) =
 
 describe.concurrent('an agent', () => {
   // Go: TestCommandRun, TestCommandRun_rpc
-  it('says where it is, answers by RPC, and goes with exit code 0 when a client says so', async () => {
+  it('prints its addresses, answers by RPC, and exits with 0 when a client tells it to leave', async () => {
     await using agent = await startOurAgent({ name: 'a', flags: ['-tag=role=web'] });
     expect(agent.text).toContain(`Node name: 'a'`);
     expect(agent.text).toContain(`Bind addr: '${agent.address}'`);
@@ -93,7 +93,7 @@ describe.concurrent('an agent', () => {
   });
 
   // Go: TestAgentQuery_BadPrefix
-  it('takes a query with Serf’s own prefix from nobody', async () => {
+  it('refuses a query whose name has Serf’s reserved prefix', async () => {
     await using agent = await startOurAgent();
     const refused = agent.rpc(
       (client) =>
@@ -176,7 +176,7 @@ describe.concurrent('a tags file', { tags: 'long' }, () => {
     await agent.says(`Restored 1 tag(s) from ${path}`);
   });
 
-  it('that cannot be written is told of at the start, and to who sets tags', async () => {
+  it('that cannot be written is reported at the start, and to a client that sets tags', async () => {
     await using agent = await startOurAgent({ flags: ['-tags-file=/nowhere/tags.json'] });
     await agent.says(/\[WARN\] agent: The tags file \/nowhere\/tags\.json cannot be written/);
     const refused = agent.rpc((client) => client.updateTags({ role: 'web' }, []));
@@ -242,7 +242,7 @@ describe.concurrent('a join', { tags: 'long' }, () => {
   });
 
   // Go: TestCommandRun_retry_joinFail
-  it('that is tried in vain as often as allowed ends it with exit code 1', async () => {
+  it('that fails as often as allowed ends the agent with exit code 1', async () => {
     const nobody = await freePort('127.0.0.1');
     await using agent = await startOurAgent({
       flags: [`-retry-join=127.0.0.1:${nobody}`, '-retry-interval=1s', '-retry-max=1'],
@@ -252,8 +252,8 @@ describe.concurrent('a join', { tags: 'long' }, () => {
   });
 });
 
-describe.concurrent('a name that another one has', { tags: 'long' }, () => {
-  it('is given up with exit code 0 by who lost the vote, as in Serf', async () => {
+describe.concurrent('a name that another node has', { tags: 'long' }, () => {
+  it('makes the agent that lost the vote exit with 0, as in Serf', async () => {
     await using crew = new Crew();
     const first = crew.add(await startOurAgent({ name: 'same' }));
     const second = crew.add(await startOurAgent({ name: 'same' }));
@@ -344,7 +344,7 @@ describe.concurrent('a reload', () => {
 });
 
 describe.concurrent('an agent that is started with a word that is no flag', () => {
-  it('says that this and what follows is not looked at', async () => {
+  it('warns that it ignores this word and all that follow', async () => {
     await using agent = await startOurAgent({ name: 'a', flags: ['now', '-node=b'] });
     expect(agent.text).toMatch(
       /^==> 'now' is not a flag\. It and all later arguments are ignored/m,

@@ -11,7 +11,7 @@ import { startOurAgent } from '../../support/our-agent.ts';
 const program = fileURLToPath(new URL('../../../dist/agent/main.js', import.meta.url));
 const run = promisify(execFile);
 
-it('a payload that is no text arrives byte for byte', async () => {
+it('a payload that is not text arrives byte for byte', async () => {
   const flags = ['-event-handler=query:bytes=od -An -tx1'];
   await using agent = await startOurAgent({ name: 'a', flags });
   const payload = String.raw`"$(printf 'x\377\342')"`;

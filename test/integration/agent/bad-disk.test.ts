@@ -48,7 +48,7 @@ const faults: readonly Fault[] = [
 ];
 
 it.skipIf(!isRoot).each(faults)(
-  'a disk that $disk costs tags, keys and snapshot nothing that was there, and the agent lives',
+  'a disk that $disk loses no stored tags, keys or snapshot, and the agent keeps running',
   async ({ spoil, mend, hasSnapshot, code }) => {
     await using disk = await makeSmallDisk(diskBytes);
     const { folder } = disk;

@@ -65,7 +65,7 @@ async function poorAgent(
   return { agent, emit: (name) => client.emit(name, undefined, { coalesce: false }), webIs };
 }
 
-it('clients that take all they can leave enough for scripts and checks', async () => {
+it('clients cannot use up the file descriptors that scripts and checks need', async () => {
   await using crew = new Crew();
   const { agent, emit, webIs } = await poorAgent(crew, 'echo handled $SERF_USER_EVENT');
   const crowd = crowdAt(agent.rpcAddress);

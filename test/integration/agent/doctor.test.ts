@@ -51,7 +51,7 @@ async function finds(
 const key = (byte: number): string => Buffer.alloc(32, byte).toString('base64');
 
 describe.concurrent('the doctor', () => {
-  it('finds the ways to another sound, each tried in both directions, and ends with 0', async () => {
+  it('tests the connections to another member in both directions, and exits with 0', async () => {
     await using crew = new Crew();
     const a = crew.add(await startOurAgent({ name: 'a' }));
     crew.add(await startOurAgent({ name: 'b', flags: [`-join=${a.address}`] }));
@@ -80,7 +80,7 @@ describe.concurrent('the doctor', () => {
     expect(remedy).toContain('-advertise');
   });
 
-  it('finds an address of this machine at which somebody else is', async () => {
+  it('finds a local address at which another node answers', async () => {
     await using crew = new Crew();
     const other = crew.add(await startOurAgent());
     const a = crew.add(await startOurAgent({ flags: [`-advertise=${other.address}`] }));
@@ -104,7 +104,7 @@ describe.concurrent('the doctor', () => {
     expect(finding.exitCode).toBe(1);
   });
 
-  it('finds two of one name', async () => {
+  it('finds two nodes with the same name', async () => {
     await using crew = new Crew();
     const a = crew.add(await startOurAgent({ name: 'a' }));
     const first = crew.add(await startOurAgent({ name: 'twin', flags: [`-join=${a.address}`] }));

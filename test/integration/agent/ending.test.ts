@@ -71,7 +71,7 @@ describe.concurrent('an agent', () => {
     expect(agent.text).toMatch(/^==> .*worker/m);
   });
 
-  it('that is not to vote on names keeps its own, whoever else has it', async () => {
+  it('with name conflict resolution turned off keeps its name despite a conflict', async () => {
     await using crew = new Crew();
     const config = { disable_name_resolution: true };
     const first = crew.add(await startOurAgent({ name: 'same', config }));

@@ -233,7 +233,7 @@ describe('events', () => {
     });
   });
 
-  it('beyond the bound are dropped, counted, and told of once at each end', async () => {
+  it('beyond the limit are dropped and counted, and the start and end of that are logged once', async () => {
     await using on = await stage(['user=cat >>$OUT'], {}, { handlersWaitingMax: 2 });
     for (const name of ['a', 'b', 'c', 'd', 'e', 'f']) {
       on.handlers.handle(userEventOf({ name, payload: name }));
@@ -261,7 +261,7 @@ describe('events', () => {
     ]);
   });
 
-  it('that no script is for do not wait', async () => {
+  it('are not queued if no script handles them', async () => {
     await using on = await stage(['user:a=cat >>$OUT'], {}, { handlersWaitingMax: 1 });
     on.handlers.handle(userEventOf({ name: 'a', payload: '1' }));
     for (let count = 0; count < 10; count += 1) on.handlers.handle(joined('x'));
@@ -325,7 +325,7 @@ describe.concurrent('a timeout', () => {
   });
 });
 
-describe('the end', () => {
+describe('the shutdown', () => {
   it('waits for a script that is about done, and starts no other', async () => {
     await using on = await stage(
       ['user=cat >>$OUT; sleep 0.1; echo end >>$OUT'],

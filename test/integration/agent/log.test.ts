@@ -159,7 +159,7 @@ describe('syslog', () => {
     expect((await at.lines())[1]).toMatch(/^<132>agent: .* has ended/);
   });
 
-  it('is complained of each time that it begins to lag, and gets lines again when it reads', async () => {
+  it('causes a warning each time it begins to lag, and gets lines again when it reads', async () => {
     await using at = await machine();
     const shown: string[] = [];
     const log = await openAgentLog(

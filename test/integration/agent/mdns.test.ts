@@ -111,7 +111,7 @@ describe('members of a cluster', () => {
 });
 
 describe('an answer', () => {
-  it('to a host that is no full one has its question, goes to it alone, and says all', async () => {
+  it('to a simple mDNS client is unicast, repeats the question, and has all records', async () => {
     const cluster = newCluster();
     await using _a = await seeker({ cluster, nodeName: 'web 1', address: address(1001) });
     const socket = createSocket('udp4').bind(0);

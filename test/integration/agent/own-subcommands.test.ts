@@ -52,7 +52,7 @@ describe.concurrent('the registry on the command line', () => {
     });
   });
 
-  it('takes what a service says of itself, and says which checks a client may not ask for', async () => {
+  it('accepts the reports of a TTL check, and says which checks a client may not register', async () => {
     await using a = await startOurAgent({ name: 'a', flags: ['-registry'] });
     await run(a, 'register -service batch -port 9 -ttl 1m');
     expect((await run(a, 'resolve batch')).exitCode).toBe(1);
@@ -100,7 +100,7 @@ describe.concurrent('the registry on the command line', () => {
   });
 });
 
-it('what an agent refused is told by reason, beside what Serf’s agent says of itself', async () => {
+it('an agent reports what it refused by reason, beside the statistics of Serf’s agent', async () => {
   await using a = await startOurAgent({ name: 'a', flags: ['-discover=x', '-mdns-iface=lo'] });
   const socket = createSocket('udp4').bind(0);
   await once(socket, 'listening');
@@ -126,8 +126,8 @@ it('what an agent refused is told by reason, beside what Serf’s agent says of 
   expect((await run(a, 'info')).out).not.toContain('unreadable');
 });
 
-describe.concurrent('what an agent makes of others', () => {
-  it('tells why a member is what it is, and fails for one that it never heard of', async () => {
+describe.concurrent('an agent’s view of other members', () => {
+  it('explains a member’s status, and fails for an unknown member', async () => {
     await using crew = new Crew();
     const a = crew.add(await startOurAgent({ name: 'a' }));
     crew.add(await startOurAgent({ name: 'b', flags: [`-join=${a.address}`] }));

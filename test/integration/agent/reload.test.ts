@@ -26,7 +26,7 @@ async function health(agent: OurAgent, service: string): Promise<readonly string
 }
 
 describe.concurrent('a reload', () => {
-  it('changes the log level, and keeps it if the new one is none', async () => {
+  it('changes the log level, and keeps the old level if the new one is invalid', async () => {
     await using agent = await startOurAgent({ logLevel: 'file', config: { log_level: 'ERR' } });
     const heard = async (name: string): Promise<void> => {
       await agent.rpc((client) => client.emit(name, new Uint8Array(0), { coalesce: false }));

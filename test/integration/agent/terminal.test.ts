@@ -78,7 +78,7 @@ describe.concurrent('a terminal', () => {
     expect((await textOf(watching)).endsWith(`${escape}?1049l`)).toBe(true);
   });
 
-  it('shows that a question goes on, and wipes that away; a pipe hears nothing of it', async () => {
+  it('shows the progress of a request and then erases it, but not in a pipe', async () => {
     const query = 'query -timeout=500ms nobody';
     const answer = "Query 'nobody' dispatched\nAck from 'a'\nTotal Acks: 1\nTotal Responses: 0\n";
     expect(await textOf(open(query, { isOnTerminal: false }))).toBe(answer);

@@ -103,7 +103,7 @@ describe('a main thread that is blocked', () => {
     await thread.allPass();
   });
 
-  it('is seen to have been late even if nobody looked while it was', async () => {
+  it('is reported as late even if no check ran while it was blocked', async () => {
     const beat = new MainBeat(20);
     const cells = new BigInt64Array(beat.buffer);
     blockFor(300);

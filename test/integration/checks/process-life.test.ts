@@ -12,7 +12,7 @@ function registrarProcess(how: 'leave' | 'close', pidFile: string): Child {
 }
 
 describe('a process in which a check of every kind hangs', () => {
-  it('ends as soon as nothing else keeps it', async () => {
+  it('exits as soon as nothing else keeps it alive', async () => {
     await using at = await place();
     const pidFile = join(at.path, 'pid');
     await using child = registrarProcess('leave', pidFile);

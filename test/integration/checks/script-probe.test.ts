@@ -69,7 +69,7 @@ describe('a script check', () => {
     expect(outcome.output).toBe(`${'x'.repeat(4096 - 7)}the end`);
   });
 
-  it('has nothing to read', async () => {
+  it('has an empty standard input', async () => {
     expect(await runScriptProbe(script('cat'), never)).toEqual({ status: 'passing', output: '' });
   });
 

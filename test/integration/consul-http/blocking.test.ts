@@ -95,7 +95,7 @@ const changes: readonly (readonly [string, string, () => Promise<void>, boolean]
   ['health/node/n1', 'the end of maintenance', () => put('maintenance?enable=false'), true],
 ];
 
-describe('who waits', () => {
+describe('a blocking query', () => {
   it.each(changes)('for %s, after %s', async (path, _, change, isWoken) => {
     const before = await ask(path);
     const wait = isWoken ? '5m' : '200ms';
@@ -107,7 +107,7 @@ describe('who waits', () => {
     expect(after.index).toBeGreaterThanOrEqual(before.index);
   });
 
-  it('is forgotten when gone', async () => {
+  it('is forgotten when its client disconnects', async () => {
     const gone = new AbortController();
     const { index } = await ask('catalog/nodes');
     const waits = Array.from({ length: 20 }, () =>
@@ -120,7 +120,7 @@ describe('who waits', () => {
     expect((await ends).every(({ status }) => status === 'rejected')).toBe(true);
   });
 
-  it('is forgotten when gone, also behind others on the same connection', async () => {
+  it('is forgotten when its client disconnects, also behind other requests on the same connection', async () => {
     const { index } = await ask('catalog/nodes');
     const { hostname, port } = new URL(base);
     const socket = connect(Number(port), hostname);

@@ -94,7 +94,7 @@ describe('an agent that answers Consul’s HTTP', () => {
     expect(await consul.catalog.service.list()).not.toHaveProperty('api');
   });
 
-  it('tells a client that waits of what it waits for', async () => {
+  it('answers a blocking query when its data changes', async () => {
     const consul = client();
     const seen: number[] = [];
     const options = { service: 'late', passing: true } as never;
@@ -108,7 +108,7 @@ describe('an agent that answers Consul’s HTTP', () => {
     watch.end();
   });
 
-  it('counts the services of a killed member as ill, until it is back', async () => {
+  it('reports the services of a killed member as unhealthy, until the member is back', async () => {
     const passing = () => ask('health/service/web?passing');
     await waitFor(async () => (await passing()).text !== '[]');
     const { index } = await passing();

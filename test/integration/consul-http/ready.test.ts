@@ -74,7 +74,7 @@ it('leave an instance its index when another one changes', async () => {
   await put('agent/check/pass/service:web-1');
 });
 
-it('are the same for all who wait for a change, and are never taken for one', async () => {
+it('are shared by all blocking queries that a change wakes, and never end a later query early', async () => {
   const { index } = await ask();
   const waiting = ['5m', '4m', '3m'].map((wait) => ask(`${passing}&index=${index}&wait=${wait}`));
   await put('agent/check/fail/service:web-2');

@@ -35,7 +35,7 @@ const register = (body: object) =>
 
 const serviceOf = async (id: string) => JSON.parse((await ask(`agent/service/${id}`)).text);
 
-describe('who waits for news', () => {
+describe('a blocking query for changes', () => {
   /** The next answer that differs, well before the test runs out of time. */
   const next = async (path: string, change: () => Promise<unknown>) => {
     const { index } = await ask(path);
@@ -70,7 +70,7 @@ describe('who waits for news', () => {
   });
 });
 
-describe('who waits', () => {
+describe('a blocking query', () => {
   const text = async (path: string) => (await ask(path)).text;
 
   it('for another state of one service gets it', async () => {
@@ -182,7 +182,7 @@ describe('a registration by HTTP', () => {
   });
 });
 
-describe('text of others', () => {
+describe('text from other clients', () => {
   const hostile = `<script>alert("1")</script> 'é'\r\nSet-Cookie: a=b\0`;
 
   it('stays text in answers and headers', async () => {

@@ -27,7 +27,7 @@ async function lonely() {
   };
 }
 
-it.concurrent('answers 503 and SERVFAIL about the cluster, but tells of itself', async () => {
+it.concurrent('answers questions about the cluster with 503 and SERVFAIL, but answers those about itself', async () => {
   await using asked = await lonely();
   const paths = [
     'health/service/web',

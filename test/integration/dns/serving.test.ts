@@ -100,7 +100,7 @@ describe('by UDP', () => {
     expect(many.answers).toHaveLength(Math.floor(room / 16));
   });
 
-  it('what is no question is counted, and not answered', async () => {
+  it('a malformed query is counted, and not answered', async () => {
     const { answers } = await askByUdp(Buffer.from('junk'), query('1.test', 'A'));
     expect(answers).toHaveLength(1);
     expect(server.stats).toEqual({ queries: 1, unreadable: 1, refused: 0 });
@@ -120,7 +120,7 @@ describe('by TCP', () => {
     expect(client.counts).toEqual([300, 1, 2]);
   });
 
-  it('who says nothing is let go after a while, and who sends what is no question at once', async () => {
+  it('a silent client is disconnected after a timeout, and one that sends a malformed query at once', async () => {
     const junk = new Client();
     junk.socket.write(Buffer.from([0, 1, 0]));
     await waitFor(() => junk.isClosed, { describe: 'junk ends the connection', deadlineMs: 5_000 });

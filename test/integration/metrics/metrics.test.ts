@@ -121,7 +121,7 @@ describe('a registry of prom-client', () => {
     expect(three?.get(requests?.[0] ?? '')).toBe(3 * (requests?.[1] ?? 0));
   });
 
-  it('is demanded', () => {
+  it('is a required argument', () => {
     expect(() => registerMetrics(node, {} as never)).toThrow(/register/);
   });
 });

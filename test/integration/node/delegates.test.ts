@@ -62,7 +62,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect((await picky.stats()).drops).toMatchObject({ vetoed: expect.any(Number) as number });
   });
 
-  it('a member that fails is kept as long as is said of it', async () => {
+  it('a failed member is kept for as long as the delegate says', async () => {
     await using crew = new Crew();
     const a = crew.add(
       await embed('a', {
@@ -112,7 +112,7 @@ describe('a delegate whose thread is blocked', () => {
 });
 
 describe('two nodes of one name', () => {
-  it('are told to whoever sees both', async () => {
+  it('are reported to every node that sees both', async () => {
     await using crew = new Crew();
     const told: NameConflict[] = [];
     const nameConflict = (conflict: NameConflict): void => void told.push(conflict);

@@ -23,7 +23,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     ['another label', { label: 'blue' }, { label: 'green' }],
     ['a label here only', {}, { label: 'green' }],
     ['a label there only', { label: 'blue' }, {}],
-  ])('%s is no way into a cluster, and the error hints at it', async (_, theirs, ours) => {
+  ])('%s cannot join a cluster, and the error hints at the cause', async (_, theirs, ours) => {
     await using a = await embed('a', { runtime, ...theirs });
     await using b = await embed('b', { runtime, ...ours });
     const [failure] = failuresOf(await rejection(b.join([at(a)])));
@@ -36,7 +36,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect(Object.values(wireDrops).length).toBeGreaterThan(0);
   });
 
-  it('a port that is taken is said to be, and nothing is left running', async () => {
+  it('a port that is in use is reported, and nothing is left running', async () => {
     await using a = await embed('a', { runtime });
     const error = await rejection(embed('b', { runtime, bind: at(a) }));
     expect(error.code).toBe('ERR_BIND');
@@ -82,7 +82,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect(failures.map(({ reason }) => reason).toSorted()).toEqual(['address-unknown', 'refused']);
   });
 
-  it('a service that is no node is told from a node', async () => {
+  it('the error says when the address belongs to another kind of server', async () => {
     const server = createServer((socket) => {
       socket.on('error', () => undefined).end('SSH-2.0-OpenSSH_9.2\r\n');
     });

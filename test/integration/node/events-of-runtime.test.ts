@@ -40,7 +40,7 @@ describe('a node whose thread dies among events', () => {
     return { runtime, recorder };
   }
 
-  it('tells none twice when it is back, and misses none of those that came meanwhile', async () => {
+  it('delivers no event twice after the restart, and misses none that arrived meanwhile', async () => {
     const a = await start('a', 1);
     const b = await start('b', 500);
     await b.runtime.command({ kind: 'join', targets: [a.runtime.bound], ignoreOld: false });

@@ -73,7 +73,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     );
   });
 
-  it('who joins later hears the events of before, unless it does not want them', async () => {
+  it('a node that joins later gets the earlier events, unless it ignores them', async () => {
     await using crew = new Crew();
     const [a] = await cluster(crew, ['a', 'b'], runtime);
     for (let count = 1; count <= 5; count += 1) await a.emit('old', `${count}`);

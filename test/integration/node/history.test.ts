@@ -116,7 +116,7 @@ describe('a node whose peer was cut off', () => {
 });
 
 describe('a member that left', () => {
-  it('is explained by its intent and its own word', async () => {
+  it('is explained by its leave intent and its own dead message', async () => {
     await using nodes = new Nodes();
     const a = await nodes.start('a');
     const b = await nodes.start('b');
@@ -133,7 +133,7 @@ describe('a member that left', () => {
 });
 
 describe('a node itself', () => {
-  it('explains itself, its doubles, and those that nobody knows', async () => {
+  it('explains its own status, and says when a member is unknown', async () => {
     await using nodes = new Nodes();
     const a = await nodes.start('a');
     expect(a.why('a').explain()).toContain('a was started.');

@@ -84,7 +84,7 @@ describe('the keys of a node in a worker thread', () => {
     expect(written()).toEqual([text(second)]);
   }); // TestSerf_WriteKeyringFile
 
-  it('report what the file system had against it, and are changed all the same', async () => {
+  it('are changed even if the file cannot be written, and the error is reported', async () => {
     const { runtime } = await start(join(folder, 'not there', 'keyring.json'));
     const report = await change(runtime, 'install', second);
     expect(report).toMatchObject({ errors: 1, responses: 1 });
@@ -93,7 +93,7 @@ describe('the keys of a node in a worker thread', () => {
     expect(await change(runtime, 'list')).toMatchObject({ keys: { size: 2 } });
   });
 
-  it('that were asked to change in vain are told in the words of Serf', async () => {
+  it('that cannot be changed are reported with Serf’s messages', async () => {
     const { runtime } = await start();
     const said = async (operation: KeyOperation, key: Uint8Array) => {
       const report = await change(runtime, operation, key);

@@ -36,7 +36,7 @@ async function namesOf(answers: AsyncIterable<{ readonly from: string }>): Promi
 }
 
 describe.each(runtimes)('with the %s runtime', (runtime) => {
-  it('all have the query, who answers is heard, and it ends when nobody is missing', async () => {
+  it('reaches all members, collects their answers, and ends when all have answered', async () => {
     await using crew = new Crew();
     const nodes = await cluster(crew, ['web', 'web', 'db'], runtime);
     for (const node of nodes) {
@@ -80,7 +80,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     expect((await query.summary).acks).toHaveLength(3);
   }); // TestSerf_Query_Deduplicate
 
-  it('who does not answer is missing when the time is up', async () => {
+  it('lists the members that did not answer before the timeout', async () => {
     await using crew = new Crew();
     const nodes = await cluster(crew, ['a', 'b', 'c'], runtime);
     nodes[1].answer('who', () => undefined);

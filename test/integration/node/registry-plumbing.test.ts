@@ -104,7 +104,7 @@ describe.each(runtimes)('the catalogue of nodes with the %s runtime', (runtime) 
     expect((await a.stats()).catalogue).toMatchObject({ owners: 1, services: 1 });
   });
 
-  it('is nothing of a node that does not take part', async () => {
+  it('has no entry for a node without a registry', async () => {
     await using a = await embed('a', { runtime });
     await using b = await embed('b', { runtime });
     const [atA, atB] = [new Told(a), new Told(b)];
@@ -160,7 +160,7 @@ const heartbeat: CheckSpec = {
 const { checks: _none, ...record } = recordOf('api', { port: 8_080 });
 
 describe('the catalogue of a process', () => {
-  it('is kept up and told of whole when its main thread was blocked for seconds', async () => {
+  it('is kept current, and delivered in full after its main thread was blocked for seconds', async () => {
     await using b = await embed('b', { runtime: 'worker' });
     const atB = new Told(b);
     await atB.open();

@@ -185,7 +185,7 @@ describe.concurrent('processes that share a node', () => {
     expect(removed).toEqual([]);
   });
 
-  it('take over unnoticed after they have missed the whole term of another', async () => {
+  it('take over unnoticed, even after they were paused for the whole time that another was the primary', async () => {
     await using host = await startHost(patient);
     const events = heard(host.outside);
     const [first, second] = [await host.share(), await host.share()];

@@ -11,7 +11,7 @@ import { at, embed, observers, runtimes, viewOf } from './embedded.ts';
 import { Program, heardBy, listening, makePlace, untilFileSays } from './snapshot-place.ts';
 
 describe.each(runtimes)('with a snapshot file and the %s runtime', (runtime) => {
-  it('a node that failed and was forced out comes back by itself, and is told nothing old', async () => {
+  it('a node that failed and was forced out rejoins by itself, and gets no old events', async () => {
     await using place = await makePlace();
     await using a = await embed('a', { runtime });
     const options = await fixed({ runtime, snapshot: place.path });
@@ -72,7 +72,7 @@ describe.each(runtimes)('with a snapshot file and the %s runtime', (runtime) => 
     expect(events).toEqual(['two 2']);
   });
 
-  it('a process that is killed comes back by itself, and is told what it missed and nothing else', async () => {
+  it('a killed process rejoins by itself, and gets only the events that it missed', async () => {
     await using place = await makePlace();
     await using a = await embed('a', { runtime: 'worker' });
     const options = await fixed({ name: 'b', runtime, snapshot: place.path });
@@ -123,7 +123,7 @@ describe('a snapshot file in the engine’s thread', () => {
     expect(b.events).toEqual([]);
   });
 
-  it('goes on when that thread dies, and nothing is told twice', async () => {
+  it('is still written after that thread dies, and no event is delivered twice', async () => {
     await using place = await makePlace();
     await using a = await embed('a');
     const options = await fixed({ name: 'b', snapshot: place.path });

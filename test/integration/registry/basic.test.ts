@@ -215,7 +215,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     await allResolve(servers, 'log', ['a']);
   });
 
-  it('limits are told by name, and what others offer stays readable when a node is shut down', async () => {
+  it('errors name the limit, and the services of others stay readable after a shutdown', async () => {
     await using crew = new Crew();
     const servers = await cluster(crew, ['a', 'b', 'c'], runtime);
     const [a, b] = servers;

@@ -42,7 +42,7 @@ describe('the distributed log', () => {
   });
 
   it(
-    'runs as a demonstration in one terminal, and proves itself at its end',
+    'runs as a demonstration in one terminal, and verifies its data at the end',
     { tags: 'long' },
     async () => {
       await using demo = runExample('--seconds', '5');

@@ -38,7 +38,7 @@ describe('the registry of a process', () => {
     },
   );
 
-  it('lets go at once of members that are proven gone, however many they are', async () => {
+  it('drops the services of members whose processes are known to have ended, however many they are', async () => {
     await using crew = new Crew();
     const hosts = await cluster(crew, 5);
     const [staying, dying] = [hosts.slice(0, 2), hosts.slice(2)];
@@ -54,7 +54,7 @@ describe('the registry of a process', () => {
   });
 
   it(
-    'mistrusts itself for a while when it did not run, and says for how long that was',
+    'freezes for a while after it was paused, and reports the length of the pause',
     { tags: 'long' },
     async () => {
       await using crew = new Crew();

@@ -90,7 +90,7 @@ describe('servers of the log', () => {
     ]);
   });
 
-  it('show a record once that two of them took, all the same copy', async () => {
+  it('show a record once if two of them accepted it, and all show the same copy', async () => {
     const [a, b, c] = [await start('a', 1), await start('b', 1), await start('c', 1)];
     await a.post(0);
     await b.post(0);
@@ -120,7 +120,7 @@ describe('servers of the log', () => {
     await expect(a.post(0)).resolves.toMatchObject({ status: 503 });
   });
 
-  it('refuse what is no record, no request and no route', async () => {
+  it('refuse invalid records, invalid requests and unknown routes', async () => {
     const a = await start('a', 1);
     const answers = [
       await a.ask('POST', '/records', '{"producer":"p","sequence":-1,"body":"x"}'),

@@ -68,7 +68,7 @@ describe('a client of a node', () => {
   // Go: TestRPCClientForceLeave, TestRPCClientForceLeave_prune, TestRPCClientJoin
   // Go: TestRPCClientMembers, TestRPCClientMembersFiltered, TestRPCClientLeave, TestRPCClientStats
   // Go: TestRPCClientGetCoordinate
-  it('reads members, numbers and places, joins, forces leaves, and makes it leave', async () => {
+  it('reads members, statistics and coordinates, joins, forces leaves, and makes the node leave', async () => {
     await using crew = new Crew();
     const { node, server, client } = await serve(crew, 'a', { tags: { role: 'web' } });
     const b = await embed('b', { tags: { role: 'db' } });
@@ -212,7 +212,7 @@ describe('the RPC port', () => {
     expect(guarded.address.port).not.toBe(open.address.port);
   });
 
-  it('answers a client that has already said that it is done, and then hangs up', async () => {
+  it('answers a client that has half-closed its connection, and then hangs up', async () => {
     await using crew = new Crew();
     const { server } = await serve(crew, 'a');
     const socket = connect(server.address.port, '127.0.0.1');

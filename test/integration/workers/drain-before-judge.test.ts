@@ -123,7 +123,7 @@ describe('a deadline that passes while the own thread is blocked', () => {
     });
   }
 
-  it('condemns nobody when many packets lie before the answer', async () => {
+  it('makes no member fail when many packets are queued before the ack', async () => {
     expect(await falseVerdicts('a setImmediate callback', 200, drainFirst)).toBe(0);
   });
 });

@@ -54,7 +54,7 @@ export function describeRuntime(name: string, subjectOf: () => Promise<RuntimeSu
       return [a, b];
     }
 
-    it('tells a checkpoint, then its own arrival, then starts', async () => {
+    it('reports a checkpoint, then its own join, and then that it has started', async () => {
       const { runtime, recorder } = await start({ name: 'a' });
       expect(recorder.story).toEqual(['checkpoint', 'node-joined', 'member-joined']);
       expect(recorder.named('alive')).toEqual(['a']);
@@ -117,7 +117,7 @@ export function describeRuntime(name: string, subjectOf: () => Promise<RuntimeSu
       expect(a.recorder.story).toContain('node-suspected');
     });
 
-    it('tells facts that fold to what a checkpoint would say', async () => {
+    it('reports facts that add up to the same state as a checkpoint', async () => {
       const [a, b] = await pair();
       await Promise.all(
         [1, 2, 3].map((at) =>

@@ -48,7 +48,7 @@ describe('an engine in a worker thread', () => {
   const cause = (runtime: Runtime, fault: string): Promise<unknown> =>
     runtime.command({ kind: 'set-tags', tags: new Map([['fault', fault]]) });
 
-  it('has told a checkpoint and its own arrival when the start resolves', async () => {
+  it('has reported a checkpoint and its own join when the start resolves', async () => {
     const { runtime, recorder } = await start({ name: 'a' });
     expect(recorder.story).toEqual(['checkpoint', 'node-joined', 'member-joined']);
     expect(recorder.named('alive')).toEqual(['a']);
@@ -180,7 +180,7 @@ describe('an engine in a worker thread', () => {
     await runtime.close();
   });
 
-  it('loses no fact to a main thread that is blocked while there is credit', async () => {
+  it('loses no fact while the main thread is blocked and the outbox has room', async () => {
     const { runtime, recorder } = await startFaulty({ name: 'a' });
     const count = 3_000;
     const answered = cause(runtime, `facts ${count}`);
@@ -193,7 +193,7 @@ describe('an engine in a worker thread', () => {
     expect(recorder.checkpoints).toHaveLength(1);
   });
 
-  it('makes up with one checkpoint for what a blocked main thread had no credit for', async () => {
+  it('sends one checkpoint in place of the facts that overflowed while the main thread was blocked', async () => {
     const { runtime, recorder } = await startFaulty({ name: 'a' });
     const count = 200_000;
     const answered = cause(runtime, `facts ${count}`);

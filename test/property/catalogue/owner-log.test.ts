@@ -159,7 +159,7 @@ class Story {
   }
 }
 
-it('makes of any deltas exactly the states that the owner was in, and in the end its present one', () => {
+it('turns any deltas into states that the owner really had, and finally into its current state', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
       const story = new Story();

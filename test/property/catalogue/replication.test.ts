@@ -17,20 +17,20 @@ const replicates = (stories: typeof anything, options: SimulationOptions = {}) =
     settle(cluster);
   });
 
-it('knows what everybody offers after any mishaps, and never what nobody offered', () => {
+it('knows what everybody offers after any faults, and never what nobody offered', () => {
   fc.assert(replicates(anything), { numRuns: 120 });
 });
 
-it('bears any restart, with or without memory, at a clock that was set back', () => {
+it('tolerates any restart, with or without saved state, and with a clock that was set back', () => {
   fc.assert(replicates(restarts), { numRuns: 120 });
 });
 
-it('bears members that are reaped and come back', () => {
+it('tolerates members that are reaped and come back', () => {
   const limits = { reconnectTimeoutMs: 20_000, tombstoneTimeoutMs: 20_000, reapIntervalMs: 5_000 };
   fc.assert(replicates(anything, { limits }), { numRuns: 80 });
 });
 
-it('bears deletions that are forgotten at once, and budgets for almost nothing', () => {
+it('tolerates tombstones that expire at once, and tiny budgets', () => {
   const registry = {
     tombstonesMax: 1,
     tombstoneTimeoutMs: 2_000,
@@ -42,10 +42,10 @@ it('bears deletions that are forgotten at once, and budgets for almost nothing',
   fc.assert(replicates(anything, { registry }), { numRuns: 80 });
 });
 
-it('bears registries that are opened one by one while all this happens', () => {
+it('tolerates registries that are opened one by one during all these faults', () => {
   fc.assert(replicates(openings, { registry: false }), { numRuns: 80 });
 });
 
-it('bears drivers that judge before they drain', () => {
+it('tolerates drivers that act on timeouts before they read their sockets', () => {
   fc.assert(replicates(anything, { driver: 'naive' }), { numRuns: 40 });
 });

@@ -12,15 +12,15 @@ const converges = (stories: typeof anything, options: SimulationOptions = {}) =>
     settle(cluster);
   });
 
-it('converges after any mishaps, with invariants checked after every step', () => {
+it('converges after any faults, with invariants checked after every step', () => {
   fc.assert(converges(anything), { numRuns: 60 });
 });
 
-it('converges after any mishaps with the local profile', () => {
+it('converges after any faults with the local profile', () => {
   fc.assert(converges(anything, { profile: 'local' }), { numRuns: 30 });
 });
 
-it('converges after any mishaps when drivers judge before they drain', () => {
+it('converges after any faults when drivers act on timeouts before they read their sockets', () => {
   fc.assert(converges(anything, { driver: 'naive' }), { numRuns: 30 });
 });
 

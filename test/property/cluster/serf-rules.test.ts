@@ -117,7 +117,7 @@ it('ends as Serf ends it, after every step, whatever comes in whatever order', (
   );
 });
 
-it('shows nothing that its facts do not tell, after every step', () => {
+it('has a view that follows from its facts, after every step', () => {
   fc.assert(
     fc.property(steps, ({ list }) => {
       const engine = newEngine();

@@ -82,7 +82,7 @@ describe.each([1, 2])('every node of a cluster (seed %i)', (seed) => {
     expectClose(clusterOn(circle(nodes, 0.05), seed), space);
   });
 
-  it('makes the best of round trips that no space explains, and of jitter', () => {
+  it('stays close despite jitter, and despite round trips that fit no geometry', () => {
     const truth = scattered(nodes, { mean: 0.1, deviation: 0.01 }, seededRandom(seed));
     expectClose(clusterOn(truth, seed), { average: 0.075, worst: 0.33 });
     expectClose(clusterOn(line(nodes, 0.01), seed, 2), { average: 0.075, worst: 0.33 });

@@ -93,7 +93,7 @@ describe('after any sequence of pings, whatever they claim and however long they
     );
   });
 
-  it('the same pings and the same chance lead to the same place', () => {
+  it('the same pings and the same random numbers lead to the same coordinate', () => {
     fc.assert(
       fc.property(meetings, fc.nat(), (met, seed) => {
         const [one, other] = [knowledge(seed), knowledge(seed)];

@@ -19,7 +19,7 @@ const gaps = fc.tuple(histories, histories).map(([before, missed]) => {
 });
 
 describe('the facts between what was known and a checkpoint', () => {
-  it('fold the one into the other, field by field', () => {
+  it('turn the known members into those of the checkpoint, field by field', () => {
     fc.assert(
       fc.property(gaps, ({ known, now, at }) => {
         const folded: Members = new Map(known);
@@ -30,7 +30,7 @@ describe('the facts between what was known and a checkpoint', () => {
     );
   });
 
-  it('are none when nothing has changed, even if the records are copies', () => {
+  it('are empty when nothing has changed, even if the records are copies', () => {
     fc.assert(
       fc.property(gaps, ({ now, at }) => {
         const copies = now.map((member) => ({ ...member, tags: new Map(member.tags) }));

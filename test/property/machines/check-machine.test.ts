@@ -51,7 +51,7 @@ function shownAfter(
 }
 
 describe('rise and fall', () => {
-  it('show what looking back at the results says, for any results', () => {
+  it('give the same status as a direct count of the latest results, for any results', () => {
     fc.assert(
       fc.property(fc.array(status, { maxLength: 60 }), fc.record(rules), (results, given) => {
         const actor = createActor(checkMachine, {

@@ -135,7 +135,7 @@ function queued(sim: Simulation): string | undefined {
   return undefined;
 }
 
-it('tells each event once a life, at its time, within the window, and leaves out nobody', () => {
+it('delivers each event once per run, with its time, within the window, and to every node', () => {
   let events = 0;
   fc.assert(
     fc.property(story, ({ seed, nodes, eventSlots, steps }: Story) => {

@@ -46,7 +46,7 @@ function seenBy(node: Harness): ReadonlyMap<string, End> {
   );
 }
 
-it('ends where the lives of the members ended', () => {
+it('ends with the final state of each member', () => {
   fc.assert(
     fc.property(cases, ({ told, heard }) => {
       for (const order of heard) {

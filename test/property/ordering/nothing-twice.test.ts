@@ -69,7 +69,7 @@ class Cluster {
   }
 }
 
-it('tells of each event once, and leaves out none that all can still tell', () => {
+it('delivers each event once, and omits none that is still within all windows', () => {
   fc.assert(
     fc.property(steps, (story) => {
       const cluster = new Cluster();
@@ -113,7 +113,7 @@ it('tells of each event once, and leaves out none that all can still tell', () =
   );
 });
 
-it('takes a state that it has merged before for no news', () => {
+it('changes nothing when it merges the same state again', () => {
   fc.assert(
     fc.property(lives, fc.array(fc.nat(), { maxLength: 20 }), ({ said }, order) => {
       const [one, other] = [new Harness(), new Harness({ name: 'b', advertise: addressOf('b') })];

@@ -19,7 +19,7 @@ function outcomeOf(pair: Pair) {
   return { nodeState: stateOf[claimed], at, isTold };
 }
 
-describe('of what is known of a node and what is said of it', () => {
+describe('of a node’s known state and a message about it', () => {
   it('the later one in the order of SWIM stands, and the other changes nothing', () => {
     fc.assert(
       fc.property(pairs, (pair) => {

@@ -224,7 +224,7 @@ function shown(instances: readonly ServiceInstance[]): readonly object[] {
 }
 
 describe('what the registry sees', () => {
-  it('is what follows from the last words of owners and the members, and what a watch tells adds up to it', async () => {
+  it('follows from the owners’ latest records and the members, and the changes of a watch add up to it', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
         const node = new FakeNode();

@@ -71,7 +71,7 @@ describe('the members that the RPC server keeps encoded', () => {
     );
   });
 
-  it('are found by their values as by the expressions that mean nothing but themselves', () => {
+  it('are matched by a literal filter in the same way as by the equivalent regular expression', () => {
     fc.assert(
       fc.property(histories, fc.constantFrom(...statuses), (history, status) => {
         const { members } = new Walk(history);

@@ -81,7 +81,7 @@ interface Life {
 }
 
 describe('a node that is killed', () => {
-  it('anywhere leaves a moment of its history, and its next life goes on from it', async () => {
+  it('at any point leaves a file with a state that it really had, and its next run continues from it', async () => {
     const phases = fc.double({ min: 0, max: 1, noNaN: true });
     await fc.assert(
       fc.asyncProperty(lives, phases, async (life, phase) => {
@@ -109,7 +109,7 @@ describe('a node that is killed', () => {
     }
   });
 
-  it('has been compacted in such lives, or they prove nothing of that', async () => {
+  it('compacts its file in these generated runs, so that the other tests cover compaction', async () => {
     const many = fc.sample(lives, { numRuns: 25 });
     let compactions = 0;
     for (const life of many)

@@ -25,7 +25,7 @@ const histories = fc.array(records, { maxLength: 40, size: 'max' });
 const shortHistories = fc.array(records, { maxLength: 12, size: 'max' }).map(asWritten);
 
 describe('a file that ends at any byte', () => {
-  it('says what its whole lines say, and at most what its last line was going to say', () => {
+  it('gives the state of its complete lines, and at most that of its unfinished last line too', () => {
     fc.assert(
       fc.property(histories.map(asWritten), fc.boolean(), (history, rejoinAfterLeave) => {
         const states = statesOf(history, rejoinAfterLeave);
@@ -116,7 +116,7 @@ describe('a file', () => {
     );
   });
 
-  it('cannot be made to say anything by the name of a member', () => {
+  it('cannot get a forged line through the name of a member', () => {
     fc.assert(
       fc.property(forgedNames, (name) => {
         const address = { ip: '127.0.0.1', port: 1 };

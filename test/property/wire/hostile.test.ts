@@ -147,7 +147,7 @@ function shareRead(
   return found / numRuns;
 }
 
-describe('bytes of strangers', () => {
+describe('untrusted bytes', () => {
   it('in packets: random ones', () => {
     expect(shareRead(junk, readPacket, 5000)).toBeLessThan(0.1);
   });

@@ -131,7 +131,7 @@ describe('what is written is what is read', () => {
     );
   });
 
-  it('for a stream whose envelope was tampered with: nothing', () => {
+  it('but a stream whose envelope was tampered with gives no message', () => {
     const flip = fc.nat({ max: 10_000 });
     fc.assert(
       fc.property(

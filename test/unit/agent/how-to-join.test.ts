@@ -14,7 +14,7 @@ const flags: StartFlags = {
 };
 
 describe('how another node joins', () => {
-  it('is a command of ours and one of Serf', () => {
+  it('is shown as a Folkmoot command and as a Serf command', () => {
     expect(howToJoin({ address: { ip: '127.0.0.1', port: 4_711 } }, flags)).toEqual([
       'Another node joins it by:',
       '  npm start -- --join 127.0.0.1:4711',

@@ -149,7 +149,7 @@ describe('a registry on a server', () => {
     await registry.close();
   });
 
-  it("does not believe the maintenance in a backup, but the owner's next word", async () => {
+  it("ignores the maintenance mode in a restored backup, but accepts the owner's next update", async () => {
     const server = new FakeServer();
     const known = entryOf('b', { version: 9 });
     const record = { ...known.record, mode: 'maintenance' } as const;
@@ -181,7 +181,7 @@ describe('a registry on a server', () => {
     await registry.close();
   });
 
-  it('puts right what a backup has brought back, and logs repeats once with a count', async () => {
+  it('repairs the entries that a restored backup brings back, and logs repeats once with a count', async () => {
     const server = new FakeServer();
     const { registry, clock, warnings } = await open(server);
     const gone = await registry.register({ service: 'log', id: 'gone', port: 1 });
@@ -227,7 +227,7 @@ describe('a registry on a server', () => {
     await registry.close();
   });
 
-  it('takes back what is refused, and keeps what was there before', async () => {
+  it('rolls back a change that the server refuses, and keeps the previous registration', async () => {
     const server = new FakeServer();
     const { registry } = await open(server);
     const log = await registry.register({ service: 'log', port: 80 });
@@ -243,7 +243,7 @@ describe('a registry on a server', () => {
     await registry.close();
   });
 
-  it('shows an entry of others beside one of ours with the same node and id', async () => {
+  it('shows a foreign entry beside a Folkmoot entry with the same node and id', async () => {
     const server = new FakeServer();
     const { registry } = await open(server);
     await registry.register({ service: 'log', port: 80 });

@@ -40,7 +40,7 @@ const bodiesOf = (made: Catalogue): readonly string[] =>
   made.since('o', undefined)?.entries.map(({ id }) => id) ?? [];
 
 describe('the catalogue', () => {
-  it('takes nothing of an owner that is not known to take part, nor of itself', () => {
+  it('ignores deltas of an owner that is not known to have a registry, and its own', () => {
     const made = catalogue();
     expect(made.take({ ...complete(1, [1]), owner: 'stranger' }, 0)).toBe('stranger');
     expect(made.take({ ...complete(1, [1]), owner: 'self' }, 0)).toBe('stranger');
@@ -69,7 +69,7 @@ describe('the catalogue', () => {
     expect(made.refused).toBe(1);
   });
 
-  it('does not tell others of what it has only in part', () => {
+  it('does not pass on the services of an owner that it has only in part', () => {
     const made = catalogue(limits);
     made.take(complete(2, [10, 101]), 0);
     expect(made.sendableSince('o', undefined)).toBeUndefined();
@@ -98,7 +98,7 @@ describe('the catalogue', () => {
     expect(made.refillable()).toEqual([]);
   });
 
-  it('refuses whole what is beyond any limit, and does not ask for it again for a while', () => {
+  it('refuses a whole delta that exceeds a limit, and does not ask for it again for a while', () => {
     const made = catalogue({ servicesPerNodeMax: 1 });
     expect(made.take(complete(2, [1]), 0)).toBe('taken');
     const hostile = complete(2_000, Array.from<number>({ length: 1_027 }).fill(1));
@@ -162,7 +162,7 @@ describe('the catalogue', () => {
     expect(made.exceededLimit([put('c', 4_097), put('a', null)])?.limit).toBe('recordBytesMax');
   });
 
-  it('forgets an earlier life as soon as a later one is announced', () => {
+  it('forgets an earlier epoch as soon as a later one is announced', () => {
     const made = catalogue();
     made.take(complete(3, [10]), 0);
     expect(made.meet('o', epoch)).toBe(false);
@@ -180,7 +180,7 @@ describe('the catalogue', () => {
     expect(made.take(complete(4, [10]), 0)).toBe('old');
   });
 
-  it('knows nothing of who has left, and believes nothing older should it return', () => {
+  it('forgets an owner that has left, and accepts no older state if it returns', () => {
     const made = catalogue();
     made.take(complete(3, [10]), 0);
     expect(made.drop('o')).toBe(true);
@@ -201,7 +201,7 @@ describe('the catalogue', () => {
     expect(made.take(complete(2, [10, 10]), 0)).toBe('taken');
   });
 
-  it('tells who knew an owner that was forgotten and met again that nothing is left', () => {
+  it('sends an empty state to a reader that knew an owner which was forgotten and has returned', () => {
     const made = catalogue();
     made.take(complete(3, [10]), 0);
     made.forget('o');
@@ -209,7 +209,7 @@ describe('the catalogue', () => {
     expect(made.since('o', { epoch, version: 3 })).toEqual({ ...complete(0, []) });
   });
 
-  it('does not believe places beyond all reason', () => {
+  it('ignores epochs and versions that are implausibly high', () => {
     const made = catalogue();
     expect(made.take(complete(1, [], { epoch: epoch + epochJumpMax + 1 }), 0)).toBe('old');
     expect(made.take(complete(2 ** 52 + 1, []), 0)).toBe('old');
@@ -230,7 +230,7 @@ describe('the catalogue', () => {
     expect(made.own.tombstones).toBe(0);
   });
 
-  it('shows the heads of the buckets that differ, those of whom nothing is known yet too', () => {
+  it('lists the heads of the buckets that differ, including owners with no known services yet', () => {
     const made = catalogue();
     const before = made.digestBytes();
     expect(made.headsThatDiffer(before)).toEqual([]);

@@ -21,7 +21,7 @@ function owner(): OwnerLog {
 const since = (log: OwnerLog, version: number, epoch = 5) => log.since({ epoch, version });
 
 describe('the log of an owner', () => {
-  it('counts each change, and none that changes nothing', () => {
+  it('raises the version for each change, but not for one that changes nothing', () => {
     const log = owner();
     expect(log.head).toEqual({ owner: 'o', epoch: 5, version: 4 });
     change(log, 'a', 'three');
@@ -32,7 +32,7 @@ describe('the log of an owner', () => {
     expect(log.tombstones).toBe(1);
   });
 
-  it('tells exactly what happened since a version, the latest of each id', () => {
+  it('returns exactly the changes since a version, with the latest entry of each id', () => {
     expect(since(owner(), 1)).toEqual({
       owner: 'o',
       epoch: 5,
@@ -46,7 +46,7 @@ describe('the log of an owner', () => {
     expect(since(owner(), 4)).toBeUndefined();
   });
 
-  it('tells the complete state, without deletions, to who knows nothing or another life', () => {
+  it('returns the complete state, without deletions, to a reader that knows nothing or another epoch', () => {
     const complete: OwnerDelta = {
       owner: 'o',
       epoch: 5,
@@ -60,7 +60,7 @@ describe('the log of an owner', () => {
     expect(since(owner(), 9)).toEqual(complete);
   });
 
-  it('tells the complete state to whoever may miss a deletion that was forgotten', () => {
+  it('returns the complete state to a reader that may have missed an expired deletion', () => {
     const log = owner();
     log.collect({ tombstonesMax: 0, oldest: -Infinity });
     expect(log.tombstones).toBe(0);
@@ -83,7 +83,7 @@ describe('the log of an owner', () => {
     expect(log.floor).toBe(4);
   });
 
-  it('takes what reaches from what it knows, asks for what does not, and ignores what is old', () => {
+  it('applies a delta that continues its version, reports a gap, and ignores an old delta', () => {
     const log = new OwnerLog('o', 5);
     const delta = (from: number, to: number, epoch = 5): OwnerDelta => ({
       owner: 'o',
@@ -103,7 +103,7 @@ describe('the log of an owner', () => {
     expect(log.judge(delta(0, 1, 6))).toBe('new');
   });
 
-  it('replaces all by a complete state, and cannot tell of deletions before it', () => {
+  it('replaces everything with a complete state, and cannot list the deletions before it', () => {
     const replica = new OwnerLog('o', 5);
     const before = owner().since(undefined) as OwnerDelta;
     replica.apply(before, 0);
@@ -115,7 +115,7 @@ describe('the log of an owner', () => {
     expect(since(source, 4)?.from).toBe(4);
   });
 
-  it('begins a later life with what it has, counting on', () => {
+  it('keeps its entries in a new epoch, and goes on counting versions', () => {
     const log = owner();
     change(log, 'c', 'four');
     log.renew(9, 0);
@@ -124,7 +124,7 @@ describe('the log of an owner', () => {
     expect(since(log, 6, 9)?.from).toBe(0);
   });
 
-  it('that skips versions tells the complete state to everybody before', () => {
+  it('that skips versions returns the complete state to every reader with an older version', () => {
     const log = owner();
     log.skipTo(100);
     expect(since(log, 99)).toMatchObject({ from: 0, to: 100 });

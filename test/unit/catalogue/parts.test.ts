@@ -13,20 +13,20 @@ import { TokenBucket } from '../../../src/catalogue/token-bucket.ts';
 describe('the capability tag', () => {
   const read = (value: string): number | undefined => capableEpoch(new Map([['rg', value]]));
 
-  it('says the epoch, as it was written', () => {
+  it('contains the epoch, which is read back unchanged', () => {
     expect(read(capabilityOf(1_763_000_000_000))).toBe(1_763_000_000_000);
     expect(read(capabilityOf(0))).toBe(0);
     expect(read(capabilityOf(epochMax))).toBe(epochMax);
   });
 
-  it('is understood if our version is among those it names', () => {
+  it('is understood if it lists the version of this node', () => {
     expect(read('1-3:a')).toBe(10);
     expect(read('0-1:a')).toBe(10);
     expect(read('2:a')).toBeUndefined();
     expect(read('2-9:a')).toBeUndefined();
   });
 
-  it('means nothing if it is anything else', () => {
+  it('is ignored if it has any other form', () => {
     for (const value of ['', '1', '1:', ':a', '1:A', '1:-1', '1: a', '1:zzzzzzzzzzz', 'x1:a']) {
       expect(read(value), value).toBeUndefined();
     }
@@ -37,7 +37,7 @@ describe('the capability tag', () => {
 describe('the digest', () => {
   const place = (epoch: number, version: number) => ({ epoch, version });
 
-  it('is the same whatever the order of changes, and nothing for who has done nothing', () => {
+  it('does not depend on the order of changes, nor on owners without changes', () => {
     const [one, other, none] = [new BucketDigest(), new BucketDigest(), new BucketDigest()];
     const names = Array.from({ length: 200 }, (_, index) => `node-${index}`);
     for (const name of names) one.toggle(ownerKey(name), place(5, 3));
@@ -53,7 +53,7 @@ describe('the digest', () => {
     expect(one.differing(none.toBytes()).size).toBe(bucketCount);
   });
 
-  it('differs in the bucket of the owner alone whose place differs', () => {
+  it('differs only in the bucket of the owner whose version differs', () => {
     const key = ownerKey('somebody');
     const digest = new BucketDigest();
     digest.toggle(ownerKey('another'), place(1, 1));
@@ -77,7 +77,7 @@ describe('the digest', () => {
 });
 
 describe('a budget', () => {
-  it('fills with time up to its burst, and can be overdrawn by what one thing costs', () => {
+  it('refills over time up to its burst, and can be overdrawn by the cost of one item', () => {
     const budget = new TokenBucket({ perSecond: 100, burst: 50 }, 0);
     expect(budget.available(0)).toBe(50);
     budget.spend(60, 0);
@@ -126,14 +126,14 @@ describe('pending pushes', () => {
     expect(pushes.size).toBe(0);
   });
 
-  it('are told the least-sent first, of those the newest', () => {
+  it('are ordered by the fewest transmissions, and then by the newest', () => {
     const pushes = new PendingPushes();
     for (const owner of ['a', 'b', 'c']) pushes.add(owner, 1);
     pushes.sent('c', 5);
     expect(pushes.inOrder().map(({ owner }) => owner)).toEqual(['b', 'a', 'c']);
   });
 
-  it('count a bounded number of changes apart, and send none less often for it', () => {
+  it('track a limited number of changes separately, and still send each change often enough', () => {
     const pushes = new PendingPushes();
     for (let from = 1; from <= 100; from += 1) pushes.add('o', from);
     pushes.sent('o', 2);

@@ -25,7 +25,7 @@ describe('an output that is kept', () => {
   });
 });
 
-describe('the end of what comes in pieces', () => {
+describe('the tail of an output that arrives in chunks', () => {
   it('is its last 4,096 bytes, less a character that was cut', () => {
     fc.assert(
       fc.property(text, fc.array(fc.nat({ max: 5000 }), { maxLength: 10 }), (whole, cuts) => {

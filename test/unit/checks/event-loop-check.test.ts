@@ -63,7 +63,7 @@ describe('the event loop check', () => {
     expect(reply.ok && reply.outputs[0]?.output).toBe('the main thread was late by 700 ms at most');
   });
 
-  it('is critical if nobody beats', async () => {
+  it('is critical if the main thread sends no heartbeat', async () => {
     const stage = new Stage();
     await stage.register([eventLoop]);
     const reply = await stage.registrar.request({ kind: 'outputs', id: 'api-1' });
@@ -71,8 +71,8 @@ describe('the event loop check', () => {
   });
 });
 
-describe('several readers of one beat', () => {
-  it('each hear of the worst once, but not of what was before them', () => {
+describe('several readers of one heartbeat', () => {
+  it('each see the longest delay once, but no delay from before they began', () => {
     const main = memory();
     let now = 0n;
     const watch = new BeatWatch(() => now);

@@ -4,7 +4,7 @@ import { good, Stage, tcp } from './stage.ts';
 const fn = { ...tcp, name: 'fn', fall: 1, rise: 1, probe: { kind: 'function' } } as const;
 
 describe('a function check', () => {
-  it('is asked of the main thread and says what that answers', async () => {
+  it('runs on the main thread, and gives the function’s result', async () => {
     const stage = new Stage();
     await stage.register([fn]);
     expect(stage.asked).toEqual([{ run: 1, id: 'api-1', check: 'fn', timeoutMs: 5000 }]);
@@ -40,7 +40,7 @@ describe('a function check', () => {
     expect(stage.texts.at(-1)).toBe('api-1: serving fn=passing');
   });
 
-  it('takes no place from others, however many hang', async () => {
+  it('does not block other checks, however many hang', async () => {
     const stage = new Stage();
     await stage.register(
       Array.from({ length: 64 }, (_, index) => ({ ...fn, name: `fn-${index}` })),
@@ -50,7 +50,7 @@ describe('a function check', () => {
     expect(stage.texts.at(-1)).toBe('api-2: serving tcp=passing');
   });
 
-  it('does not mind answers to what nobody asked', async () => {
+  it('ignores results that nobody asked for', async () => {
     const stage = new Stage();
     stage.registrar.ran({ run: 77, ...good });
     await stage.register([fn]);

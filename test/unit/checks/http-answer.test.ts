@@ -68,7 +68,7 @@ describe('an answer whose body is cut off', () => {
   });
 });
 
-describe('what is not an answer', () => {
+describe('a malformed response', () => {
   it.each([
     ['SSH-2.0-OpenSSH_9.6\r\n', 'not a valid HTTP response: SSH-2.0-OpenSSH_9.6'],
     ['HTTP/1.1 OK\r\n\r\n', 'not a valid HTTP response'],
@@ -76,7 +76,7 @@ describe('what is not an answer', () => {
     ['HTTP/1.1 200 OK\r\nServer: x\r\n', 'closed: status 200, but the rest is missing'],
     ['HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nok\r\n', 'a chunk without its size'],
     [`HTTP/1.1 200 OK\r\nX: ${'x'.repeat(checkHeadBytesMax)}`, `more than ${checkHeadBytesMax}`],
-  ])('says what is the matter: %j', (answer, reason) => {
+  ])('gets an error that names the fault: %j', (answer, reason) => {
     expect(() => read(answer)).toThrow(reason);
     expect(() => read(answer, { size: 1 })).toThrow(reason);
   });

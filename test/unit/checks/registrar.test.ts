@@ -39,7 +39,7 @@ describe('a registration', () => {
     expect(stage.signals.length).toBe(1);
   });
 
-  it('comes to nothing if the engine refuses it', async () => {
+  it('has no effect if the engine refuses it', async () => {
     const stage = new Stage();
     stage.answers = () => Promise.resolve(refused);
     expect(await stage.register()).toBe('ERR_SERVICE_LIMIT');
@@ -49,7 +49,7 @@ describe('a registration', () => {
     expect(stage.clock.armed).toBe(0);
   });
 
-  it('that cannot be encoded is refused with a word on it', async () => {
+  it('that cannot be encoded is refused with a message', async () => {
     const stage = new Stage();
     expect(await stage.register([tcp], { service: 'two\nlines' })).toBe('ERR_OPTION');
     expect(stage.puts).toEqual([]);
@@ -117,7 +117,7 @@ describe('an update', () => {
     ]);
   });
 
-  it('of the mode that the engine refuses is not told with the next verdict', async () => {
+  it('of the mode that the engine refuses is not published with the next verdict', async () => {
     const stage = new Stage();
     await stage.register();
     stage.answers = () => Promise.resolve(refused);
@@ -129,7 +129,7 @@ describe('an update', () => {
     expect(stage.texts.at(-1)).toBe('api-1: serving tcp=critical');
   });
 
-  it('ends a run of a check that is no more', async () => {
+  it('aborts the run of a check that was removed', async () => {
     const stage = new Stage();
     stage.does = hanging(stage.clock);
     await stage.register();
@@ -180,7 +180,7 @@ describe('a deregistration', () => {
 });
 
 describe('the mode', () => {
-  it('is announced, with the wish to wait for the spread, and stays with later verdicts', async () => {
+  it('is announced with `awaitSpread`, and is kept with later verdicts', async () => {
     const stage = new Stage();
     await stage.register();
     const request = { kind: 'set-mode', id: 'api-1', mode: 'draining', awaitSpread: true } as const;
@@ -270,7 +270,7 @@ describe('the outputs of an instance', () => {
 });
 
 describe("the owner's log", () => {
-  it('says why a service that was never well is of no use to anybody', async () => {
+  it('says why a service that has never passed its checks gets no requests', async () => {
     const stage = new Stage();
     stage.does = () =>
       Promise.resolve({ status: 'critical', output: `no route\n${'x'.repeat(999)}` });
@@ -279,7 +279,7 @@ describe("the owner's log", () => {
     expect(stage.notes).toEqual([{ level: 'warn', text: 'a health check is critical', fields }]);
   });
 
-  it('is told of each verdict that changes, and of no other result', async () => {
+  it('gets each change of a verdict, and no other result', async () => {
     const stage = new Stage();
     const results = [good, bad, good, bad, bad, bad, bad, good, bad, good, good, good];
     stage.does = () => Promise.resolve(results.shift() ?? good);
@@ -294,7 +294,7 @@ describe("the owner's log", () => {
 });
 
 describe('an instance whose check is critical for too long', () => {
-  it('is deregistered, and it is told of', async () => {
+  it('is deregistered, and the expiry is reported', async () => {
     const stage = new Stage();
     stage.does = () => Promise.resolve(bad);
     const spec = { ...tcp, deregisterCriticalAfterMs: 60_000 };
@@ -321,7 +321,7 @@ describe('an instance whose check is critical for too long', () => {
   });
 });
 
-describe('the end of the registrar', () => {
+describe('closing the registrar', () => {
   it('waits until nothing is left of the runs, and deregisters nothing', async () => {
     const stage = new Stage();
     stage.does = hanging(stage.clock, 1000);
@@ -339,7 +339,7 @@ describe('the end of the registrar', () => {
     await stage.registrar.close();
   });
 
-  it('ends what a registration under way would replace, too', async () => {
+  it('also stops the checks that a pending registration would replace', async () => {
     const stage = new Stage();
     stage.does = hanging(stage.clock);
     await stage.register();

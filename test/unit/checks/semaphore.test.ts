@@ -6,8 +6,8 @@ import { Semaphore } from '../../../src/checks/semaphore.ts';
 
 const { signal } = new AbortController();
 
-describe('the turns of checks', () => {
-  it('come in the order in which they were asked for, one for each place that is given back', async () => {
+describe('the slots for checks', () => {
+  it('are given out in the order of the requests, one for each slot that is released', async () => {
     const semaphore = new Semaphore(1);
     const release = await semaphore.take(signal);
     const had: string[] = [];
@@ -26,7 +26,7 @@ describe('the turns of checks', () => {
     expect(had).toEqual(['one', 'two', 'three']);
   });
 
-  it('pass over who gave up', async () => {
+  it('skip a waiter that has given up', async () => {
     const semaphore = new Semaphore(1);
     const release = await semaphore.take(signal);
     const impatient = new AbortController();

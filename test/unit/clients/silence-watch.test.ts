@@ -49,12 +49,12 @@ describe('a request under way', () => {
     return asked.errors.length;
   };
 
-  it('may take as long as it likes while the node is there, or its failure is doubted', () => {
+  it('has no time limit while the node is alive, or its failure is uncertain', () => {
     expect(pass(600, [instance])).toBe(0);
     expect(pass(600, [{ ...failed, isStale: true }])).toBe(0);
   });
 
-  it('is ended by two looks without a sign of life once the node has failed', () => {
+  it('is ended after two checks without any data, once the node has failed', () => {
     expect(pass(1, [failed])).toBe(0);
     expect(pass(1, [failed])).toBe(1);
     expect(asked.errors[0]).toContain('log at 127.0.0.1:1 is lost: its node a has failed');
@@ -76,7 +76,7 @@ describe('a request under way', () => {
     expect(pass(2, [{ ...instance, port: 2, epoch: instance.epoch + 1 }])).toBe(1);
   });
 
-  it('is finished in peace if its instance was deregistered', () => {
+  it('is allowed to finish if its instance was deregistered', () => {
     expect(pass(600, [])).toBe(0);
     expect(pass(600, [{ ...instance, port: 2 }])).toBe(0);
   });

@@ -150,7 +150,7 @@ describe('when a connection breaks before the answer', () => {
     expect(await get(dispatcherOf(registry))).toBe('second try');
   });
 
-  it('after its first byte the loss is told, and nothing is asked again', async () => {
+  it('after the first byte of the response, the error is reported and nothing is sent again', async () => {
     const torn = await start('torn', (incoming, response) => {
       response.write('half');
       setImmediate(() => incoming.socket.destroy());

@@ -33,7 +33,7 @@ function inZoneA(healthy: number, preferZone: string | ZonePreferenceOptions): n
   return Math.round(zones.filter((zone) => zone === 'a').length / 50);
 }
 
-it('as many stay as the healthy instances can carry with a reserve of two fifths', () => {
+it('a zone keeps as many requests as its healthy instances can carry with a reserve of two fifths', () => {
   expect([10, 8, 0].map((healthy) => inZoneA(healthy, 'a'))).toEqual([100, 100, 0]);
   expect(Math.abs(inZoneA(5, 'a') - 70)).toBeLessThan(3);
   expect(Math.abs(inZoneA(1, 'a') - 14)).toBeLessThan(3);

@@ -22,7 +22,7 @@ const asserted = new Set(
 );
 
 describe('Go’s tests', () => {
-  it('are each asserted by a test of ours, or have a reason why not', () => {
+  it('are each asserted by a Folkmoot test, or have a reason why not', () => {
     const missing = names.filter((name) => !asserted.has(name) && !notApplicable.includes(name));
     expect(missing).toEqual([]);
   });

@@ -28,7 +28,7 @@ describe('a request', () => {
     expect(statusOf(options, 'PUT', token(options.writeToken || 'r'))).toBeUndefined();
   });
 
-  it('is refused under a name that nobody gave to this machine', () => {
+  it('is refused if its Host header has a name that was not configured', () => {
     const options = { hosts: ['Consul.Example'] };
     const names = ['127.0.0.1:8500', '[::1]:8500', 'localhost', 'consul.example:8500'];
     for (const host of names) expect(statusOf(options, 'GET', { host })).toBeUndefined();
@@ -36,7 +36,7 @@ describe('a request', () => {
     for (const host of others) expect(statusOf(options, 'GET', { host })).toBe(403);
   });
 
-  it('may name any host if it has a valid token, and leaves no way open for others', () => {
+  it('may name any host if it has a valid token, and is refused without one', () => {
     const access = resolveAccess({ readToken: 'r', writeToken: 'w' });
     const ask = (method: string, given: string) =>
       refusalOf({ method, headers: { host: 'consul:8500', ...token(given) } }, access)?.status;

@@ -31,7 +31,7 @@ describe('a question with an index', () => {
   });
 });
 
-it('a question is answered as consistently as it asks for, which cannot be both', () => {
+it('a request may ask for stale or for consistent data, but not for both', () => {
   const asked = ['', 'stale', 'consistent'].map((text) => consistencyOf(query(text)));
   expect(asked).toEqual(['leader', 'stale', 'consistent']);
   expect(() => consistencyOf(query('stale&consistent'))).toThrow(/conflicting semantics/);

@@ -72,7 +72,7 @@ describe('an index', () => {
   });
 });
 
-describe('who waits', () => {
+describe('a blocking query', () => {
   it('is answered at once with an older index, or with one of another agent', async () => {
     const indexes = indexesOf();
     const other = indexesOf('n2');
@@ -84,7 +84,7 @@ describe('who waits', () => {
     expect(indexes.waiting).toBe(0);
   });
 
-  it('is woken by what was asked for, and by nothing else', async () => {
+  it('is woken only by a change of what it asked for', async () => {
     const indexes = indexesOf();
     const woken: string[] = [];
     const wait = async (key: string): Promise<void> => {
@@ -100,7 +100,7 @@ describe('who waits', () => {
     expect(indexes.waiting).toBe(1);
   });
 
-  it('is let go when gone, or after the time', async () => {
+  it('is released when its client disconnects, or at its timeout', async () => {
     const indexes = indexesOf();
     const after = indexes.of('nodes');
     const gone = new AbortController();

@@ -32,7 +32,7 @@ describe('a registration', () => {
     { Weights: { Passing: 0, Warning: 0 } },
     { Token: 'secret', Namespace: 'default', Partition: '', OfALaterVersion: {} },
     { Address: '', Meta: {}, TaggedAddresses: {}, EnableTagOverride: false },
-  ])('takes %j for nothing', (nothing) => {
+  ])('treats %j as absent', (nothing) => {
     expect(service({ Name: 'web', ...nothing })).toEqual(service({ Name: 'web' }));
   });
 

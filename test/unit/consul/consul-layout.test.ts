@@ -45,7 +45,7 @@ it('reads what it has written', () => {
   );
 });
 
-it('reads entries of others without fields, and those with our keys that are not ours', () => {
+it('reads foreign entries without fields, and those that only reuse Folkmoot’s keys', () => {
   const Node = { Node: 'agent-1', Address: '10.9.9.9' };
   const Service = { ID: 'x', Service: 'log', Tags: null, Address: '', Port: 0, ModifyIndex: 1 };
   const Meta = { 'folkmoot-node': 'a', 'folkmoot-epoch': 'soon', 'folkmoot-meta': '[broken' };

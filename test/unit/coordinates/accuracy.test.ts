@@ -82,7 +82,7 @@ describe('clients that measure each other', () => {
 
   // TestPerformance_Random
   // Go: TestPerformance_Random
-  it('make the best of distances that no space explains', () => {
+  it('stay close to distances that fit no geometry', () => {
     const accuracy = accuracyAfter(clients(25, seed), noise(seed), seed);
     expectWithin(accuracy, { average: 0.075, worst: 0.33 });
   });

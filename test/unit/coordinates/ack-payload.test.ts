@@ -14,7 +14,7 @@ describe('the payload of an ack', () => {
     expect(codec.encode({ kind: 'ack', sequence: 127, payload })).toHaveLength(150);
   });
 
-  it('is no coordinate in another version, or when empty', () => {
+  it('gives no coordinate if it has another version, or is empty', () => {
     const payload = codec.encodeCoordinate(origin);
     expect(codec.decodeCoordinate(payload)).toEqual(origin);
     for (const version of [0, 2, 255]) {
@@ -23,7 +23,7 @@ describe('the payload of an ack', () => {
     expect(codec.decodeCoordinate(new Uint8Array())).toBeUndefined();
   });
 
-  it('is no coordinate when cut off anywhere', () => {
+  it('gives no coordinate if it is cut off anywhere', () => {
     const payload = codec.encodeCoordinate(origin);
     for (let end = 0; end < payload.length; end += 1) {
       expect(codec.decodeCoordinate(payload.subarray(0, end))).toBeUndefined();
@@ -60,7 +60,7 @@ describe('the payload of an ack', () => {
     expect(codec.decodeCoordinate(codec.encodeCoordinate(odd))).toStrictEqual(odd);
   });
 
-  it('does not make room for what is only announced', () => {
+  it('does not allocate memory for a length that is only announced', () => {
     expect(codec.decodeCoordinate(fromHex('0181a3566563ddffffffff01'))).toBeUndefined();
   });
 });

@@ -61,7 +61,7 @@ describe('a coordinate client', () => {
     expect(client.coordinate).toEqual(elsewhere);
   });
 
-  it('trusts a sure peer more than an unsure one', () => {
+  it('trusts a peer with a low error more than one with a high error', () => {
     const moved = [0.1, 1.5].map((error) => {
       const client = clientWith();
       client.update('node', { ...origin, vec: [0, 0, 0.001], error }, 0.1);
@@ -70,7 +70,7 @@ describe('a coordinate client', () => {
     expect(moved[0]).toBeGreaterThan(moved[1] ?? NaN);
   });
 
-  it('grows surer as round trips confirm what it thinks', () => {
+  it('lowers its error as round trips confirm its estimates', () => {
     const client = clientWith();
     const other: Coordinate = { ...origin, vec: [0, 0, 0.05], error: 0.1 };
     for (let round = 0; round < 50; round += 1) client.update('node', other, 0.05);
@@ -92,7 +92,7 @@ describe('a coordinate client', () => {
   });
 });
 
-describe('round trips that no network makes', () => {
+describe('implausible round-trip times', () => {
   // TestClient_InvalidInPingValues
   // Go: TestClient_InvalidInPingValues
   it.each([2 ** 63 / 1e9, -35, 11, -1e-9, NaN, Infinity])(
@@ -171,7 +171,7 @@ describe('the latency filter', () => {
   });
 });
 
-describe('a coordinate that is none', () => {
+describe('an invalid coordinate', () => {
   // TestClient_NaN_Defense
   // Go: TestClient_NaN_Defense
   it.each([NaN, Infinity, -Infinity])('is refused with a %s in it, as a peer and as own', (odd) => {
@@ -221,7 +221,7 @@ describe('a coordinate that has become invalid', () => {
     expect(client.resets).toBe(1);
   });
 
-  it('does not become so again because of what it remembers', () => {
+  it('does not become invalid again through its stored samples', () => {
     const client = clientWith();
     client.update('rogue', { ...origin, vec: [1e300, 0, 0] }, 0.25);
     expect(client.resets).toBe(1);

@@ -36,7 +36,7 @@ function expectClose(actual: readonly number[], expected: readonly number[]): vo
 describe('a fresh coordinate', () => {
   // TestCoordinate_NewCoordinate
   // Go: TestCoordinate_NewCoordinate
-  it('lies at the origin, in as many dimensions as configured, sure of nothing', () => {
+  it('lies at the origin, in as many dimensions as configured, with the highest error', () => {
     expect(originCoordinate(defaultCoordinateConfig)).toEqual({
       vec: [0, 0, 0, 0, 0, 0, 0, 0],
       error: 1.5,
@@ -119,7 +119,7 @@ describe('a force', () => {
 
   // TestCoordinate_ApplyForce
   // Go: TestCoordinate_ApplyForce
-  it('is an error of the program between coordinates of different dimensions', () => {
+  it('throws for coordinates of different dimensions', () => {
     const push = { other: at(1, 2), forceSeconds: 1 };
     expect(() => applyForce(here, push, flat, random)).toThrow(RangeError);
   });
@@ -152,7 +152,7 @@ describe('the distance', () => {
 
   // TestCoordinate_DistanceTo
   // Go: TestCoordinate_DistanceTo
-  it('is an error of the program between coordinates of different dimensions', () => {
+  it('throws for coordinates of different dimensions', () => {
     expect(() => distance(here, at(1, 2))).toThrow(RangeError);
     expect(() => distance(at(1, 2), here)).toThrow(RangeError);
   });
@@ -206,7 +206,7 @@ describe('vectors', () => {
 
   // TestCoordinate_magnitude
   // Go: TestCoordinate_magnitude
-  it('are as long as their squares make them', () => {
+  it('have their Euclidean length', () => {
     expect(magnitude([0, 0, 0])).toBe(0);
     expect(magnitude([1, -2, 3])).toBeCloseTo(3.7416573867739413, 12);
   });
@@ -222,7 +222,7 @@ describe('vectors', () => {
 
   // TestCoordinate_unitVectorAt
   // Go: TestCoordinate_unitVectorAt
-  it('give a random direction of length one, and no distance, where the two are one', () => {
+  it('give a random unit vector, and a distance of zero, for two equal points', () => {
     const { unit, separation } = unitVectorAt([1, 2, 3], [1, 2, 3], random);
     expect(magnitude(unit)).toBeCloseTo(1, 12);
     expect(separation).toBe(0);
@@ -231,7 +231,7 @@ describe('vectors', () => {
     expect(near.separation).toBe(0);
   });
 
-  it('give the first axis where even chance gives no direction', () => {
+  it('give the first axis if the random vector is zero too', () => {
     expect(unitVectorAt([1, 2], [1, 2], () => 0.5).unit).toEqual([1, 0]);
   });
 });

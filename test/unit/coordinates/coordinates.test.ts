@@ -12,14 +12,14 @@ const at = (seconds: number): Coordinate => ({ ...origin, vec: [seconds, 0, 0, 0
 const knowledge = (peersMax = 10): Coordinates =>
   new Coordinates({ ownName: 'a', peersMax, random: seededRandom(1) });
 
-describe('what a node knows of places', () => {
-  it('is its own at first', () => {
+describe('the coordinates that a node knows', () => {
+  it('are only its own at first', () => {
     const known = knowledge();
     expect([...known.byName]).toEqual([['a', origin]]);
     expect(known.own).toEqual(origin);
   });
 
-  it('is each peer where it says that it is, and itself where it measures to be', () => {
+  it('are those that the peers have sent, and the one that it has computed for itself', () => {
     const known = knowledge();
     expect(known.learn('b', at(0.01), 0.1)).toBe('taken');
     expect(known.byName.get('b')).toEqual(at(0.01));
@@ -27,7 +27,7 @@ describe('what a node knows of places', () => {
     expect(known.byName.get('a')).toEqual(known.own);
   });
 
-  it('does not grow by what is refused, which is counted', () => {
+  it('do not include refused coordinates, which are counted', () => {
     const known = knowledge();
     expect(known.learn('b', { ...origin, vec: [1] }, 0.1)).toBe('wrong-dimensions');
     expect(known.learn('b', at(NaN), 0.1)).toBe('not-a-coordinate');
@@ -37,7 +37,7 @@ describe('what a node knows of places', () => {
     expect(known.resets).toBe(0);
   });
 
-  it('does not include who is gone; itself it never forgets', () => {
+  it('do not include members that are gone, but always include its own', () => {
     const known = knowledge();
     known.learn('b', at(0.01), 0.1);
     known.forget('b');
@@ -45,13 +45,13 @@ describe('what a node knows of places', () => {
     expect([...known.byName.keys()]).toEqual(['a']);
   });
 
-  it('is bounded: who was not heard of for longest goes first', () => {
+  it('are limited in number, and the peer that was silent longest is dropped first', () => {
     const known = knowledge(2);
     for (const name of ['b', 'c', 'b', 'd']) known.learn(name, at(0.01), 0.02);
     expect([...known.byName.keys()].toSorted()).toEqual(['a', 'b', 'd']);
   });
 
-  it('counts the resets of its own coordinate', () => {
+  it('count the resets of its own coordinate', () => {
     const known = knowledge();
     known.learn('b', at(1e300), 0.1);
     expect(known.resets).toBe(1);
@@ -74,7 +74,7 @@ describe('the estimated round trip', () => {
     expect(rttMs(view, 'd', 'c')).toBe(rttMs(view, 'c', 'd'));
   });
 
-  it('is unknown where one of the two is', () => {
+  it('is unknown if one of the two coordinates is unknown', () => {
     expect(rttMs(view, 'a', 'nobody')).toBeUndefined();
     expect(rttMs(view, 'nobody', 'a')).toBeUndefined();
     const odd = new Map([...view, ['e', { ...origin, vec: [1] }] as const]);
@@ -86,7 +86,7 @@ describe('the estimated round trip', () => {
     expect(rttMs(odd, 'a', 'e')).toBe(0);
   });
 
-  it('sorts: oneself, then the nearest, last those whose place nobody knows', () => {
+  it('sorts the node itself first, then the nearest, and members without a coordinate last', () => {
     const names = ['x', 'c', 'd', 'y', 'b', 'a'];
     expect(nearestFirst(view, 'a', names, (name) => name)).toEqual(['a', 'b', 'd', 'c', 'x', 'y']);
     const members = names.map((name) => ({ name }));

@@ -45,14 +45,14 @@ function answer(node: Harness, payload: Uint8Array | null, rttMs = 20): void {
 }
 
 describe('a node that is pinged', () => {
-  it('says in its ack where it is', () => {
+  it('sends its coordinate in its ack', () => {
     const node = new Harness();
     node.hear('b', pingToA);
     const [ack] = node.sentOf('ack');
     expect(ack?.payload && codec.decodeCoordinate(ack.payload)).toEqual(origin);
   });
 
-  it('says where it has moved to', () => {
+  it('sends its new coordinate after it has moved', () => {
     const node = probing();
     answer(node, payloadOf(place));
     node.hear('b', pingToA);
@@ -60,14 +60,14 @@ describe('a node that is pinged', () => {
     expect(payload && codec.decodeCoordinate(payload)).toEqual(node.engine.coordinates.get('a'));
   });
 
-  it('says nothing of it on a stream, which takes other ways and times', () => {
+  it('sends no coordinate on a stream, whose latency differs', () => {
     const node = new Harness();
     node.input({ kind: 'stream-request', stream: 1, from: addressOf('b'), message: pingToA });
     const reply = node.outputs.find((output) => output.kind === 'stream-reply');
     expect(reply?.message).toEqual({ kind: 'ack', sequence: 9, payload: null });
   });
 
-  it('passes an ack on to who asked for it without the coordinate in it', () => {
+  it('relays an ack without the coordinate in it', () => {
     const node = new Harness();
     const { ip: _, port, ...rest } = { ...pingToA, ...addressOf('c') };
     node.hear('b', {

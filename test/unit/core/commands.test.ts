@@ -3,7 +3,7 @@ import { codec } from '../../../src/wire/codec.ts';
 import { Harness, addressOf, alive } from './harness.ts';
 
 describe('leaving', () => {
-  it('says the intent, then the death by its own hand, then stays a while', () => {
+  it('gossips the intent, then its own dead message, and then waits a while', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     const id = node.command({ kind: 'leave' });
@@ -60,7 +60,7 @@ describe('leaving', () => {
     expect(node.result(node.command({ kind: 'leave' }))?.ok).toBe(true);
   });
 
-  it('still answers pings, takes no claim back, and refuses other commands', () => {
+  it('still answers pings, refutes nothing, and refuses other commands', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     node.command({ kind: 'leave' });
@@ -215,8 +215,8 @@ describe('a name conflict about this node', () => {
   });
 });
 
-describe('taking up after a crash', () => {
-  it('keeps the members without telling of them again, and speaks above the last incarnation', () => {
+describe('resuming after a crash', () => {
+  it('keeps the members without new join events, and announces a higher incarnation', () => {
     const first = new Harness();
     first.hear('b', alive('b'));
     first.command({ kind: 'set-tags', tags: new Map([['role', 'web']]) });

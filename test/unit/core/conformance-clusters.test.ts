@@ -56,7 +56,7 @@ function emit(sim: Simulation, id: string, name: string, payload = ''): void {
 describe('a member', () => {
   // TestSerf_eventsFailed
   // Go: TestSerf_eventsFailed
-  it('that crashes is told to have joined, failed and been reaped', () => {
+  it('that crashes causes a join, a failure and a reap event', () => {
     const sim = cluster(2, quick);
     sim.crash('n2', { host: true });
     sim.runUntil(() => sim.node('n1').eventCount('member-reap') === 1);
@@ -65,7 +65,7 @@ describe('a member', () => {
 
   // TestSerf_eventsLeave
   // Go: TestSerf_eventsLeave
-  it('that leaves is told to have joined and left, and has left', () => {
+  it('that leaves causes a join and a leave event, and has the status left', () => {
     const sim = cluster(2);
     sim.leave('n2');
     sim.runUntil(() => sim.node('n1').statusOf('n2') === 'left');
@@ -74,7 +74,7 @@ describe('a member', () => {
 
   // TestSerf_RemoveFailed_eventsLeave
   // Go: TestSerf_RemoveFailed_eventsLeave
-  it('that fails and is forced out is told to have joined, failed and left, and has left', () => {
+  it('that fails and is forced out causes a join, a failure and a leave event, and has the status left', () => {
     const sim = cluster(2);
     sim.crash('n2', { host: true });
     sim.runUntil(() => sim.node('n1').statusOf('n2') === 'failed');
@@ -257,7 +257,7 @@ describe('a join', () => {
 
   // TestMemberlist_JoinDifferentNetworksMultiMasks
   // Go: TestMemberlist_JoinDifferentNetworksMultiMasks
-  it('from a network that is not allowed shows others to the newcomer and not it to them', () => {
+  it('from a network that is not allowed shows the members to the newcomer, but not the newcomer to them', () => {
     const strict = { limits: { allowedCidrs: [['10.0.0.0', 24] as const] } };
     const sim = createSimulation();
     sim.start({ id: 'n1', ip: '10.0.0.1', ...strict });

@@ -43,7 +43,7 @@ function probeFor(node: Harness, ms: number): void {
 describe('a suspicion', () => {
   // TestMemberList_AliveNode_SuspectNode
   // Go: TestMemberList_AliveNode_SuspectNode
-  it('that a newer claim ends begins a new state, which is passed on', () => {
+  it('that a newer alive message ends causes a state change, which is gossiped', () => {
     const node = settled('b', 'c');
     node.hear('c', suspect('b'));
     node.advance(1000);
@@ -54,7 +54,7 @@ describe('a suspicion', () => {
 
   // TestMemberList_SuspectNode
   // Go: TestMemberList_SuspectNode
-  it('begins a state of its own, and its end another; each takes the place of the last in the news', () => {
+  it('and its timeout each change the state, and each message replaces the last in the broadcast queue', () => {
     const node = new Harness({ suspicionMult: 1, indirectChecks: 0, streamProbes: false });
     node.hear('b', alive('b'), alive('c'));
     quiet(node);
@@ -103,7 +103,7 @@ describe('a suspicion', () => {
 describe('a death', () => {
   // TestMemberList_DeadNode, TestMemberList_DeadNode_Double
   // Go: TestMemberList_DeadNode, TestMemberList_DeadNode_Double
-  it('is passed on once, and begins a state; another of it is not news', () => {
+  it('is gossiped once and changes the state, and a repeat is ignored', () => {
     const node = settled('b', 'c');
     node.now += 3_600_000;
     node.hear('c', dead('b'));
@@ -254,7 +254,7 @@ describe('a remote state', () => {
   });
 });
 
-describe('news', () => {
+describe('gossip', () => {
   // TestMemberlist_Gossip
   // Go: TestMemberlist_Gossip
   it('of all three that are known reaches a peer', () => {

@@ -161,7 +161,7 @@ describe('a probe', () => {
     { streamProbes: false, versions: Uint8Array.of(1, 5, 2, 2, 5, 5) },
     { streamProbes: true, versions: Uint8Array.of(1, 2, 2, 2, 5, 5) },
   ])(
-    'suspects the silent without trying a stream when told so, or who is too old for one: $streamProbes',
+    'suspects a silent member without a TCP ping if that is off, or the member is too old: $streamProbes',
     ({ streamProbes, versions }) => {
       const { node, target } = probing({ streamProbes }, versions);
       node.advance(1001);
@@ -228,7 +228,7 @@ describe('a probe', () => {
 
   // TestMemberList_ProbeNode_Awareness_MissedNack
   // Go: TestMemberList_ProbeNode_Awareness_MissedNack
-  it('of the silent costs one point of health for one nack that is missing', () => {
+  it('of a silent member costs one point of health for one missing nack', () => {
     const { node, target } = probing();
     node.advance(600);
     nack(node, 1);
@@ -239,7 +239,7 @@ describe('a probe', () => {
 
   // TestMemberList_ProbeNode_Awareness_OldProtocol
   // Go: TestMemberList_ProbeNode_Awareness_OldProtocol
-  it('of the silent costs one point when no relay is new enough to send a nack', () => {
+  it('of a silent member costs one point when no relay is new enough to send a nack', () => {
     const { node, target } = probing({}, Uint8Array.of(1, 3, 2, 2, 5, 5));
     node.advance(600);
     expect(node.sentOf('indirect-ping').map((request) => request.nack)).toEqual([false, false, false]); // prettier-ignore

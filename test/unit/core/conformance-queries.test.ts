@@ -78,7 +78,7 @@ describe('a node called zip, a webserver in east-aws,', () => {
     { nodes: ['foo', 'bar'], tag: {}, isMeant: false },
     { nodes: [], tag: { other: 'cool' }, isMeant: false },
     { nodes: [], tag: { role: 'db' }, isMeant: false },
-  ])('is meant by the nodes $nodes with $tag: $isMeant', ({ nodes, tag, isMeant }) => {
+  ])('matches the nodes $nodes with $tag: $isMeant', ({ nodes, tag, isMeant }) => {
     const node = new Harness({ name: 'zip', tags });
     const filters = Object.entries(tag).map(([name, expression]) =>
       codec.encodeFilter({ kind: 'tag', tag: name, expression }),

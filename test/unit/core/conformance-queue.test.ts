@@ -165,7 +165,7 @@ describe('formulas', () => {
 describe('random choice', () => {
   // TestKRandomNodes, Test_kRandomMembers
   // Go: Test_kRandomMembers, TestKRandomNodes
-  it('of 3 from 90 of which every third is fit takes three of those, each time others', () => {
+  it('of 3 from 90, of which every third qualifies, takes three that qualify, and different ones each time', () => {
     const numbers = Array.from({ length: 90 }, (_, index) => index);
     const isFit = (number: number): boolean => number % 3 === 0 && number !== 0;
     const random = seededRandom(11);

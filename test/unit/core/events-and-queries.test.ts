@@ -24,7 +24,7 @@ describe('a user event', () => {
     coalesce: true,
   });
 
-  it('is told here first, carries the event time before the tick, and spreads', () => {
+  it('is delivered locally first, has the event time from before the increment, and spreads', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     const id = node.command(send(bytes('v1')));

@@ -30,7 +30,7 @@ function offeredBytes(node: Harness): number {
   return node.pushPullReply(nothing).userState.length;
 }
 
-describe('news that no packet of a cluster could carry', () => {
+describe('a message that is too large for any packet', () => {
   const large = new Uint8Array(userEventBytesHardMax);
 
   it('is not taken, as an event or a query', () => {
@@ -105,7 +105,7 @@ it('names that no packet could carry are not kept, whoever they are told of', ()
   expect(node.member('b')?.status).toBe('alive');
 });
 
-it('what strangers can cause at any rate is said once a minute', () => {
+it('a warning that outsiders can trigger at any rate is logged once a minute', () => {
   const node = new Harness();
   node.hear('b', alive('b'));
   const refused: PushPull = {
@@ -132,7 +132,7 @@ it('what strangers can cause at any rate is said once a minute', () => {
   expect(node.engine.stats().refutations).toBe(198);
 });
 
-it('states that wait for the word of a merge delegate are held up to a bound, and own their bytes', () => {
+it('states that wait for a merge delegate are limited in number, and copy their bytes', () => {
   const consults = { merge: true, alive: false, timeoutMs: 1000, acceptOnTimeout: false };
   const node = new Harness({ consults });
   const userState = new Uint8Array(delegateCallBytesMax / 4 - 1).fill(0xff);

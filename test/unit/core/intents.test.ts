@@ -67,7 +67,7 @@ describe('a leave intent', () => {
     expect(node.member('b')?.status).toBe('alive');
   });
 
-  it('then the word of SWIM makes the member left; without one it would be failed', () => {
+  it('followed by SWIM’s dead message makes the member left, which would otherwise be failed', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'));
     node.hearSerf('b', leave('b', 5));
@@ -76,7 +76,7 @@ describe('a leave intent', () => {
     expect(node.member('c')).toMatchObject({ status: 'failed', nodeState: 'left' });
   });
 
-  it('in the same packet as the word of SWIM is heard first', () => {
+  it('in the same packet as SWIM’s dead message is applied first', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     const payload = codec.encodeSerf(leave('b', 5));
@@ -162,7 +162,7 @@ describe('a pruning intent', () => {
   // Go: TestSerf_forceLeaveLeaving
   // Differs from TestSerf_forceLeaveLeaving: A member that SWIM still counts as up is forgotten
   // once it is gone.
-  it('about a member that is up waits until it is gone, so that it never becomes a ghost', () => {
+  it('about a live member waits until the member is gone, so that no stale record remains', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     node.hearSerf('d', leave('b', 4, true));
@@ -258,7 +258,7 @@ describe('reconnecting', () => {
   });
 });
 
-describe('a time of this node that others have and it has not', () => {
+describe('a status time of this node that only other members know', () => {
   const serfState = (statusTimes: ReadonlyMap<string, number>) =>
     codec.encodeSerf({
       kind: 'serf-state',
@@ -272,7 +272,7 @@ describe('a time of this node that others have and it has not', () => {
   const state = (userState: Uint8Array) =>
     ({ kind: 'push-pull', join: false, nodes: [], userState }) as const;
 
-  it('is answered by a newer join intent: it may be that of a leave intent on its way here', () => {
+  it('is answered with a newer join intent, because it may come from a leave intent that has not arrived yet', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     node.pushPullReply(state(serfState(new Map([['a', 5]]))));

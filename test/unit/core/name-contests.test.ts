@@ -35,7 +35,7 @@ function bereaved(): Harness {
 }
 
 describe('a claim from another address', () => {
-  it('is believed once nobody answers where the dead one was', () => {
+  it('is accepted once nobody answers at the dead member’s address', () => {
     const node = bereaved();
     node.hear('c', elsewhere(4));
     node.advance(newsMs);
@@ -49,14 +49,14 @@ describe('a claim from another address', () => {
     expect(node.sentOf('dead')).toContainEqual({ ...dead(3), from: 'a' });
   });
 
-  it('is believed after silence too', () => {
+  it('is accepted after silence too', () => {
     const node = bereaved();
     node.hear('c', elsewhere(4));
     node.advance(newsMs + 500);
     expect(node.member('b')).toMatchObject({ status: 'alive', ip: newIp });
   });
 
-  it('has to pass the incarnation of the dead one, of which its maker is told', () => {
+  it('needs a higher incarnation than the dead member had', () => {
     const node = bereaved();
     node.hear('c', elsewhere(1));
     node.advance(newsMs + 500);
@@ -122,7 +122,7 @@ describe('a claim from another address', () => {
     expect(node.member('b')).toMatchObject({ status: 'failed', ip: '127.0.0.2' });
   });
 
-  it('needs no look if the news of the death comes with it', () => {
+  it('needs no address check if the dead message comes in the same packet', () => {
     const node = acquainted();
     // Deaths are taken last of a packet.
     node.hear('c', elsewhere(4), dead(3));
@@ -130,7 +130,7 @@ describe('a claim from another address', () => {
     expect(node.exchanges()).toEqual([]);
   });
 
-  it('is looked into however many were before it', () => {
+  it('is checked, however many claims came before it', () => {
     const node = new Harness({ probeIntervalMs: 3_600_000 });
     const names = Array.from({ length: 70 }, (_, index) => `m${index}`);
     for (const name of names) node.hear('m', alive(name));
@@ -144,7 +144,7 @@ describe('a claim from another address', () => {
     }
   });
 
-  it('is a conflict at once where too many names are looked into', () => {
+  it('is a conflict at once if too many names are being checked', () => {
     const node = new Harness();
     const names = Array.from({ length: 70 }, (_, index) => `m${index}`);
     for (const name of names) node.hear('c', alive(name));

@@ -56,7 +56,7 @@ describe('an alive claim', () => {
   });
 
   // Go: TestMemberList_AliveNode_Refute
-  it('about this node that is not its own word is refuted, and its tags are kept', () => {
+  it('about this node that it did not send is refuted, and its tags are kept', () => {
     const node = new Harness({ tags: new Map([['role', 'own']]) });
     node.hear('b', alive('b'));
     node.hear('b', alive('a', 2, { meta: tagged('stranger') }));

@@ -21,7 +21,7 @@ describe('the ring of live nodes', () => {
     expect(new Ring().names(0, live(names))).toEqual(['B', 'a', 'c', 'ä']);
   });
 
-  it('is drawn anew with each change while it is small', () => {
+  it('is rebuilt with each change while it is small', () => {
     const ring = new Ring();
     ring.names(0, live(names));
     ring.changed(1_000);
@@ -29,7 +29,7 @@ describe('the ring of live nodes', () => {
     expect(ring.names(1_000, live(['y', 'z']))).toEqual(['c', 'x']);
   });
 
-  it('is not there while a large cluster changes, and drawn anew when it has settled', () => {
+  it('is unavailable while a large cluster changes, and rebuilt when it has settled', () => {
     const ring = new Ring();
     ring.names(0, live(many));
     for (let change = 0; change < many.length; change += 1) ring.changed(1_000);
@@ -37,7 +37,7 @@ describe('the ring of live nodes', () => {
     expect(ring.names(1_500, live([...many, 'B']))).toEqual(['B', ...many]);
   });
 
-  it('stands while a few of many come or go', () => {
+  it('stays the same while a few of many members come or go', () => {
     const ring = new Ring();
     const others = many.map((name) => `${name}!`);
     ring.names(0, live(many));

@@ -29,7 +29,7 @@ function hearAround(node: Harness, eventTime: number, queryTime: number): void {
   }
 }
 
-describe('a node that starts with the clocks of an earlier life', () => {
+describe('a node that starts with the clocks of an earlier run', () => {
   it('shows them at once, and sends with them', () => {
     const node = new Harness({ startClocks });
     expect(node.engine.clocks).toEqual(startClocks);
@@ -89,13 +89,13 @@ describe('an engine that takes over from one that died', () => {
     return new Harness({ resume: first.engine.checkpoint(), ...changes });
   };
 
-  it('tells nothing again that its owner was told of', () => {
+  it('delivers no event again that the main thread already has', () => {
     const node = checkpoint();
     hearAround(node, 80, 90);
     expect(told(node)).toEqual(['at 80', 90, 'at 81', 91]);
   });
 
-  it('uses no time again, and yet tells what the dead one heard and its owner did not', () => {
+  it('reuses no Lamport time, but delivers the events that the main thread never got', () => {
     const later = { memberTime: 75, eventTime: 85, queryTime: 95 };
     const node = checkpoint({ startClocks: later });
     expect(node.engine.clocks).toMatchObject({ eventTime: 85, queryTime: 95 });

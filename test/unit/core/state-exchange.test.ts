@@ -121,7 +121,7 @@ describe('merging', () => {
     expect(events?.[45]).toEqual({ time: 45, events: [{ name: 'test', payload: null }] });
   });
 
-  it('of a Serf state that is none keeps the members', () => {
+  it('of an invalid Serf state keeps the members', () => {
     const node = new Harness();
     node.pushPullReply(state([entry('b')], Uint8Array.of(99)));
     node.pushPullReply(state([entry('c')], new Uint8Array(0)));
@@ -232,12 +232,12 @@ describe('an event that overtakes the answer to a join', () => {
     return told();
   }
 
-  it('waits for it if old events are to be ignored, and is then old or news', () => {
+  it('waits for the answer if old events are ignored, and is then judged as old or new', () => {
     expect(toldAfterJoin(true)).toEqual(['fresh']);
     expect(toldAfterJoin(false)).toEqual(['old', 'fresh']);
   });
 
-  it('is news after a join that came to nothing', () => {
+  it('is delivered after a join that failed', () => {
     const node = new Harness();
     node.command({ kind: 'join', targets: [addressOf('b')], ignoreOld: true });
     node.hearSerf('c', old);

@@ -31,7 +31,7 @@ describe('tethers', () => {
     expect(dialled(node)).toEqual(['m', 'x', 'b', 'c']);
   });
 
-  it('pass over those that answer as a Go agent does, for good', () => {
+  it('skip for good the members that answer as a Go agent does', () => {
     const node = withPeers('bcde');
     for (const dial of dials(node)) replied(node, dial, undefined);
     node.advance(1_000);
@@ -118,14 +118,14 @@ describe('tethers', () => {
 });
 
 describe('a tether that closes', () => {
-  it('with a farewell is no reason to look', () => {
+  it('with a farewell starts no death check', () => {
     const { node, tether } = tetheredTo('bc');
     node.input({ kind: 'tether-closed', tether, hasParted: true });
     node.advance(500);
     expect(looks(node)).toHaveLength(0);
   });
 
-  it('makes a node failed that refuses twice, if another found the same', () => {
+  it('makes a member fail whose port refuses twice, if another node reports the same', () => {
     const { node, tether } = tetheredTo('bc');
     node.input({ kind: 'tether-closed', tether, hasParted: false });
     refused(node);
@@ -169,7 +169,7 @@ describe('a tether that closes', () => {
     expect(node.facts('node-suspected')).toMatchObject([{ cause: { witnesses: ['a'] } }]);
   });
 
-  it('is looked into again if the first connection was dropped: the port may be closed last', () => {
+  it('is checked again if the first connection was dropped, because the port may be closed last', () => {
     const { node, tether } = tetheredTo('b');
     node.input({ kind: 'tether-closed', tether, hasParted: false });
     refused(node, 'closed');
@@ -180,7 +180,7 @@ describe('a tether that closes', () => {
     expect(node.member('b')?.status).toBe('failed');
   });
 
-  it('is forgotten if connections are dropped twice: somebody lives there', () => {
+  it('is forgotten if connections are dropped twice, because a process still listens there', () => {
     const { node, tether } = tetheredTo('b');
     node.input({ kind: 'tether-closed', tether, hasParted: false });
     refused(node, 'closed');
@@ -211,7 +211,7 @@ describe('a tether that closes', () => {
     expect(node.member('b')?.status).toBe('alive');
   });
 
-  it('is looked into anew after a pause of this process, and when the node has spoken since', () => {
+  it('is checked again after a pause of this process, and when the member has sent something since', () => {
     const { node, tether } = tetheredTo('b');
     node.input({ kind: 'tether-closed', tether, hasParted: false });
     refused(node);
@@ -227,7 +227,7 @@ describe('a tether that closes', () => {
 });
 
 describe('a report of refusals', () => {
-  it('has a node look for itself, and answer who asked', () => {
+  it('makes a node check for itself, and answer the sender', () => {
     const { node } = tetheredTo('bc');
     node.hearSerf('c', report('c', 2));
     expect(node.member('b')?.status).toBe('alive');

@@ -97,7 +97,7 @@ describe('a ping of the user', () => {
     ]);
   });
 
-  it('is refused for who is no member, and beyond its bound', () => {
+  it('is refused for an unknown member, and beyond its limit', () => {
     const node = knowing();
     const stranger = node.command(ping({ name: 'nobody' }));
     expect(node.result(stranger)).toMatchObject({ ok: false, error: { code: 'ERR_OPTION' } });

@@ -27,7 +27,7 @@ function answering(node: Harness, names: readonly string[], ms: number): void {
 }
 
 describe('a dead message about another member', () => {
-  it('goes to that member with a ping, and is neither believed nor gossiped meanwhile', () => {
+  it('is sent to that member with a ping, and is neither accepted nor gossiped meanwhile', () => {
     const node = knowing();
     node.hear('c', dead('b'), dead('b', 'd'));
     expect(node.sent).toMatchObject([

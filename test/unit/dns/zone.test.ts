@@ -186,7 +186,7 @@ describe('a name', () => {
     expect(above.filter((one) => ask(one).rcode !== 'NOERROR')).toEqual([]);
   });
 
-  it('has whole weights in the proportion of those that are none', () => {
+  it('scales fractional weights to integers in the same proportion', () => {
     expect(answersTo('shares.service.consul', 'SRV')).toEqual([
       '1 50 8080 Web-1.node.consul',
       '1 100 8080 six.node.consul',
@@ -324,7 +324,7 @@ describe('answers that are sent again and again', () => {
     }
   });
 
-  it('are others once the instances are', () => {
+  it('change when the instances change', () => {
     const instances = many(2);
     const busy = new Zone({ domains: ['consul'], datacenter: 'dc1', ttl: 3 });
     const question = { name: 'web.service.consul', type: recordTypes.A, class: 1 };

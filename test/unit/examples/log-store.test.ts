@@ -57,7 +57,7 @@ describe('a store', () => {
     );
   });
 
-  it('refuses a straggler that would break the order of its producer', () => {
+  it('refuses a late record that would break the order of its producer', () => {
     const store = new Store(directory, 'log-1');
     store.append({ producer: 'p', sequence: 8, body: 'x' });
     expect(store.append({ producer: 'p', sequence: 7, body: 'late' })).toBeUndefined();
@@ -138,14 +138,14 @@ describe('a store', () => {
     expect(seen[0]?.map(({ sequence }) => sequence)).toEqual([6, 7, 8]);
   });
 
-  it('refuses names and origins that are no names of files', () => {
+  it('refuses names and origins that are not valid file names', () => {
     expect(() => new Store(directory, '../up')).toThrow('digits and hyphens');
     const store = new Store(directory, 'log-1');
     const line = lineOf({ ...record(0), origin: '../up.0123456789ab' });
     expect(() => store.take(parseRecords(line))).toThrow('not a record');
   });
 
-  it('rings when something was stored', async () => {
+  it('wakes its waiters when a record is stored', async () => {
     const store = new Store(directory, 'log-1');
     const rung = store.stored.until(() => store.records === 1, 5_000);
     store.append({ producer: 'p', sequence: 0, body: '' });

@@ -33,16 +33,16 @@ function kinds(facts: readonly Fact[]): readonly string[] {
 }
 
 describe('after a gap', () => {
-  it('a new member is told to have joined', () => {
+  it('a new member is reported as joined', () => {
     expect(kinds(story([], arrival()))).toEqual(['node-joined', 'member-joined']);
   });
 
-  it('each fact is told to come from a checkpoint', () => {
+  it('each fact has the cause checkpoint', () => {
     const causes = story([], [...arrival(), ...failed]).map(({ cause }) => cause);
     expect(causes).toEqual(Array.from({ length: 4 }, () => ({ kind: 'checkpoint' })));
   });
 
-  it('a member that came and failed is told to have done both, when it did', () => {
+  it('a member that joined and failed is reported with both changes and their times', () => {
     const facts = story([], [...arrival(), ...failed]);
     expect(kinds(facts)).toEqual(['node-joined', 'member-joined', 'node-failed', 'member-failed']);
     expect(facts.at(-1)).toMatchObject({ at: 5 });

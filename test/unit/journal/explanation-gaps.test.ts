@@ -6,14 +6,14 @@ import type { Cause } from '../../../src/model/fact.ts';
 import { arrival, claim, fact } from './facts.ts';
 import { failed, observer, ranOut, reasons, suspected, texts } from './reasons.ts';
 
-describe('what is not known', () => {
-  it('is said of a name that nobody has', () => {
+describe('a gap in an explanation', () => {
+  it('is reported for an unknown name', () => {
     const told = reasonsFor(new Journal(), 'nobody', observer);
     expect(told).toMatchObject({ status: 'unknown', since: undefined, chain: [], gaps: [] });
     expect(explanationText(told, 0)).toBe('us knows nothing of a member called nobody.');
   });
 
-  it('is said of a name that the journal may have forgotten', () => {
+  it('is reported for a name that the journal may have forgotten', () => {
     const journal = new Journal({ journalEntriesMax: 1 });
     for (const each of arrival()) journal.append(each);
     expect(explanationText(reasonsFor(journal, 'nobody', observer), 0)).toBe(
@@ -21,21 +21,21 @@ describe('what is not known', () => {
     );
   });
 
-  it('is said where the journal has dropped the reasons', () => {
+  it('is reported if the journal has dropped the reasons', () => {
     const facts = [...arrival(), suspected(1_000), ...failed(5_200, ranOut)];
     const told = reasons([...facts, ...arrival('other', 6_000)], 2);
     expect(told).toMatchObject({ status: 'failed', since: 5_200, chain: [], gaps: ['dropped'] });
     expect(explanationText(told, 7_000)).toContain('Why is not known any more: the journal goes');
   });
 
-  it('is said where the journal has dropped the beginning only', () => {
+  it('is reported if the journal has dropped only the beginning', () => {
     const told = reasons([...arrival(), suspected(1_000), ...failed(5_200, ranOut)], 2);
     expect(told).toMatchObject({ status: 'failed', since: 5_200, gaps: ['dropped'] });
     expect(told.chain).toHaveLength(1);
     expect(explanationText(told, 7_000)).toContain('What was before is not known any more');
   });
 
-  it('is said of what a checkpoint told, and why', () => {
+  it('is reported, with its reason, for changes that a checkpoint brought', () => {
     const cause: Cause = { kind: 'checkpoint' };
     const told = reasons([
       ...arrival(),
@@ -50,7 +50,7 @@ describe('what is not known', () => {
     );
   });
 
-  it('begins anew with a checkpoint by which the member came', () => {
+  it('is reported if the member first appeared in a checkpoint', () => {
     const cause: Cause = { kind: 'checkpoint' };
     const told = reasons(arrival().map((each) => ({ ...each, cause })));
     expect(told).toMatchObject({ status: 'alive', gaps: ['checkpoint'] });

@@ -48,7 +48,7 @@ describe('what the engines tell', () => {
     );
   });
 
-  it('explains a doubt that was refuted, for both sides', () => {
+  it('explains a suspicion that was refuted, on both sides', () => {
     const made = cluster();
     made.simulation.faults.isolate(['n5']);
     made.simulation.runUntil(() => made.simulation.node('n1').statusOf('n5') === 'suspect');

@@ -40,7 +40,7 @@ describe('an alive member', () => {
     ]);
   });
 
-  it('that we learnt of at a join is explained by the push/pull', () => {
+  it('that this node learnt of at a join is explained by the push/pull', () => {
     const [joined] = texts(reasons([fact({ kind: 'node-joined', cause: pushPull, ...claim(1) })]));
     expect(joined).toContain('heard in a push/pull with 10.0.0.2:7946');
   });
@@ -73,7 +73,7 @@ describe('an alive member', () => {
     );
   });
 
-  it('is not reproached with what it refuted before it last came', () => {
+  it('is explained without the suspicions that it refuted before its last join', () => {
     const refuted = (at: number): Fact =>
       fact({ kind: 'node-refuted', at: at + 100, ...claim(at) });
     const before = [...arrival(), suspected(10), refuted(20), suspected(30), refuted(40)];
@@ -204,7 +204,7 @@ describe('a failed member', () => {
     expect(texts(told).at(-1)).toContain('no confirmations are waited for in a cluster so small');
   });
 
-  it('that another node declared failed says who, and how we heard of it', () => {
+  it('that another node declared failed says who, and how this node heard of it', () => {
     const told = reasons([...arrival(), suspected(1_000), ...failed(4_000, gossip, 'a')]);
     expect(texts(told).at(-1)).toBe(
       'a declared it failed after 3 s, heard by gossip from 10.0.0.2:7946.',
@@ -251,7 +251,7 @@ describe('a leaving or left member', () => {
     );
   });
 
-  it('is explained by the intent and its own last word', () => {
+  it('is explained by the intent and its own dead message', () => {
     const told = reasons([
       ...arrival(),
       leaving,

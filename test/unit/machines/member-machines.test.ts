@@ -8,7 +8,7 @@ const alive = { type: 'alive', addressChanged: false, mayMove: false } as const;
 describe('the node table', () => {
   const at = (incarnation: number): { readonly incarnation: number } => ({ incarnation });
 
-  it('believes a claim of life only if it is newer than what is known', () => {
+  it('accepts an alive message only if it is newer than what is known', () => {
     expect(nodeTable.step('alive', { ...alive, incarnation: 3 }, at(3))).toBeUndefined();
     expect(nodeTable.step('alive', { ...alive, incarnation: 4 }, at(3))).toMatchObject({
       target: 'alive',
@@ -16,7 +16,7 @@ describe('the node table', () => {
     });
   });
 
-  it('believes an accusation of the known incarnation, which is how a suspicion can start at all', () => {
+  it('accepts an accusation with the known incarnation, without which no suspicion could start', () => {
     const accusation = { type: 'suspect', isNewAccuser: true } as const;
     expect(nodeTable.step('alive', { ...accusation, incarnation: 2 }, at(3))).toBeUndefined();
     expect(nodeTable.step('alive', { ...accusation, incarnation: 3 }, at(3))).toMatchObject({
@@ -119,7 +119,7 @@ describe('the member table', () => {
     });
   });
 
-  it('reaps only the gone, and prunes anybody', () => {
+  it('reaps only members that are gone, and prunes any member', () => {
     expect(memberTable.step('alive', { type: 'reap' }, at(1))).toBeUndefined();
     expect(memberTable.step('failed', { type: 'reap' }, at(1))?.target).toBe('none');
     expect(memberTable.step('alive', { type: 'prune' }, at(1))?.target).toBe('none');

@@ -107,7 +107,7 @@ describe('a mirror', () => {
     expect([...right.entries.keys()]).toEqual([]);
   });
 
-  it('copies no copy, and nothing that is there already', async () => {
+  it('copies neither a copy nor a service that is already there', async () => {
     await using there = new Mirror('there', left, right);
     await using back = new Mirror('back', right, left);
     await a.register({ service: 'api', port: 1 });

@@ -34,7 +34,7 @@ describe('what a check returns', () => {
     [{ status: undefined }, 'undefined'],
     [() => true, 'a function'],
     [Symbol('x'), 'Symbol(x)'],
-  ])('counts as critical if it is no result, and says so: %j', (said, what) => {
+  ])('counts as critical if it is not a valid result, and says so: %j', (said, what) => {
     const { status, output } = judgeResult(said);
     expect(status).toBe('critical');
     expect(output).toContain(
@@ -44,7 +44,7 @@ describe('what a check returns', () => {
 });
 
 describe('the reason of a failure', () => {
-  it('has what is behind it', () => {
+  it('includes the underlying cause', () => {
     const cause = new AggregateError([new Error('refused by ::1'), new Error('by 127.0.0.1')], '');
     expect(reasonOf(new TypeError('fetch failed', { cause }))).toBe(
       'fetch failed: refused by ::1; by 127.0.0.1',

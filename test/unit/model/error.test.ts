@@ -11,7 +11,7 @@ describe('an error', () => {
     expect(copy.name).toBe('FolkmootError');
   });
 
-  it('is known as ours, also from another copy of the package', () => {
+  it('is recognised as a FolkmootError, also from another copy of the package', () => {
     const foreign = { [Symbol.for('folkmoot.error')]: true };
     expect(FolkmootError.is(error)).toBe(true);
     expect(FolkmootError.is(foreign)).toBe(true);

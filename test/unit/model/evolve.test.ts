@@ -98,7 +98,7 @@ describe('a member that goes', () => {
     });
   });
 
-  it('is known to Serf after SWIM forgot it, and the record goes with the last of the two', () => {
+  it('stays known to Serf after SWIM forgot it, and its record is removed when both have', () => {
     const forgotten = fact({ kind: 'node-forgotten', at: 4 });
     const reaped = fact({ kind: 'member-reaped', at: 5, reason: 'failed-timeout' });
     const gone = [...arrival(), ...failed];
@@ -150,7 +150,7 @@ describe('any fact', () => {
     expect(fold(fact({ kind: 'node-refreshed', ...claim(1) })).size).toBe(0);
   });
 
-  it('may name a node as a property of every object is called', () => {
+  it('may be about a node called __proto__ or constructor', () => {
     const members = fold(...arrival('__proto__'), ...arrival('constructor'));
     expect([...members.keys()]).toEqual(['__proto__', 'constructor']);
   });

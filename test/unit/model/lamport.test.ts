@@ -31,7 +31,7 @@ describe('a Lamport clock', () => {
     expect(clock.time).toBe(5);
   });
 
-  it('does not accept a jump that would wedge it', () => {
+  it('refuses a jump so large that the clock could no longer advance', () => {
     const clock = new LamportClock(5);
     expect(clock.accepts(5 + lamportJumpMax)).toBe(true);
     expect(clock.accepts(6 + lamportJumpMax)).toBe(false);

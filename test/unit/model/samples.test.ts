@@ -17,7 +17,7 @@ describe('a sampler', () => {
   });
 });
 
-describe('what is new', () => {
+describe('the samples since the last read', () => {
   const now = { count: 10, latest: [7, 8, 9, 10] };
 
   it.each([

@@ -11,7 +11,7 @@ describe('the address to advertise', () => {
     expect(privateAddress(everywhere, interfaces)).toEqual({ ip: '10.0.0.4', port: 0 });
   });
 
-  it('may be one behind a carrier', () => {
+  it('may be a carrier-grade NAT address', () => {
     expect(privateAddress(everywhere, machine(['tun0', '100.64.0.9'])).ip).toBe('100.64.0.9');
   });
 

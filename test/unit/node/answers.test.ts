@@ -193,7 +193,7 @@ describe('query$', () => {
     expect(await rejection(tooLarge)).toMatchObject({ code: 'ERR_RESPONSE_SIZE' });
   });
 
-  it('of before a restart of the thread cannot be answered: the numbers begin anew', async () => {
+  it('from before a restart of the thread cannot be answered, because the ids start again', async () => {
     const { node, runtime, responses, ask } = await answerer();
     const heard: IncomingQuery[] = [];
     node.query$.subscribe((each) => heard.push(each));

@@ -73,7 +73,7 @@ describe('a schema', () => {
   it.each([
     ['a promise', () => Promise.reject(new Error('nobody hears this'))],
     ['something like one', () => new Thenable()],
-  ])('that answers by %s is refused: order comes first', (_, answer) => {
+  ])('that answers by %s is refused, because that would reorder messages', (_, answer) => {
     const validate = answer as StandardSchema<string>['~standard']['validate'];
     const event = defineEvent('slow', { '~standard': { version: 1, vendor: 'test', validate } });
     expect(() => event.decode(utf8('"x"'))).toThrow('promise');

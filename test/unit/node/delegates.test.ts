@@ -59,7 +59,7 @@ describe('the delegates merge and alive', () => {
     expect(alive).toHaveBeenCalledWith(candidate, { via });
   });
 
-  it('do without alive: merge is asked about single nodes too, as in Serf', async () => {
+  it('without alive, ask merge about single nodes too, as in Serf', async () => {
     const merge = vi.fn<() => boolean>(() => false);
     const { runtime } = await fakeNode({ delegates: { merge } });
     expect(await runtime.listener.askDelegate?.(request)).toMatchObject({ accept: false });

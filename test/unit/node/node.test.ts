@@ -45,7 +45,7 @@ describe('a node that was created', () => {
     expect(node.journal.replay()).toEqual(new Map(node.members));
   });
 
-  it('tells what a checkpoint changes, after a gap', async () => {
+  it('emits the changes that a checkpoint brings after a gap', async () => {
     const { node, runtime } = await fakeNode();
     const kinds: string[] = [];
     node.member$.subscribe((event) => kinds.push(event.kind));
@@ -217,7 +217,7 @@ describe('commands', () => {
     ]);
   });
 
-  it('are refused before they reach it when they cannot be', async () => {
+  it('are refused before they reach the engine if they are invalid', async () => {
     const { node, runtime } = await fakeNode();
     expect((await rejection(node.setTags({ a: 'x'.repeat(600) }))).code).toBe('ERR_TAGS_SIZE');
     expect((await rejection(node.forceLeave(''))).code).toBe('ERR_OPTION');
@@ -261,9 +261,9 @@ describe('commands', () => {
   });
 });
 
-describe('the life of a node', () => {
+describe('the lifecycle of a node', () => {
   // Go: TestSerfState
-  it('is told from the present on, and ends with shutdown', async () => {
+  it('is emitted from the current state on, and completes at the shutdown', async () => {
     const { node, runtime } = await fakeNode();
     const states: string[] = [];
     let isComplete = false;

@@ -173,7 +173,7 @@ describe('a query', () => {
     expect(asked).toEqual([]);
   });
 
-  it('rejects loop and summary with what the engine has against it', async () => {
+  it('rejects the loop and the summary with the engine’s error', async () => {
     const { node, runtime } = await fakeNode();
     runtime.answer = async () => {
       throw new FolkmootError('ERR_QUERY_SIZE', 'too large', { bytes: 2_000, bytesMax: 1_024 });
@@ -231,7 +231,7 @@ describe('the options of a query', () => {
     expect(asked).toEqual([]);
   });
 
-  it('may not be a request that the definition does not take, nor no query', async () => {
+  it('are refused for a request that the definition rejects, and for an invalid query', async () => {
     const { node } = await asker();
     const wrong = { version: 1 } as unknown as { version: string };
     expect(await rejection(node.query(load, wrong).summary)).toMatchObject({ code: 'ERR_OPTION' });

@@ -42,7 +42,7 @@ describe('what a node has for its registry', () => {
     return { node, runtime, inner, heard };
   }
 
-  it('is the same each time, and is nothing that anybody else could have made', async () => {
+  it('is the same object each time, and cannot be forged', async () => {
     const { node, inner } = await started();
     expect(internalsOf(node)).toBe(inner);
     inner.registry = 'mine';

@@ -49,7 +49,7 @@ describe('the digest of a value', () => {
     expect(digest(5n)).toBe(digest(5));
   });
 
-  it('is that of the stand-ins where there are keys', () => {
+  it('is computed with placeholders in place of keys', () => {
     const key = keyOf('one');
     const knowing = new KeyGuard(codec);
     knowing.learn(key);

@@ -54,7 +54,7 @@ describe('the keys of a recorded node', () => {
     expect(result.members).toEqual(node.engine.members);
   });
 
-  it('are in none either when this node asks, or passes answers on', () => {
+  it('are in no recording when this node sends key queries, or relays their answers', () => {
     const node = new RecordedNode({ keys: [own] });
     node.hear('b', alive('b'), alive('c'));
     node.command({ kind: 'keys', operation: 'install', key: given, relayFactor: 0 });
@@ -81,7 +81,7 @@ describe('the keys of a recorded node', () => {
     expect(replay(recording).mismatchAt).toBeUndefined();
   });
 
-  it('are in none when what carries them cannot be read', () => {
+  it('are in no recording when the message that carries them cannot be read', () => {
     const node = new RecordedNode({ keys: [own] });
     const whole = codec.encodeSerf(keyQuery('_serf_install-key', installed, 5));
     node.hear('b', { kind: 'user', payload: whole.subarray(0, whole.length - 2) });
@@ -101,7 +101,7 @@ describe('the keys of a recorded node', () => {
     expect(replay(recording).mismatchAt).toBeUndefined();
   });
 
-  it('are in none when they came before they were known as keys', () => {
+  it('are in no recording when they arrived before they were known as keys', () => {
     const node = new RecordedNode({ keys: [own] });
     const text = installed.toString('base64');
     node.hearSerf('b', {
@@ -133,7 +133,7 @@ describe('the keys of a recorded node', () => {
     expect(replay(node.engine.recording()).mismatchAt).toBeUndefined();
   });
 
-  it('are in none when there are more than it remembers, of any size', () => {
+  it('are in no recording when there are more than the guard remembers, of any size', () => {
     const node = new RecordedNode({ keys: [own] });
     node.hear('b', alive('b'));
     for (let time = 1; time <= 600; time += 1) {

@@ -144,7 +144,7 @@ describe('a replay that takes another course', () => {
   });
 });
 
-describe('bytes that are no recording', () => {
+describe('bytes that are not a recording', () => {
   const recording = new RecordedNode().engine.recording();
 
   it.each([

@@ -84,7 +84,7 @@ describe('a check function', () => {
     ]);
   });
 
-  it('says at most so much', async () => {
+  it('has its output cut to a limit', async () => {
     const { output } = await runs(() => ({ status: 'passing', output: 'x'.repeat(5_000) })).run(
       asked,
     );

@@ -61,7 +61,7 @@ describe('a dual registry', () => {
     await expect(dual.register('log', { port: 1 })).rejects.toMatchObject({ code: 'ERR_STATE' });
   });
 
-  it('refuses what is no registry', () => {
+  it('refuses a value that is not a registry', () => {
     expect(() => dualRegistry({ read } as never)).toThrow(/shadow/);
   });
 });

@@ -93,7 +93,7 @@ describe('a mass failure', () => {
     expect(registry.resolve('log')).toHaveLength(5);
   });
 
-  it('is none if those that were suspected are well: then the one that failed goes', async () => {
+  it('ends if the suspected members are alive after all, and the failed member is then dropped', async () => {
     const { node, registry } = await ten();
     for (const name of ['a', 'b', 'c', 'd']) node.setMember(name, 'suspect');
     fail(node, 'a');

@@ -181,7 +181,7 @@ describe('a registration', () => {
     expect(registry.resolve('log')).toHaveLength(1);
   });
 
-  it('does not begin to drain with options that are none', async () => {
+  it('does not begin to drain with invalid options', async () => {
     const node = new FakeNode();
     const registration = await (await node.open()).register({ service: 'log', port: 1 });
     const options = { grace: 5_000 } as DrainOptions;
@@ -270,7 +270,7 @@ describe('a registration', () => {
     expect(registry.resolve('log', { healthy: false })).toEqual([]);
   });
 
-  it('refuses calls without end', async () => {
+  it('refuses calls beyond the limit of pending calls', async () => {
     const node = new FakeNode();
     const registry = await node.open();
     const registration = await registry.register({ service: 'log', port: 1 });
@@ -369,7 +369,7 @@ describe('the registry of a node', () => {
     },
   );
 
-  it('refuses what is no node', async () => {
+  it('refuses a value that is not a node', async () => {
     const { openRegistry } = await import('../../../src/registry/create-registry.ts');
     const node = new FakeNode();
     const { name, address, members, state } = node;

@@ -64,7 +64,7 @@ describe('resolve', () => {
     expect(nodesOf(registry)).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  it('leaves out a failed member in the same tick, before member$ speaks, and takes it back', async () => {
+  it('drops a failed member in the same tick, before member$ emits, and restores it later', async () => {
     const { node, registry } = await three();
     node.setMember('b', 'failed');
     expect(nodesOf(registry)).toEqual(['a', 'c']);

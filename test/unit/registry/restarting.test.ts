@@ -50,7 +50,7 @@ describe('members whose processes are proven gone', () => {
     expect([registry.freeze.isFrozen, resolved()]).toEqual([true, ['b', 'c', 'd']]);
   });
 
-  it('are kept during a freeze if this node was only told, for it may have missed the suspicion', async () => {
+  it('are kept during a freeze if this node only heard of the death, because it may have missed the suspicion', async () => {
     const { node, fail, resolved } = await six();
     node.pause(5_000);
     fail(told, 'a');

@@ -57,7 +57,7 @@ describe('watch', () => {
     expect(revisions).toEqual([...new Set(revisions)].sort((x, y) => x - y));
   });
 
-  it('tells one change-set for one delta, and for one failed member', async () => {
+  it('emits one change-set for one delta, and for one failed member', async () => {
     const { node, registry } = await opened();
     node.offer('a', 'log', { id: 'second' });
     const { lines } = told(registry);
@@ -96,7 +96,7 @@ describe('watch', () => {
     expect(lines).toEqual(['+a +self | a self']);
   });
 
-  it('tells an empty present, and what comes later', async () => {
+  it('emits an empty first change-set, and later changes', async () => {
     const { node, registry } = await opened();
     node.withdraw('a', 'log');
     const { lines, stop } = told(registry);

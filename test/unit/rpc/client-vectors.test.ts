@@ -22,7 +22,7 @@ import type { Asked, Chunk, Transcript } from './transcript.ts';
 
 const transcripts = loadVectors<Transcript>('ipc-transcripts');
 
-describe('our client in the place of a Go client', () => {
+describe('Folkmoot’s client in the place of a Go client', () => {
   it.each(transcripts)('has "$clientResult" of $command $note from $agent', async (record) => {
     const said = bytesFrom('client', record.chunks);
     const { asked } = readClient(said);

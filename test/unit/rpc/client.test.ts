@@ -47,7 +47,7 @@ const told = (seq: number | bigint, Name: string): Uint8Array =>
   ]);
 
 describe('a query', () => {
-  it('takes no ack and no response of nobody, which Go agents send at the deadline', async () => {
+  it('ignores the acks and responses without a sender, which Go agents send at the deadline', async () => {
     await using agent = await FakeAgent.start(
       answering(({ seq }) => {
         const record = (Type: string, From: string): Uint8Array =>
@@ -128,7 +128,7 @@ describe('a request', () => {
     expect([...codes]).toEqual(['rejected']);
   });
 
-  it('is refused by an option error for what the protocol cannot say', async () => {
+  it('is refused with an option error for a value that the protocol cannot carry', async () => {
     await using agent = await FakeAgent.start(answering(ok));
     await using client = await connectRpc({ address: agent.address });
     await expect(client.respond(0.5, new Uint8Array(0))).rejects.toMatchObject({

@@ -27,7 +27,7 @@ class Hoarder implements Holder {
 }
 
 describe('the bytes that all connections hold', () => {
-  it('stay at their bound: whoever holds the most gives way', () => {
+  it('stay within their limit, because the connection that holds the most is closed', () => {
     const hoarders: Hoarder[] = [];
     const held = new HeldBytes(100, hoarders);
     for (let count = 0; count < 3; count += 1) hoarders.push(new Hoarder(held));
@@ -44,7 +44,7 @@ describe('the bytes that all connections hold', () => {
     expect(held.bytes).toBe(20);
   });
 
-  it('do not go round and round for one that has nothing to give', () => {
+  it('cause no endless loop if no connection can be closed', () => {
     const held = new HeldBytes(10, []);
     held.add(20);
     expect(held.bytes).toBe(20);

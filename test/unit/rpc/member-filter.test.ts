@@ -14,7 +14,7 @@ const tags = (count: number): ReadonlyMap<string, string> =>
   new Map(Array.from({ length: count }, (_, index) => [`t${index}`, '.*']));
 
 describe('a filter of members', () => {
-  it('is none if an expression is, or if it is larger than anybody writes', () => {
+  it('is refused if an expression is invalid, or if it is implausibly large', () => {
     expect(memberFilter({ ...none, Name: '(' })).toBeUndefined();
     expect(memberFilter({ ...none, Name: '(a{100}){100}' })).toBeUndefined();
     expect(memberFilter({ ...none, Status: '(a|b)'.repeat(200) })).toBeUndefined();

@@ -6,7 +6,7 @@ import { FolkmootError } from '../../../src/model/error.ts';
 import { base64Fault } from '../../../src/ports/rpc/base64-fault.ts';
 import { eventWords, inSerfsWords, sizeWords } from '../../../src/ports/rpc/serf-words.ts';
 
-describe('base64 that is none', () => {
+describe('invalid base64', () => {
   it.each([
     ['foo', 0],
     ['Zm9v!', 4],

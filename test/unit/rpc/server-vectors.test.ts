@@ -45,7 +45,7 @@ const differing: ReadonlyMap<string, { readonly decoded: unknown; readonly isClo
     ],
   ]);
 
-describe('our server in the place of a Go agent', () => {
+describe('Folkmoot’s server in the place of a Go agent', () => {
   it.each(transcripts)('answers $command $note of $client as $agent did', async (record) => {
     const { said, isClosed } = await replay(record.chunks);
     expect(said).toEqual(record.agentDecoded);

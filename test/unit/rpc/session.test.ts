@@ -89,7 +89,7 @@ describe('a client of the RPC port', () => {
     expect(caller.conversation.session.isAdmitted).toBe(true);
   });
 
-  it('is no stranger only once it has shaken hands and shown the key', async () => {
+  it('is admitted only after the handshake and the auth key', async () => {
     const caller = new Caller({ authKey: 'sekret' });
     expect(caller.conversation.session.isAdmitted).toBe(false);
     await caller.ask('handshake', { Version: 1 });
@@ -157,7 +157,7 @@ describe('a client of the RPC port', () => {
     expect(caller.conversation.isClosed).toBe(false);
   });
 
-  it('joins nobody at no address, and hears that it went well', async () => {
+  it('gets a success for a join without addresses', async () => {
     const caller = await Caller.shaken();
     await caller.ask('join', { Existing: null, Replay: false });
     expect(caller.last).toBe('2: ok {"Num":0}');
@@ -369,7 +369,7 @@ describe('a query', () => {
     expect(queried?.signal.aborted).toBe(true);
   });
 
-  it('is said to be done a while after its last answer, for the Go client shows none after that', async () => {
+  it('is reported as done a while after its last answer, because the Go client shows no answer after that', async () => {
     const caller = await Caller.shaken({ queryQuietMs: 20 });
     caller.backend.answer$ = of({ kind: 'ack', from: 'a', payload: null });
     const rest = { FilterNodes: null, FilterTags: null, RequestAck: true, RelayFactor: 0 };
@@ -391,7 +391,7 @@ describe('a query', () => {
   });
 });
 
-describe('a command of ours', () => {
+describe('a Folkmoot command', () => {
   const extensions = new Map([
     ['folkmoot-double', { ask: async (body: unknown) => Number(body) * 2 }],
     ['folkmoot-fail', { ask: async () => Promise.reject(new Error('not today')) }],

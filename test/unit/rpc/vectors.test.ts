@@ -17,7 +17,7 @@ describe('a recorded RPC conversation', () => {
     expect(agent.parts.map(({ value }) => value)).toEqual(record.agentDecoded);
   });
 
-  it('is written by us as Go writes it, byte for byte, but for durations that newer Go clients sign', () => {
+  it('is written by Folkmoot as Go writes it, byte for byte, but for durations that newer Go clients sign', () => {
     let same = 0;
     const others: string[] = [];
     for (const { chunks, client, command } of transcripts) {
@@ -39,7 +39,7 @@ describe('a recorded RPC conversation', () => {
     expect(same).toBe(2385);
   });
 
-  it('has been seen in all its 198 records and 87 mishaps', () => {
+  it('has been seen in all its 198 records and 87 faults', () => {
     expect(transcripts).toHaveLength(198);
     expect(mishaps).toHaveLength(87);
   });

@@ -126,7 +126,7 @@ describe('a message', () => {
     expect(readMessage(bytes)?.answers).toMatchObject([both, both]);
   });
 
-  it('with names that go round and round, or with more than anybody needs, is none', () => {
+  it('with a loop of name pointers, or with too many names, is refused', () => {
     const loop = Buffer.from('000084000000000100000000c00c00010001000000780000', 'hex');
     expect(readMessage(loop)).toBeUndefined();
     const many = Buffer.alloc(mdnsMessageBytesMax);
@@ -149,7 +149,7 @@ const busyMessage = [
   'X3NlcmZfYmwAJgRfdGNwBWxvY2FsAAAQAAEACgHff////wAAAAAACgEAAAAAAAAK',
 ].join('');
 
-it('junk is no message, and nothing is found in it', () => {
+it('junk is refused, and no address is found in it', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 512 }), (bytes) => {
       const message = readMessage(Buffer.from(bytes));

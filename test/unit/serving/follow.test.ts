@@ -92,7 +92,7 @@ describe('a registry that follows a service', () => {
     expect(await heard()).toEqual(['abort a:1']);
   });
 
-  it('refuses what is no follower, and unknown options', async () => {
+  it('refuses an invalid follower, and unknown options', async () => {
     const { registry, follower } = await world();
     expect(() => registry.follow('log', { join: follower } as never)).toThrow(/join and leave/);
     expect(() => registry.follow('log', follower, { helthy: true } as never)).toThrow(/healthy/);

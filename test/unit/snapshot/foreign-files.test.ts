@@ -80,7 +80,7 @@ describe('a last line without a line break', () => {
   });
 });
 
-describe('a file that is no snapshot', () => {
+describe('a file that is not a snapshot', () => {
   it.each([
     ['JSON', '{\n  "node_name": "a"\n}\n'],
     ['one line of JSON', '["cg8StVXbQJ0gPvMd9o7yrg=="]'],
@@ -103,7 +103,7 @@ describe('a file that is no snapshot', () => {
     ['the start of the first line', 'ali'],
     ['most of the first line', 'alive: a 127.0'],
     ['zeros, as after a power failure', '\0'.repeat(4_096)],
-  ])('is not one that has only %s', async (_, content) => {
+  ])('does not include a file that has only %s', async (_, content) => {
     expect((await open(content)).state).toEqual({ nodes: {}, clocks: [0, 0, 0] });
   });
 });

@@ -86,7 +86,7 @@ describe('a snapshot file', () => {
   }); // TestSnapshotter_slowDiskNotBlockingEventCh, TestSnapshotter_blockedUpstreamNotBlockingMemberlist
 });
 
-describe('what is told', () => {
+describe('a change', () => {
   it('is written at once after a quiet time', async () => {
     const world = await openWorld();
     await world.tell(joined('a', at(1)), { memberTime: 1 });
@@ -130,7 +130,7 @@ describe('what is told', () => {
     expect(world.text).toBe('clock: 3\n');
   });
 
-  it('is a leave at once, on the disk itself, and nothing but clocks after it', async () => {
+  it('that is a leave is synced to disk at once, and only clocks are written after it', async () => {
     const world = await openWorld();
     await world.tell(joined('a', at(1)));
     world.file.leave();
@@ -140,7 +140,7 @@ describe('what is told', () => {
     expect(world.disk.deeds).toContain(`sync ${path}`);
   });
 
-  it('is all on the disk itself when the file is closed, and not told of afterwards', async () => {
+  it('is synced to disk when the file is closed, and ignored afterwards', async () => {
     const world = await openWorld();
     await world.tell(joined('a', at(1)));
     await world.tell(joined('b', at(2)), { queryTime: 4 });
@@ -163,7 +163,7 @@ describe('what is told', () => {
 });
 
 describe('a torn last line', () => {
-  it('is cut off, since an end would make it count', async () => {
+  it('is cut off, because a line break would make it count', async () => {
     const world = await openWorld(new MemoryDisk({ [path]: 'clock: 7\nalive: a 127.0.0.1:25' }));
     await world.tell(joined('b', at(2)));
     expect(world.text).toBe('clock: 7\nalive: b 127.0.0.1:2\n');
@@ -253,7 +253,7 @@ describe('compaction', () => {
     },
   );
 
-  it('is not held against the old file if only the folder cannot be made safe', async () => {
+  it('succeeds even if the folder cannot be synced', async () => {
     const world = await openWorld(new MemoryDisk(), { compactBytesMin: 500 });
     world.disk.broken.add('sync-folder');
     await grow(world, 485);
@@ -278,7 +278,7 @@ describe('compaction', () => {
 });
 
 describe('a disk that fails', () => {
-  it('is a note and a number, tried again every 30 s, and in the end nothing is lost', async () => {
+  it('is logged and counted, is tried again every 30 s, and loses nothing in the end', async () => {
     const world = await openWorld();
     await world.tell(joined('a', at(1)));
     world.disk.room = 7;
@@ -377,7 +377,7 @@ describe('a disk that fails', () => {
     expect(world.file.stats).toMatchObject({ compactions: 1, errors: 1 });
   });
 
-  it('that cannot even open the file is the caller’s to mend', async () => {
+  it('that cannot even open the file gives the error to the caller', async () => {
     const disk = new MemoryDisk();
     disk.open = () => Promise.reject(new Error('EACCES: permission denied'));
     const error: unknown = await openWorld(disk).catch((caught: unknown) => caught);

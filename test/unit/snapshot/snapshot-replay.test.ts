@@ -69,7 +69,7 @@ describe('a file that a Go agent left', () => {
 });
 
 describe('replay', () => {
-  it('takes the last word on each member', () => {
+  it('uses the last line about each member', () => {
     const state = replayed(lines('alive: a 10.0.0.1:1', 'not-alive: a', 'alive: a 10.0.0.2:2'));
     expect(state.nodes).toEqual({ a: '10.0.0.2:2' });
   });
@@ -107,7 +107,7 @@ describe('replay', () => {
     expect(replayed(glued).nodes).toEqual({ c: '10.0.0.1:3' });
   });
 
-  it('keeps names that are no UTF-8 as they are', () => {
+  it('keeps names that are not UTF-8 as they are', () => {
     const bytes = Buffer.concat([
       Buffer.from('alive: '),
       Buffer.of(0xff, 0xc3),

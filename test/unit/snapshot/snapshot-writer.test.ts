@@ -138,7 +138,7 @@ describe('a compacted snapshot', () => {
     expect(writer.hasPending).toBe(false);
   });
 
-  it('says what was so when it was begun, whatever happens meanwhile', () => {
+  it('has the state from when the compaction began, whatever happens meanwhile', () => {
     const writer = fresh();
     tell(writer, ...Array.from({ length: 2_000 }, (_, port) => joined(`n${port}`, at(port))));
     writer.seen({ memberTime: 3, eventTime: 0, queryTime: 0 });
@@ -166,7 +166,7 @@ describe('a compacted snapshot', () => {
     }
   });
 
-  it('that comes to nothing leaves everything to be appended, in order', () => {
+  it('that is abandoned leaves all lines to be appended, in order', () => {
     const writer = fresh();
     tell(writer, joined('a', at(1)));
     const compaction = writer.compact();
@@ -175,7 +175,7 @@ describe('a compacted snapshot', () => {
     expect(writer.take()).toBe('alive: a 127.0.0.1:1\nnot-alive: a\n# failed: a 127.0.0.1:1\n');
   });
 
-  it('is all that helps when too much waited, and lines are missing until then', () => {
+  it('is the only way to recover after the queue overflowed, and lines are missing until then', () => {
     const writer = fresh();
     for (let round = 0; !writer.isIncomplete; round += 1) {
       tell(writer, joined('a', at(round % 9)), failed('a'));

@@ -99,7 +99,7 @@ describe('member events that are coalesced', () => {
     ]);
   }); // TestMemberEventCoalesce_Basic
 
-  it('of a kind that was told of the member before are not told again', () => {
+  it('are not emitted again if the member’s last event had the same kind', () => {
     const story = memberStory().at(0, join('a'));
     story.at(1_000, fail('a'), join('a')).at(2_000, fail('a')).at(3_000, fail('a'), join('b'));
     expect(story.run()).toEqual([
@@ -151,7 +151,7 @@ describe('member events that are coalesced', () => {
     expect(lines).toEqual(['100 member-join a']);
   });
 
-  it('are held up to a bound, and remembered up to another', () => {
+  it('are held up to one limit, and remembered up to another', () => {
     const story = memberStory();
     const crowd = (count: number) => Array.from({ length: count }, (_, at) => join(`n${at}`));
     story.at(0, ...crowd(heldEventsMax + 1)).run();
@@ -200,7 +200,7 @@ describe('user events that are coalesced', () => {
     expect(story.run()).toEqual(['0 deploy 6 passes', '100 deploy 5 held']);
   }); // TestCoalescer_passThrough, TestUserEventCoalesce_passThrough
 
-  it('forget what they told: an older event that comes after it is told again', () => {
+  it('keep no history, so an older event that arrives later is emitted too', () => {
     const story = eventStory().at(0, event('deploy', 5)).at(1_000, event('deploy', 4));
     expect(story.run()).toEqual(['100 deploy 5 ', '1100 deploy 4 ']);
   });

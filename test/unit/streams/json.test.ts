@@ -98,7 +98,7 @@ describe('in JSON', () => {
   });
 });
 
-it('a value that shows itself is still copied and compared as a plain one', () => {
+it('a value with toJSON is still cloned and compared as a plain value', () => {
   const tags = (): Map<string, string> => new Map([['__proto__', 'web']]);
   const bytes = (): Uint8Array => Uint8Array.of(1, 2);
   const value = shownRecord({ tags: shownMap(tags()), meta: bytes() });

@@ -76,7 +76,7 @@ describe('a fact', () => {
     },
   );
 
-  it('about nobody known is no event', () => {
+  it('about an unknown member causes no event', () => {
     for (const each of Object.values(facts)) {
       expect(eventOf(each, undefined, undefined)).toBeUndefined();
     }

@@ -83,7 +83,7 @@ describe('members$', () => {
     ]);
   });
 
-  it('says nothing when a turn brings nothing about members', () => {
+  it('emits nothing when a batch changes no member', () => {
     const { view, states } = follow();
     view.apply([fact({ kind: 'suspicion-confirmed', incarnation: 1, from: 'x' })]);
     expect(states).toHaveLength(1);

@@ -65,7 +65,7 @@ describe('status$', () => {
     expect(heard).toEqual([{ member: last, from: 'failed', to: 'none', at: 9, cause }]);
   });
 
-  it('says why a member failed, not that it followed from something', () => {
+  it('gives the original cause of a failure, not the cause `consequence`', () => {
     const view = new MemberView();
     view.apply(arrival());
     const causes: unknown[] = [];

@@ -56,15 +56,15 @@ describe.each(saved)('a file that was saved %s', (_, save) => {
   });
 });
 
-describe('a file that is no Unicode', () => {
-  it('is refused by the line that shows it', async () => {
+describe('a file that is not Unicode', () => {
+  it('is refused with the number of the offending line', async () => {
     writeFileSync(path, Buffer.from('{\n  "tags": { "town": "Köln" }\n}', 'latin1'));
     await expect(readConfigFiles([path])).rejects.toThrow(/not saved as UTF-8: line 2 has/);
     expect(() => decodeText(utf16('{}').subarray(0, 5))).toThrow(/cut off, or not valid UTF-16LE/);
   });
 });
 
-describe('a file that is larger than such files are', () => {
+describe('a file that exceeds the size limit', () => {
   it('is not read, and its size is told', () => {
     writeFileSync(path, 'wéb');
     expect(readTextFile(path, 4)).toBe('wéb');
@@ -72,7 +72,7 @@ describe('a file that is larger than such files are', () => {
   });
 });
 
-describe('what is said of a fault in JSON', () => {
+describe('the message for a syntax error in JSON', () => {
   it.each([
     ['', 'it is empty'],
     ['{\n"a": secret}', /^Unexpected token 's' in line 2$/],

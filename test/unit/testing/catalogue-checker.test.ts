@@ -197,7 +197,7 @@ describe('a replica', () => {
     expect(shows(100, 0)).toBe(undefined);
   });
 
-  it('may not be older than before its owner left, for who still remembers the owner', () => {
+  it('may not be older than before its owner left, on a node that still remembers the owner', () => {
     const { observer, offers, shows } = scene();
     offers(100, 1, entry('a', 1));
     offers(100, 2);
@@ -211,7 +211,7 @@ describe('a replica', () => {
     expect(shows(100, 1, entry('a', 1))).toMatch(/though it knew owner@100.2 once/);
   });
 
-  it('changes and goes only when that is told', () => {
+  it('changes and disappears only with a notification', () => {
     for (const isDropped of [false, true]) {
       const { observer, offers, shows } = scene();
       offers(100, 1, entry('a', 1));
@@ -224,7 +224,7 @@ describe('a replica', () => {
     }
   });
 
-  it('of an owner that offers nothing comes and goes untold', () => {
+  it('of an owner without services may come and go without a notification', () => {
     const { observer } = scene();
     observer.catalogue.set('owner', 100, 0);
     observer.checker.stepped([]);

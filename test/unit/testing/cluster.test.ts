@@ -144,7 +144,7 @@ describe('a paused process', () => {
     return world;
   };
 
-  it('reads all that waits before it judges a deadline, and says that it was paused', () => {
+  it('reads all waiting packets before it acts on a deadline, and reports the pause', () => {
     const { engines } = paused('draining');
     expect(engines.of('n2').kinds()).toEqual(['start', 'packet', 'packet', 'paused', 'timer']);
     expect(engines.of('n2').steps[3]?.input).toEqual({ kind: 'paused', forMs: 1_000 });
@@ -161,7 +161,7 @@ describe('a paused process', () => {
     expect(sim.node('n2').isPaused).toBe(false);
   });
 
-  it('judges first when its driver is naive', () => {
+  it('acts on its deadlines first if its driver is naive', () => {
     const { engines } = paused('naive');
     expect(engines.of('n2').kinds()).toEqual(['start', 'timer', 'packet', 'packet']);
   });

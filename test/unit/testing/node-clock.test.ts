@@ -46,7 +46,7 @@ describe('the clock of a simulated machine', () => {
     expect(clock.read(1_700)).toBe(epochMs + 1_100);
   });
 
-  it('never wakes for what never comes', () => {
+  it('never wakes for an infinite deadline', () => {
     expect(new NodeClock(0).timeOf(Infinity, 5)).toBe(Infinity);
   });
 });

@@ -16,7 +16,7 @@ function failureOf(operations: readonly Operation[]): string {
   return 'it came out as told';
 }
 
-describe('a scenario that does not come out as told', () => {
+describe('a scenario that does not meet its expectation', () => {
   it('says what was expected, the seed, the script and the last events', () => {
     const failure = failureOf([
       { kind: 'crash', nodes: ['n2'] },
@@ -52,7 +52,7 @@ describe('a scenario that does not come out as told', () => {
 });
 
 describe('convergence', () => {
-  it('asks nothing, agreement or sameness of the views of those who are gone', () => {
+  it('can ignore the members that are gone, or require agreeing or identical views of them', () => {
     const sim = createSimulation({ seed: 4, nodes: 4 });
     sim.runUntilConverged();
     sim.crash('n4');

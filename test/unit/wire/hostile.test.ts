@@ -119,7 +119,7 @@ describe('what ends a Go process', () => {
 
 const text = (name: string): Buffer => Buffer.from([0xa0 | name.length, ...Buffer.from(name)]);
 
-describe('a few bytes that would become a great many', () => {
+describe('a few bytes that would expand to a huge message', () => {
   const count = 1_000_000;
   const array = Buffer.from([0xdd, 0, 0x0f, 0x42, 0x40]);
   const state = (field: string, item: number): Uint8Array =>
@@ -147,7 +147,7 @@ describe('a few bytes that would become a great many', () => {
 });
 
 // Some take tens of megabytes, on cores that other tests want too.
-describe('streams that unfold to much', { timeout: 60_000 }, () => {
+describe('streams that decompress to a large size', { timeout: 60_000 }, () => {
   const state = (size: number, fill: number): Uint8Array =>
     sealStream(
       { kind: 'push-pull', join: true, nodes: [], userState: new Uint8Array(size).fill(fill) },
@@ -159,7 +159,7 @@ describe('streams that unfold to much', { timeout: 60_000 }, () => {
   };
   const open = () => new StreamReader({ security: plain, isDialer: false });
 
-  it('take the memory of one, if each is let go before the next', () => {
+  it('use the memory of one, if each is released before the next', () => {
     const memory = new Set<ArrayBufferLike>();
     const bomb = state(5_000_000, 1);
     for (let count = 0; count < 20; count += 1) {
@@ -171,7 +171,7 @@ describe('streams that unfold to much', { timeout: 60_000 }, () => {
     expect(memory.size).toBeLessThan(5);
   });
 
-  it('leave their memory to the next one if they unfold to too much', () => {
+  it('leave their memory to the next one if they decompress beyond the limit', () => {
     const security = plain;
     const bomb = sealStreamBytes(new Uint8Array(limits.streamBytesMax), {
       security,
@@ -197,7 +197,7 @@ describe('streams that unfold to much', { timeout: 60_000 }, () => {
     expect(after.byteLength).toBeGreaterThanOrEqual(before.byteLength);
   });
 
-  it('leave what was not let go as it is', () => {
+  it('do not overwrite a buffer that was not released', () => {
     const first = userStateOf(open().push(state(10_000, 1)));
     const reader = open();
     reader.push(state(10_000, 2));
@@ -206,7 +206,7 @@ describe('streams that unfold to much', { timeout: 60_000 }, () => {
     expect(first).toEqual(new Uint8Array(10_000).fill(1));
   });
 
-  it('are refused before their nodes are read, if those are more than so few bytes can say', () => {
+  it('are refused before their nodes are read, if they announce more nodes than their bytes can hold', () => {
     const header = [Buffer.of(6, 0x81), text('Nodes'), Buffer.of(0xcd, 0x75, 0x30)];
     const message = Buffer.concat([...header, Buffer.alloc(30_000, 0xc0)]);
     const read = (compression: boolean) =>
@@ -215,7 +215,7 @@ describe('streams that unfold to much', { timeout: 60_000 }, () => {
     expect(read(false)).toMatchObject({ message: { nodes: { length: 30_000 } } });
   });
 
-  it('are read once: the message is gone with its memory', () => {
+  it('cannot be read again after their memory is released', () => {
     const reader = open();
     reader.push(state(10, 1));
     reader.release();

@@ -79,7 +79,7 @@ describe('LZW', () => {
     expect(() => unpack(packed, 0)).toThrow('larger than the limit');
   });
 
-  it('never packs or accepts a nothing: it ends Go processes', () => {
+  it('never writes or accepts empty data, which crashes Go processes', () => {
     expect(() => compress(new Uint8Array(0))).toThrow(RangeError);
     expect(compressIfShorter(new Uint8Array(0))).toBeUndefined();
     const nothing = fromHex('0982a4416c676f00a3427566a3000302');

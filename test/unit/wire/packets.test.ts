@@ -119,7 +119,7 @@ describe('packets', () => {
     expect(openPacket(fromHex('0c00000000'), plain).drops).toEqual(['empty']);
   });
 
-  it('unfolds compressions and compounds in any order, up to a depth', () => {
+  it('unpacks compressed and compound messages in any order, up to a depth', () => {
     const fold = (message: Uint8Array, times: number): Uint8Array => {
       const once = codec.compound([message]);
       return times === 0 ? message : fold(once, times - 1);
@@ -135,7 +135,7 @@ describe('packets', () => {
     expect(openPacket(twice, plain).messages).toHaveLength(60);
   });
 
-  it('unfolds no more than its budget of bytes and of parts', () => {
+  it('unpacks no more than its budget of bytes and of parts', () => {
     const bomb = sealPacket(new Uint8Array(2 * limits.packetDecompressedBytesMax).fill(8), {
       security: plain,
       compression: true,

@@ -87,7 +87,7 @@ describe('Serf messages', () => {
     expect(states).toHaveLength(4);
   });
 
-  it('says why it cannot read what is none', () => {
+  it('says why it cannot read an invalid message', () => {
     const reason = (hex: string) => {
       const read = codec.decodeSerf(fromHex(hex));
       return read.ok ? read.value : read.reason;
@@ -210,7 +210,7 @@ describe('filters', () => {
     expect(records).toHaveLength(5);
   });
 
-  it('means everybody without filters, and who fits all of them otherwise', () => {
+  it('match every node if there are none, and otherwise the nodes that match all', () => {
     expect(codec.matchesFilters(null, self)).toBe(true);
     expect(matches()).toBe(true);
     expect(matches(nodes('node-b', 'node-a'))).toBe(true);
@@ -229,7 +229,7 @@ describe('filters', () => {
     expect(matches(tag('role', ''))).toBe(true);
   });
 
-  it('is not meant by what it cannot read: bad expressions, other types, nothing at all', () => {
+  it('match no node if they cannot be read: bad expressions, unknown types, empty filters', () => {
     for (const expression of ['(', '(?=web)', '(w)\\1', '[', '(?<!x)web', 'x'.repeat(2000)]) {
       expect(matches(tag('role', expression)), expression).toBe(false);
     }

@@ -75,7 +75,7 @@ describe('the bytes of a service record', () => {
     expect(decodeServiceRecord('api-1', encodeServiceRecord(wide))).toStrictEqual(wide);
   });
 
-  it('still say that a service is out if there is no room to say why', () => {
+  it('still say that a service is out of service if the reason does not fit', () => {
     const bytesMax = encodeServiceRecord(record).length;
     const within = (room: number, change: Partial<ServiceRecord>) => {
       const bytes = encodeServiceRecord({ ...record, mode: 'serving', ...change }, bytesMax + room);
@@ -89,7 +89,7 @@ describe('the bytes of a service record', () => {
     expect(within(0, { nodeHealth: 'critical' })?.mode).toBe('maintenance');
   });
 
-  it('are no record wherever they are cut', () => {
+  it('are refused wherever they are cut off', () => {
     const bytes = fromHex(recordHex);
     for (let end = 0; end < bytes.length; end += 1) {
       expect(decodeServiceRecord('a', bytes.subarray(0, end))).toBeUndefined();
@@ -109,7 +109,7 @@ describe('the bytes of a service record', () => {
     });
   });
 
-  it('are read as the safest where they say what is not known yet', () => {
+  it('are read as the safest value where they have an unknown one', () => {
     expect(decodeServiceRecord('a', foreign({ 7: 3 }))?.mode).toBe('maintenance');
     expect(decodeServiceRecord('a', foreign({ 7: 2n ** 40n }))?.mode).toBe('maintenance');
     expect(decodeServiceRecord('a', foreign({ 8: [['c', 3]] }))?.checks).toEqual([
@@ -132,12 +132,12 @@ describe('the bytes of a service record', () => {
     ['a mode that is no number', 7, 'serving'],
     ['a check without a status', 8, [['c']]],
     ['a check whose kind is no string', 8, [['c', 0, 7]]],
-  ])('are no record with %s', (_, index, value) => {
+  ])('are refused with %s', (_, index, value) => {
     expect(decodeServiceRecord('a', foreign({}))).toBeDefined();
     expect(decodeServiceRecord('a', foreign({ [index]: value }))).toBeUndefined();
   });
 
-  it('are no record if they are more than any entry may have', () => {
+  it('are refused if they exceed the size limit of an entry', () => {
     const long = (zone: number) => foreign({ 6: 'z'.repeat(zone) });
     const room = limits.catalogueBodyBytesMax - foreign({}).length - 2;
     expect(decodeServiceRecord('a', long(room))?.zone).toHaveLength(room);
@@ -163,7 +163,7 @@ describe('the outputs of checks', () => {
     expect(decodeCheckOutputs(fromHex(outputHex))).toEqual([output]);
   });
 
-  it('are none wherever they are cut', () => {
+  it('are refused wherever they are cut off', () => {
     const bytes = fromHex(outputHex);
     for (let end = 0; end < bytes.length; end += 1) {
       expect(decodeCheckOutputs(bytes.subarray(0, end))).toBeUndefined();
@@ -205,7 +205,7 @@ describe('the outputs of checks', () => {
     expect(new Set(read?.map((one) => one.output.length))).toEqual(new Set([384]));
   });
 
-  it('are none if there are more than a record has checks', () => {
+  it('are refused if there are more than a record may have checks', () => {
     const forged = pack(Array.from({ length: 257 }, () => ['a', 0, 'k', '', null, 0]));
     expect(decodeCheckOutputs(forged)).toBeUndefined();
   });

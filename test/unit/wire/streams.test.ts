@@ -112,7 +112,7 @@ describe('streams', { timeout: 60_000 }, () => {
     return result.kind === 'failed' ? [result.reason, result.answer] : result;
   };
 
-  it('answers what it could not get at, and only closes on what it could not understand', () => {
+  it('answers with an error if it cannot decrypt, and only closes if it cannot parse', () => {
     const encrypted = { keyring, label: '' };
     const other = { keyring: new Keyring([new Uint8Array(16)]), label: '' };
     expect(failure(seal(other), encrypted)).toEqual(['undecryptable', true]);
@@ -237,7 +237,7 @@ describe('streams', { timeout: 60_000 }, () => {
     expect(result).toEqual({ kind: 'message', message });
   });
 
-  it('does not let a bomb unfold beyond its limit', () => {
+  it('stops decompressing a bomb at its limit', () => {
     const bomb = sealStreamBytes(new Uint8Array(limits.streamBytesMax), {
       security: plain,
       compression: true,

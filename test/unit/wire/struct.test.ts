@@ -36,18 +36,18 @@ describe('a struct that got another field', () => {
     });
   });
 
-  it('is read by who does not know the field, and what follows it too', () => {
+  it('is read by a reader that does not know the field, and so is the data after it', () => {
     const hex = written(later, { port: 80, weight: 7, isLocal: true });
     const reader = new MsgpackReader(fromHex(`${hex}05`));
     expect(released.read(reader)).toEqual({ port: 80 });
     expect(reader.uint(9)).toBe(5);
   });
 
-  it('lacks none of the fields that every version has', () => {
+  it('is refused if it lacks a field that every version has', () => {
     expect(() => later.read(new MsgpackReader(fromHex('90')))).toThrow('a field has a value');
   });
 
-  it('has its later fields last, for readers go by their order', () => {
+  it('must have its later fields last, because readers rely on the order', () => {
     expect(() => struct({ weight: optional(count), port: count })).toThrow('optional');
   });
 });

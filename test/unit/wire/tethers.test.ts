@@ -27,7 +27,7 @@ describe('a report of refusals', () => {
     expect(codec.decodeSerf(fromHex(hex))).toEqual({ ok: false, reason: 'malformed' });
   });
 
-  it('is not written with what nobody would read', () => {
+  it('is not written with values that a reader would refuse', () => {
     expect(() => codec.encodeSerf({ ...report, node: '' })).toThrow(RangeError);
     expect(() => codec.encodeSerf({ ...report, refusals: 256 })).toThrow(RangeError);
   });

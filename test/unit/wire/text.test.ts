@@ -21,7 +21,7 @@ describe('text', () => {
     expect(codec.decodeText(null)).toBe('');
   });
 
-  it('keeps bytes that are no UTF-8', () => {
+  it('keeps bytes that are not UTF-8', () => {
     expect(decode('61ff62')).toBe('a\udcff\u0062');
     for (const hex of [
       'ff',

@@ -265,7 +265,7 @@ describe('the driver', () => {
     expect(a.heard.filter((line) => line.includes('did not run for a while'))).toHaveLength(1);
   });
 
-  it('lets the time never fall', async () => {
+  it('never lets the time go backwards', async () => {
     const transport = network().transport();
     const engine = new FakeEngine();
     let time = 1_000;

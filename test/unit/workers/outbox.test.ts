@@ -96,7 +96,7 @@ describe('the outbox of an engine', () => {
     expect(bench.told).toEqual(upTo(factsPerBatchMax + 1));
   });
 
-  it('fills batches while some are untaken, and loses nothing within the credit', () => {
+  it('fills batches while some are unacknowledged, and loses nothing within its limit', () => {
     const bench = new Bench();
     // Two batches go out with one fact each; one full batch waits beyond the credit.
     const facts = 2 + (batchesUntakenMax - 1) * factsPerBatchMax;
@@ -110,7 +110,7 @@ describe('the outbox of an engine', () => {
     expect(bench.checkpoints).toBe(0);
   });
 
-  it('keeps one batch more than the credit, then nothing, and makes up for it with one checkpoint', () => {
+  it('drops the facts beyond one batch over its limit, and replaces them with one checkpoint', () => {
     const bench = new Bench();
     const kept = (batchesUntakenMax + 1) * factsPerBatchMax;
     bench.say(kept);
@@ -156,7 +156,7 @@ describe('the outbox of an engine', () => {
     expect(bench.batches).toHaveLength(batchesUntakenMax);
   });
 
-  it('uses credit that has come back in the middle of a tick', () => {
+  it('uses acknowledgements that arrive in the middle of a tick', () => {
     const bench = new Bench();
     const kept = (batchesUntakenMax + 1) * factsPerBatchMax;
     bench.say(kept);
@@ -215,7 +215,7 @@ describe('the outbox of an engine', () => {
     ]);
   });
 
-  it('keeps a bounded number of messages for a blocked main side, and says how many it left out', () => {
+  it('keeps a bounded number of messages for a blocked main thread, and says how many it left out', () => {
     const bench = new Bench();
     const kept = (batchesUntakenMax + 1) * messagesPerBatchMax;
     for (let at = 0; at < kept + 5; at += 1) bench.outbox.message(progress(String(at)));
@@ -250,7 +250,7 @@ describe('the outbox of an engine', () => {
     ]);
   });
 
-  it('is not confused by a batch taken twice, or one that never was', () => {
+  it('ignores a batch that is acknowledged twice, or was never sent', () => {
     const bench = new Bench();
     bench.say((batchesUntakenMax + 1) * factsPerBatchMax);
     bench.taken(1);
@@ -261,7 +261,7 @@ describe('the outbox of an engine', () => {
     expect(bench.batches).toHaveLength(2 * batchesUntakenMax + 1);
   });
 
-  it('does not have to be told of batches that it does not wait for', () => {
+  it('needs no wake-up for batches that it does not wait for', () => {
     const bench = new Bench();
     const told = [1, 2, 3].map((batch) => {
       bench.say(1);
@@ -272,7 +272,7 @@ describe('the outbox of an engine', () => {
     expect(bench.told).toEqual(upTo(3));
   });
 
-  it('sees what is taken just when it begins to wait', () => {
+  it('sees an acknowledgement that arrives just when it begins to wait', () => {
     const bench = new Bench();
     bench.say(batchesUntakenMax * factsPerBatchMax);
     const { receipts } = bench;

@@ -62,12 +62,12 @@ const batch: Batch = {
 };
 
 describe('the codec of the port', () => {
-  it('carries a turn unchanged: maps, bytes, what is undefined, and numbers of any size', () => {
+  it('carries a batch unchanged: maps, bytes, undefined values and numbers of any size', () => {
     const carried = new PortCodec().decode(new PortCodec().encode(batch));
     expect(carried).toStrictEqual(batch);
   });
 
-  it('carries messages that do not know of each other', () => {
+  it('encodes each message independently of the others', () => {
     const [encoder, decoder] = [new PortCodec(), new PortCodec()];
     const messages: readonly ToHost[] = [
       batch,

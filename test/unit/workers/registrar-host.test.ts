@@ -41,8 +41,8 @@ class Bench {
   }
 }
 
-describe('the place of the registrar', () => {
-  it('is empty until something is asked of it', async () => {
+describe('the host of the registrar', () => {
+  it('loads no registrar until the first request', async () => {
     const bench = new Bench();
     expect(bench.host.outputs('api')).toBeNull();
     bench.host.ran({ run: 1, status: 'passing', output: '' });

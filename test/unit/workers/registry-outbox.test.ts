@@ -83,8 +83,8 @@ const forgotten: Fact = {
 
 const due = (run: number, check: string): CheckRun => ({ run, id: 'api', check, timeoutMs: 1_000 });
 
-describe('what an outbox tells of the catalogue', () => {
-  it('is each changed owner once a batch, exact since the batch before', () => {
+describe('the catalogue updates of an outbox', () => {
+  it('list each changed owner once per batch, with exactly the changes since the last batch', () => {
     const bench = new Bench();
     bench.put('a', '1', 'one');
     bench.put('a', '2', 'two');
@@ -103,7 +103,7 @@ describe('what an outbox tells of the catalogue', () => {
     expect(stateOf(bench.replica.states())).toEqual(bench.catalogue.state());
   });
 
-  it("gives a blocked successor a bounded number of extra batches, only for the node's own services", () => {
+  it("give a blocked successor a bounded number of extra batches, only for the node's own services", () => {
     const bench = new Bench(new FakeCatalogue(), undefined, true);
     const change = (owner: string): number => {
       for (let count = 0; count < 100; count += 1) {
@@ -119,7 +119,7 @@ describe('what an outbox tells of the catalogue', () => {
     expect(stateOf(bench.replica.states())).toEqual(bench.catalogue.state());
   });
 
-  it('comes in the batch of the facts before it', () => {
+  it('come in the same batch as the facts before them', () => {
     const bench = new Bench();
     bench.outbox.fact(forgotten);
     bench.put('a', '1', 'one');
@@ -131,7 +131,7 @@ describe('what an outbox tells of the catalogue', () => {
     });
   });
 
-  it('is nothing of a node that takes no part', () => {
+  it('are empty for a node without a registry', () => {
     const bench = new Bench();
     bench.outbox.fact(forgotten);
     bench.tick();
@@ -139,7 +139,7 @@ describe('what an outbox tells of the catalogue', () => {
     expect(bench.catalogue.reads).toBe(0);
   });
 
-  it('costs a blocked main side one delta an owner, however much happens, and misses nothing', () => {
+  it('cost a blocked main thread one delta per owner, however much happens, and miss nothing', () => {
     const bench = new Bench();
     bench.put('a', 'lasting', 'x');
     bench.takeAll();
@@ -160,7 +160,7 @@ describe('what an outbox tells of the catalogue', () => {
     expect(stateOf(bench.replica.states())).toEqual(bench.catalogue.state());
   });
 
-  it('is told although facts were left out, after the checkpoint that replaces them', () => {
+  it('are sent even if facts were dropped, after the checkpoint that replaces them', () => {
     const bench = new Bench();
     for (let said = 0; said <= (batchesUntakenMax + 1) * factsPerBatchMax; said += 1) {
       bench.outbox.fact(forgotten);
@@ -174,7 +174,7 @@ describe('what an outbox tells of the catalogue', () => {
     });
   });
 
-  it('says that an owner has gone, once, and not of one that was never told of', () => {
+  it('report once that an owner has gone, and not for an owner that was never reported', () => {
     const bench = new Bench();
     bench.put('a', '1', 'one');
     bench.takeAll();
@@ -192,7 +192,7 @@ describe('what an outbox tells of the catalogue', () => {
     expect(bench.replica.states()).toEqual([]);
   });
 
-  it('spreads much over batches, whole owners in each, own changes first', () => {
+  it('are spread over batches if they are large, with whole owners in each and own changes first', () => {
     const bench = new Bench();
     const body = 'x'.repeat(1_000);
     for (let owner = 0; owner < 40; owner += 1) {
@@ -213,7 +213,7 @@ describe('what an outbox tells of the catalogue', () => {
     expect(stateOf(bench.replica.states())).toEqual(bench.catalogue.state());
   });
 
-  it('tells an owner alone that is larger than a batch is meant to be', () => {
+  it('have an owner that exceeds the batch size in a batch of its own', () => {
     const bench = new Bench();
     bench.put('small', '1', 'one');
     bench.put('large', '1', 'x'.repeat(catalogueBatchBytesMax));
@@ -223,7 +223,7 @@ describe('what an outbox tells of the catalogue', () => {
     expect(owners).toEqual([['small'], ['large'], ['last']]);
   });
 
-  it('goes on from what the main side has of an earlier engine', () => {
+  it('continue from what the main thread got from an earlier engine', () => {
     const earlier = new Bench();
     earlier.put('a', '1', 'one');
     earlier.put('b', '1', 'one');
@@ -241,7 +241,7 @@ describe('what an outbox tells of the catalogue', () => {
     ]);
   });
 
-  it('is nothing any more when the engine is lost', () => {
+  it('stop when the engine is lost', () => {
     const bench = new Bench();
     bench.put('a', '1', 'one');
     bench.hasCatalogue = false;
@@ -251,8 +251,8 @@ describe('what an outbox tells of the catalogue', () => {
   });
 });
 
-describe('what an outbox tells of the registrar', () => {
-  it('is its reply after the own changes that the request made', () => {
+describe('the registrar’s updates in an outbox', () => {
+  it('have a reply after the own changes that its request made', () => {
     const bench = new Bench();
     for (let owner = 0; owner < 400; owner += 1)
       bench.put(`owner-${owner}`, '1', 'x'.repeat(4_000));
@@ -263,7 +263,7 @@ describe('what an outbox tells of the registrar', () => {
     expect(bench.news[0]?.replies).toEqual([{ id: 7, reply: { ok: true, outputs: [] } }]);
   });
 
-  it('is the latest run of each check that is due, and every expiry', () => {
+  it('have the latest run of each check that is due, and every expiry', () => {
     const bench = new Bench();
     // A main side that takes nothing: two batches go out, the rest waits.
     for (let run = 1; run <= 1_000; run += 1) {

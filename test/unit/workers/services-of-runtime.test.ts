@@ -143,14 +143,14 @@ describe('the services of a runtime', () => {
     await waitFor(() => engines.length > instances && recorder.story.at(-1) === 'restored');
   };
 
-  it('are told before the answer to what changed them', async () => {
+  it('are delivered before the answer to the command that changed them', async () => {
     const { runtime, recorder } = await started();
     await runtime.openCatalogue(start);
     await say(runtime, ['a', '1'], ['b', '1']);
     expect(recorder.deltas).toMatchObject([{ owner: 'a' }, { owner: 'b' }]);
   });
 
-  it('go on after the engine was lost, without a word of what has not changed', async () => {
+  it('survive a restart of the engine, and unchanged ones are not delivered again', async () => {
     const { runtime, recorder } = await started();
     await runtime.openCatalogue(start);
     await say(runtime, ['a', '1'], ['self', 'api']);
@@ -170,7 +170,7 @@ describe('the services of a runtime', () => {
     expect(stateOf(recorder.replica.states())).toEqual(engines[1]?.services.state());
   });
 
-  it('are told from the first turn on of what the next engine has newer', async () => {
+  it('get the changes of a restarted engine with its first batch', async () => {
     const { runtime, recorder } = await started();
     await runtime.openCatalogue(start);
     await say(runtime, ['a', '1'], ['b', '1']);
@@ -186,7 +186,7 @@ describe('the services of a runtime', () => {
     expect(stateOf(recorder.replica.states())).toEqual(new Map([['a', new Map([['1', 'a 1']])]]));
   });
 
-  it('count further up with each instance, though the one before told nothing', async () => {
+  it('get a higher version with each restart, even if the previous engine sent nothing', async () => {
     const { runtime, recorder } = await started();
     await runtime.openCatalogue(start);
     await say(runtime, ['self', 'api']);

@@ -25,7 +25,7 @@ const remembered = [
   '',
 ].join('\n');
 
-describe('the snapshot of an instance', () => {
+describe('the snapshot of an engine', () => {
   it('says where the clocks start: one ahead of what was seen', async () => {
     const { keeper } = keep(new MemoryDisk({ [path]: remembered }));
     expect(await keeper.open()).toEqual({ memberTime: 71, eventTime: 81, queryTime: 91 });
@@ -47,7 +47,7 @@ describe('the snapshot of an instance', () => {
     expect(replayed(disk.bytes(path)).clocks).toEqual([7, 8, 9]);
   });
 
-  it('leads back to the others: the live ones, then the failed ones', async () => {
+  it('lists the members to rejoin: the live ones, then the failed ones', async () => {
     const failed = 'not-alive: c\n# failed: c 127.0.0.1:3\n';
     const { keeper } = keep(new MemoryDisk({ [path]: remembered + failed }));
     await keeper.open();
@@ -58,7 +58,7 @@ describe('the snapshot of an instance', () => {
     await keeper.close();
   });
 
-  it('leads nobody back who left, unless told to', async () => {
+  it('lists nobody to rejoin after a leave, unless it is told to', async () => {
     for (const rejoinAfterLeave of [false, true]) {
       const disk = new MemoryDisk({ [path]: `${remembered}# failed: d 127.0.0.1:4\nleave\n` });
       const { keeper } = keep(disk, { rejoinAfterLeave });
@@ -68,7 +68,7 @@ describe('the snapshot of an instance', () => {
     }
   });
 
-  it('keeps its notes until there is somebody to tell', async () => {
+  it('keeps its log messages until there is a listener', async () => {
     const { keeper, notes } = keep(new MemoryDisk({ [path]: `${remembered}nonsense\n` }));
     await keeper.open();
     expect(notes).toEqual([]);
@@ -136,7 +136,7 @@ describe('a snapshot file that cannot be opened', () => {
 });
 
 describe('a disk that does not answer', () => {
-  it('holds up neither the close nor another instance for longer than its patience', async () => {
+  it('delays neither the close nor another engine for longer than its timeout', async () => {
     const disk = new MemoryDisk();
     const { keeper } = keep(disk);
     await keeper.open();

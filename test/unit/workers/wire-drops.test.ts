@@ -4,7 +4,7 @@ import type { Note } from '../../../src/core/output.ts';
 import { WireDrops } from '../../../src/workers/network/wire-drops.ts';
 
 describe('what is dropped from the wire', () => {
-  it('is counted; of another key or label the log says so, once a minute and with how many more came', () => {
+  it('is counted, and a wrong key or label is logged once a minute with the number of repeats', () => {
     const notes: Note[] = [];
     let now = 0;
     const drops = new WireDrops({ note: (note) => notes.push(note), now: () => now });

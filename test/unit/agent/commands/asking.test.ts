@@ -28,7 +28,7 @@ describe('query', () => {
   ];
 
   // Go: TestQueryCommandRun
-  it('shows who heard it and what they say', async () => {
+  it('shows who acknowledged the query, and their responses', async () => {
     cli.backend.answer$ = from(some);
     const { exitCode, out } = await cli.run('query load now');
     expect(exitCode).toBe(0);
@@ -125,7 +125,7 @@ describe('reachability', () => {
   });
 
   // Go: TestReachabilityCommand_Run
-  it('succeeds when all live members were heard of', async () => {
+  it('succeeds when all live members have acknowledged', async () => {
     cli.backend.answer$ = of(ack('a'), ack('b'));
     const { exitCode, out } = await cli.run('reachability -verbose');
     expect(exitCode).toBe(0);
@@ -135,7 +135,7 @@ describe('reachability', () => {
     expect(cli.backend.queried).toMatchObject({ name: '_serf_ping', requestAck: true });
   });
 
-  it('says how long the last one took to be heard of', async () => {
+  it('says how long the last acknowledgement took', async () => {
     const answer$ = new Subject<BackendAnswer>();
     cli.backend.answer$ = answer$;
     const clock = performance.now.bind(performance);

@@ -29,7 +29,7 @@ describe('JSON as Go writes it', () => {
     );
   });
 
-  it('writes each byte that is no UTF-8 as a replacement, and the rest as it is', () => {
+  it('writes each byte that is not UTF-8 as a replacement, and the rest as it is', () => {
     const bytes = Uint8Array.of(0xe2, 0x82, 0x61, 0xc3, 0xbc, 0xff);
     expect(goJson(bytes)).toBe(String.raw`"\ufffd\ufffda` + 'ü' + String.raw`\ufffd"`);
     expect(goJson(Buffer.from('plain'))).toBe('"plain"');

@@ -93,7 +93,7 @@ describe('members', () => {
   });
 
   // Go: TestMembersCommandRun_roleFilter, TestMembersCommandRun_roleFilter_failed
-  it('filters by role, and says that this is old', async () => {
+  it('filters by role, with a deprecation warning', async () => {
     const { exitCode, out, err } = await cli.run('members -role=web');
     expect(exitCode).toBe(0);
     expect(out).toMatch(/^web-1 .*\n$/);

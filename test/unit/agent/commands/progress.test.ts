@@ -12,7 +12,7 @@ describe('progress', () => {
     expect(err.endsWith('\r\u001b[2K')).toBe(true);
   });
 
-  it('is out of the way before an error is said', async () => {
+  it('is erased before an error is printed', async () => {
     await using watched = await openCli({ isErrTerminal: true });
     watched.backend.refusal = 'nobody there';
     const { err } = await watched.run('join 10.0.0.1');

@@ -314,8 +314,8 @@ describe('an agent that cannot be asked', () => {
   });
 });
 
-describe('what a subcommand does not take', () => {
-  it('is said, and does not keep it from being done, as in Serf', async () => {
+describe('an argument that a subcommand does not take', () => {
+  it('gets a warning, and the subcommand still runs, as in Serf', async () => {
     const { exitCode, err } = await cli.run('info extra');
     expect({ exitCode, err }).toEqual({
       exitCode: 0,

@@ -71,7 +71,7 @@ it('says how the cluster is, in lines without control characters', () => {
   expect(text).not.toMatch(/[\u0000-\u0009\u000B-\u001F]/);
 });
 
-it('says how many there are of what has no room', () => {
+it('says how many rows did not fit', () => {
   const text = topText(record, { colour: false, window: { rows: 24, columns: 80 } });
   expect(text).toMatch(/Members in trouble \(\d of 10\)\n[^]*Services \(\d+ of 60\)\n/);
 });
@@ -85,7 +85,7 @@ it('says that there is no registry, or no service, and why services of failed me
   expect(textOf({ ...record, freeze: 'Too many failed.' })).toContain('\nToo many failed.\n');
 });
 
-it('lets no name turn the rest of its line around', () => {
+it('lets no name reverse the text direction of its line', () => {
   const text = topText({ ...record, observer: 'web\u202E1' }, { colour: false });
   expect(text).toContain('web?1 sees');
 });

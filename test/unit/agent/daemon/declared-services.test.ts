@@ -85,7 +85,7 @@ describe('declared services', () => {
     expect(second).toHaveProperty('[2].mode', 'serving');
   });
 
-  it('of which one is refused are followed all the same, and the refusal is told', async () => {
+  it('are all applied even if one is refused, and the refusal is reported', async () => {
     const registry = new FakeRegistry();
     const services = new DeclaredServices(registry, '');
     registry.refused = 'log';
@@ -121,7 +121,7 @@ describe('declared services', () => {
     expect(services.present.services).toEqual([log]);
   });
 
-  it('are not two of one id', async () => {
+  it('cannot share an id', async () => {
     const services = new DeclaredServices(new FakeRegistry(), '');
     await expect(follow(services, [log, log])).rejects.toThrow("two services have the id 'log'");
   });

@@ -25,7 +25,7 @@ afterEach(async () => {
 });
 
 describe('a tags file', () => {
-  it('that is not there yet is no fault', () => {
+  it('that does not exist yet is no error', () => {
     expect(loadTagsFile(path)).toBeUndefined();
   });
 
@@ -51,7 +51,7 @@ describe('a tags file', () => {
     expect((await stat(path)).mode & 0o777).toBe(0o644);
   });
 
-  it('never has the registry’s tag, which is of one life of a node', async () => {
+  it('never has the registry’s tag, which is valid for only one run of a node', async () => {
     await saveTagsFile(
       path,
       new Map([

@@ -99,7 +99,7 @@ describe('the input', () => {
     expect(text(scriptInput(queryOf({ name: 'q', payload })))).toBe(input);
   });
 
-  it('leaves bytes that are no text as they are', () => {
+  it('leaves bytes that are not text as they are', () => {
     const event = { ...userEventOf({ name: 'e' }), payload: Uint8Array.of(0, 255, 128) };
     expect([...scriptInput(event)]).toEqual([0, 255, 128, 10]);
   });

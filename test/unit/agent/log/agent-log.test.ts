@@ -133,7 +133,7 @@ describe('the console', () => {
 
 describe('monitoring', () => {
   // Go: TestLogWriter
-  it('tells the latest lines, oldest first, then what comes, until nobody watches', () => {
+  it('gets the latest lines, oldest first, and then new lines until it unsubscribes', () => {
     const ring = new LogRing(4);
     const told: string[] = [];
     for (const text of ['one', 'two', 'three', 'four', 'five']) ring.push('INFO', text);
@@ -182,7 +182,7 @@ describe('monitoring', () => {
     expect(isComplete).toBe(true);
   });
 
-  it('does not go round when whoever watches logs that it cannot keep up', async () => {
+  it('does not loop when a monitor logs that it cannot keep up', async () => {
     const { log } = await opened();
     let told = 0;
     log.monitor('INFO').subscribe(() => {

@@ -27,7 +27,7 @@ describe('a line', () => {
     expect(metricLine('gauge', 'a', -2.5)).toBe('a:-2.500000|g\n');
   });
 
-  it('has `_` for what would break it', () => {
+  it('has `_` in place of characters that would break the format', () => {
     expect(metricLine('sample', 'agent.invoke.a b:c | d\ne', 1)).toBe(
       'agent.invoke.a_b_c___d_e:1.000000|ms\n',
     );
@@ -226,7 +226,7 @@ describe('a node', () => {
     (text) => `gauge memberlist.node.instances.${text}`,
   );
 
-  it('has its counters read, and tells by how much they grew', async () => {
+  it('has its counters polled, and reports their increase', async () => {
     const { told, close } = fed([
       { bytesSent: 100, healthScore: 1 },
       { bytesSent: 150, healthScore: 1 },
@@ -273,7 +273,7 @@ describe('a node', () => {
     expect(told()).toContain('count memberlist.udp.sent 100');
   });
 
-  it('is read on while the system does not say how much memory there is', async () => {
+  it('is still polled when the system does not report its memory use', async () => {
     using rss = vi.spyOn(process.memoryUsage, 'rss').mockImplementation(() => {
       throw new Error('EMFILE: too many open files');
     });
@@ -292,7 +292,7 @@ describe('a node', () => {
     expect(samples()).toEqual(['sample serf.queue.Event 0']);
   });
 
-  it('has each measure told once, and the size of states only where memberlist tells it', async () => {
+  it('reports each measurement once, and the size of states only where memberlist reports it', async () => {
     const probes = (count: number, ...latest: number[]) => ({
       ...measures,
       probeMs: { count, latest },

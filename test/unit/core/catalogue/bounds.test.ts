@@ -13,8 +13,8 @@ describe('requests for the outputs of its own checks', () => {
   });
 });
 
-describe('what no message can carry', () => {
-  it('does not take part: a member with a name that is too long', () => {
+describe('data that is too large for any message', () => {
+  it('keeps a member with too long a name out of the catalogue', () => {
     const node = withPeer();
     const name = 'l'.repeat(300);
     node.hear('c', { ...capable('c', epoch), node: name });
@@ -46,7 +46,7 @@ describe('what no message can carry', () => {
     node.advance(1_000);
   });
 
-  it('is refused: a registry of a node whose own name is too long, or of an epoch that is none', () => {
+  it('is refused: a registry of a node whose own name is too long, or with an invalid epoch', () => {
     const long = new Harness({ name: 'n'.repeat(256) });
     expect(outcome(long.result(openRegistry(long, epoch)))).toMatchObject({
       details: { option: 'name' },

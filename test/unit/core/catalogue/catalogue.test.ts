@@ -73,7 +73,7 @@ describe('the capability tag', () => {
     expect(node.engine.catalogue).toBeUndefined();
   });
 
-  it('decides whom the side channel reaches: nobody without it', () => {
+  it('limits the catalogue’s messages to the members that have it', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'), capable('d', epoch));
     openRegistry(node, epoch);
@@ -140,7 +140,7 @@ describe('own changes', () => {
     expect(outcome(node.result(id))).toMatchObject({ version: 1, complete: true });
   });
 
-  it('are not awaited where there is nobody to tell, nor longer than the broadcast timeout', () => {
+  it('are not awaited without peers, nor for longer than the broadcast timeout', () => {
     const alone = new Harness();
     openRegistry(alone, epoch);
     expect(outcome(alone.result(put(alone, { web: '1' }, true)))).toMatchObject({ complete: true });
@@ -261,7 +261,7 @@ describe('members', () => {
     expect(viewOf(node).since('b', { epoch, version: 1 })).toMatchObject({ epoch: 0, entries: [] });
   });
 
-  it('in a new life have nothing until they say so', () => {
+  it('with a new epoch have no services until they announce some', () => {
     const node = taken();
     node.hear('b', capable('b', epoch + 5, 2));
     expect(known(node, 'b')).toEqual({});

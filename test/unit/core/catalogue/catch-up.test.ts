@@ -61,7 +61,7 @@ describe('a node that catches up', () => {
     expect(isAnswered(node, node.command({ kind: 'sync-catalogue' }))).toBe(true);
   });
 
-  it('asks at once, and needs one answer from a peer that can speak for all', () => {
+  it('asks at once, and needs only one answer from a peer that is complete', () => {
     const { node, next, isDone } = waiting('b', 'c', 'd');
     expect(isDone()).toBe(false);
     next().answer({ ...deltas(complete('c', epoch, { web: '1' })), unsure: [] });
@@ -69,7 +69,7 @@ describe('a node that catches up', () => {
     expect(isAnswered(node, node.command({ kind: 'sync-catalogue' }))).toBe(true);
   });
 
-  it('asks the owner itself for which the peer cannot speak', () => {
+  it('asks the owner itself for the services that the peer lacks', () => {
     const { next, isDone } = waiting('b', 'c', 'd');
     const first = next();
     const owner = first.peer === 'b' ? 'c' : 'b';

@@ -33,7 +33,7 @@ describe('digests', () => {
     expect(node.outputs).toEqual([]);
   });
 
-  it('that differ are answered by heads; what the asker misses comes at once, what it has is pulled', () => {
+  it('that differ are answered with heads, after which the asker is sent what it lacks and its newer data is pulled', () => {
     const node = withPeer();
     put(node, { web: 'one' });
     node.clear();
@@ -109,7 +109,7 @@ describe('a pull', () => {
     expect(pulls(node)).toHaveLength(2);
   });
 
-  it('is answered with what the asker does not know, also by who is leaving', () => {
+  it('is answered with what the asker lacks, also by a node that is leaving', () => {
     const node = withPeer();
     put(node, { web: 'one' });
     put(node, { web: 'two' });
@@ -139,8 +139,8 @@ describe('a pull', () => {
   });
 });
 
-describe('a life that the cluster knows to be later', () => {
-  it('is counted on from: a new epoch, a new tag, and the complete state for all', () => {
+describe('an own epoch that is lower than the one that the cluster knows', () => {
+  it('is raised above it, with a new tag and the complete state for all', () => {
     const node = withPeer();
     put(node, { web: 'one' });
     node.clear();
@@ -164,7 +164,7 @@ describe('a life that the cluster knows to be later', () => {
     expect(viewOf(node).stats().epochRaises).toBe(1);
   });
 
-  it('is raised at most once a second, and not to beyond all reason', () => {
+  it('is raised at most once a second, and never to an implausible value', () => {
     const node = withPeer();
     for (let step = 1; step <= 5; step += 1) {
       node.hearSerf('b', deltas(complete('a', epoch + step * 100, { x: 'y' })));
@@ -196,7 +196,7 @@ describe('an engine that takes over from one that was lost', () => {
     return node;
   };
 
-  it('has what the main side knew, counts further up, and drops who is gone', () => {
+  it('resumes the main thread’s copy, skips versions, and drops owners that are gone', () => {
     const node = resumed(epoch);
     expect(known(node, 'a')).toEqual({ web: 'one' });
     expect(known(node, 'b')).toEqual({ log: 'x' });
@@ -209,7 +209,7 @@ describe('an engine that takes over from one that was lost', () => {
     ]);
   });
 
-  it('keeps a life that was raised', () => {
+  it('keeps an epoch that was raised', () => {
     const node = resumed(epoch + 77);
     expect(viewOf(node).self.epoch).toBe(epoch + 77);
     expect(node.member('a')?.tags.get('rg')).toBe(capabilityOf(epoch + 77));
@@ -231,7 +231,7 @@ describe('outputs of checks', () => {
     expect(outcome(node.result(id))).toEqual({ kind: 'fetch-outputs', body: bytes('fine') });
   });
 
-  it('cannot be had of who is not there, or does not answer', () => {
+  it('are not available from an owner that is unknown or does not answer', () => {
     const node = withPeer();
     const stranger = node.command({ kind: 'fetch-outputs', owner: 'x', id: 'web' });
     expect(outcome(node.result(stranger))).toMatchObject({ code: 'ERR_OPTION' });

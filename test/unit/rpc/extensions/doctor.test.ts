@@ -43,7 +43,7 @@ const remedyOf = (test: PeerTest, check: string): string | undefined =>
   peerFindings([test], address).find((finding) => finding.check === check)?.remedy;
 
 describe('the doctor', () => {
-  it('finds nothing where every way works', () => {
+  it('finds nothing if every path works', () => {
     expect(verdicts(sound)).toEqual({
       'tcp-out': 'ok',
       'tcp-in': 'ok',
@@ -61,12 +61,12 @@ describe('the doctor', () => {
     expect(remedyOf(back, 'udp-in')).toContain('MTU');
   });
 
-  it('tells which way UDP is lost, if word of that comes by another', () => {
+  it('finds in which direction UDP is lost, if another member relays the result', () => {
     expect(verdicts(deaf(true), sound)).toMatchObject({ 'udp-out': 'ok', 'udp-in': 'fail' });
     expect(verdicts(deaf(false), sound)).toMatchObject({ 'udp-out': 'fail', 'udp-in': 'ok' });
   });
 
-  it('says that it cannot tell the way if no word comes', () => {
+  it('says that the direction is unknown if no result arrives', () => {
     const silent = { ...out({ udp: 0 }), isHeard: false, report: undefined };
     expect(verdicts(silent)).toEqual({ 'tcp-out': 'ok', udp: 'fail' });
     expect(remedyOf(silent, 'udp')).toContain('folkmoot doctor on those members');
@@ -89,7 +89,7 @@ describe('the doctor', () => {
     });
   });
 
-  it('does not hold it against a member that it had others to visit', () => {
+  it('does not blame a member that was busy testing others', () => {
     const busy = { ...sound, report: { ...report, udp: 0, hears: false, busy: true } };
     expect(new Set(Object.values(verdicts(busy)))).toEqual(new Set(['ok']));
   });
@@ -153,7 +153,7 @@ describe('the doctor', () => {
     expect(readReport(Buffer.from(text))).toBeUndefined();
   });
 
-  it('takes a report for what it is', () => {
+  it('reads a valid report unchanged', () => {
     expect(readReport(Buffer.from(JSON.stringify(report)))).toEqual(report);
   });
 });

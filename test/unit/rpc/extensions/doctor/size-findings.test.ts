@@ -17,7 +17,7 @@ const warnings = (changes: Partial<NodeUsage>) =>
     verdict === 'ok' ? [] : text,
   );
 
-it('usual costs are shown beside those at rest', () => {
+it('usual costs are shown beside the costs of an idle cluster', () => {
   const text =
     'usual for 100 members: 80 MB of memory (70 at rest), 400 ms of CPU time a minute (300 at rest), 1000 bytes sent a second (600 at rest)';
   expect(sizeFindings(anHour)).toEqual([{ check: 'size', verdict: 'ok', text }]);
@@ -28,7 +28,7 @@ it.each([
   [{ process: { memoryMb: 80, cpuMs: 420_000 } }, '7000 ms'],
   [{ bytesSent: 72_000_000 }, '20000 bytes'],
   [{ catalogue: { bytes: 80, bytesMax: 100 } }, "80 of the catalogue's 100"],
-])('%j is out of line', (changes, text) => {
+])('%j is reported as unusual', (changes, text) => {
   expect(warnings(changes)).toEqual([expect.stringContaining(text)]);
 });
 
