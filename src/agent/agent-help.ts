@@ -1,5 +1,3 @@
-/** The help of `folkmoot agent`. */
-
 import { agentFlagsHelp } from './config/agent-flags.ts';
 
 export const agentSummary =

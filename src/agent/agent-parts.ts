@@ -58,7 +58,6 @@ export interface EventHandlers {
 export interface EventHandlersOptions {
   /** The handlers in the order in which they run, each as `[filter[,filter…]=]script`. */
   readonly specs: readonly string[];
-  /** Returns the current name and tags of this node. */
   readonly self: () => { readonly name: string; readonly tags: Tags };
   /** The environment variables that scripts inherit. */
   readonly environment: Environment;

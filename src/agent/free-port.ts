@@ -7,7 +7,6 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-/** Maximum number of ports to try. */
 const attemptsMax = 10;
 
 /**

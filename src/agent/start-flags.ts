@@ -1,5 +1,3 @@
-/** The flags of `folkmoot start`. */
-
 import { InvalidArgumentError, Option } from 'commander';
 
 import { repeated } from './commands/flags.ts';

@@ -1,4 +1,4 @@
-/** Stores the services of all owners (the members that offer them), within the configured limits. */
+/** Stores the services of all owners, within the configured limits. */
 
 import { catalogueBounds } from '../model/catalogue-message.ts';
 import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
@@ -25,7 +25,7 @@ export const epochJumpMax = 100 * 365 * 86_400_000;
 const leftOutMax = catalogueBounds.servicesMax + 1;
 
 /**
- * The outcome of applying a delta (a set of changes to one member's services).
+ * The outcome of applying a delta.
  * - `taken`: the delta was applied.
  * - `old`: the delta has nothing new.
  * - `gap`: an earlier change is missing.
@@ -70,7 +70,7 @@ export class Catalogue {
     return this.#bytes;
   }
 
-  /** The number of service records and deltas (sets of changes) that were rejected because of a size limit. */
+  /** The number of service records and deltas that were rejected because of a size limit. */
   get refused(): number {
     return this.#refused;
   }
@@ -266,7 +266,7 @@ export class Catalogue {
     this.#edit(this.own, () => this.own.skipTo(this.own.head.version + versions));
   }
 
-  /** Removes old tombstones (the markers of deleted services). */
+  /** Removes old tombstones. */
   collect(now: number): void {
     for (const log of this.#logs.values()) if (log.tombstones > 0) this.#collect(log, now);
   }

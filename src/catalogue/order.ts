@@ -2,7 +2,7 @@
 
 import type { OwnerHead } from '../model/catalogue-message.ts';
 
-/** A point in the history of a member's services: an epoch (one run of the member) and a version in that epoch. */
+/** A point in the history of a member's services: an epoch and a version in that epoch. */
 export type CatalogueVersion = Pick<OwnerHead, 'epoch' | 'version'>;
 
 /** The version of a member that has not registered any service yet. */

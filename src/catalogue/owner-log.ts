@@ -16,7 +16,7 @@ import type { CatalogueVersion } from './order.ts';
 import type { NarrowLimits } from './settings.ts';
 
 interface KeptEntry extends CatalogueEntry {
-  /** When this node received the entry. Tombstones (markers of deleted services) expire based on this time. */
+  /** When this node received the entry. Tombstones expire based on this time. */
   readonly receivedAt: number;
   /** True if the record exceeds a local limit, and so was not stored. Lookups do not see such a service. */
   readonly isLeftOut?: boolean;
@@ -96,7 +96,7 @@ export class OwnerLog {
     return this.#leftOut;
   }
 
-  /** The latest entry for a service id. The entry may be a tombstone (the marker of a deleted service). */
+  /** The latest entry for a service id. The entry may be a tombstone. */
   entry(id: string): CatalogueEntry | undefined {
     return this.#entries.get(id);
   }
@@ -120,7 +120,7 @@ export class OwnerLog {
 
   /**
    * Returns the changes after version `known`, or `undefined` if there are none. Returns the complete state if the
-   * changes cannot be computed: `known` is too old, is from another run (epoch), or is ahead of this log.
+   * changes cannot be computed: `known` is too old, is from another epoch, or is ahead of this log.
    */
   since(known: CatalogueVersion | undefined): OwnerDelta | undefined {
     const { owner, epoch, version } = this.#head;
@@ -181,7 +181,7 @@ export class OwnerLog {
     this.#incompleteUpTo = this.#head.version;
   }
 
-  /** Applies a set of changes (a delta) to the log. The records of the services in `leftOut` are not stored. */
+  /** Applies a delta to the log. The records of the services in `leftOut` are not stored. */
   apply(delta: OwnerDelta, now: number, leftOut: ReadonlySet<string> = nothing): void {
     const { owner } = this;
     const { epoch, from, to, entries } = delta;
@@ -194,7 +194,7 @@ export class OwnerLog {
     }
     const have = from === 0 ? 0 : this.#head.version;
     for (const entry of entries) {
-      // Skip changes that were already applied. Otherwise an expired tombstone (deletion marker) could come back.
+      // Skip changes that were already applied. Otherwise an expired tombstone could come back.
       if (entry.version <= have) continue;
       const kept = { ...entry, receivedAt: now };
       this.#put(leftOut.has(entry.id) ? { ...kept, body: null, isLeftOut: true } : kept);
@@ -252,8 +252,8 @@ export class OwnerLog {
   }
 
   /**
-   * Removes the tombstones (deletion markers) that were received before the time `oldest`. Then removes further
-   * tombstones, earliest first, until at most `tombstonesMax` remain.
+   * Removes the tombstones that were received before the time `oldest`. Then removes further tombstones, earliest
+   * first, until at most `tombstonesMax` remain.
    */
   collect(bounds: { readonly tombstonesMax: number; readonly oldest: number }): void {
     let surplus = this.tombstones - bounds.tombstonesMax;

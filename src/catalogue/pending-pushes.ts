@@ -1,6 +1,6 @@
 /**
- * Tracks which service changes must still be gossiped (pushed) to peers, and how often each change was sent. Only
- * version numbers are stored here. The records are read from the member's change log at the time of sending.
+ * Tracks which service changes must still be gossiped to peers, and how often each change was sent. Only version
+ * numbers are stored here. The records are read from the member's change log at the time of sending.
  */
 
 /**

@@ -19,7 +19,7 @@ export interface CatalogueStats {
   readonly epochRaises: number;
   /** Number of updates that could not be applied because an earlier update was missing. Each gap causes a fetch. */
   readonly gaps: number;
-  /** Number of service records and deltas (sets of changes) that were rejected because of a size limit. */
+  /** Number of service records and deltas that were rejected because of a size limit. */
   readonly refused: number;
 }
 
@@ -31,8 +31,8 @@ export interface CatalogueView {
   head(owner: string): OwnerHead | undefined;
   /**
    * Returns the changes to a member's services after version `known`, or `undefined` if there are none. If `known` is
-   * too old or from another run (epoch) of the member, returns the complete state. If the member is unknown, returns an
-   * empty state with epoch 0.
+   * too old or from another epoch of the member, returns the complete state. If the member is unknown, returns an empty
+   * state with epoch 0.
    */
   since(
     owner: string,

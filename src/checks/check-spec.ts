@@ -43,7 +43,6 @@ export type CheckProbe =
       readonly url: string;
       readonly method: string;
       readonly headers: Readonly<Record<string, string>>;
-      /** The body of the request. */
       readonly body?: string;
       /** The status codes that count as passing. If the list is empty, 2xx is passing and 429 is a warning. */
       readonly statuses: readonly number[];

@@ -1,7 +1,7 @@
 /**
- * Finds outliers: instances that fail or are slow compared with the others. An outlier is ejected (avoided) for some
- * time, as in Envoy and gRPC (proposal A50). No timer is used. Instead, the first request after each interval triggers
- * the comparison.
+ * Finds outliers: instances that fail or are slow compared with the others. An outlier is ejected for some time, as in
+ * Envoy and gRPC (proposal A50). No timer is used. Instead, the first request after each interval triggers the
+ * comparison.
  */
 
 import type { ServiceInstance } from '../registry/api.ts';
@@ -55,7 +55,7 @@ export class OutlierDetector {
   #compareAt: number;
   /** Whether an ejected instance might exist. If the value is `false`, `isEjected` skips its map lookup. */
   #hasEjections = false;
-  /** The number of service instances, including those that are ejected (avoided as outliers). */
+  /** The number of service instances, including those that are ejected. */
   #instances = 0;
 
   constructor(options: ResolvedOutlierDetection, now: () => number) {

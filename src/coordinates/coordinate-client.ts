@@ -59,7 +59,6 @@ export class CoordinateClient {
     this.#adjustments = new Float64Array(config.adjustmentWindow);
   }
 
-  /** The coordinate of this node. */
   get coordinate(): Coordinate {
     return this.#coordinate;
   }

@@ -4,7 +4,6 @@ import { userEventBytesHardMax } from '../model/message-bounds.ts';
 import type { Context } from './context.ts';
 import { gossipBytesMax } from './gossip/gossip.ts';
 
-/** Maximum number of characters in a node's name. */
 export const nodeNameLengthMax = 1024;
 
 /** Maximum size of a user event or a query. It is the larger of Serf's limit and a gossip packet's capacity. */

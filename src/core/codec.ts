@@ -46,7 +46,7 @@ export type DropReason =
   | 'bad-name'
   /**
    * A message from or about an address outside `allowedCidrs`. Also a report that a process has died, if the sender of
-   * the report has no tether (an idle TCP connection) to this node.
+   * the report has no tether to this node.
    */
   | 'not-allowed'
   /** A response to a query that has ended. */
@@ -63,7 +63,7 @@ export interface Codec {
   encodeSerf(message: SerfMessage): Uint8Array;
   /** Reads a Serf message (the payload of a user message). */
   decodeSerf(bytes: Uint8Array): Decoded<SerfMessage>;
-  /** Computes the encoded size of a delta (one member's service changes) without encoding the delta. */
+  /** Computes the encoded size of a delta without encoding the delta. */
   deltaBytes(delta: OwnerDelta): number;
   /** The encoded size of `head` (the version of one member's services) inside a catalogue message. */
   headBytes(head: OwnerHead): number;
@@ -94,7 +94,6 @@ export interface Codec {
    * are cached, so equal metadata yields the same objects.
    */
   readMeta(meta: Uint8Array | null): { readonly bytes: Uint8Array; readonly tags: Tags };
-  /** Encodes a query filter. */
   encodeFilter(filter: QueryFilter): Uint8Array;
   /** Whether all filters of a query select a node with this name and these tags. */
   matchesFilters(

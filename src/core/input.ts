@@ -1,4 +1,4 @@
-/** The inputs of an engine. The driver (the I/O layer) creates them from socket events, timers and the user's calls. */
+/** The inputs of an engine. The driver creates them from socket events, timers and the user's calls. */
 
 import type { CatalogueStart } from '../catalogue/settings.ts';
 import type { Address } from '../model/address.ts';
@@ -151,8 +151,8 @@ export type Input =
       readonly failure: ExchangeFailure;
     }
   /**
-   * A tether (an idle TCP connection) has closed. `hasParted` is true if the other node closed the tether on purpose.
-   * If `hasParted` is false, the other node's process might be dead.
+   * A tether has closed. `hasParted` is true if the other node closed the tether on purpose. If `hasParted` is false,
+   * the other node's process might be dead.
    */
   | { readonly kind: 'tether-closed'; readonly tether: number; readonly hasParted: boolean }
   /** The decision of a delegate on the question in a `consult` output. */

@@ -1,4 +1,4 @@
-/** The outputs of an engine. They are actions that the driver (the I/O layer) carries out, in order. */
+/** The outputs of an engine. They are actions that the driver carries out, in order. */
 
 import type { Address } from '../model/address.ts';
 import type { OwnerHead } from '../model/catalogue-message.ts';
@@ -75,7 +75,6 @@ export interface ReceivedQuery {
   readonly deadlineAt: number;
 }
 
-/** How a command ended. */
 export type CommandResult =
   | { readonly ok: true; readonly value: CommandValue }
   | { readonly ok: false; readonly error: ErrorRecord };
@@ -119,7 +118,7 @@ export type Output =
       readonly message: StreamMessage | null;
       readonly tether?: number;
     }
-  /** Close a tether (an idle TCP connection) and notify the other node. Do nothing if the tether is already closed. */
+  /** Close a tether and notify the other node. Do nothing if the tether is already closed. */
   | { readonly kind: 'release-tether'; readonly tether: number }
   | { readonly kind: 'fact'; readonly fact: Fact }
   | { readonly kind: 'user-event'; readonly event: ReceivedEvent }

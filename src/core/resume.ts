@@ -21,7 +21,7 @@ export function resume(ctx: Context): boolean {
   ctx.tags = self.tags;
   ctx.meta = self.meta;
   restore(ctx, { ...self, nodeState: 'alive', memberState: 'alive', status: 'alive' });
-  // Counts the restart as a membership change, so that the engine opens its tethers (idle TCP connections).
+  // Counts the restart as a membership change, so that the engine opens its tethers.
   ctx.liveChanges += 1;
   ctx.hasMerged = members.length > 1;
   if (ctx.options.resume?.isCurrent === true) ctx.earlySync.synced(ctx, 0);

@@ -25,7 +25,6 @@ export type Timer =
   | { readonly kind: 'probe' }
   /** The direct ack of a probe is overdue, so other members are asked to ping the target. */
   | { readonly kind: 'probe-timeout'; readonly sequence: number }
-  /** A probe has reached its deadline. */
   | { readonly kind: 'probe-deadline'; readonly sequence: number }
   /** Time for the next step of an on-demand probe. */
   | { readonly kind: 'demand-probe'; readonly sequence: number }
@@ -60,7 +59,7 @@ export type Timer =
   | { readonly kind: 'delegate-deadline'; readonly call: number }
   /** Time for a task of the service catalogue. `put` is the id of the waiting `put-services` command, if any. */
   | { readonly kind: 'catalogue'; readonly task: CatalogueTask; readonly put?: number }
-  /** Time to open missing tethers (idle TCP connections) and close surplus ones. */
+  /** Time to open missing tethers and close surplus ones. */
   | { readonly kind: 'tethers' }
   /**
    * Time for the next step of a death check, which tests whether a process has died. The check connects again, or stops

@@ -31,7 +31,6 @@ export interface FreezeOptions {
   readonly freezeShare: number;
   /** The time window for counting failures. A freeze ends when a whole window passes without a failure or suspicion. */
   readonly freezeWindowMs: number;
-  /** Maximum duration of a freeze. */
   readonly freezeMsMax: number;
 }
 

@@ -1,5 +1,3 @@
-/** Exponential back-off. */
-
 import type { Random } from './random.ts';
 
 export interface BackOff {

@@ -22,7 +22,7 @@ export const catalogueBounds = {
   recordItemsMax: 256,
   /** Maximum number of services that one node offers, not counting the record that describes the node itself. */
   servicesMax: 1024,
-  /** Maximum number of tombstones (markers of deleted services) that are kept per node. */
+  /** Maximum number of tombstones that are kept per node. */
   tombstonesMax: 1024,
   /** Maximum total number of entries (changed service instances) in one message. */
   messageEntriesMax: 262_144,
@@ -37,7 +37,7 @@ export const catalogueBounds = {
  */
 export const wideVersion = 2 ** 40;
 
-/** The latest known version of the services of one node (the owner). */
+/** The latest known version of the services of one node. */
 export interface OwnerHead {
   /** The name of the node that offers the services. */
   readonly owner: string;

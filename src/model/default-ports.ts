@@ -1,6 +1,5 @@
 /** The default ports of Serf and Consul, which Folkmoot uses too. */
 
-/** The highest port number. */
 export const portMax = 65_535;
 
 /** The default port for gossip, for both UDP and TCP. */

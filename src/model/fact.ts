@@ -72,7 +72,7 @@ type CauseKind =
       readonly kind: 'command';
       readonly command: 'create' | 'join' | 'leave' | 'force-leave' | 'set-tags';
     }
-  /** A join or leave intent (a member's announcement) arrived by gossip or push/pull. `via` is the sender's address. */
+  /** A join or leave intent arrived by gossip or push/pull. `via` is the sender's address. */
   | { readonly kind: 'intent'; readonly time: LamportTime; readonly via: string }
   /** This node refuted a false message about itself. */
   | { readonly kind: 'refutation'; readonly accuser: string; readonly claim: NodeState }

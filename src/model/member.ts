@@ -1,4 +1,4 @@
-/** The members (servers) of the cluster, as this node sees them. */
+/** The members of the cluster, as this node sees them. */
 
 import type { Address } from './address.ts';
 import type { LamportTime } from './lamport.ts';

@@ -99,7 +99,7 @@ export interface UserMessage {
   readonly payload: Bytes;
 }
 
-/** The entry for one node in a push/pull (a full state exchange). `state`: 0 alive, 1 suspect, 2 dead, 3 left. */
+/** The entry for one node in a push/pull. `state`: 0 alive, 1 suspect, 2 dead, 3 left. */
 export interface NodeEntry {
   readonly name: string;
   readonly address: Bytes;

@@ -126,7 +126,6 @@ export function spellingIn(named: ReadonlyMap<string, unknown>, name: string): s
   return name;
 }
 
-/** Maximum number of characters in the name of a service. */
 export const serviceNameLengthMax = 255;
 const serviceName = new RegExp(String.raw`^[^\p{Cc}\p{Cs}]{1,${serviceNameLengthMax}}$`, 'u');
 /** Maximum weight of an instance. It is the largest weight that a DNS SRV record can carry. */

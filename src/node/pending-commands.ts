@@ -60,7 +60,6 @@ export class PendingCommands {
     }
   }
 
-  /** Rejects all running commands. */
   rejectAll(error: FolkmootError): void {
     for (const reject of this.#rejects) reject(error);
   }

@@ -21,7 +21,6 @@ export function workerStarter({ logger }: ResolvedOptions, pool?: ThreadPool): S
   };
 }
 
-/** Chooses the start function for the option `runtime`. */
 export function runtimeStarter(resolved: ResolvedOptions): StartRuntime {
   const { runtimeKind, transport } = resolved;
   switch (runtimeKind) {

@@ -11,7 +11,6 @@ import { portMax } from '../model/default-ports.ts';
 
 export type ClockKind = 'clock' | 'event-clock' | 'query-clock';
 
-/** The content of one line. */
 export type SnapshotRecord =
   /** The member is alive at this address. If a member has several such lines, the last one applies. */
   | { readonly kind: 'alive'; readonly name: string; readonly address: Address }

@@ -19,7 +19,6 @@ import type { SnapshotState } from './snapshot-replay.ts';
  */
 export const pendingUnitsMax = 1024 * 1024;
 
-/** The number of lines in each chunk when a compacted file is written. */
 const linesPerChunk = 512;
 
 /** A compaction in progress: the text of the new file, and a way to undo the compaction. */

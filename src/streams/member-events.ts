@@ -1,4 +1,4 @@
-/** Converts facts (the engine's recorded changes) to the events of `member$` and `suspicion$`. */
+/** Converts facts to the events of `member$` and `suspicion$`. */
 
 import type { Cause, Fact } from '../model/fact.ts';
 import type { Member, Tags } from '../model/member.ts';

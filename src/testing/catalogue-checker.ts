@@ -1,7 +1,7 @@
 /**
- * Checks a node's catalogue (its copy of every member's services) after each engine step. The copy of a member's
- * services must match a version that the member really had. The copy must never go back to an older version. Every
- * service in the catalogue must belong to a known member.
+ * Checks a node's catalogue after each engine step. The copy of a member's services must match a version that the
+ * member really had. The copy must never go back to an older version. Every service in the catalogue must belong to a
+ * known member.
  */
 
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -208,7 +208,7 @@ export class CatalogueChecker {
     return isKept(member) && this.#epochOf(member) !== undefined;
   }
 
-  /** The epoch (id of the current run) of a member's registry, read from the member's `rg` tag. */
+  /** The epoch of a member's registry, read from the member's `rg` tag. */
   #epochOf(member: Member | undefined): number | undefined {
     const tag = member?.tags.get(capabilityTag);
     if (tag === undefined) return undefined;

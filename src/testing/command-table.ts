@@ -3,7 +3,6 @@
 import type { Command } from '../core/input.ts';
 import type { CommandResult } from '../core/output.ts';
 
-/** A command that was given to a node. */
 export interface PendingCommand {
   /** The command's id. The engine uses it to refer to this command. */
   readonly id: number;

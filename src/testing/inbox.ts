@@ -22,7 +22,7 @@ export class KernelBuffer<Node> {
   // The results of finished TCP requests. The array needs no limit, because the engine limits its open requests.
   #outcomes: EndedExchange[] = [];
   #timeouts: number[] = [];
-  // The tethers (idle connections to peers) that have closed. The engine's tether limit keeps this array small.
+  // The tethers that have closed. The engine's tether limit keeps this array small.
   #tetherEnds: TetherEnd[] = [];
 
   constructor(receiveBufferBytes: number) {
@@ -53,7 +53,7 @@ export class KernelBuffer<Node> {
     this.#outcomes.push({ exchange, outcome });
   }
 
-  /** Records that an exchange (a TCP request) timed out while the process was paused. */
+  /** Records that an exchange timed out while the process was paused. */
   pushTimeout(exchange: number): void {
     this.#timeouts.push(exchange);
   }

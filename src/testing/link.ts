@@ -59,7 +59,6 @@ export interface LinkRule {
   readonly conditions: Partial<LinkConditions>;
 }
 
-/** Draws a random latency. */
 export function drawDelay(delay: Delay, random: Random): number {
   switch (delay.kind) {
     case 'uniform':

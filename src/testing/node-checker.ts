@@ -1,7 +1,7 @@
 /**
- * Checks the invariants of one node after each step. The checker builds its own member list from the facts (recorded
- * changes) that the node emits. That list must equal the engine's list. The checker also compares each member's state
- * before and after a change.
+ * Checks the invariants of one node after each step. The checker builds its own member list from the facts that the
+ * node emits. That list must equal the engine's list. The checker also compares each member's state before and after a
+ * change.
  */
 
 import type { EngineOptions } from '../core/options.ts';

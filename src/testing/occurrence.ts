@@ -22,14 +22,14 @@ export interface Datagram {
 /** A TCP connection that a node has opened, together with that node's request. */
 export interface SimulatedStream<Node = unknown> {
   readonly dialler: Node;
-  /** The epoch (number of starts) of the connecting node. If that node restarts later, the reply is dropped. */
+  /** The epoch of the connecting node. If that node restarts later, the reply is dropped. */
   readonly diallerEpoch: number;
   readonly listener: Node;
   readonly exchange: number;
   readonly from: Address;
   readonly request: Uint8Array;
   readonly expectsReply: boolean;
-  /** The id of the tether (an idle TCP connection) that `dialler` wants to open. `undefined` for a normal stream. */
+  /** The id of the tether that `dialler` wants to open. `undefined` for a normal stream. */
   readonly tether: number | undefined;
 }
 
@@ -40,7 +40,7 @@ export type ExchangeOutcome =
 
 interface AtNode<Node> extends Scheduled {
   readonly node: Node;
-  /** The node's epoch (number of starts) when this event was scheduled. A restart of the node cancels the event. */
+  /** The node's epoch when this event was scheduled. A restart of the node cancels the event. */
   readonly epoch: number;
 }
 

@@ -54,7 +54,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   #timerStepsNow = 0;
   #hasLostName = false;
   readonly #commands = new CommandTable();
-  /** The exchanges (TCP requests) whose result the engine is still waiting for. */
+  /** The exchanges whose result the engine is still waiting for. */
   readonly #exchanges = new Set<number>();
   readonly #streams = new Map<number, SimulatedStream<SimulatedNode>>();
   #lastStream = 0;
@@ -246,14 +246,14 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     else this.#conclude(exchange, outcome);
   }
 
-  /** Called when an exchange (a TCP request) has timed out. */
+  /** Called when an exchange has timed out. */
   exchangeTimedOut(exchange: number): void {
     if (!this.#exchanges.has(exchange)) return;
     if (this.isPaused) this.inbox.pushTimeout(exchange);
     else this.#failExchange(exchange, { reason: 'timeout', text: 'no reply in time' });
   }
 
-  /** Called when the kernel reports that a tether (an idle TCP connection) has closed. */
+  /** Called when the kernel reports that a tether has closed. */
   tetherClosed({ tether, hasParted }: Omit<TetherClosed, 'kind'>): void {
     if (!this.isUp) return;
     if (this.isPaused) return this.inbox.pushTetherEnd({ tether, hasParted });
@@ -261,7 +261,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     this.#step({ kind: 'tether-closed', tether, hasParted });
   }
 
-  /** Records that the engine has started an exchange (a TCP request). */
+  /** Records that the engine has started an exchange. */
   dialled(exchange: number): void {
     this.tally.streamsDialled += 1;
     this.#exchanges.add(exchange);

@@ -55,7 +55,7 @@ export class SimulatedStreams {
     return this.#bytes;
   }
 
-  /** Starts an exchange (a TCP request with its reply), and schedules its timeout. */
+  /** Starts an exchange, and schedules its timeout. */
   dial(node: SimulatedNode, output: DialOutput): void {
     const { exchange, to, timeoutMs } = output;
     this.#dialled += 1;

@@ -39,7 +39,7 @@ export class TetherLinks {
     for (const { node } of link.ends) this.#of(node).add(link);
   }
 
-  /** Closes a tether (an idle TCP connection), and tells the peer that the close is intentional. */
+  /** Closes a tether, and tells the peer that the close is intentional. */
   release(node: SimulatedNode, tether: number): void {
     for (const link of this.#of(node)) {
       const own = link.ends.find((end) => end.node === node && end.tether === tether);
@@ -47,7 +47,7 @@ export class TetherLinks {
     }
   }
 
-  /** Closes the tethers (idle TCP connections) of a dead process. Peers are told only if the machine is still up. */
+  /** Closes the tethers of a dead process. Peers are told only if the machine is still up. */
   sever(node: SimulatedNode, isHostDown: boolean): void {
     for (const link of this.#of(node)) {
       const own = link.ends.find((end) => end.node === node);
@@ -64,8 +64,8 @@ export class TetherLinks {
   }
 
   /**
-   * Tells `node` that its peer has closed the tether (an idle TCP connection) between them. If the network path from
-   * the peer is cut, `node` gets no notification and must rely on its failure detector.
+   * Tells `node` that its peer has closed the tether between them. If the network path from the peer is cut, `node`
+   * gets no notification and must rely on its failure detector.
    */
   #close({ node, epoch, tether }: End, from: SimulatedNode, hasParted: boolean): void {
     const route = { from: from.index, to: node.index };

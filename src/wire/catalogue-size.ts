@@ -7,7 +7,7 @@ import { textBytes } from './text.ts';
 /** The size of the start of a catalogue message: Serf's type byte, the catalogue's kind byte, and the array header. */
 const envelopeBytes = 3;
 
-/** The encoded size of one delta (a list of service changes) in a `catalogue-deltas` message. */
+/** The encoded size of one delta in a `catalogue-deltas` message. */
 export function deltaBytes(delta: OwnerDelta): number {
   const { owner, epoch, from, to } = delta;
   let bytes = 1 + nameBytes(owner) + countBytes(epoch) + countBytes(from) + countBytes(to);

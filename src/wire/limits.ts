@@ -60,13 +60,13 @@ export const limits = {
   checkKindBytesMax: 64,
   /** Maximum size of the output of one health check. */
   checkOutputBytesMax: 4096,
-  /** Maximum number of entries in one delta (a list of one member's service changes). */
+  /** Maximum number of entries in one delta. */
   catalogueEntriesMax: catalogueBounds.servicesMax + catalogueBounds.tombstonesMax,
   /** Maximum number of service changes in one catalogue message, summed over all members. */
   catalogueMessageEntriesMax: catalogueBounds.messageEntriesMax,
   /** Maximum number of members whose services one catalogue message may cover. */
   catalogueOwnersMax: catalogueBounds.messageOwnersMax,
-  /** The exact size of a catalogue digest (a summary that nodes compare): 16 hashes of 8 bytes each. */
+  /** The exact size of a catalogue digest: 16 hashes of 8 bytes each. */
   catalogueDigestBytes: 128,
   /** Maximum number of fields in an encoded struct. The count includes unknown fields, which the reader skips. */
   catalogueFieldsMax: 64,

@@ -1,6 +1,5 @@
 /** The type bytes at the start of messages. */
 
-/** The message types of memberlist. */
 export const messageTypes = {
   ping: 0,
   indirectPing: 1,

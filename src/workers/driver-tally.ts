@@ -1,4 +1,4 @@
-/** Network metrics that the driver (the engine's I/O layer) reports together with the engine's metrics. */
+/** Network metrics that the driver reports together with the engine's metrics. */
 
 import type { EngineMeasures } from '../core/tally.ts';
 import { Sampler } from '../model/samples.ts';

@@ -1,4 +1,4 @@
-/** Runs one engine: creates the engine's I/O layer (the driver), and connects that layer to the main thread. */
+/** Runs one engine: creates the driver, and connects it to the main thread. */
 
 import { processNow } from '../system/process-now.ts';
 import { Engine } from '../core/engine.ts';

@@ -29,7 +29,7 @@ export interface InlineOptions extends Pick<
 
 /**
  * Starts an engine in this thread, and resolves once the engine's sockets are open. By then, `listener` has received
- * the initial state (a checkpoint) and the changes made at startup.
+ * the first checkpoint and the changes made at startup.
  *
  * @throws FolkmootError if the start fails. The code is `ERR_BIND`, `ERR_OPTION` or `ERR_WORKER`.
  */

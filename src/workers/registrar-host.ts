@@ -28,7 +28,7 @@ export interface RegistrarHostOptions {
   readonly create?: CreateRegistrar | undefined;
 }
 
-/** The methods of the registrar (the manager of local services) that `RegistrarHost` calls. */
+/** The methods of the registrar that `RegistrarHost` calls. */
 export type DrivenRegistrar = Pick<Registrar, 'request' | 'ran' | 'outputs' | 'close'>;
 
 export type CreateRegistrar = (options: RegistrarOptions) => Promise<DrivenRegistrar>;

@@ -167,7 +167,6 @@ export interface CommandListener {
 export interface Runtime {
   /** The address on which the node listens. If port 0 was requested, `port` is the port that the kernel chose. */
   readonly bound: Address;
-  /** The address that the node advertises. */
   readonly advertised: Address;
   /** The members listed in the snapshot file at startup. Try to join them in this order. */
   readonly remembered?: readonly JoinTarget[] | undefined;

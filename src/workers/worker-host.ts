@@ -49,7 +49,7 @@ export interface WorkerOptions {
 
 /**
  * Starts an engine in a worker thread, and resolves once the engine's sockets are open. By then, `listener` has
- * received the initial state (a checkpoint) and the changes made at startup.
+ * received the first checkpoint and the changes made at startup.
  *
  * @throws FolkmootError if the start fails. The code is `ERR_BIND`, `ERR_OPTION` or `ERR_WORKER`.
  */

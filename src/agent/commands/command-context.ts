@@ -29,7 +29,6 @@ export interface CommandContext {
   readonly argumentBytes: (argument: string) => Uint8Array;
   /** Aborted by the first Ctrl-C. */
   readonly signal: AbortSignal;
-  /** Version of this package. */
   readonly version: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Connects to the agent. The flags and the environment give its address. The caller must close the client. */

@@ -1,5 +1,3 @@
-/** Completion for bash. */
-
 import type { CompletedFlag, CompletedSubcommand } from './command-table.ts';
 
 /** Returns the completion script. Bash can `source` it, or load it through the bash-completion package. */

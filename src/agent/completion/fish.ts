@@ -1,5 +1,3 @@
-/** Completion for fish. */
-
 import type { CompletedFlag, CompletedSubcommand } from './command-table.ts';
 
 /** Returns the completion script. Fish can `source` it, or load it from the completions folder. */

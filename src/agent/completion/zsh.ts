@@ -1,5 +1,3 @@
-/** Completion for zsh. */
-
 import type { CompletedFlag, CompletedSubcommand } from './command-table.ts';
 
 /** Returns the completion script. Zsh can `source` it after `compinit`, or load it from `fpath` as `_folkmoot`. */

@@ -29,7 +29,6 @@ const format = 'folkmoot-registrations';
 /** The version of the file format. Version 1 was introduced in release 0.3.0. */
 const version = 1;
 
-/** Maximum size of the registrations file. */
 export const registrationsFileBytesMax = 128 * 1024 * 1024;
 
 export interface Kept {

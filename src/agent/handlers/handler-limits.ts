@@ -1,5 +1,3 @@
-/** The limits of event handlers. */
-
 export interface HandlerLimits {
   /** Maximum number of events that wait for their scripts. Further events are dropped, logged and counted. */
   readonly handlersWaitingMax: number;

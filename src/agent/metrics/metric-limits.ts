@@ -1,5 +1,3 @@
-/** The limits and intervals of metrics. */
-
 export const metricLimits = {
   /** Maximum number of lines that wait to be sent. Further lines are dropped, as in Serf. */
   linesWaitingMax: 4096,

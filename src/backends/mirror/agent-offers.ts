@@ -13,7 +13,6 @@ import type { OfferedCopy, CopyTarget } from './offers.ts';
 /** The name of the TTL check that this process renews for each copied service. */
 const lifeCheck = 'mirror';
 
-/** The number of renewals within one TTL. */
 const renewalsPerTtl = 3;
 
 /** The service fields that were added in Folkmoot 0.3.0. Older agents reject them. */

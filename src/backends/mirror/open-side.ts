@@ -1,4 +1,4 @@
-/** Opens one of the two registries (sides) of a mirror or comparison, given its URL. */
+/** Opens one of the two registries of a mirror or comparison, given its URL. */
 
 import { FolkmootError } from '../../model/error.ts';
 import type { NodeLogger } from '../../node/logger.ts';

@@ -73,7 +73,6 @@ export interface ZkConnectionOptions {
   readonly port: number;
   readonly tls: CheckTls | undefined;
   readonly login: Login | undefined;
-  /** The session to resume. */
   readonly session: ZkSession | undefined;
   readonly timeoutMs: number;
 }

@@ -1,5 +1,3 @@
-/** The Fastify plugin. */
-
 import type { FastifyInstance } from 'fastify';
 
 import { demandRegistry } from '../client-options.ts';

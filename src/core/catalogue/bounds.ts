@@ -22,15 +22,15 @@ export function carriedLimits(limits: CatalogueLimits): CatalogueLimits {
 }
 
 /**
- * Returns the epoch (run number) of a member's catalogue. Returns `undefined` if the member has no catalogue, or if the
- * member's name is too long for catalogue messages.
+ * Returns the epoch of a member's catalogue. Returns `undefined` if the member has no catalogue, or if the member's
+ * name is too long for catalogue messages.
  */
 export function epochOfMember(ctx: Context, member: Member): number | undefined {
   const epoch = capableEpoch(member.tags);
   return epoch !== undefined && isCarried(ctx, member.name) ? epoch : undefined;
 }
 
-/** Returns an error if this node's name or its catalogue epoch (run number) does not fit the wire format. */
+/** Returns an error if this node's name or its catalogue epoch does not fit the wire format. */
 export function openingRefusal(
   ctx: Context,
   { epoch }: Pick<OwnerHead, 'epoch'>,

@@ -1,7 +1,7 @@
 /**
  * Compares the service catalogue with random peers, to find changes that this node has missed. The peers first exchange
- * digests (hashes of their catalogues), then the version numbers that differ, and then the missing data. The cost of a
- * digest does not depend on the number of changes.
+ * digests, then the version numbers that differ, and then the missing data. The cost of a digest does not depend on the
+ * number of changes.
  */
 
 import type { Address } from '../../model/address.ts';
@@ -12,7 +12,7 @@ import type { CataloguePulls } from './pulls.ts';
 import { partBytes } from './state.ts';
 import type { CatalogueState } from './state.ts';
 
-/** Number of gossip intervals between two digests (catalogue hashes). The LAN profile sends one digest per second. */
+/** Number of gossip intervals between two digests. The LAN profile sends one digest per second. */
 const digestEveryGossips = 5;
 
 /** Maximum number of packets in the answer to one message. A larger answer is sent over TCP. */
@@ -76,8 +76,8 @@ export class CatalogueDigests {
   }
 
   /**
-   * Handles another node's digest (a summary of its catalogue). A digest divides the members into buckets and has one
-   * hash per bucket. This node replies with the catalogue versions of all members in the buckets that differ.
+   * Handles another node's digest. A digest divides the members into buckets and has one hash per bucket. This node
+   * replies with the catalogue versions of all members in the buckets that differ.
    */
   received(hashes: Uint8Array, from: Address): void {
     const { peers, ctx } = this.#state;

@@ -23,10 +23,10 @@ import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import type { Timer } from '../timer.ts';
 
-/** Interval at which old tombstones (records of deleted services) are removed. */
+/** Interval at which old tombstones are removed. */
 const collectEveryMs = 60_000;
 
-/** Minimum interval between two notices that tell a restarted member to raise its epoch (run number). */
+/** Minimum interval between two notices that tell a restarted member to raise its epoch. */
 const notifyEveryMsMin = 100;
 
 export class OpenCatalogue implements CatalogueView {
@@ -254,7 +254,7 @@ export class OpenCatalogue implements CatalogueView {
     }
   }
 
-  /** Tells a member to raise its epoch (run number), if the member has restarted with a lower epoch than before. */
+  /** Tells a member to raise its epoch, if the member has restarted with a lower epoch than before. */
   #notifyOwner(head: OwnerHead): void {
     const state = this.#state;
     const { now } = state.ctx;
@@ -353,7 +353,7 @@ export class OpenCatalogue implements CatalogueView {
   }
 }
 
-/** The epoch (run number) with which the catalogue starts. It is never lower than the last announced or saved epoch. */
+/** The epoch with which the catalogue starts. It is never lower than the last announced or saved epoch. */
 function epochOf(ctx: Context, { epoch, resume }: CatalogueStart): number {
   if (resume === undefined) return epoch;
   const own = resume.find(({ owner }) => ctx.isSelf(owner));

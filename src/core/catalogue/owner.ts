@@ -1,7 +1,7 @@
 /**
  * Manages this node's own services. A change takes effect locally at once, and is then published. Changes that come too
  * fast are published in batches. This module also completes the commands that wait for a change to spread. If the
- * cluster remembers a higher epoch (run number) for this node, this module raises the epoch.
+ * cluster remembers a higher epoch for this node, this module raises the epoch.
  */
 
 import { capabilityKey, capabilityOf } from '../../catalogue/capability.ts';
@@ -23,12 +23,12 @@ import type { CommandResult } from '../output.ts';
 /** Maximum number of commands that wait for their service change to spread. */
 const putsWaitingMax = 1024;
 
-/** Minimum interval between increases of this node's epoch (run number). Each increase causes a broadcast. */
+/** Minimum interval between increases of this node's epoch. Each increase causes a broadcast. */
 const raiseEveryMsMin = 1_000;
 
 /**
- * Maximum random amount that is added when this node raises its epoch (run number). The randomness avoids reusing the
- * epoch of an earlier process, which some nodes may still remember.
+ * Maximum random amount that is added when this node raises its epoch. The randomness avoids reusing the epoch of an
+ * earlier process, which some nodes may still remember.
  */
 const raiseSkipMax = 2 ** 20;
 
@@ -87,7 +87,7 @@ export class CatalogueOwner {
 
   /**
    * Handles a peer's report of this node's catalogue version. A version that is ahead of the local version comes from
-   * an earlier process. This node then raises its epoch (run number) to override the reported version.
+   * an earlier process. This node then raises its epoch to override the reported version.
    */
   seen(known: CatalogueVersion): void {
     const state = this.#state;
@@ -177,7 +177,7 @@ export class CatalogueOwner {
   }
 }
 
-/** Writes the catalogue's epoch (run number) into this node's tags, unless the tags already have this epoch. */
+/** Writes the catalogue's epoch into this node's tags, unless the tags already have this epoch. */
 export function announceEpoch(state: CatalogueState): ErrorRecord | undefined {
   const { ctx, catalogue } = state;
   const capability = capabilityOf(catalogue.own.head.epoch);

@@ -1,4 +1,4 @@
-/** Answers another node's request for catalogue data (a pull). */
+/** Answers another node's request for catalogue data. */
 
 import { isAhead } from '../../catalogue/order.ts';
 import { catalogueBounds } from '../../model/catalogue-message.ts';

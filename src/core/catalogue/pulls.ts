@@ -9,7 +9,7 @@ import type { StreamMessage } from '../../model/message.ts';
 import { isAhead } from '../../catalogue/order.ts';
 import type { CatalogueState } from './state.ts';
 
-/** Maximum number of concurrent pulls (requests for catalogue data). Each pull goes to a different peer. */
+/** Maximum number of concurrent pulls. Each pull goes to a different peer. */
 const pullsMax = 4;
 
 /** Bounds of the random delay before this node requests missing catalogue data. */

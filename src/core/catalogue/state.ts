@@ -67,7 +67,7 @@ export class CatalogueState {
     );
   }
 
-  /** Notifies the driver (the engine's I/O layer) that the services of `owner` have changed. */
+  /** Notifies the driver that the services of `owner` have changed. */
   changed(owner: string): void {
     this.ctx.outputs.push({ kind: 'catalogue-changed', owner });
   }

@@ -8,9 +8,9 @@ import type { CataloguePulls } from './pulls.ts';
 import type { CatalogueState } from './state.ts';
 
 /**
- * Maximum number of consecutive digest intervals without a UDP packet. Above this limit, UDP is considered blocked.
- * If UDP works, about one digest (a peer's catalogue hashes) arrives per interval.
- * The chance of ten silent intervals in a row is then only 1 in 22,000.
+ * Maximum number of consecutive digest intervals without a UDP packet. Above this limit, UDP is considered blocked. If
+ * UDP works, about one digest arrives per interval. The chance of ten silent intervals in a row is then only 1 in
+ * 22,000.
  */
 const silentTicksMax = 10;
 

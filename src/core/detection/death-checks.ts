@@ -1,8 +1,8 @@
 /**
- * Checks whether a member's process is dead, after the tether (an idle TCP connection) to that member has closed. The
- * evidence is a refused connection, which packet loss cannot cause. This node tries to connect twice. It asks the other
- * nodes to which it has tethers to do the same. The member is declared failed when two nodes each report two refusals.
- * SWIM keeps running and detects all other failures.
+ * Checks whether a member's process is dead, after the tether to that member has closed. The evidence is a refused
+ * connection, which packet loss cannot cause. This node tries to connect twice. It asks the other nodes to which it has
+ * tethers to do the same. The member is declared failed when two nodes each report two refusals. SWIM keeps running and
+ * detects all other failures.
  */
 
 import { TokenBucket } from '../../catalogue/token-bucket.ts';
@@ -51,8 +51,8 @@ interface Check {
   wasDropped: boolean;
   reportsSent: number;
   /**
-   * Whether this node started the check itself, usually because its tether (an idle TCP connection) closed. Only the
-   * starting node asks other nodes to check too. This rule keeps the check from spreading through the whole cluster.
+   * Whether this node started the check itself, usually because its tether closed. Only the starting node asks other
+   * nodes to check too. This rule keeps the check from spreading through the whole cluster.
    */
   hadTether: boolean;
 }
@@ -67,7 +67,7 @@ export class DeathChecks {
     this.#tethers = tethers;
   }
 
-  /** Starts to check whether a process is alive, usually because its tether (an idle TCP connection) has closed. */
+  /** Starts to check whether a process is alive, usually because its tether has closed. */
   begin(ctx: Context, name: string): void {
     const check = this.#running.get(name) ?? this.#start(ctx, name);
     if (check !== undefined) check.hadTether = true;
@@ -75,7 +75,7 @@ export class DeathChecks {
 
   /** Called when another node reports that a process refuses connections. This node then checks that process too. */
   reported(ctx: Context, { from, node, refusals }: RefusalReport): void {
-    // Only a node that has a tether (an idle TCP connection) to this node may request a check.
+    // Only a node that has a tether to this node may request a check.
     if (!this.#tethers.names.has(from)) return ctx.drop('not-allowed');
     if (!this.#running.has(node)) {
       this.#reportBudget ??= new TokenBucket(reportedChecks, ctx.now);
@@ -211,7 +211,7 @@ export class DeathChecks {
 
   /**
    * Returns the recipients of a report: the nodes that requested the check. If this node started the check, the report
-   * also goes to each node that has a tether (an idle TCP connection) to this node. Nodes that seem dead are left out.
+   * also goes to each node that has a tether to this node. Nodes that seem dead are left out.
    */
   #others(check: Check): ReadonlySet<string> {
     const others = new Set([...(check.hadTether ? this.#tethers.names : []), ...check.requesters]);

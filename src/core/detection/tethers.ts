@@ -22,29 +22,29 @@ import { addressOf, pingFor } from './prober.ts';
 /** The version of the protocol for tethers (idle TCP connections that reveal the death of a process). */
 const tethersVersion = 1;
 
-/** Number of tethers (idle TCP connections) that each node opens to other nodes. */
+/** Number of tethers that each node opens to other nodes. */
 export const tethersDialled = 2;
 
-/** Maximum number of incoming tethers (idle TCP connections). The usual number is {@link tethersDialled}. */
+/** Maximum number of incoming tethers. The usual number is {@link tethersDialled}. */
 export const tethersAcceptedMax = 16;
 
 /**
- * Delay before a new node opens its first tethers (idle TCP connections). The delay applies only during a burst of
- * joins, because tethers would slow down the other joins. A node that joins alone opens its tethers immediately.
- * Processes often die during startup, and a tether reveals such a death at once.
+ * Delay before a new node opens its first tethers. The delay applies only during a burst of joins, because tethers
+ * would slow down the other joins. A node that joins alone opens its tethers immediately. Processes often die during
+ * startup, and a tether reveals such a death at once.
  */
 const burstDelayMs = 25;
 
-/** Delay before a node opens missing tethers (idle TCP connections). The delay starts at a membership change. */
+/** Delay before a node opens missing tethers. The delay starts at a membership change. */
 const firstDelayMs = 200;
 
 /**
- * Delay before a node with enough tethers (idle TCP connections) replaces some of them. The delay starts at a
- * membership change. The delay is long, so that nodes in a growing cluster do not reconnect all the time.
+ * Delay before a node with enough tethers replaces some of them. The delay starts at a membership change. The delay is
+ * long, so that nodes in a growing cluster do not reconnect all the time.
  */
 const reviewDelayMs = 1_000;
 
-/** Minimum time without a membership change before surplus tethers (idle TCP connections) are closed. */
+/** Minimum time without a membership change before surplus tethers are closed. */
 const settledMs = 500;
 
 /** Delay from the end of one connection attempt, successful or not, to the next attempt. */
@@ -74,7 +74,7 @@ export class Tethers {
   #changesSeen = 0;
   #changedAt = -Infinity;
   #reviewAt = Infinity;
-  /** Whether this node has just joined a cluster, and has not yet opened any tethers (idle TCP connections). */
+  /** Whether this node has just joined a cluster, and has not yet opened any tethers. */
   #isNewcomer = false;
 
   get size(): number {
@@ -87,8 +87,8 @@ export class Tethers {
   }
 
   /**
-   * Called after each engine step. Updates the tethers (idle TCP connections) after a membership change. Closes all
-   * tethers once this node has left.
+   * Called after each engine step. Updates the tethers after a membership change. Closes all tethers once this node has
+   * left.
    */
   consider(ctx: Context): void {
     const hasLeft = ctx.localState === 'left';
@@ -101,7 +101,7 @@ export class Tethers {
     if (!hasLeft && ctx.hasPeers) this.#reviewSoon(ctx);
   }
 
-  /** Called by the timer. Opens missing tethers (idle TCP connections), and closes those that are no longer needed. */
+  /** Called by the timer. Opens missing tethers, and closes those that are no longer needed. */
   review(ctx: Context): void {
     if (ctx.now < this.#reviewAt) return;
     this.#reviewAt = Infinity;
@@ -126,7 +126,7 @@ export class Tethers {
     }
   }
 
-  /** Handles the reply of a node that was asked for a tether (an idle TCP connection). */
+  /** Handles the reply of a node that was asked for a tether. */
   replied(
     ctx: Context,
     asked: { readonly name: string; readonly tether: number },
@@ -170,8 +170,7 @@ export class Tethers {
   }
 
   /**
-   * Handles a tether (an idle TCP connection) that has closed. Returns the peer's name, or `undefined` if this node
-   * closed the tether itself.
+   * Handles a tether that has closed. Returns the peer's name, or `undefined` if this node closed the tether itself.
    */
   closed(ctx: Context, tether: number): string | undefined {
     const closed = this.#held.get(tether);
@@ -181,12 +180,12 @@ export class Tethers {
     return closed.name;
   }
 
-  /** The names of the nodes to which this node has a tether (an idle TCP connection). */
+  /** The names of the nodes to which this node has a tether. */
   get names(): ReadonlySet<string> {
     return new Set(Array.from(this.#held.values(), ({ name }) => name));
   }
 
-  /** How many more tethers (idle TCP connections) this node needs. Pending tethers are treated as open. */
+  /** How many more tethers this node needs. Pending tethers are treated as open. */
   get #lacking(): number {
     return Math.max(0, tethersDialled - this.#held.size - this.#dialling.size);
   }

@@ -1,12 +1,12 @@
 /**
- * Asks the user's delegates (callbacks) whether to merge a remote state or to accept a node. The engine holds the state
- * or the node's alive message until the delegate's verdict arrives or the deadline passes.
+ * Asks the user's delegates whether to merge a remote state or to accept a node. The engine holds the state or the
+ * node's alive message until the delegate's verdict arrives or the deadline passes.
  */
 
 import type { DelegateRequest, Verdict } from './delegate-request.ts';
 import type { StepScope } from '../step-scope.ts';
 
-/** Maximum number of pending calls to delegates (user callbacks). A further call gets the default decision at once. */
+/** Maximum number of pending calls to delegates. A further call gets the default decision at once. */
 export const delegateCallsMax = 1024;
 
 /** Maximum size of the data held for pending delegate calls. A further call gets the default decision at once. */

@@ -1,4 +1,4 @@
-/** The types for requests to delegates (user callbacks that accept or refuse nodes), and for their decisions. */
+/** The types for requests to delegates, and for their decisions. */
 
 import type { Address } from '../../model/address.ts';
 import type { Tags, Versions } from '../../model/member.ts';
@@ -11,7 +11,6 @@ export interface Candidate extends Address {
   readonly incarnation: number;
 }
 
-/** A question for a delegate. */
 export type DelegateRequest =
   /** Asks whether to merge the member list of the node at `via`. Used for both incoming and outgoing joins. */
   | { readonly kind: 'merge'; readonly candidates: readonly Candidate[]; readonly via: string }
@@ -22,7 +21,7 @@ export type DelegateRequest =
 export type Verdict =
   { readonly accept: true } | { readonly accept: false; readonly reason: string };
 
-/** Says which delegates (user callbacks) are set, and what to decide if a delegate does not answer in time. */
+/** Says which delegates are set, and what to decide if a delegate does not answer in time. */
 export interface DelegateSettings {
   readonly merge: boolean;
   readonly alive: boolean;

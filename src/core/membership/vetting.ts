@@ -1,4 +1,4 @@
-/** Asks the user's delegates (optional callbacks) before nodes are accepted. */
+/** Asks the user's delegates before nodes are accepted. */
 
 import type { Address } from '../../model/address.ts';
 import { formatAddress, ipFromBytes } from '../../model/address.ts';
@@ -14,8 +14,8 @@ import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 
 /**
- * Passes an alive message to `take`, unless the user's delegate (a callback) rejects the message. The delegate is asked
- * only about a node that is new, has returned, has a new address or has new tags.
+ * Passes an alive message to `take`, unless the user's delegate rejects the message. The delegate is asked only about a
+ * node that is new, has returned, has a new address or has new tags.
  */
 export function vetAlive(
   ctx: Context,
@@ -59,8 +59,8 @@ export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | und
 const nodeBytes = 1024;
 
 /**
- * Asks the user's delegate (a callback) whether a remote member list may be merged. As in Serf, the delegate is asked
- * only if the push/pull is part of a join.
+ * Asks the user's delegate whether a remote member list may be merged. As in Serf, the delegate is asked only if the
+ * push/pull is part of a join.
  *
  * `settle` gets a copy of `remote`, because the receive buffer is reused before the delegate answers.
  */

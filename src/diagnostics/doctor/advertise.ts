@@ -9,7 +9,6 @@ import type { PeerTest } from './peer-tests.ts';
 import { namesOf } from './words.ts';
 
 export interface AdvertisedAddress {
-  /** The address that this node advertises. */
   readonly address: string;
   /** The advertised address without its port. */
   readonly ip: string;

@@ -17,7 +17,6 @@ export interface Sample {
   readonly value: number | HistogramCounts;
 }
 
-/** A metric with its values at one moment. */
 export interface MetricValues extends MetricDescription {
   readonly samples: readonly Sample[];
 }

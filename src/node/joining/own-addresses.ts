@@ -7,7 +7,6 @@ import { isLoopback, parseIp, unmapIp } from '../../model/address.ts';
 import type { Interfaces } from './advertise.ts';
 import { isWildcard } from '../options/option-values.ts';
 
-/** The addresses of a node. */
 export interface NodeAddresses {
   readonly bound: Address;
   readonly advertised: Address;

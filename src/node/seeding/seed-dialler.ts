@@ -1,6 +1,6 @@
 /**
- * Dials seed addresses in waves (batches). Each wave is larger than the last, so that a live seed is found quickly.
- * When a seed answers, dialling pauses, because that seed's member list probably contains most of the other seeds.
+ * Dials seed addresses in waves. Each wave is larger than the last, so that a live seed is found quickly. When a seed
+ * answers, dialling pauses, because that seed's member list probably contains most of the other seeds.
  */
 
 import { joinConcurrencyMax } from '../../core/joining/join-pace.ts';
@@ -20,7 +20,7 @@ export interface Candidate extends ResolvedTarget {
 }
 
 export interface DiallerSetting {
-  /** How long the dialler waits for a seed to answer before it starts the next wave (batch) of dials. */
+  /** How long the dialler waits for a seed to answer before it starts the next wave of dials. */
   readonly waveMs: number;
   /** Called when a dial has ended. Also called when the timer has started the next wave of dials. */
   readonly changed: () => void;

@@ -54,7 +54,6 @@ export function fieldsOf(value: unknown, known: readonly string[]): Fields {
 /** The fields that hold a map with user-defined keys. Such a map counts as empty only if it has no keys. */
 const keepsItsKeys: ReadonlySet<string> = new Set(['meta', 'taggedaddresses']);
 
-/** Maximum nesting depth of Consul's service and check definitions. */
 const nestingMax = 8;
 
 /** Whether a value is a Go zero value. For an object, the function checks all fields, down to `depth` levels. */

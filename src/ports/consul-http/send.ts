@@ -18,7 +18,6 @@ import { consulHttpLimits } from './consul-http-limits.ts';
 const compressionsMax = 64;
 let compressions = 0;
 
-/** Minimum size of a body that is worth compressing. */
 const gzipBytesMin = 200;
 
 /** Sends a response. To save work, the caller may pass a cached result of {@link headersOf} as `headers`. */

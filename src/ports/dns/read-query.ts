@@ -1,5 +1,3 @@
-/** Decodes DNS queries. */
-
 import type { OptAnswer } from 'dns-packet';
 
 import { decodeDns, dnsHeaderBytes } from '../../system/decode-dns.ts';

@@ -28,7 +28,6 @@ export interface ZoneSource {
   /** All members. The array is replaced only when a member changes. */
   readonly members: readonly Member[];
   readonly resolve: Registry['resolve'];
-  /** The names of all services. */
   readonly services: () => Iterable<string>;
   /** All instances of a service, healthy or not. The array is replaced only when an instance changes. */
   readonly listed: (service: string) => readonly ServiceInstance[];

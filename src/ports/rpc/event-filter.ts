@@ -43,7 +43,6 @@ function parseEventFilter(text: string): EventFilter | undefined {
   return { kind, name: undefined };
 }
 
-/** Whether any of the filters matches the event. */
 export function matchesEvent(filters: readonly EventFilter[], event: FilteredEvent): boolean {
   return filters.some(({ kind, name }) => {
     if (kind === '*') return true;

@@ -1,5 +1,3 @@
-/** The limits of the RPC port. */
-
 export const rpcLimits = {
   /** Maximum size of a request header or body. */
   requestBytesMax: 1024 * 1024,

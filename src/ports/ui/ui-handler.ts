@@ -121,7 +121,6 @@ export class UiHandler {
   }
 }
 
-/** Minimum length of a response that is worth compressing. */
 const gzipCharactersMin = 1_000;
 
 function pathOf(url: string): string {

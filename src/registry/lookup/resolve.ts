@@ -15,9 +15,7 @@ import type { RoundRobin } from './round-robin.ts';
 
 /** The inputs of `resolve` that are the same for every call. */
 export interface ResolveTools {
-  /** The name of this node. */
   readonly node: string;
-  /** The zone of this node. */
   readonly zone: string;
   readonly random: Random;
   readonly roundRobin: RoundRobin;

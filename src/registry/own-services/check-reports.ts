@@ -20,7 +20,7 @@ export class CheckReports {
 
   /**
    * Updates the stored reports when a service's checks are registered. A check's TTL restarts if the check has changed
-   * or is listed in `starts`. The registrar (the scheduler of checks) follows the same rule.
+   * or is listed in `starts`. The registrar follows the same rule.
    */
   registered(specs: readonly CheckSpec[], starts: readonly CheckStart[], now: number): void {
     this.revision += 1;

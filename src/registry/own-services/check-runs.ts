@@ -1,4 +1,4 @@
-/** Runs check functions on the main thread. The registrar (the scheduler of checks) requests each run. */
+/** Runs check functions on the main thread. The registrar requests each run. */
 
 import type { CheckRun, CheckRunResult } from '../../checks/registrar-protocol.ts';
 import { judgeCall } from '../../model/check-result.ts';

@@ -1,4 +1,4 @@
-/** Sends requests to the registrar (the scheduler of checks). Retries a request if the engine's thread dies. */
+/** Sends requests to the registrar. Retries a request if the engine's thread dies. */
 
 import type { RegistrarRequest } from '../../checks/registrar-protocol.ts';
 import { errorCode } from '../../model/error-message.ts';
@@ -10,9 +10,8 @@ import type { NodeInternals } from '../../node/internals.ts';
 export const registrarTriesMax = 3;
 
 /**
- * Sends a request to the registrar (the scheduler of checks). `what` describes the request for error messages, such as
- * "register a service". `prepare` runs before each attempt. Use `prepare` to resend state that the registrar has lost
- * in a restart.
+ * Sends a request to the registrar. `what` describes the request for error messages, such as "register a service".
+ * `prepare` runs before each attempt. Use `prepare` to resend state that the registrar has lost in a restart.
  */
 export type AskRegistrar = (
   what: string,

@@ -27,7 +27,6 @@ export class InstanceList {
     return this.#instances.length;
   }
 
-  /** The number of healthy instances. */
   get healthy(): number {
     return this.#healthy;
   }
@@ -51,7 +50,6 @@ export class InstanceList {
     if (isKnown) this.#count(old, -1);
   }
 
-  /** Removes an instance that is in the list. */
   remove(instance: ServiceInstance): void {
     const instances = this.#own();
     instances.splice(positionOf(instance, instances), 1);

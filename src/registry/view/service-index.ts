@@ -14,7 +14,7 @@ export interface InstanceState {
   readonly isStale: boolean;
 }
 
-/** The current services of one owner (the member that offers them). */
+/** The current services of one owner. */
 export interface Offer {
   /** The services by id. The map must contain the same object for a service as long as that service is unchanged. */
   readonly services: ReadonlyMap<string, KnownService>;

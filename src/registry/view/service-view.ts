@@ -1,6 +1,6 @@
 /**
- * The registry's view of the cluster. Builds the service index from the catalogue (all members' services), the member
- * list and the freeze state, and emits each change. The view is updated before `node.member$` emits a member's change.
+ * The registry's view of the cluster. Builds the service index from the catalogue, the member list and the freeze
+ * state, and emits each change. The view is updated before `node.member$` emits a member's change.
  */
 
 import { Subject, Subscription } from 'rxjs';

@@ -4,7 +4,6 @@ import { Buffer } from 'node:buffer';
 
 import { FolkmootError } from '../../model/error.ts';
 
-/** Maximum length of a DNS label. */
 export const labelBytesMax = 63;
 
 /** The DNS name under which all members of a cluster are found. The name has no trailing dot. */

@@ -14,11 +14,11 @@ import type { PendingRequests } from '../supervision/pending-requests.ts';
 import type { RuntimeListener } from '../runtime.ts';
 import type { SlicedJob } from '../../system/sliced-queue.ts';
 
-/** Approximate number of member changes (facts) to deliver before yielding to the event loop. */
+/** Approximate number of facts to deliver before yielding to the event loop. */
 const factsPerStep = 16;
 const ownersPerStep = 4;
 
-/** The number of members to compare with a checkpoint (the full state) before yielding to the event loop. */
+/** The number of members to compare with a checkpoint before yielding to the event loop. */
 const membersPerStep = 64;
 
 /**
@@ -79,8 +79,8 @@ export class BatchDispatcher {
   }
 
   /**
-   * Delivers member changes (facts) in small steps. Consecutive facts about the same member are delivered in one step,
-   * so that the listener never sees a half-updated member.
+   * Delivers facts in small steps. Consecutive facts about the same member are delivered in one step, so that the
+   * listener never sees a half-updated member.
    */
   *#dispatchFacts(facts: readonly Fact[]): SlicedJob {
     for (let from = 0; from < facts.length;) {

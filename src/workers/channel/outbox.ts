@@ -2,7 +2,7 @@
  * Collects an engine's outputs into batches for the main thread (see {@link Batch}).
  *
  * Memory use is bounded even if the main thread is blocked. If a batch fills up and cannot be sent, the outbox drops
- * the member changes in that batch. Later, the outbox sends the engine's whole state (a checkpoint) instead.
+ * the member changes in that batch. Later, the outbox sends a checkpoint instead.
  */
 
 import type { CatalogueView } from '../../catalogue/view.ts';

@@ -23,7 +23,6 @@ import type { ErrorRecord } from '../../model/error.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { DriverStats } from '../runtime.ts';
 
-/** Maximum number of member changes (facts) in one batch. */
 export const factsPerBatchMax = 256;
 
 /** Maximum number of messages in one batch. {@link EngineMessage} lists the kinds of message. */
@@ -42,7 +41,7 @@ export const factsUntakenPerMember = 4;
 /** Maximum number of a runtime's pending requests of one kind, such as commands. Further requests fail with `ERR_OVERLOAD`. */
 export const requestsPendingMax = 1024;
 
-/** The engine's outputs for the node's user, except for member changes (facts). */
+/** The engine's outputs for the node's user, except for facts. */
 export type EngineMessage = Extract<
   Output,
   {
@@ -129,7 +128,6 @@ export type ToHost =
    */
   | { readonly kind: 'keys'; readonly keys: readonly Uint8Array[]; readonly version?: number };
 
-/** Messages to the engine. */
 export type ToEngine =
   | { readonly kind: 'command'; readonly id: number; readonly command: Command }
   | { readonly kind: 'verdict'; readonly consult: number; readonly verdict: Verdict }

@@ -22,7 +22,7 @@ const sharingVersion = 1;
 /** The settings that must be equal in all processes that share a node. The property names appear in error messages. */
 export type NodeIdentity = Readonly<Record<string, string | number | boolean>>;
 
-/** The first message that a secondary process sends to the primary (the process that runs the engine). */
+/** The first message that a secondary process sends to the primary. */
 export interface Hello {
   readonly kind: 'hello';
   readonly process: string;

@@ -81,8 +81,8 @@ class SharedRuntime extends SupervisedRuntime {
   }
 
   /**
-   * Runs the leave command. Retries the command if the primary (the process that runs the engine) ends without
-   * answering. That can happen when all processes stop at the same time.
+   * Runs the leave command. Retries the command if the primary ends without answering. That can happen when all
+   * processes stop at the same time.
    */
   async #leave(command: Command): Promise<CommandValue> {
     for (;;) {

@@ -6,7 +6,6 @@ import { parseJson } from '../../system/parse-json.ts';
 import { readTextFile, TextFault } from '../../system/read-text.ts';
 import { replaceFile } from '../../system/replace-file.ts';
 
-/** Maximum size of a keyring file. */
 export const keyringBytesMax = 1024 * 1024;
 
 const keySizes: ReadonlySet<number> = new Set([16, 24, 32]);

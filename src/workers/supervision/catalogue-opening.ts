@@ -1,4 +1,4 @@
-/** Opens the node's catalogue (its copy of the cluster's services). Reopens the catalogue after an engine restart. */
+/** Opens the node's catalogue. Reopens the catalogue after an engine restart. */
 
 import type { CatalogueStart } from '../../catalogue/settings.ts';
 import type { CommandValue } from '../../core/output.ts';

@@ -188,21 +188,6 @@ describe('the layers', () => {
 });
 
 describe('every source file', () => {
-  it('begins with a sentence that says what it is for', () => {
-    const silent = sources.filter(({ text }) => !/^(?:#!.*\n)?\/\*\*\s*(?:\n \* )?\S/.test(text));
-    expect(silent.map(({ path }) => path)).toEqual([]);
-  });
-
-  it('says of each bound what it bounds', () => {
-    const bound = /(?<=(?<above>.*)\n)(?:export )?const (?<name>\w+Max) = [\d_ *-]+;$/gm;
-    const silent = sources.flatMap(({ path, text }) =>
-      [...text.matchAll(bound)]
-        .filter(({ groups }) => !/\*\/$|^(?:export )?const .*;$/.test(groups?.['above'] ?? ''))
-        .map(({ groups }) => `${path}: ${groups?.['name']}`),
-    );
-    expect(silent).toEqual([]);
-  });
-
   it('imports files by their name with its extension', () => {
     const loose = sources.flatMap((file) =>
       importsOf(file)

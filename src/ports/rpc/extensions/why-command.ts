@@ -22,7 +22,7 @@ export interface WhyAnswer {
 export interface WhyStep {
   readonly at: number;
   readonly text: string;
-  /** The journal entries (facts) behind this step, each with its kind and its cause. */
+  /** The facts behind this step, each with its kind and its cause. */
   readonly facts: readonly { readonly kind: string; readonly cause: string }[];
 }
 

@@ -20,7 +20,6 @@ export class MembersCache {
     this.#backend = backend;
   }
 
-  /** The response body with all members. */
   body(): Uint8Array {
     const { revision } = this.#backend;
     if (this.#revision !== revision) {

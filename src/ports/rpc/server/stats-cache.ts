@@ -4,7 +4,6 @@ import type { RpcBackend } from '../backend.ts';
 import { encodeValues, valueOf } from '../messages.ts';
 import { commands } from '../protocol.ts';
 
-/** Maximum age of the cached response, in milliseconds. */
 export const statsAgeMsMax = 10;
 
 interface KeptStats {
