@@ -30,7 +30,7 @@ export function differenceOfCatalogues(nodes: Iterable<SimulatedNode>): string |
   }
   const owners = [...holders.values()];
   return (
-    first(owners, differenceFromWish) ??
+    first(owners, differenceFromWanted) ??
     // Compare epochs and versions before contents, because that is cheap and finds almost every difference.
     first(owners, (holder) => differenceOfHeads(holder, owners)) ??
     first(owners, (holder) => differenceOfStates(holder, owners)) ??
@@ -49,7 +49,7 @@ function first(
   return undefined;
 }
 
-function differenceFromWish({ node, state }: Holder): string | undefined {
+function differenceFromWanted({ node, state }: Holder): string | undefined {
   const { wanted } = node.catalogueSide;
   if (sameBodies(state, wanted)) return undefined;
   const ids = [...wanted.keys()].slice(0, 10).join(' ');

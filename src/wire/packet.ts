@@ -63,15 +63,15 @@ export function sealPacket(message: Uint8Array, options: SealPacketOptions): Uin
  * message, only the unreadable parts are dropped.
  */
 export function openPacket(bytes: Uint8Array, security: Security): OpenedPacket {
-  const unfolding = new Unfolding();
+  const unpacker = new Unpacker();
   try {
     const text = readEnvelope(bytes, security);
     const start = readChecksum(text.bytes, text.start);
-    unfolding.unfold(text.bytes, start, text.bytes.length, 0);
+    unpacker.unpack(text.bytes, start, text.bytes.length, 0);
   } catch (error) {
-    unfolding.drops.push(dropReasonOf(error));
+    unpacker.drops.push(dropReasonOf(error));
   }
-  return unfolding;
+  return unpacker;
 }
 
 function joinText(label: Uint8Array, text: readonly Uint8Array[], textBytes: number): Uint8Array {
@@ -123,13 +123,13 @@ function readChecksum(bytes: Uint8Array, start: number): number {
 }
 
 /** Unpacks nested `compound` and `compress` messages, and enforces the limits for one packet. */
-class Unfolding implements OpenedPacket {
+class Unpacker implements OpenedPacket {
   readonly messages: PacketMessage[] = [];
   readonly drops: DropReason[] = [];
   #budget: number = limits.packetDecompressedBytesMax;
   #parts = 0;
 
-  unfold(bytes: Uint8Array, start: number, end: number, nesting: number): void {
+  unpack(bytes: Uint8Array, start: number, end: number, nesting: number): void {
     if (this.#parts >= limits.packetPartsMax) {
       // The packet has too many parts. Report this error only once, and ignore the rest of the packet.
       if (this.#parts === limits.packetPartsMax) this.drops.push('too-large');
@@ -154,13 +154,13 @@ class Unfolding implements OpenedPacket {
     if (type === messageTypes.compress) {
       const inner = decompress(bytes, { start, end, bytesMax: this.#budget });
       this.#budget -= inner.length;
-      this.unfold(inner, 0, inner.length, nesting + 1);
+      this.unpack(inner, 0, inner.length, nesting + 1);
       // The buffer `inner` can be reused, because the decoded messages share no memory with it.
       releaseBuffer(inner);
       return;
     }
     const lost = readCompound(bytes, { start, end }, (partStart, partEnd) => {
-      this.unfold(bytes, partStart, partEnd, nesting + 1);
+      this.unpack(bytes, partStart, partEnd, nesting + 1);
     });
     if (lost > 0) throw wireErrors.truncated;
   }

@@ -22,7 +22,7 @@ export interface UnresolvedAddress {
   readonly address: string;
   readonly text: string;
   /** Set if the DNS look-up itself failed, so it is unknown whether the host name exists. */
-  readonly isInDoubt?: true;
+  readonly isInconclusive?: true;
 }
 
 /** The result of resolving a list of addresses. */
@@ -142,7 +142,7 @@ function unresolved({ address, host }: WantedAddress, error: unknown): Resolutio
   const text = `host ${host}: ${errorMessage(error)}`;
   return {
     targets: [],
-    unknown: [{ address, text, ...(!isAbsence(error) && { isInDoubt: true }) }],
+    unknown: [{ address, text, ...(!isAbsence(error) && { isInconclusive: true }) }],
   };
 }
 

@@ -34,7 +34,7 @@ export class SeedRecord {
   #found: ReadonlySet<string> = new Set();
   #unknown: readonly FailedAddress[] = [];
   #error: string | undefined;
-  #isAnswerInDoubt = false;
+  #isLookUpInconclusive = false;
   /** The latest join failure for each seed address. An entry is removed when the source stops listing the address. */
   readonly #failures = new Map<string, FailedAddress>();
   /** The number of entries in `#failures` for each reason. The reasons are read after each of thousands of dials. */
@@ -64,8 +64,8 @@ export class SeedRecord {
   }
 
   /** Whether the node is unsure that a cluster exists, because a look-up or a dial had an inconclusive failure. */
-  get isInDoubt(): boolean {
-    return this.#isAnswerInDoubt || this.#reasons.some((reason) => inconclusiveReasons.has(reason));
+  get isInconclusive(): boolean {
+    return this.#isLookUpInconclusive || this.#reasons.some((reason) => inconclusiveReasons.has(reason));
   }
 
   get stats(): SeedStats {
@@ -85,9 +85,9 @@ export class SeedRecord {
     this.#found = new Set(targets.map(({ target }) => formatAddress(target)));
     this.#unknown = unknown.slice(0, seedsShownMax).map(unknownAddress);
     this.#error = error ?? (targets.length === 0 ? unknown[0]?.text : undefined);
-    this.#isAnswerInDoubt = error !== undefined || unknown.some(({ isInDoubt }) => isInDoubt);
+    this.#isLookUpInconclusive = error !== undefined || unknown.some(({ isInconclusive }) => isInconclusive);
     if (this.#error !== undefined) this.#counts.lookUpFailures += 1;
-    if (!this.#isAnswerInDoubt) this.forget((address) => !this.#found.has(address));
+    if (!this.#isLookUpInconclusive) this.forget((address) => !this.#found.has(address));
     this.#logAnswer();
   }
 

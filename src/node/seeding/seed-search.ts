@@ -67,8 +67,8 @@ export class SeedSearch {
     return this.#finder.isByName ? this.record.hasFailed('name-taken') : this.record.isRefused;
   }
 
-  get isInDoubt(): boolean {
-    return !this.#finder.isByName && this.record.isInDoubt;
+  get isInconclusive(): boolean {
+    return !this.#finder.isByName && this.record.isInconclusive;
   }
 
   start(): void {

@@ -167,7 +167,7 @@ export class Seeder implements NodeSeeder {
     if (this.#release === undefined || dialler.hasNewWaiting) return;
     const isTried =
       !dialler.hasNewRunning && this.#searches.every(({ hasAnswered }) => hasAnswered);
-    const isInDoubt = live.isAlone && this.#searches.some((search) => search.isInDoubt);
+    const isInconclusive = live.isAlone && this.#searches.some((search) => search.isInconclusive);
     // Once a seed has answered, the node waits only `probeTimeoutMs` for the remaining seeds.
     const givenUpAt = this.#hasJoined
       ? this.#progressedAt + engine.probeTimeoutMs
@@ -175,7 +175,7 @@ export class Seeder implements NodeSeeder {
     const waitMs = givenUpAt - processNow();
     if ((isTried || waitMs <= 0) && this.#stage.value === 'searching') this.#stage.next('tried');
     clearTimeout(this.#timer);
-    if ((!isTried || isInDoubt) && waitMs > 0) {
+    if ((!isTried || isInconclusive) && waitMs > 0) {
       this.#timer = setTimeout(() => this.#consider(), Math.ceil(waitMs)).unref();
       return;
     }

@@ -9,7 +9,7 @@ import type { ServiceTarget, Target } from './dns-name.ts';
 import { isWell, MemberNames } from './member-names.ts';
 import { addressRecord, classIn, recordTypes, refusal } from './message.ts';
 import type { DnsAnswer, DnsQuestion, DnsRecord, Named, Rcode } from './message.ts';
-import { ReadyAnswer } from './ready-answer.ts';
+import { EncodedAnswer } from './encoded-answer.ts';
 import { addressRecords, srvRecords } from './service-records.ts';
 import type { Found } from './service-records.ts';
 
@@ -104,7 +104,7 @@ export class Zone {
       additionals: [...additionals, ...(ofTargets ?? [])],
     };
     if (target.kind !== 'service' || ranks === undefined) return answer;
-    const made = { ...answer, ready: new ReadyAnswer(answer, (record) => ranks.get(record) ?? 0) };
+    const made = { ...answer, ready: new EncodedAnswer(answer, (record) => ranks.get(record) ?? 0) };
     // Do not cache the answer if the addresses of its SRV targets needed separate look-ups. The cache would not notice
     // a change of those addresses.
     if (ofTargets === undefined) this.#keep(`${type} ${name}`, target.service, made, source);

@@ -48,10 +48,10 @@ function rank<T extends ServiceInstance<unknown>>(
   const meant = instances.filter((instance) => isMeant(instance, selection));
   const fit = meant.filter((instance) => isFit(instance, selection));
   const others = meant.filter((instance) => !isFit(instance, selection) && mayFillUp(instance));
-  return { fit: byDoubt(fit, rate), fitCount: fit.length, others: byDoubt(others, rate) };
+  return { fit: byHealthRank(fit, rate), fitCount: fit.length, others: byHealthRank(others, rate) };
 }
 
-function byDoubt<T extends ServiceInstance<unknown>>(
+function byHealthRank<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   rate: typeof healthRank,
 ): Levels<T> {

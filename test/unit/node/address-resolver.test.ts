@@ -63,7 +63,7 @@ describe('addresses to join', () => {
     const failing = () => Promise.reject(new Error('no DNS server answers'));
     const { unknown } = await resolveAddresses(['one'], { portDefault, ips: failing });
     expect(unknown).toEqual([
-      { address: 'one', text: 'host one: no DNS server answers', isInDoubt: true },
+      { address: 'one', text: 'host one: no DNS server answers', isInconclusive: true },
     ]);
   });
 

@@ -10,7 +10,7 @@ import { headerBytes, lastPointer, pointerMark, ResponseWriter } from './respons
 
 const none: readonly Uint8Array[] = [];
 
-interface ReadyRecord {
+interface EncodedRecord {
   readonly bytes: Uint8Array;
   /**
    * For an SRV record: the A and AAAA records of its target, encoded without their name field. SRV records with the
@@ -23,9 +23,9 @@ interface ReadyRecord {
 const srvTargetAt = 18;
 const recordBytesMax = 1_024;
 
-export class ReadyAnswer implements ReadyRecords {
+export class EncodedAnswer implements ReadyRecords {
   /** The records grouped by rank, the preferred group first. Each response shuffles the records within a group. */
-  readonly #groups: readonly ReadyRecord[][];
+  readonly #groups: readonly EncodedRecord[][];
   readonly bytes: number;
 
   /** `rankOf` gives each record a rank. Records with the same rank form one group. */
@@ -39,17 +39,17 @@ export class ReadyAnswer implements ReadyRecords {
       known.push(encode(record).subarray(2));
       byOwner.set(record.name, known);
     }
-    const groups = new Map<number, ReadyRecord[]>();
+    const groups = new Map<number, EncodedRecord[]>();
     let bytes = 0;
     for (const record of answers) {
-      const ready = {
+      const encoded = {
         bytes: encode(record),
         additionals: (record.type === 'SRV' ? byOwner.get(record.target) : undefined) ?? none,
       };
       const group = groups.get(rankOf(record)) ?? [];
-      group.push(ready);
+      group.push(encoded);
       groups.set(rankOf(record), group);
-      bytes += ready.bytes.length;
+      bytes += encoded.bytes.length;
     }
     for (const records of byOwner.values()) {
       for (const { length } of records) bytes += 2 + length;
@@ -95,10 +95,10 @@ export class ReadyAnswer implements ReadyRecords {
  * Picks the next record at random, as one step of a Fisher-Yates shuffle. Shuffling one step at a time saves work when
  * only a few records fit in the response.
  */
-function draw(group: ReadyRecord[], index: number, random: Random): ReadyRecord {
+function draw(group: EncodedRecord[], index: number, random: Random): EncodedRecord {
   const other = index + randomInteger(random, group.length - index);
-  const record = group[other] as ReadyRecord;
-  group[other] = group[index] as ReadyRecord;
+  const record = group[other] as EncodedRecord;
+  group[other] = group[index] as EncodedRecord;
   group[index] = record;
   return record;
 }
