@@ -5,10 +5,12 @@
 
 import type { Registrar, RegistrarOptions } from '../checks/registrar.ts';
 import type { CheckRunResult } from '../checks/registrar-protocol.ts';
+import { LogThrottle } from '../core/log-throttle.ts';
 import type { CommandResult } from '../core/output.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { Random } from '../model/random.ts';
 import type { CheckOutput } from '../model/service.ts';
+import type { NodeLogger } from '../node/logger.ts';
 import type { Clock } from '../registry/clock.ts';
 import type { AskRegistrar } from '../registry/own-services/registrar-client.ts';
 import { decodeCheckOutputs } from '../wire/check-outputs.ts';
@@ -17,7 +19,6 @@ import { OwnEntries } from './own-entries.ts';
 import { ServerLink } from './server-link.ts';
 import type { ResolvedServerOptions } from './server-options.ts';
 import { ServerView } from './server-view.ts';
-import { throttledLog } from './throttled-log.ts';
 
 /** The sources of time and randomness. Tests replace them. */
 export interface ServerTools {
@@ -148,4 +149,18 @@ export class ServerConnection {
 async function createRegistrar(options: RegistrarOptions): Promise<Registrar> {
   const { Registrar: Created } = await import('../checks/registrar.ts');
   return new Created(options);
+}
+
+/** Wraps a logger to suppress repeats. Entries are repeats if they have the same message and the same `reason`. */
+function throttledLog(log: NodeLogger, now: () => number): NodeLogger {
+  const throttle = new LogThrottle();
+  const at = (level: keyof NodeLogger) => {
+    return (fields: object, text: string): void => {
+      const reason = 'reason' in fields ? String(fields.reason) : '';
+      const suppressed = throttle.suppressed(`${text} ${reason}`, now());
+      if (suppressed !== undefined)
+        log[level](suppressed === 0 ? fields : { ...fields, unsaid: suppressed }, text);
+    };
+  };
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
 }

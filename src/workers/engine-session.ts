@@ -13,7 +13,6 @@ import { codec } from '../wire/codec.ts';
 import { Keyring } from '../wire/keyring.ts';
 import { packetOverhead } from '../wire/security.ts';
 import type { Security } from '../wire/security.ts';
-import { announcedKeyring } from './storage/announced-keyring.ts';
 import { Driver } from './driver.ts';
 import type { DrivenEngine, DriverListener, DriverOptions, SessionDriver } from './driver.ts';
 import { EngineClient } from './channel/engine-client.ts';
@@ -302,5 +301,23 @@ function engineMaker(
       return new RecordedEngine({ bounds, seed, options, dependencies, now });
     }
     return new Engine(options, { ...dependencies, random: seededRandom(seed) }, now);
+  };
+}
+
+/**
+ * Calls `changed` after each attempt to change the keys, so that a restarted engine can get them. A failed attempt
+ * counts too: if the keyring file could not be saved, the keys in memory have still changed.
+ */
+function announcedKeyring(access: KeyringAccess, changed: () => void): KeyringAccess {
+  const announced = (change: (key: Uint8Array) => string | undefined) => (key: Uint8Array) => {
+    const failure = change(key);
+    changed();
+    return failure;
+  };
+  return {
+    install: announced((key) => access.install(key)),
+    use: announced((key) => access.use(key)),
+    remove: announced((key) => access.remove(key)),
+    list: () => access.list(),
   };
 }

@@ -9,9 +9,9 @@ import { Departures } from '../departures.ts';
 import { Router } from '../router.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { currentDeadline, deadlineHeader } from '../../system/deadline.ts';
 import type { ResolvedAgentOptions } from './agent-options.ts';
 import type { ChosenOptions } from './chosen-instance.ts';
-import { limitRequest } from './limit-request.ts';
 import { addToNodeAgent } from './node-internals.ts';
 import { observeRequest } from './observe-request.ts';
 import { RelaySocket } from './relay-socket.ts';
@@ -171,4 +171,16 @@ export class ServiceSockets {
 function destroyedError(): FolkmootError {
   const message = 'The agent was destroyed before the request had a connection.';
   return new FolkmootError('ERR_STATE', message, { state: 'destroyed' });
+}
+
+/** Applies the deadline of `withDeadline` to a `node:http` request. */
+function limitRequest(request: ClientRequest, host: string): void {
+  const deadline = currentDeadline();
+  if (deadline === undefined) return;
+  const expire = (): void => void request.destroy(deadline.error(host));
+  if (deadline.leftMs === 0) return expire();
+  // It may be too late to set a header. Node serialises the headers early if they are an array or include `Expect`.
+  if (!request.headersSent) request.setHeader(deadlineHeader, deadline.headerValue);
+  const timer = setTimeout(expire, deadline.leftMs);
+  request.once('close', () => clearTimeout(timer));
 }

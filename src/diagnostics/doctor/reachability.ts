@@ -1,9 +1,11 @@
 /** Tests the connection from this node to a member: TCP and UDP, with messages of realistic size. */
 
-import { formatAddress } from '../../model/address.ts';
+import { connect } from 'node:net';
+
+import { formatAddress, unmapIp } from '../../model/address.ts';
+import type { Address } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
 import type { FolkmootNode, PingFault } from '../../index.ts';
-import { dial } from './dial.ts';
 import { dialMsMax, fullBytes, pingMsMax, pingTriesMax, streamBytes } from './limits.ts';
 
 export interface Reachability {
@@ -56,4 +58,18 @@ async function tryUdp(
     }
   }
   return 0;
+}
+
+/** Opens a TCP connection, then closes it. Resolves to the error, or to `undefined` on success. Never rejects. */
+function dial({ ip, port }: Address, timeoutMs: number): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    const socket = connect({ host: unmapIp(ip), port, timeout: timeoutMs });
+    const end = (fault: string | undefined): void => {
+      socket.destroy();
+      resolve(fault);
+    };
+    socket.once('connect', () => end(undefined));
+    socket.once('timeout', () => end(`no answer within ${timeoutMs} ms`));
+    socket.once('error', (error: NodeJS.ErrnoException) => end(error.code ?? error.message));
+  });
 }

@@ -8,11 +8,10 @@ import { stopTimeoutOf } from '../../node/stopping.ts';
 import type { Cluster } from '../cluster.ts';
 import { forkRandom } from '../fork-random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
-import { nodeInProcess } from './node-in-process.ts';
 import { resolveServerOptions } from './server-options.ts';
 import type { ServerNodeOptions } from './server-options.ts';
 import { simulatedRuntime } from './simulated-runtime.ts';
-import { VirtualProcess } from './virtual-process.ts';
+import { currentProcess, VirtualProcess } from './virtual-process.ts';
 import type { ProcessWorld } from './virtual-process.ts';
 
 /** How long a server waits before its next attempt to join the cluster. */
@@ -232,4 +231,18 @@ async function join(
 
 function stateError(name: string, text: string): FolkmootError {
   return new FolkmootError('ERR_STATE', `${name} ${text}`, { name });
+}
+
+/** Wraps a node so that its methods always run in the node's simulated process, whoever calls them. */
+function nodeInProcess(node: FolkmootNode, process: VirtualProcess): FolkmootNode {
+  return new Proxy(node, {
+    get(target, key) {
+      const value: unknown = Reflect.get(target, key);
+      if (typeof value !== 'function') return value;
+      return (...args: unknown[]): unknown => {
+        const call = (): unknown => Reflect.apply(value, target, args);
+        return currentProcess() === process ? call() : process.run(call);
+      };
+    },
+  });
 }

@@ -12,6 +12,8 @@ import type * as Dns from 'node:dns/promises';
 import type * as Timers from 'node:timers';
 import type * as TimersPromises from 'node:timers/promises';
 
+import type { Random } from '../../model/random.ts';
+import { randomInteger } from '../../model/random.ts';
 import { ReplacedProperties } from './replaced-properties.ts';
 import {
   virtualAbortTimeout,
@@ -23,12 +25,10 @@ import {
 import { virtualFetch } from './virtual-fetch.ts';
 import { virtualAddRequest, virtualUndiciTimers } from './virtual-http.ts';
 import type { UndiciTimers } from './virtual-http.ts';
-import { virtualLookUp } from './virtual-look-up.ts';
 import { virtualConnect, virtualListen } from './virtual-net.ts';
 import { currentProcess } from './virtual-process.ts';
 import { virtualTimers } from './virtual-timers.ts';
 import { virtualTimersPromises } from './virtual-timers-promises.ts';
-import { virtualUuid } from './virtual-uuid.ts';
 
 /** The real timer functions. They are saved when this module is loaded, because tests may replace them later. */
 const {
@@ -145,4 +145,27 @@ function replaceRandom(): void {
   };
   globals.replace(crypto, 'randomUUID', uuid);
   globals.replace(globalThis.crypto, 'randomUUID', uuid);
+}
+
+/** Replaces `lookup` of `node:dns/promises` in simulated processes. Only the names of simulated servers resolve. */
+function virtualLookUp(before: typeof Dns.lookup) {
+  return async (host: string, options: { readonly all?: boolean } = {}): Promise<unknown> => {
+    const process = currentProcess();
+    if (process === undefined) return before(host, options);
+    const address = process.world.lookUp(host);
+    if (address === undefined) {
+      const details = { code: 'ENOTFOUND', syscall: 'getaddrinfo', hostname: host };
+      throw Object.assign(new Error(`getaddrinfo ENOTFOUND ${host}`), details);
+    }
+    const found = { address, family: 4 };
+    return options.all === true ? [found] : found;
+  };
+}
+
+/** Returns a version 4 UUID. */
+function virtualUuid(random: Random): string {
+  return 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.replace(/[xy]/g, (place) => {
+    const digit = randomInteger(random, 16);
+    return (place === 'x' ? digit : (digit & 0x3) | 0x8).toString(16);
+  });
 }

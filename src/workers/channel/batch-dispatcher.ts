@@ -1,13 +1,13 @@
 /** Delivers a batch of engine outputs to the runtime's listener, and returns the listener's results to the engine. */
 
-import type { CheckRun } from '../../checks/registrar-protocol.ts';
+import type { CheckRun, CheckRunResult } from '../../checks/registrar-protocol.ts';
 import type { DelegateRequest } from '../../core/membership/delegate-request.ts';
 import { factsBetween } from '../../journal/difference.ts';
+import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 import { processNow } from '../../system/process-now.ts';
-import { checkResult } from '../check-result.ts';
 import type { EngineInstance } from '../engine-instance.ts';
 import type { RegistryUpdates, EngineMessage, Batch } from './port-protocol.ts';
 import type { PendingRequests } from '../supervision/pending-requests.ts';
@@ -153,4 +153,16 @@ export class BatchDispatcher {
       });
     }
   }
+}
+
+/** Runs a health check function. Never rejects. If the function throws or is missing, the status is `critical`. */
+async function checkResult(run: CheckRun, listener: RuntimeListener): Promise<CheckRunResult> {
+  try {
+    const result = await listener.runCheck?.(run);
+    if (result !== undefined) return result;
+  } catch (error) {
+    const output = errorMessage(error);
+    return { run: run.run, status: 'critical', output };
+  }
+  return { run: run.run, status: 'critical', output: 'nobody here runs function checks' };
 }
