@@ -35,30 +35,33 @@ describeWithPeers('a name that two have', (peer) => {
   it.each<[holder: Kind, stranger: Kind]>([
     ['go', 'ours'],
     ['ours', 'go'],
-  ])('is kept by the agent that most members know (%s), and given up by the other (%s)', async (...kinds) => {
-    await using crew = new Crew();
-    const [holder, stranger] = await Promise.all(
-      kinds.map((kind) => start(crew, peer, kind, 'same')),
-    );
-    if (holder === undefined || stranger === undefined) throw new Error('there are two');
-    // One vote may be lost on the way.
-    const voters = await Promise.all([
-      start(crew, peer, 'go', 'v1', holder),
-      start(crew, peer, 'ours', 'v2', holder),
-      start(crew, peer, 'go', 'v3', holder),
-    ]);
-    const witness = await start(crew, peer, 'ours', 'v4', stranger);
-    const [first] = voters;
-    await introduce(witness, first);
-    // It would hear of its rival by gossip too, but that is left to chance.
-    await introduce(first, stranger);
-    expect(await stranger.exitCode()).toBe(0);
-    for (const voter of voters) {
-      await waitFor(async () => (await voter.view())['same']?.status === 'alive', {
-        describe: `${voter.name} still has the one that stays`,
-      });
-      expect((await voter.view())['same']?.address).toBe(holder.address);
-    }
-    expect(holder.hasEnded).toBe(false);
-  });
+  ])(
+    'is kept by the agent that most members know (%s), and given up by the other (%s)',
+    async (...kinds) => {
+      await using crew = new Crew();
+      const [holder, stranger] = await Promise.all(
+        kinds.map((kind) => start(crew, peer, kind, 'same')),
+      );
+      if (holder === undefined || stranger === undefined) throw new Error('there are two');
+      // One vote may be lost on the way.
+      const voters = await Promise.all([
+        start(crew, peer, 'go', 'v1', holder),
+        start(crew, peer, 'ours', 'v2', holder),
+        start(crew, peer, 'go', 'v3', holder),
+      ]);
+      const witness = await start(crew, peer, 'ours', 'v4', stranger);
+      const [first] = voters;
+      await introduce(witness, first);
+      // It would hear of its rival by gossip too, but that is left to chance.
+      await introduce(first, stranger);
+      expect(await stranger.exitCode()).toBe(0);
+      for (const voter of voters) {
+        await waitFor(async () => (await voter.view())['same']?.status === 'alive', {
+          describe: `${voter.name} still has the one that stays`,
+        });
+        expect((await voter.view())['same']?.address).toBe(holder.address);
+      }
+      expect(holder.hasEnded).toBe(false);
+    },
+  );
 });

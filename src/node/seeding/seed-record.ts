@@ -65,7 +65,9 @@ export class SeedRecord {
 
   /** Whether the node is unsure that a cluster exists, because a look-up or a dial had an inconclusive failure. */
   get isInconclusive(): boolean {
-    return this.#isLookUpInconclusive || this.#reasons.some((reason) => inconclusiveReasons.has(reason));
+    return (
+      this.#isLookUpInconclusive || this.#reasons.some((reason) => inconclusiveReasons.has(reason))
+    );
   }
 
   get stats(): SeedStats {
@@ -85,7 +87,8 @@ export class SeedRecord {
     this.#found = new Set(targets.map(({ target }) => formatAddress(target)));
     this.#unknown = unknown.slice(0, seedsShownMax).map(unknownAddress);
     this.#error = error ?? (targets.length === 0 ? unknown[0]?.text : undefined);
-    this.#isLookUpInconclusive = error !== undefined || unknown.some(({ isInconclusive }) => isInconclusive);
+    this.#isLookUpInconclusive =
+      error !== undefined || unknown.some(({ isInconclusive }) => isInconclusive);
     if (this.#error !== undefined) this.#counts.lookUpFailures += 1;
     if (!this.#isLookUpInconclusive) this.forget((address) => !this.#found.has(address));
     this.#logAnswer();

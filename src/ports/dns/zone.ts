@@ -104,7 +104,10 @@ export class Zone {
       additionals: [...additionals, ...(ofTargets ?? [])],
     };
     if (target.kind !== 'service' || ranks === undefined) return answer;
-    const made = { ...answer, ready: new EncodedAnswer(answer, (record) => ranks.get(record) ?? 0) };
+    const made = {
+      ...answer,
+      ready: new EncodedAnswer(answer, (record) => ranks.get(record) ?? 0),
+    };
     // Do not cache the answer if the addresses of its SRV targets needed separate look-ups. The cache would not notice
     // a change of those addresses.
     if (ofTargets === undefined) this.#keep(`${type} ${name}`, target.service, made, source);

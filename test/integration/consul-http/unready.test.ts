@@ -27,31 +27,34 @@ async function lonely() {
   };
 }
 
-it.concurrent('answers questions about the cluster with 503 and SERVFAIL, but answers those about itself', async () => {
-  await using asked = await lonely();
-  const paths = [
-    'health/service/web',
-    'catalog/services',
-    'catalog/nodes',
-    'internal/ui/services',
-    'coordinate/node/other',
-    'prometheus/http_sd',
-    'status/leader',
-  ];
-  const names = ['web.service.folkmoot', 'other.node.folkmoot', 'elsewhere.test'];
-  const [responses, codes] = await Promise.all([
-    Promise.all(paths.map(asked.ask)),
-    Promise.all(names.map((name) => asked.resolver.resolve4(name).catch(({ code }) => code))),
-  ]);
-  for (const { status, headers } of responses) {
-    expect([status, headers.get('Retry-After')]).toEqual([503, '1']);
-  }
-  expect(codes).toEqual(['ESERVFAIL', 'ESERVFAIL', 'EREFUSED']);
-  expect(await asked.probe()).toBe(503);
-  for (const path of ['agent/self', 'agent/members', 'agent/services']) {
-    expect((await asked.ask(path)).status).toBe(200);
-  }
-});
+it.concurrent(
+  'answers questions about the cluster with 503 and SERVFAIL, but answers those about itself',
+  async () => {
+    await using asked = await lonely();
+    const paths = [
+      'health/service/web',
+      'catalog/services',
+      'catalog/nodes',
+      'internal/ui/services',
+      'coordinate/node/other',
+      'prometheus/http_sd',
+      'status/leader',
+    ];
+    const names = ['web.service.folkmoot', 'other.node.folkmoot', 'elsewhere.test'];
+    const [responses, codes] = await Promise.all([
+      Promise.all(paths.map(asked.ask)),
+      Promise.all(names.map((name) => asked.resolver.resolve4(name).catch(({ code }) => code))),
+    ]);
+    for (const { status, headers } of responses) {
+      expect([status, headers.get('Retry-After')]).toEqual([503, '1']);
+    }
+    expect(codes).toEqual(['ESERVFAIL', 'ESERVFAIL', 'EREFUSED']);
+    expect(await asked.probe()).toBe(503);
+    for (const path of ['agent/self', 'agent/members', 'agent/services']) {
+      expect((await asked.ask(path)).status).toBe(200);
+    }
+  },
+);
 
 it.concurrent('has the services with its first answer, and is ready until it leaves', async () => {
   await using asked = await lonely();
