@@ -1,32 +1,25 @@
 /** Delivers a batch of engine outputs to the runtime's listener, and returns the listener's results to the engine. */
 
-import type { CheckRun, RegistrarReply } from '../../checks/registrar-protocol.ts';
+import type { CheckRun, CheckRunResult } from '../../checks/registrar-protocol.ts';
 import type { DelegateRequest } from '../../core/membership/delegate-request.ts';
-import type { CommandValue } from '../../core/output.ts';
 import { factsBetween } from '../../journal/difference.ts';
+import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 import { processNow } from '../../system/process-now.ts';
-import { checkResult } from '../check-result.ts';
 import type { EngineInstance } from '../engine-instance.ts';
 import type { RegistryUpdates, EngineMessage, Batch } from './port-protocol.ts';
 import type { PendingRequests } from '../supervision/pending-requests.ts';
-import type { QueryProgress, RuntimeListener } from '../runtime.ts';
+import type { RuntimeListener } from '../runtime.ts';
 import type { SlicedJob } from '../../system/sliced-queue.ts';
 
-/** Approximate number of member changes (facts) to deliver before yielding to the event loop. */
+/** Approximate number of facts to deliver before yielding to the event loop. */
 const factsPerStep = 16;
 const ownersPerStep = 4;
 
-/** The number of members to compare with a checkpoint (the full state) before yielding to the event loop. */
+/** The number of members to compare with a checkpoint before yielding to the event loop. */
 const membersPerStep = 64;
-
-export interface DispatcherParts {
-  readonly listener: RuntimeListener;
-  readonly commands: PendingRequests<CommandValue, QueryProgress | 'accepted'>;
-  readonly registrar: PendingRequests<RegistrarReply>;
-}
 
 /**
  * Delivers batches of engine outputs to the listener. The result of a health check or user callback goes only to the
@@ -34,32 +27,26 @@ export interface DispatcherParts {
  */
 export class BatchDispatcher {
   readonly #listener: RuntimeListener;
-  readonly #commands: DispatcherParts['commands'];
-  readonly #registrar: DispatcherParts['registrar'];
+  readonly #requests: PendingRequests;
 
-  constructor({ listener, commands, registrar }: DispatcherParts) {
+  constructor(listener: RuntimeListener, requests: PendingRequests) {
     this.#listener = listener;
-    this.#commands = commands;
-    this.#registrar = registrar;
+    this.#requests = requests;
   }
 
-  /**
-   * Delivers a batch in the order documented at {@link Batch}. Does not catch the listener's errors.
-   *
-   * @param known The members that the listener already knows. Used only if the batch contains the full state.
-   */
-  *dispatch(batch: Batch, instance: EngineInstance, known: ReadonlyMap<string, Member>): SlicedJob {
+  /** Delivers a batch in the order documented at {@link Batch}. Does not catch the listener's errors. */
+  *dispatch(batch: Batch, instance: EngineInstance): SlicedJob {
     const listener = this.#listener;
     if (batch.checkpoint !== undefined) {
-      yield* this.#approach(batch.checkpoint.members, known);
+      yield* this.#approach(batch.checkpoint.members);
       listener.checkpoint(batch.checkpoint);
     }
     yield* this.#dispatchInOrder(batch, instance);
     if (batch.registry !== undefined) yield* this.#dispatchRegistry(batch.registry, instance);
     for (const note of batch.notes) listener.note(note);
     for (const { id, result } of batch.answers) {
-      if (result.ok) this.#commands.answer(id, result.value);
-      else this.#commands.refuse(id, FolkmootError.from(result.error));
+      if (result.ok) this.#requests.answer(id, result.value);
+      else this.#requests.refuse(id, FolkmootError.from(result.error));
     }
     if (batch.nameLost !== undefined) listener.nameLost(batch.nameLost);
   }
@@ -69,11 +56,11 @@ export class BatchDispatcher {
    * the event loop. So this method compares the checkpoint with the known members, and delivers the differences in
    * small steps. The listener gets the checkpoint itself afterwards.
    */
-  *#approach(members: readonly Member[], known: ReadonlyMap<string, Member>): SlicedJob {
+  *#approach(members: readonly Member[]): SlicedJob {
     if (members.length <= membersPerStep) return;
     for (let from = 0; from < members.length; from += membersPerStep) {
       const some = members.slice(from, from + membersPerStep);
-      const before = some.flatMap(({ name }) => known.get(name) ?? []);
+      const before = some.flatMap(({ name }) => this.#listener.members.get(name) ?? []);
       yield* this.#dispatchFacts(
         factsBetween(new Map(before.map((one) => [one.name, one])), some, processNow()),
       );
@@ -92,8 +79,8 @@ export class BatchDispatcher {
   }
 
   /**
-   * Delivers member changes (facts) in small steps. Consecutive facts about the same member are delivered in one step,
-   * so that the listener never sees a half-updated member.
+   * Delivers facts in small steps. Consecutive facts about the same member are delivered in one step, so that the
+   * listener never sees a half-updated member.
    */
   *#dispatchFacts(facts: readonly Fact[]): SlicedJob {
     for (let from = 0; from < facts.length;) {
@@ -118,10 +105,10 @@ export class BatchDispatcher {
         void this.#askDelegate(message.id, message.consultation, instance); // Never rejects.
         return;
       case 'query-asked':
-        this.#commands.progress(message.id, 'accepted');
+        this.#requests.progress(message.id, 'accepted');
         return;
       case 'query-progress':
-        this.#commands.progress(message.id, { from: message.from, payload: message.payload });
+        this.#requests.progress(message.id, { from: message.from, payload: message.payload });
         return;
       case 'paused':
         listener.paused?.({ forMs: message.forMs, at: message.at });
@@ -142,7 +129,7 @@ export class BatchDispatcher {
     }
     for (const expiry of expiries) listener.expired?.(expiry);
     for (const run of runs) void this.#runCheck(run, instance); // Never rejects.
-    for (const { id, reply } of replies) this.#registrar.answer(id, reply);
+    for (const { id, reply } of replies) this.#requests.answer(id, reply);
   }
 
   async #runCheck(run: CheckRun, instance: EngineInstance): Promise<void> {
@@ -166,4 +153,16 @@ export class BatchDispatcher {
       });
     }
   }
+}
+
+/** Runs a health check function. Never rejects. If the function throws or is missing, the status is `critical`. */
+async function checkResult(run: CheckRun, listener: RuntimeListener): Promise<CheckRunResult> {
+  try {
+    const result = await listener.runCheck?.(run);
+    if (result !== undefined) return result;
+  } catch (error) {
+    const output = errorMessage(error);
+    return { run: run.run, status: 'critical', output };
+  }
+  return { run: run.run, status: 'critical', output: 'nobody here runs function checks' };
 }

@@ -10,22 +10,22 @@ import type { CatalogueStart } from '../../catalogue/settings.ts';
 import type { RegistrarReply, RegistrarRequest } from '../../checks/registrar-protocol.ts';
 import type { CoordinateView } from '../../coordinates/proximity.ts';
 import type { Command, JoinTarget } from '../../core/input.ts';
+import type { Clocks } from '../../core/options.ts';
 import type { CommandValue } from '../../core/output.ts';
 import { supervisionMachine } from '../../machines/supervision-machine.ts';
 import type { SupervisionOptions, SupervisionState } from '../../machines/supervision-machine.ts';
 import type { Address } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { CatalogueOpening } from './catalogue-opening.ts';
+import { CatalogueReplica } from './catalogue-replica.ts';
 import type { Launch, EngineInstance, Loss } from '../engine-instance.ts';
 import { LifetimeStats } from './lifetime-stats.ts';
-import type { ToHost, Batch } from '../channel/port-protocol.ts';
+import type { Batch, ToEngine, ToHost } from '../channel/port-protocol.ts';
 import { PendingRequests } from './pending-requests.ts';
+import type { Answers, Progress } from './pending-requests.ts';
 import type { PortPlaceholder } from '../network/port-placeholder.ts';
-import { ReadModel } from './read-model.ts';
 import type {
   CommandListener,
-  DriverStats,
-  QueryProgress,
   Runtime,
   RuntimeListener,
   RuntimeOptions,
@@ -70,19 +70,15 @@ export class SupervisedRuntime implements Runtime {
   readonly started: Promise<void>;
   readonly #options: SupervisedOptions;
   readonly #actor: Actor<typeof supervisionMachine>;
-  readonly #readModel = new ReadModel();
-  readonly #commands = new PendingRequests<CommandValue, QueryProgress | 'accepted'>();
-  readonly #stats = new PendingRequests<DriverStats>();
+  readonly #catalogue = new CatalogueReplica();
+  readonly #requests = new PendingRequests();
   readonly #lifetime = new LifetimeStats();
-  readonly #coordinates = new PendingRequests<CoordinateView>();
-  readonly #recordings = new PendingRequests<Uint8Array | undefined>();
-  readonly #registrar = new PendingRequests<RegistrarReply>();
   readonly #dispatcher: BatchDispatcher;
   /** Queues the engine's messages to keep them in order, because delivering one batch can take several ticks. */
   readonly #reports = new SlicedQueue();
   readonly #opening: CatalogueOpening;
-  /** The recorded inputs (flight recording) of the last engine that crashed. */
-  #lastWords: Uint8Array | undefined;
+  #clocks: Clocks | undefined;
+  #crashRecording: Uint8Array | undefined;
   /** The current encryption keys. `undefined` until the keyring first changes. */
   #keys: readonly Uint8Array[] | undefined;
   #settleStart: { resolve(): void; reject(error: unknown): void } | undefined;
@@ -97,11 +93,7 @@ export class SupervisedRuntime implements Runtime {
 
   constructor(options: SupervisedOptions) {
     this.#options = options;
-    this.#dispatcher = new BatchDispatcher({
-      listener: options.listener,
-      commands: this.#commands,
-      registrar: this.#registrar,
-    });
+    this.#dispatcher = new BatchDispatcher(options.listener, this.#requests);
     const runtime = {
       running: () => this.running(),
       open: (start: CatalogueStart) => this.command({ kind: 'open-catalogue', start }),
@@ -131,11 +123,11 @@ export class SupervisedRuntime implements Runtime {
   }
 
   command(command: Command, listener?: CommandListener): Promise<CommandValue> {
-    if (this.#state !== 'running') return Promise.reject(this.#unavailable());
-    return this.#commands.ask(
+    return this.#ask(
+      'command',
       (id) => {
         listener?.asked?.(id);
-        this.#instance?.post({ kind: 'command', id, command });
+        return { kind: 'command', id, command };
       },
       (progress) => {
         if (progress === 'accepted') listener?.accepted?.();
@@ -145,32 +137,27 @@ export class SupervisedRuntime implements Runtime {
   }
 
   async stats(): Promise<RuntimeStats> {
-    if (this.#state !== 'running') throw this.#unavailable();
-    const stats = await this.#stats.ask((id) => this.#instance?.post({ kind: 'stats', id }));
+    const stats = await this.#ask('stats', (id) => ({ kind: 'stats', id }));
     return { ...stats, restarts: this.#restarts };
   }
 
-  async coordinates(names?: readonly string[]): Promise<CoordinateView> {
-    if (this.#state !== 'running') throw this.#unavailable();
-    return this.#coordinates.ask((id) => this.#instance?.post({ kind: 'coordinates', id, names }));
+  coordinates(names?: readonly string[]): Promise<CoordinateView> {
+    return this.#ask('coordinates', (id) => ({ kind: 'coordinates', id, names }));
   }
 
   openCatalogue(start: CatalogueStart): Promise<void> {
     return this.#opening.open(start);
   }
 
-  async registrar(request: RegistrarRequest): Promise<RegistrarReply> {
-    if (this.#state !== 'running') throw this.#unavailable();
-    const put = (id: number): void => this.#instance?.post({ kind: 'registrar', id, request });
-    // One of these two is always pending in an agent. It must not take the place of a service's request.
+  registrar(request: RegistrarRequest): Promise<RegistrarReply> {
     const isForResults = request.kind === 'take-results' || request.kind === 'release-results';
-    return isForResults ? this.#registrar.askUnlimited(put) : this.#registrar.ask(put);
+    const kind = isForResults ? 'check-results' : 'registrar';
+    return this.#ask(kind, (id) => ({ kind: 'registrar', id, request }));
   }
 
   async recording(of: 'present' | 'lost'): Promise<Uint8Array | undefined> {
-    if (of === 'lost') return this.#lastWords;
-    if (this.#state !== 'running') throw this.#unavailable();
-    return this.#recordings.ask((id) => this.#instance?.post({ kind: 'recording', id }));
+    if (of === 'lost') return this.#crashRecording;
+    return this.#ask('recording', (id) => ({ kind: 'recording', id }));
   }
 
   close(): Promise<void> {
@@ -243,12 +230,12 @@ export class SupervisedRuntime implements Runtime {
 
   /** Returns the options for the next engine. A restarted engine keeps the port and resumes from the saved state. */
   #instanceOptions(): RuntimeOptions {
-    const { runtime } = this.#options;
+    const { runtime, listener } = this.#options;
     const start = this.#opening.forNextInstance();
-    const resume = this.#readModel.checkpoint();
-    if (this.#addresses === undefined || resume === undefined) return runtime;
+    if (this.#addresses === undefined || this.#clocks === undefined) return runtime;
+    const resume = { members: [...listener.members.values()], ...this.#clocks };
     const owner = runtime.engine.name;
-    const tags = this.#readModel.member(owner)?.tags ?? runtime.engine.tags;
+    const tags = listener.members.get(owner)?.tags ?? runtime.engine.tags;
     const { bound, advertised } = this.#addresses;
     return {
       ...runtime,
@@ -262,7 +249,7 @@ export class SupervisedRuntime implements Runtime {
         ...(start !== undefined && {
           catalogue: {
             ...start,
-            resume: this.#readModel.catalogueForNextInstance({ owner, epoch: start.epoch }),
+            resume: this.#catalogue.statesForNextInstance({ owner, epoch: start.epoch }),
           },
         }),
       },
@@ -296,14 +283,14 @@ export class SupervisedRuntime implements Runtime {
         void this.#handOverPort(instance); // Never rejects.
         return;
       case 'stats':
-        this.#stats.answer(message.id, this.#lifetime.of(instance, message.stats));
+        this.#requests.answer(message.id, this.#lifetime.of(instance, message.stats));
         return;
       case 'coordinates':
-        this.#coordinates.answer(message.id, message.coordinates);
+        this.#requests.answer(message.id, message.coordinates);
         return;
       case 'recording':
-        if (message.id === 0) this.#lastWords = message.bytes;
-        else this.#recordings.answer(message.id, message.bytes);
+        if (message.id === 0) this.#crashRecording = message.bytes;
+        else this.#requests.answer(message.id, message.bytes);
         return;
       case 'keys':
         this.#keys = message.keys;
@@ -321,10 +308,10 @@ export class SupervisedRuntime implements Runtime {
   }
 
   *#deliver(batch: Batch, instance: EngineInstance): SlicedJob {
-    const known = this.#readModel.members;
-    this.#readModel.apply(batch);
+    this.#clocks = batch.clocks;
+    if (batch.registry !== undefined) this.#catalogue.apply(batch.registry.catalogue);
     try {
-      for (const step of this.#dispatcher.dispatch(batch, instance, known)) {
+      for (const step of this.#dispatcher.dispatch(batch, instance)) {
         yield step;
         if (this.#state === 'stopped') return;
       }
@@ -339,8 +326,9 @@ export class SupervisedRuntime implements Runtime {
   #lost(loss: Loss): void {
     this.#instance = undefined;
     this.#loss = loss;
-    this.#refuseQuestions();
-    const local = this.#readModel.member(this.#options.runtime.engine.name)?.memberState;
+    this.#requests.refuseAll(() => this.#unavailable());
+    const { runtime, listener } = this.#options;
+    const local = listener.members.get(runtime.engine.name)?.memberState;
     if (local === 'leaving' || local === 'left') {
       // Do not restart the engine of a node that was leaving, because the node would rejoin the cluster.
       this.#notifySupervision('given-up');
@@ -370,17 +358,18 @@ export class SupervisedRuntime implements Runtime {
     if (this.#state !== 'given-up') this.#actor.send({ type: 'stop' });
     this.#state = 'stopped';
     this.#stopTimer();
-    this.#refuseQuestions();
+    this.#requests.refuseAll(() => this.#unavailable());
     await instance?.close();
     await this.#options.release();
   }
 
-  #refuseQuestions(): void {
-    this.#commands.refuseAll(() => this.#unavailable());
-    this.#stats.refuseAll(() => this.#unavailable());
-    this.#coordinates.refuseAll(() => this.#unavailable());
-    this.#recordings.refuseAll(() => this.#unavailable());
-    this.#registrar.refuseAll(() => this.#unavailable());
+  #ask<Kind extends keyof Answers>(
+    kind: Kind,
+    request: (id: number) => ToEngine,
+    progress?: (progress: Progress) => void,
+  ): Promise<Answers[Kind]> {
+    if (this.#state !== 'running') return Promise.reject(this.#unavailable());
+    return this.#requests.ask(kind, (id) => this.#instance?.post(request(id)), progress);
   }
 
   /** Resolves as soon as an engine is running. Rejects if the runtime has closed or has stopped restarting engines. */
