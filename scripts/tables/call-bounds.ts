@@ -16,7 +16,7 @@ export const callSections: Sections = {
         'node/seeding/seed-options.ts': ['{seedsMax} seeds'],
         'node/messaging/query-options.ts': ['{queryTimeoutMsMax} as the timeout of a query'],
         'node/delegates.ts': ['{verdictMsMax} as the timeout of a delegate'],
-        'node/options/number-rules.ts': ['{packetBytesHardMax} in a ping'],
+        'node/options/limits.ts': ['{packetBytesHardMax} in a ping'],
         'registry/options/service-values.ts': ['{zoneBytesMax} in the name of a zone'],
         'registry/partitions/claim.ts': ['{countMax} partitions of a service'],
         'registry/partitions/service-partitions.ts': ['{copiesMax} copies of a partition'],

@@ -2,7 +2,7 @@
 
 import type { ProtocolTiming } from '../../src/core/options.ts';
 import { timerMsMax } from '../../src/model/timer.ts';
-import { limitRules, timingRules } from '../../src/node/options/number-rules.ts';
+import { limitRules, timingRules } from '../../src/node/options/limits.ts';
 import type { NumberRule } from '../../src/model/parse-option.ts';
 import { defaultLimits, profiles } from '../../src/node/options/profiles.ts';
 import {

@@ -2,7 +2,7 @@
 
 import { gossipPort, rpcPort } from '../../model/default-ports.ts';
 import { timerMsMax } from '../../model/timer.ts';
-import { limitRules } from '../../node/options/number-rules.ts';
+import { limitRules } from '../../node/options/limits.ts';
 import { defaultLimits } from '../../node/options/profiles.ts';
 import type { ConfigKey, Range } from './config-key.ts';
 import { consulKeys } from './consul-keys.ts';

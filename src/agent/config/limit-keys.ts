@@ -1,6 +1,6 @@
 /** Derives a configuration key for each limit of the node and the registry: `membersMax` becomes `members_max`. */
 
-import { limitRules } from '../../node/options/number-rules.ts';
+import { limitRules } from '../../node/options/limits.ts';
 import { defaultLimits } from '../../node/options/profiles.ts';
 import { registryDefaults, registryLimitRules } from '../../registry/options/registry-options.ts';
 import type { RegistryLimits } from '../../registry/options/registry-options.ts';

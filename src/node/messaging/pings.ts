@@ -3,7 +3,7 @@
 import type { ExchangeFailure } from '../../core/input.ts';
 import { abortable } from '../abort.ts';
 import type { WaitOptions } from '../abort.ts';
-import { packetBytesHardMax } from '../options/number-rules.ts';
+import { packetBytesHardMax } from '../options/limits.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { optionError, parseChoice, refuseUnknown } from '../options/option-values.ts';

@@ -19,7 +19,7 @@ import { resolveDelegates } from '../delegates.ts';
 import type { Delegates } from '../delegates.ts';
 import { resolveLogger } from '../logger.ts';
 import type { NodeLogger } from '../logger.ts';
-import { resolveLimits, resolveTiming } from './number-rules.ts';
+import { resolveLimits, resolveTiming } from './limits.ts';
 import type { KeyInput, TagsInput } from './option-values.ts';
 import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
 import {

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { configKeys } from '../../../../src/agent/config/config-keys.ts';
 import { decodeConfig } from '../../../../src/agent/config/decode-config.ts';
 import { fieldsInKeys, inKeys } from '../../../../src/agent/config/in-keys.ts';
-import { limitRules } from '../../../../src/node/options/number-rules.ts';
+import { limitRules } from '../../../../src/node/options/limits.ts';
 import { registryLimitRules } from '../../../../src/registry/options/registry-options.ts';
 import { resolve } from './resolve-stage.ts';
 
