@@ -2,7 +2,7 @@
 
 import { initialText } from '../../src/agent/config/config-key.ts';
 import type { ConfigKey, KeyKind } from '../../src/agent/config/config-key.ts';
-import { configKeys } from '../../src/agent/config/config-keys.ts';
+import { keysByTopic } from '../../src/agent/config/config-keys.ts';
 import { code, tableOf } from './markdown.ts';
 
 const kindNames: Readonly<Record<KeyKind, string>> = {
@@ -17,12 +17,18 @@ const kindNames: Readonly<Record<KeyKind, string>> = {
   checks: 'array',
 };
 
-export function configKeysTable(): string {
-  const rows = Object.values<ConfigKey>(configKeys).map((key) => {
-    const { name, flag, kind, help, own } = key;
+export function configKeysTables(): string {
+  return Object.entries(keysByTopic)
+    .map(([topic, keys]) => `#### ${topic}\n\n${keysTable(Object.values(keys))}`)
+    .join('\n\n');
+}
+
+function keysTable(keys: readonly ConfigKey[]): string {
+  const rows = keys.map((key) => {
+    const { name, flag, kind, help, inSerf } = key;
     const initial = initialText(key);
     return [
-      `${code(name)}${own === true ? ' †' : ''}`,
+      `${code(name)}${inSerf === true ? '' : ' †'}`,
       flag === undefined ? '' : code(`-${flag}`),
       `${kindNames[kind]}${initial === undefined ? '' : ` (${initial})`}`,
       help,

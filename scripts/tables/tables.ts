@@ -1,7 +1,7 @@
 /** The tables of the manual that are made from the code, by the names in their markers. */
 
 import { boundsTables } from './bounds.ts';
-import { configKeysTable } from './config-keys.ts';
+import { configKeysTables } from './config-keys.ts';
 import { conformanceTable } from './conformance.ts';
 import { consulDifferencesTable } from './consul-differences.ts';
 import { dropReasonsTable } from './drop-reasons.ts';
@@ -18,7 +18,7 @@ import { subcommandsTable } from './subcommands.ts';
 export const tables: Readonly<Record<string, () => string>> = {
   'backend-options': () => optionsTable(['backends/server-options.ts', 'ServerRegistryOptions']),
   bounds: boundsTables,
-  'config-keys': configKeysTable,
+  'config-keys': configKeysTables,
   conformance: conformanceTable,
   'consul-options': () => optionsTable(['backends/consul/connect-consul.ts', 'ConsulOptions']),
   'consul-differences': consulDifferencesTable,
@@ -28,7 +28,7 @@ export const tables: Readonly<Record<string, () => string>> = {
   lifecycle: lifecycleTable,
   metrics: metricsTable,
   'node-limits': nodeLimitsTable,
-  'node-options': () => optionsTable(['node/options/options.ts', 'NodeOptions']),
+  'node-options': () => optionsTable(['node/options/node-options.ts', 'NodeOptions']),
   'registry-limits': registryLimitsTable,
   'registry-options': () =>
     optionsTable(['registry/options/registry-options.ts', 'RegistryOptions']),

@@ -1,25 +1,26 @@
-/** Validates integer options and boolean options. Each function throws `ERR_OPTION` for an invalid value. */
+/** Validates the simplest kinds of options. Each function throws `ERR_OPTION` for an invalid value. */
 
-import { optionError } from './option-error.ts';
+import { optionError, rangeText } from './option-error.ts';
+import type { Range } from './option-error.ts';
 
-/** The allowed range of a numeric option, with both ends included. */
-export interface NumberRule {
-  readonly min: number;
-  readonly max: number;
-}
-
-export function parseInteger(
-  option: string,
-  value: unknown,
-  { min, max = Infinity }: { readonly min: number; readonly max?: number },
-): number {
+export function parseInteger(option: string, value: unknown, range: Range): number {
+  const { min, max = Infinity } = range;
   const isInteger = typeof value === 'number' && Number.isSafeInteger(value);
   if (isInteger && value >= min && value <= max) return value;
-  const range = max === Infinity ? `of at least ${min}` : `from ${min} to ${max}`;
-  throw optionError(option, value, `Give a whole number ${range}.`);
+  throw optionError(option, value, `Give a whole number ${rangeText(range)}.`, range);
 }
 
 export function parseBoolean(option: string, value: unknown): boolean {
   if (typeof value === 'boolean') return value;
   throw optionError(option, value, 'Give true or false.');
+}
+
+export function parseChoice<T extends string>(
+  option: string,
+  value: unknown,
+  choices: readonly T[],
+): T {
+  const chosen = choices.find((candidate) => candidate === value);
+  if (chosen !== undefined) return chosen;
+  throw optionError(option, value, `Give ${choices.map((text) => `'${text}'`).join(' or ')}.`);
 }

@@ -7,12 +7,11 @@ import type {
   Verdict,
 } from '../core/membership/delegate-request.ts';
 import { errorMessage } from '../model/error-message.ts';
-import { fieldsOf } from '../model/known-options.ts';
 import type { Member } from '../model/member.ts';
 import type { MessageToValidate, NameConflict } from './messaging/inbox.ts';
 import type { NodeLogger } from './logger.ts';
-import { parseInteger } from '../model/parse-option.ts';
-import { optionError, parseChoice } from './options/option-values.ts';
+import { callback, choice, duration, nested } from '../model/option-table.ts';
+import type { OptionTable } from '../model/option-table.ts';
 import { defaultLimits } from './options/profiles.ts';
 
 /**
@@ -82,50 +81,40 @@ export interface Delegates {
   readonly nameConflict?: ((conflict: NameConflict) => void) | undefined;
 }
 
-const functions = [
-  'merge',
-  'alive',
-  'reconnectTimeoutMs',
-  'validateMessage',
-  'nameConflict',
-] as const;
-
 /** Maximum value of `timeoutMs`: one hour. */
 const verdictMsMax = 60 * 60 * 1_000;
+
+const parseFields = nested(
+  {
+    merge: { parse: callback() },
+    alive: { parse: callback() },
+    reconnectTimeoutMs: { parse: callback() },
+    validateMessage: { parse: callback() },
+    nameConflict: { parse: callback() },
+    timeoutMs: duration(defaultLimits.consults.timeoutMs, { min: 1, max: verdictMsMax }),
+    onTimeout: choice('refuse', ['accept', 'refuse']),
+  } satisfies OptionTable<Delegates>,
+  '{ alive: () => true }',
+);
 
 /**
  * Validates the delegates, and determines which delegates the engine must call.
  *
  * @throws FolkmootError `ERR_OPTION`
  */
-export function resolveDelegates(input: unknown): {
-  readonly delegates: Delegates;
-  readonly consults: DelegateSettings;
-} {
-  const known = [...functions, 'timeoutMs', 'onTimeout'] satisfies (keyof Delegates)[];
-  // The cast is safe, because the code below validates each field.
-  const delegates = fieldsOf('delegates', input, {
-    known,
-    example: '{ alive: () => true }',
-  }) as Delegates;
-  for (const name of functions) {
-    const delegate: unknown = delegates[name];
-    if (delegate === undefined || typeof delegate === 'function') continue;
-    throw optionError(`delegates.${name}`, delegate, 'Give a function.');
-  }
-  const defaults = defaultLimits.consults;
-  const onTimeout = delegates.onTimeout ?? (defaults.acceptOnTimeout ? 'accept' : 'refuse');
+export function parseDelegates(
+  option: string,
+  input: unknown,
+): { readonly delegates: Delegates; readonly consults: DelegateSettings } {
+  const { merge, alive, timeoutMs, onTimeout } = parseFields(option, input);
   return {
-    delegates,
+    // Keep the user's own object, which is now validated, because its methods might use `this`.
+    delegates: input as Delegates,
     consults: {
-      merge: delegates.merge !== undefined,
-      alive: delegates.alive !== undefined || delegates.merge !== undefined,
-      timeoutMs: parseInteger('delegates.timeoutMs', delegates.timeoutMs ?? defaults.timeoutMs, {
-        min: 1,
-        max: verdictMsMax,
-      }),
-      acceptOnTimeout:
-        parseChoice('delegates.onTimeout', onTimeout, ['accept', 'refuse']) === 'accept',
+      merge: merge !== undefined,
+      alive: alive !== undefined || merge !== undefined,
+      timeoutMs,
+      acceptOnTimeout: onTimeout === 'accept',
     },
   };
 }

@@ -41,7 +41,7 @@ const examples: Readonly<Record<string, string>> = {
 };
 
 const keys: readonly ConfigKey[] = Object.values(configKeys);
-const serfs = keys.filter(({ own }) => own !== true);
+const serfs = keys.filter(({ inSerf }) => inSerf === true);
 
 /** Values of each kind, as a file has them. */
 const values: Readonly<Record<ConfigKey['kind'], unknown>> = {

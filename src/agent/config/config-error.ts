@@ -1,6 +1,7 @@
 /** Creates configuration errors. Their messages are written for operators. */
 
 import { FolkmootError } from '../../model/error.ts';
+import { problemOf, problemText } from '../../model/option-error.ts';
 import type { ConfigName } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
 
@@ -9,13 +10,13 @@ export function configError(where: string, text: string, cause?: unknown): Folkm
   return new FolkmootError('ERR_OPTION', `${where}: ${text}`, { option: where }, { cause });
 }
 
-/** Calls `resolve`. If it throws, rewords the error to name the file, variable or flag that set the value. */
+/** Calls `resolve`. If it throws, the error names the file, variable or flag instead of the API's option. */
 export function named<T>({ origin }: MergedConfig, name: ConfigName, resolve: () => T): T {
   try {
     return resolve();
   } catch (error) {
     if (!(error instanceof Error)) throw error;
-    // Remove the API option's name from the message, because the operator used a configuration key or a flag.
-    throw configError(origin(name), error.message.replace(/^Option \S+ is /, ''), error);
+    const problem = problemOf(error);
+    throw configError(origin(name), problem ? problemText(problem) : error.message, error);
   }
 }

@@ -1,6 +1,8 @@
-/** Defines the type that describes a configuration key, and builds the key's help text. */
+/** Describes a configuration key, derives keys from tables of options, and builds a key's help text. */
 
 import { formatGoDuration } from '../../model/go-duration.ts';
+import type { Range } from '../../model/option-error.ts';
+import type { AgentKey, Option, OptionTable } from '../../model/option-table.ts';
 
 /** The type of a configuration key's value. Each type has its own rule for merging values from several sources. */
 export type KeyKind =
@@ -23,35 +25,56 @@ export type KeyKind =
   /** An array of checks in Consul's format. The arrays from several sources are concatenated. */
   | 'checks';
 
-/** The valid range of a number or duration. */
-export interface Range {
-  readonly min: number;
-  readonly max: number;
-}
-
-export interface ConfigKey {
+export interface ConfigKey extends Pick<AgentKey, 'flag' | 'help' | 'inSerf' | 'isSecret'> {
   /** The key's name in configuration files. It is case-insensitive. */
   readonly name: string;
   readonly kind: KeyKind;
-  /** The description for `--help`, shell completion and the manual. */
-  readonly help: string;
-  /** The `folkmoot agent` flag that sets this key, without its dash. If absent, the key has no flag. */
-  readonly flag?: string;
   /** The default value. Durations are in milliseconds. */
   readonly initial?: string | number;
   readonly range?: Range;
-  /** Marks a value that must not appear in error messages. */
-  readonly isSecret?: boolean;
-  /** Whether 0 is a valid setting for this key. By default, 0 means "not set", as in Serf. */
-  readonly isZeroValid?: boolean;
-  /** Marks a key that exists only in Folkmoot. Serf's Go agent rejects a file that contains such a key. */
-  readonly own?: true;
+  /** The name of the option that this key sets, if the key comes from a table of options. */
+  readonly option?: string;
 }
 
-/** Marks all the given configuration keys as Folkmoot extensions, which Serf does not have. */
-export function asOwn<const Keys extends Readonly<Record<string, ConfigKey>>>(keys: Keys): Keys {
-  const marked = Object.entries(keys).map(([name, key]) => [name, { ...key, own: true }]);
-  return Object.fromEntries(marked) as Keys;
+/** A row of a table that has a configuration key. */
+export type KeyedOption = Extract<Option, { readonly agent: AgentKey }>;
+
+type CamelCase<Text extends string> = Text extends `${infer First}_${infer Rest}`
+  ? `${First}${Capitalize<CamelCase<Rest>>}`
+  : Text;
+
+type FieldOf<Row> = Row extends KeyedOption
+  ? `${CamelCase<Row['agent']['key']>}${Row['kind'] extends 'duration' ? 'Ms' : ''}`
+  : never;
+
+type KeysOf<Table> = {
+  readonly [Name in keyof Table as FieldOf<Table[Name]>]: ConfigKey &
+    Pick<Table[Name], keyof Table[Name] & ('kind' | 'range')>;
+};
+
+/** Returns the field of `AgentConfig` for a row: the key `reconnect_timeout` is stored as `reconnectTimeoutMs`. */
+export function fieldOf({ agent, kind }: KeyedOption): string {
+  const field = agent.key.replaceAll(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+  return kind === 'duration' ? `${field}Ms` : field;
+}
+
+/** Derives the configuration keys of a table of options. */
+export function keysOf<Table extends OptionTable>(table: Table): KeysOf<Table> {
+  const keys: Record<string, ConfigKey> = {};
+  for (const [option, row] of Object.entries(table)) {
+    if (row.agent === undefined) continue;
+    const { key: name, isNegated, ...described } = row.agent;
+    const { kind, initial, range } = row;
+    keys[fieldOf(row)] = {
+      name,
+      kind,
+      ...((typeof initial === 'number' || typeof initial === 'string') && { initial }),
+      ...(range !== undefined && { range }),
+      ...(isNegated !== true && { option }),
+      ...described,
+    };
+  }
+  return keys as KeysOf<Table>; // `fieldOf` computes the same names as `FieldOf`.
 }
 
 /** Returns the help text of a key, with its default. */
@@ -67,7 +90,7 @@ export function describeKey(key: ConfigKey): string {
 
 /** Returns a key's default value as a user would write it, or `undefined` if there is none. */
 export function initialText({ kind, initial }: ConfigKey): string | undefined {
-  if (initial === undefined || initial === 0) return undefined;
+  if (initial === undefined || initial === 0 || initial === '') return undefined;
   if (kind !== 'duration' || typeof initial !== 'number') return String(initial);
   // Remove zero minutes and seconds, so that Go's `24h0m0s` becomes `24h`.
   return formatGoDuration(initial).replaceAll(/(?<=[hm])0[ms]/g, '');

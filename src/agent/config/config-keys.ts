@@ -1,308 +1,337 @@
-/** All configuration keys of the agent. Keys marked `own` exist only in Folkmoot. The others behave as in Serf. */
+/**
+ * All configuration keys of the agent. A key that sets an option is described in that option's table. This file
+ * describes the keys that only the agent has.
+ */
 
-import { gossipPort, rpcPort } from '../../model/default-ports.ts';
+import { rpcPort } from '../../model/default-ports.ts';
 import { timerMsMax } from '../../model/timer.ts';
-import { limitRules } from '../../node/options/limits.ts';
-import { defaultLimits } from '../../node/options/profiles.ts';
-import type { ConfigKey, Range } from './config-key.ts';
-import { consulKeys } from './consul-keys.ts';
-import { nodeLimitKeys, registryLimitKeys } from './limit-keys.ts';
-import { ownKeys } from './own-keys.ts';
+import { consulOptions } from '../../node/options/consul-option.ts';
+import { limitOptions } from '../../node/options/limits.ts';
+import { mainThreadOptions, runtimeOptions } from '../../node/options/node-options.ts';
+import { snapshotOptions } from '../../node/options/snapshot-option.ts';
+import { encryptVerifyOptions, labelVerifyOptions } from '../../node/options/verify-option.ts';
+import { seedOptions } from '../../node/seeding/seed-options.ts';
+import { accessOptions } from '../../ports/consul-http/access.ts';
+import { dnsDefaults, ttlSecondsMax } from '../../ports/dns/dns-limits.ts';
+import { zoneOptions } from '../../ports/dns/dns-options.ts';
+import { registryLimitOptions, registryOptions } from '../../registry/options/registry-options.ts';
+import { keysOf } from './config-key.ts';
+import type { ConfigKey } from './config-key.ts';
 
-/** Allows durations of one second or more. As in Serf, the agent raises a shorter duration to one second. */
-const secondOrMore: Range = { min: 1_000, max: timerMsMax };
+type ConfigKeys = Readonly<Record<string, ConfigKey>>;
 
-export const configKeys = {
-  nodeName: {
-    name: 'node_name',
-    kind: 'text',
-    flag: 'node',
-    help: 'name of this node (default: the host name)',
-  },
-  role: { name: 'role', kind: 'text', flag: 'role', help: 'sets the tag "role" (deprecated)' },
-  disableCoordinates: {
-    name: 'disable_coordinates',
-    kind: 'bool',
-    help: 'do not compute network coordinates',
-  },
-  tags: { name: 'tags', kind: 'tags', flag: 'tag', help: 'tags of this node, each as key=value' },
-  tagsFile: {
-    name: 'tags_file',
-    kind: 'text',
-    flag: 'tags-file',
-    help: 'file that stores the tags across restarts',
-  },
-  bind: {
-    name: 'bind',
-    kind: 'text',
-    flag: 'bind',
-    help: 'IP address and port to listen on',
-    initial: `0.0.0.0:${gossipPort}`,
-  },
-  advertise: {
-    name: 'advertise',
-    kind: 'text',
-    flag: 'advertise',
-    help: 'address at which other members reach this node',
-  },
+const nodeKeys = {
+  ...keysOf(runtimeOptions),
+  ...keysOf(snapshotOptions),
   interface: {
     name: 'interface',
     kind: 'text',
     flag: 'iface',
+    inSerf: true,
     help: 'listen on the address of this network interface',
   },
-  encryptKey: {
-    name: 'encrypt_key',
+  tagsFile: {
+    name: 'tags_file',
     kind: 'text',
-    flag: 'encrypt',
-    help: 'encryption key: 16, 24 or 32 bytes in base64',
-    isSecret: true,
+    flag: 'tags-file',
+    inSerf: true,
+    help: 'file that stores the tags across restarts',
   },
-  keyringFile: {
-    name: 'keyring_file',
-    kind: 'text',
-    flag: 'keyring-file',
-    help: 'existing file that stores the encryption keys',
+  ...keysOf(mainThreadOptions),
+  disableCompression: {
+    name: 'disable_compression',
+    kind: 'bool',
+    flag: 'disable-compression',
+    help: 'do not compress messages',
   },
-  logLevel: {
-    name: 'log_level',
-    kind: 'text',
-    flag: 'log-level',
-    help: 'log level: TRACE, DEBUG, INFO, WARN or ERR',
-    initial: 'INFO',
-  },
-  rpcAddr: {
-    name: 'rpc_addr',
-    kind: 'text',
-    flag: 'rpc-addr',
-    help: 'address of the RPC port',
-    initial: `127.0.0.1:${rpcPort}`,
-  },
-  rpcAuth: {
-    name: 'rpc_auth',
-    kind: 'text',
-    help: 'auth key that RPC clients must send',
-    isSecret: true,
+  validateNodeNames: {
+    name: 'validate_node_names',
+    kind: 'bool',
+    inSerf: true,
+    help: 'allow only letters, digits, dots and dashes in the name of this node',
   },
   protocol: {
     name: 'protocol',
     kind: 'integer',
     flag: 'protocol',
+    inSerf: true,
     help: 'Serf protocol version, 2 to 5; the agent always uses 5',
     initial: 5,
   },
-  replayOnJoin: {
-    name: 'replay_on_join',
-    kind: 'bool',
-    flag: 'replay',
-    help: 'also receive user events from before the join',
-  },
-  queryResponseSizeLimit: {
-    name: 'query_response_size_limit',
-    kind: 'integer',
-    help: 'maximum size of a query response, in bytes',
-    initial: defaultLimits.queryResponseBytesMax,
-    range: limitRules.queryResponseBytesMax,
-  },
-  querySizeLimit: {
-    name: 'query_size_limit',
-    kind: 'integer',
-    help: 'maximum size of a query, in bytes',
-    initial: defaultLimits.queryBytesMax,
-    range: limitRules.queryBytesMax,
-  },
-  userEventSizeLimit: {
-    name: 'user_event_size_limit',
-    kind: 'integer',
-    help: 'maximum size of a user event, in bytes',
-    initial: defaultLimits.userEventBytesMax,
-    range: limitRules.userEventBytesMax,
-  },
-  startJoin: {
-    name: 'start_join',
-    kind: 'texts',
-    flag: 'join',
-    help: 'address to join once, at the start',
-  },
-  eventHandlers: {
-    name: 'event_handlers',
-    kind: 'texts',
-    flag: 'event-handler',
-    help: 'script to run on events, as [filter=]script',
-  },
-  profile: {
-    name: 'profile',
+  role: {
+    name: 'role',
     kind: 'text',
-    flag: 'profile',
-    help: 'timing profile: lan, wan or local',
-    initial: 'lan',
+    flag: 'role',
+    inSerf: true,
+    help: 'sets the tag "role" (deprecated)',
   },
-  snapshotPath: {
-    name: 'snapshot_path',
-    kind: 'text',
-    flag: 'snapshot',
-    help: 'file that stores the known members across restarts',
-  },
-  leaveOnTerminate: {
-    name: 'leave_on_terminate',
-    kind: 'bool',
-    help: 'leave the cluster on SIGTERM',
-  },
-  skipLeaveOnInterrupt: {
-    name: 'skip_leave_on_interrupt',
-    kind: 'bool',
-    help: 'do not leave the cluster on SIGINT',
-  },
-  discover: {
-    name: 'discover',
-    kind: 'text',
-    flag: 'discover',
-    help: 'cluster name under which to find members by mDNS',
-  },
-  mdns: {
-    name: 'mdns',
-    kind: 'mdns',
-    help: 'mDNS settings: interface, disable_ipv4 and disable_ipv6',
-  },
-  mdnsInterface: {
-    name: 'mdns_interface',
-    kind: 'text',
-    flag: 'mdns-iface',
-    help: 'network interface for mDNS',
-  },
-  mdnsDisableIpv4: {
-    name: 'mdns_disable_ipv4',
-    kind: 'bool',
-    flag: 'mdns-disable-ipv4',
-    help: 'do not use mDNS over IPv4',
-  },
-  mdnsDisableIpv6: {
-    name: 'mdns_disable_ipv6',
-    kind: 'bool',
-    flag: 'mdns-disable-ipv6',
-    help: 'do not use mDNS over IPv6',
-  },
-  reconnectIntervalMs: {
-    name: 'reconnect_interval',
-    kind: 'duration',
-    help: 'time between attempts to reconnect to failed members',
-    initial: defaultLimits.reconnectIntervalMs,
-    range: limitRules.reconnectIntervalMs,
-  },
-  reconnectTimeoutMs: {
-    name: 'reconnect_timeout',
-    kind: 'duration',
-    help: 'how long a failed member stays in the list',
-    initial: defaultLimits.reconnectTimeoutMs,
-    range: limitRules.reconnectTimeoutMs,
-  },
-  tombstoneTimeoutMs: {
-    name: 'tombstone_timeout',
-    kind: 'duration',
-    help: 'how long a member that has left stays in the list',
-    initial: defaultLimits.tombstoneTimeoutMs,
-    range: limitRules.tombstoneTimeoutMs,
-  },
-  disableNameResolution: {
-    name: 'disable_name_resolution',
-    kind: 'bool',
-    help: 'do not hold a vote when two members claim the same name',
-  },
-  enableSyslog: {
-    name: 'enable_syslog',
-    kind: 'bool',
-    flag: 'syslog',
-    help: 'log to syslog as well',
-  },
-  syslogFacility: {
-    name: 'syslog_facility',
-    kind: 'text',
-    help: 'syslog facility',
-    initial: 'LOCAL0',
-  },
+} as const satisfies ConfigKeys;
+
+const joinKeys = {
   retryJoin: {
     name: 'retry_join',
     kind: 'texts',
     flag: 'retry-join',
+    inSerf: true,
     help: 'seed to join in the background, with retries',
   },
   retryMaxAttempts: {
     name: 'retry_max_attempts',
     kind: 'integer',
     flag: 'retry-max',
+    inSerf: true,
     help: 'exit after this many failed join attempts; 0 or -1: never',
   },
   retryIntervalMs: {
     name: 'retry_interval',
     kind: 'duration',
     flag: 'retry-interval',
+    inSerf: true,
     help: 'duration of one join attempt, as counted by -retry-max',
     initial: 30_000,
-    range: secondOrMore,
+    range: { min: 1_000, max: timerMsMax },
   },
-  seedIntervalMs: {
-    name: 'seed_interval',
-    kind: 'duration',
-    flag: 'seed-interval',
-    help: 'time between seed look-ups in a stable cluster; 0: only while alone (default: twice retry_interval)',
-    range: { min: 0, max: 2 ** 30 },
-    isZeroValid: true,
-    own: true,
+  startJoin: {
+    name: 'start_join',
+    kind: 'texts',
+    flag: 'join',
+    inSerf: true,
+    help: 'address to join once, at the start',
   },
-  minMembers: {
-    name: 'min_members',
-    kind: 'integer',
-    flag: 'min-members',
-    help: 'the agent is ready only when it knows this many live members, including itself',
-    range: { min: 1, max: 100_000 },
-    own: true,
-  },
-  rejoinAfterLeave: {
-    name: 'rejoin_after_leave',
+  replayOnJoin: {
+    name: 'replay_on_join',
     kind: 'bool',
-    flag: 'rejoin',
-    help: 'rejoin from the snapshot even after a graceful leave',
+    flag: 'replay',
+    inSerf: true,
+    help: 'also receive user events from before the join',
   },
-  enableCompression: {
-    name: 'enable_compression',
-    kind: 'bool',
-    help: 'compress messages if that makes them smaller',
-  },
-  disableCompression: {
-    name: 'disable_compression',
-    kind: 'bool',
-    flag: 'disable-compression',
-    help: 'do not compress messages',
-    own: true,
-  },
-  statsiteAddr: {
-    name: 'statsite_addr',
+  ...keysOf(seedOptions),
+  discover: {
+    name: 'discover',
     kind: 'text',
-    help: 'address of a statsite server (TCP) for metrics',
+    flag: 'discover',
+    inSerf: true,
+    help: 'cluster name under which to find members by mDNS',
+  },
+  mdns: {
+    name: 'mdns',
+    kind: 'mdns',
+    inSerf: true,
+    help: 'mDNS settings: interface, disable_ipv4 and disable_ipv6',
+  },
+  mdnsInterface: {
+    name: 'mdns_interface',
+    kind: 'text',
+    flag: 'mdns-iface',
+    inSerf: true,
+    help: 'network interface for mDNS',
+  },
+  mdnsDisableIpv4: {
+    name: 'mdns_disable_ipv4',
+    kind: 'bool',
+    flag: 'mdns-disable-ipv4',
+    inSerf: true,
+    help: 'do not use mDNS over IPv4',
+  },
+  mdnsDisableIpv6: {
+    name: 'mdns_disable_ipv6',
+    kind: 'bool',
+    flag: 'mdns-disable-ipv6',
+    inSerf: true,
+    help: 'do not use mDNS over IPv6',
+  },
+} as const satisfies ConfigKeys;
+
+const processKeys = {
+  rpcAddr: {
+    name: 'rpc_addr',
+    kind: 'text',
+    flag: 'rpc-addr',
+    inSerf: true,
+    help: 'address of the RPC port',
+    initial: `127.0.0.1:${rpcPort}`,
+  },
+  rpcAuth: {
+    name: 'rpc_auth',
+    kind: 'text',
+    inSerf: true,
+    help: 'auth key that RPC clients must send',
+    isSecret: true,
+  },
+  allowUnauthenticatedRpc: {
+    name: 'allow_unauthenticated_rpc',
+    kind: 'bool',
+    flag: 'allow-unauthenticated-rpc',
+    help: 'allow RPC from other machines without an auth key',
+  },
+  leaveOnTerminate: {
+    name: 'leave_on_terminate',
+    kind: 'bool',
+    inSerf: true,
+    help: 'leave the cluster on SIGTERM',
+  },
+  skipLeaveOnInterrupt: {
+    name: 'skip_leave_on_interrupt',
+    kind: 'bool',
+    inSerf: true,
+    help: 'do not leave the cluster on SIGINT',
+  },
+  eventHandlers: {
+    name: 'event_handlers',
+    kind: 'texts',
+    flag: 'event-handler',
+    inSerf: true,
+    help: 'script to run on events, as [filter=]script',
+  },
+  handlerTimeoutMs: {
+    name: 'handler_timeout',
+    kind: 'duration',
+    flag: 'handler-timeout',
+    help: 'kill an event handler after this time; 0: never',
+    initial: 0,
+    range: { min: 0, max: timerMsMax },
+  },
+  handlerConcurrency: {
+    name: 'handler_concurrency',
+    kind: 'integer',
+    flag: 'handler-concurrency',
+    help: 'how many event handlers may run at once',
+    initial: 1,
+    range: { min: 1, max: 256 },
+  },
+  logLevel: {
+    name: 'log_level',
+    kind: 'text',
+    flag: 'log-level',
+    inSerf: true,
+    help: 'log level: TRACE, DEBUG, INFO, WARN or ERR',
+    initial: 'INFO',
+  },
+  logFormat: {
+    name: 'log_format',
+    kind: 'text',
+    flag: 'log-format',
+    help: 'log format: serf, json or journald',
+    initial: 'serf',
+  },
+  enableSyslog: {
+    name: 'enable_syslog',
+    kind: 'bool',
+    flag: 'syslog',
+    inSerf: true,
+    help: 'log to syslog as well',
+  },
+  syslogFacility: {
+    name: 'syslog_facility',
+    kind: 'text',
+    inSerf: true,
+    help: 'syslog facility',
+    initial: 'LOCAL0',
   },
   statsdAddr: {
     name: 'statsd_addr',
     kind: 'text',
+    inSerf: true,
     help: 'address of a statsd server (UDP) for metrics',
   },
-  broadcastTimeoutMs: {
-    name: 'broadcast_timeout',
-    kind: 'duration',
-    flag: 'broadcast-timeout',
-    help: 'timeout for broadcasting a leave or a tag change',
-    initial: defaultLimits.broadcastTimeoutMs,
-    range: secondOrMore,
+  statsiteAddr: {
+    name: 'statsite_addr',
+    kind: 'text',
+    inSerf: true,
+    help: 'address of a statsite server (TCP) for metrics',
   },
-  validateNodeNames: {
-    name: 'validate_node_names',
+} as const satisfies ConfigKeys;
+
+const registryKeys = {
+  services: { name: 'services', kind: 'services', help: 'services to register' },
+  checks: { name: 'checks', kind: 'checks', help: "health checks in Consul's format" },
+  dataDir: {
+    name: 'data_dir',
+    kind: 'text',
+    flag: 'data-dir',
+    help: 'folder that stores registered services across restarts',
+  },
+  ...keysOf(registryOptions),
+  registry: {
+    name: 'registry',
     kind: 'bool',
-    help: 'allow only letters, digits, dots and dashes in the name of this node',
+    flag: 'registry',
+    help: 'turn on the service registry',
   },
-  ...ownKeys,
-  ...consulKeys,
-  ...nodeLimitKeys,
-  ...registryLimitKeys,
-} as const satisfies Readonly<Record<string, ConfigKey>>;
+  disableSnapshotServices: {
+    name: 'disable_snapshot_services',
+    kind: 'bool',
+    flag: 'disable-snapshot-services',
+    help: 'without data_dir, do not store registrations and maintenance beside the snapshot',
+  },
+} as const satisfies ConfigKeys;
+
+const portKeys = {
+  dnsAddr: {
+    name: 'dns_addr',
+    kind: 'text',
+    flag: 'dns-addr',
+    help: 'address of the DNS server (default: off)',
+  },
+  ...keysOf(zoneOptions),
+  dnsTtlMs: {
+    name: 'dns_ttl',
+    kind: 'duration',
+    flag: 'dns-ttl',
+    help: 'TTL of DNS answers',
+    initial: dnsDefaults.ttlSeconds * 1_000,
+    range: { min: 0, max: ttlSecondsMax * 1_000 },
+  },
+  httpAddr: {
+    name: 'http_addr',
+    kind: 'text',
+    flag: 'http-addr',
+    help: 'address of the Consul-compatible HTTP API (default: off)',
+  },
+  ...keysOf(accessOptions),
+  httpCertFile: { name: 'http_cert_file', kind: 'text', help: 'certificate file for HTTPS' },
+  httpKeyFile: { name: 'http_key_file', kind: 'text', help: 'private key file for HTTPS' },
+  httpCaFile: {
+    name: 'http_ca_file',
+    kind: 'text',
+    help: 'CA file; HTTPS clients need a certificate from this CA',
+  },
+  httpEmptyKv: {
+    name: 'http_empty_kv',
+    kind: 'bool',
+    flag: 'http-empty-kv',
+    help: 'answer key-value reads with "no such key"',
+  },
+} as const satisfies ConfigKeys;
+
+const migrationKeys = {
+  ...keysOf(encryptVerifyOptions),
+  ...keysOf(labelVerifyOptions),
+  ...keysOf(consulOptions),
+};
+
+const limitKeys = { ...keysOf(limitOptions), ...keysOf(registryLimitOptions) };
+
+/** The keys by topic, as the manual lists them. */
+export const keysByTopic: Readonly<Record<string, ConfigKeys>> = {
+  'The node': nodeKeys,
+  'Finding the cluster': joinKeys,
+  'RPC, signals, handlers and the log': processKeys,
+  'The registry': registryKeys,
+  'DNS and HTTP': portKeys,
+  Migrations: migrationKeys,
+  Limits: limitKeys,
+};
+
+export const configKeys = {
+  ...nodeKeys,
+  ...joinKeys,
+  ...processKeys,
+  ...registryKeys,
+  ...portKeys,
+  ...migrationKeys,
+  ...limitKeys,
+};
 
 export type ConfigName = keyof typeof configKeys;
 

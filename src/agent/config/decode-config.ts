@@ -74,8 +74,8 @@ export function parseText(text: string, where: string, mayHaveMore = true): unkn
 
 /** Decodes the value of one key. Returns `undefined` if the key counts as not set. Throws `ERR_OPTION`. */
 export function decodeKey(name: ConfigName, value: unknown, where: string): unknown {
-  const { kind, isSecret = false }: ConfigKey = configKeys[name];
-  if (isSecret && !isText(value)) throw configError(where, 'this is not a string.');
+  const { kind, isSecret }: ConfigKey = configKeys[name];
+  if (isSecret === true && !isText(value)) throw configError(where, 'this is not a string.');
   return decodeValue(kind, value, where);
 }
 

@@ -1,34 +1,17 @@
 /** Rewords the messages of Folkmoot's API so that they name the agent's configuration keys instead of API options. */
 
+import type { ConfigKey } from './config-key.ts';
 import { configKeys } from './config-keys.ts';
-import type { ConfigName } from './config-keys.ts';
-import { nodeLimits, registryLimitName, registryLimits } from './limit-keys.ts';
 
-/** Maps the node's limit options to the equivalent configuration keys of Serf's agent. */
-export const serfLimits = {
-  userEventBytesMax: 'userEventSizeLimit',
-  queryBytesMax: 'querySizeLimit',
-  queryResponseBytesMax: 'queryResponseSizeLimit',
-  reconnectIntervalMs: 'reconnectIntervalMs',
-  reconnectTimeoutMs: 'reconnectTimeoutMs',
-  tombstoneTimeoutMs: 'tombstoneTimeoutMs',
-} as const satisfies Readonly<Record<string, ConfigName>>;
-
-const keyOfOption: ReadonlyMap<string, ConfigName> = new Map<string, ConfigName>([
-  ...registryLimits.map((limit) => [limit, registryLimitName(limit)] as const),
-  ...nodeLimits.map((limit) => [limit, limit] as const),
-  ...Object.entries(serfLimits),
-  ...(
-    [
-      'broadcastTimeoutMs',
-      'journalEntriesMax',
-      'receiveBufferBytes',
-      'allowedCidrs',
-      'encryptKey',
-      'keyringFile',
-    ] as const
-  ).map((name) => [name, name] as const),
-]);
+/**
+ * The configuration key of each option whose name has several words, and so cannot be mistaken for an English word. If
+ * the node and the registry have a limit of the same name, messages mean the node's, which comes first.
+ */
+const keyOfOption: ReadonlyMap<string, string> = new Map(
+  Object.values<ConfigKey>(configKeys)
+    .flatMap(({ option = '', name }) => (/[A-Z]/.test(option) ? [[option, name] as const] : []))
+    .toReversed(),
+);
 
 /** Matches an API option's name in a message. Skips words next to a quote or slash, because those are user input. */
 const optionWord = new RegExp(
@@ -55,6 +38,5 @@ export function fieldsInKeys(fields: object): object {
 }
 
 function keyName(option: string): string {
-  const name = keyOfOption.get(option);
-  return name === undefined ? option : configKeys[name].name;
+  return keyOfOption.get(option) ?? option;
 }

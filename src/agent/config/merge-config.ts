@@ -32,10 +32,11 @@ function merge(base: AgentConfig, over: AgentConfig, boolean: MergeBoolean): Age
 
 /**
  * Whether a value means "not set". This is true for an empty string and for a negative protocol version. It is also
- * true for 0, unless the key accepts 0 as a real value (`isZeroValid`).
+ * true for 0, as in Serf, except for a key of Folkmoot's whose range begins at 0.
  */
 function saysNothing(name: ConfigName, value: unknown): boolean {
-  const { isZeroValid = false }: ConfigKey = configKeys[name];
+  const { inSerf, range }: ConfigKey = configKeys[name];
+  const isZeroValid = inSerf !== true && range?.min === 0;
   if (value === '' || (value === 0 && !isZeroValid)) return true;
   return name === 'protocol' && typeof value === 'number' && value < 0;
 }

@@ -1,30 +1,26 @@
 /** Validates the merged configuration by Serf's rules, and derives the settings of the agent. */
 
 import { formatAddress, isLoopback, sameAddress } from '../../model/address.ts';
-import type { LimitsInput, NodeOptions } from '../../node/options/options.ts';
-import {
-  parseCidrs,
-  parseKey,
-  parseLabel,
-  parseName,
-  parseTags,
-} from '../../node/options/option-values.ts';
+import { limitOptions } from '../../node/options/limits.ts';
+import type { LimitsInput } from '../../node/options/limits.ts';
+import { nodeOptions } from '../../node/options/node-options.ts';
+import type { NodeOptions } from '../../node/options/node-options.ts';
+import { parseKey, parseName, parseTags } from '../../node/options/option-values.ts';
+import { snapshotOptions } from '../../node/options/snapshot-option.ts';
+import type { SnapshotInput } from '../../node/options/snapshot-option.ts';
 import { logLevels, parseLogLevel } from '../../ports/rpc/log-level.ts';
 import type { LogLevel } from '../../ports/rpc/log-level.ts';
 import type { RpcServerOptions } from '../../ports/rpc/server/rpc-server.ts';
 import { logFormats } from '../agent-parts.ts';
 import type { LogFormat } from '../agent-parts.ts';
-import type { AgentConfig } from './agent-config.ts';
 import { configError, named } from './config-error.ts';
 import { configKeys } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
-import { serfLimits } from './in-keys.ts';
-import { nodeLimits } from './limit-keys.ts';
 import { resolveConsul } from './resolve-consul.ts';
 import { resolveDns } from './resolve-dns.ts';
 import { resolveHttp } from './resolve-http.ts';
 import { resolveDiscovery, resolveJoin, resolveVerify } from './resolve-joins.ts';
-import { atLeast, whole, wholeNumbers } from './resolve-numbers.ts';
+import { atLeast, optionsOf, whole } from './resolve-options.ts';
 import { interfaceOf, resolveAddresses, systemNetwork } from './resolve-addresses.ts';
 import type { AgentAddresses, HostNetwork } from './resolve-addresses.ts';
 import { resolveRegistry } from './resolve-registry.ts';
@@ -56,23 +52,21 @@ export async function resolveConfig(
   const name = named(merged, 'nodeName', () => parseName(config.nodeName ?? hostName));
   return {
     /** The options for the gossip node. The logger and the tags from a tags file are added later. */
-    node: {
+    node: optionsOf<NodeOptions>(merged, nodeOptions, {
       name,
-      ...nodeAddresses(addresses),
-      profile,
+      bind: formatAddress(addresses.bind),
+      advertise: addresses.advertise && formatAddress(addresses.advertise),
       tags,
-      ...resolveKeys(merged),
-      ...resolveSnapshot(config),
-      ...resolveConsul(merged, { name, tags }),
-      label: named(merged, 'label', () => parseLabel(config.label ?? '')),
+      encryptKey: resolveKey(merged),
+      snapshot: config.snapshotPath && optionsOf<SnapshotInput>(merged, snapshotOptions),
+      consul: resolveConsul(merged, { name, tags }),
       encryptVerify: resolveVerify(merged, 'encrypt'),
       labelVerify: resolveVerify(merged, 'label'),
       compression: config.disableCompression === true ? false : config.enableCompression,
-      ...resolveCidrs(merged),
-      journalEntriesMax: config.journalEntriesMax,
-      receiveBufferBytes: config.receiveBufferBytes,
-      limits: resolveLimits(merged, warnings),
-    } satisfies NodeOptions,
+      limits: optionsOf<LimitsInput>(merged, limitOptions, {
+        broadcastTimeoutMs: atLeast(merged, 'broadcastTimeoutMs', warnings),
+      }),
+    }),
     rpc: resolveRpc(merged, addresses),
     log: resolveLog(merged),
     handlers: {
@@ -117,7 +111,7 @@ function resolveTags(merged: MergedConfig, warnings: string[]): ReadonlyMap<stri
 type Profile = 'lan' | 'wan' | 'local';
 
 function resolveProfile({ config, origin }: MergedConfig): Profile {
-  const { profile = configKeys.profile.initial } = config;
+  const { profile = nodeOptions.profile.initial } = config;
   if (profile === 'lan' || profile === 'wan' || profile === 'local') return profile;
   throw configError(origin('profile'), `Unknown profile: ${profile}. Give lan, wan or local.`);
 }
@@ -155,55 +149,20 @@ function refuseUnusualName({ origin }: MergedConfig, name: string): void {
   throw configError(origin('nodeName'), text);
 }
 
-function nodeAddresses({ bind, advertise }: AgentAddresses): Pick<NodeOptions, 'bind'> {
-  return {
-    bind: formatAddress(bind),
-    ...(advertise !== undefined && { advertise: formatAddress(advertise) }),
-  };
-}
-
-function resolveKeys({
-  config,
-  origin,
-}: MergedConfig): Pick<NodeOptions, 'encryptKey' | 'keyringFile'> {
+function resolveKey({ config, origin }: MergedConfig): Uint8Array | undefined {
   const { encryptKey, keyringFile } = config;
-  if (encryptKey !== undefined && keyringFile !== undefined) {
+  if (encryptKey === undefined) return undefined;
+  if (keyringFile !== undefined) {
     const text = `Encryption key not allowed while using a keyring. Drop it, or ${origin('keyringFile')}.`;
     throw configError(origin('encryptKey'), text);
   }
-  if (keyringFile !== undefined) return { keyringFile };
-  if (encryptKey === undefined) return {};
   try {
-    return { encryptKey: parseKey('encryptKey', encryptKey) };
+    return parseKey('encryptKey', encryptKey);
   } catch {
     const text =
       'Invalid encryption key: give the base64 text of 16, 24 or 32 bytes, as folkmoot keygen prints it.';
     throw configError(origin('encryptKey'), text);
   }
-}
-
-function resolveSnapshot({ snapshotPath, rejoinAfterLeave }: AgentConfig): NodeOptions {
-  if (snapshotPath === undefined) return {};
-  return { snapshot: { path: snapshotPath, rejoinAfterLeave: rejoinAfterLeave === true } };
-}
-
-function resolveCidrs(merged: MergedConfig): NodeOptions {
-  const { allowedCidrs } = merged.config;
-  if (allowedCidrs === undefined) return {};
-  named(merged, 'allowedCidrs', () => parseCidrs(allowedCidrs));
-  return { allowedCidrs };
-}
-
-function resolveLimits(merged: MergedConfig, warnings: string[]): LimitsInput {
-  const { config } = merged;
-  const names = [...Object.entries(serfLimits), ...nodeLimits.map((name) => [name, name] as const)];
-  return {
-    ...wholeNumbers(merged, names),
-    broadcastTimeoutMs: atLeast(merged, 'broadcastTimeoutMs', warnings),
-    nameConflictResolution: config.disableNameResolution !== true,
-    coordinates: config.disableCoordinates !== true,
-    tethers: config.disableTethers !== true,
-  };
 }
 
 function resolveRpc(merged: MergedConfig, { rpc: listen, bind }: AgentAddresses): RpcServerOptions {

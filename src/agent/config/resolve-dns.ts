@@ -1,12 +1,11 @@
 /** Validates the settings of an agent's DNS server: its address and its domains. */
 
-import { dnsDefaults } from '../../ports/dns/dns-limits.ts';
-import { resolveZone } from '../../ports/dns/dns-options.ts';
+import { resolveZone, zoneOptions } from '../../ports/dns/dns-options.ts';
+import type { DnsZoneOptions } from '../../ports/dns/dns-options.ts';
 import type { ZoneOptions } from '../../ports/dns/zone.ts';
 import type { Address } from '../../model/address.ts';
-import { named } from './config-error.ts';
 import type { MergedConfig } from './config-source.ts';
-import { whole } from './resolve-numbers.ts';
+import { optionsOf, whole } from './resolve-options.ts';
 
 export interface DnsPlan {
   readonly listen: Address;
@@ -15,20 +14,14 @@ export interface DnsPlan {
 
 /** @throws FolkmootError `ERR_OPTION`, naming the file, variable or flag that has the invalid value. */
 export function resolveDns(merged: MergedConfig, listen: Address | undefined): DnsPlan | undefined {
-  const { dnsDomain: domains, datacenter } = merged.config;
-  const ttlMs = whole(merged, 'dnsTtlMs');
-  const judged = {
-    ...named(merged, 'dnsDomain', () => resolveZone({ ...(domains && { domains }) })),
-    ...named(merged, 'datacenter', () => datacenterOf(datacenter)),
-    // TTLs in DNS are whole seconds.
-    ttl: ttlMs === undefined ? dnsDefaults.ttlSeconds : Math.ceil(ttlMs / 1_000),
-  };
-  return listen === undefined ? undefined : { listen, zone: judged };
+  const zone = resolveDnsZone(merged);
+  return listen === undefined ? undefined : { listen, zone };
 }
 
 /** @throws FolkmootError `ERR_OPTION` */
-export function datacenterOf(datacenter: string = dnsDefaults.datacenter): {
-  readonly datacenter: string;
-} {
-  return { datacenter: resolveZone({ datacenter }).datacenter };
+export function resolveDnsZone(merged: MergedConfig): ZoneOptions {
+  const ttlMs = whole(merged, 'dnsTtlMs');
+  // TTLs in DNS are whole seconds.
+  const ttl = ttlMs === undefined ? {} : { ttlSeconds: Math.ceil(ttlMs / 1_000) };
+  return resolveZone(optionsOf<DnsZoneOptions>(merged, zoneOptions, ttl));
 }

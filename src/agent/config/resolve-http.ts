@@ -1,6 +1,7 @@
 /** Validates the settings of an agent's Consul HTTP API: its address and its access control. */
 
-import { isOpenToOthers, resolveAccess } from '../../ports/consul-http/access.ts';
+import { accessOptions, isOpenToOthers, resolveAccess } from '../../ports/consul-http/access.ts';
+import type { AccessOptions } from '../../ports/consul-http/access.ts';
 import type { ConsulApiOptions } from '../../ports/consul-http/open-consul-http.ts';
 import { resolveServerTls } from '../../ports/consul-http/server-tls.ts';
 import type { ServerTls, ServerTlsOptions } from '../../ports/consul-http/server-tls.ts';
@@ -9,7 +10,8 @@ import { loadBytes } from '../../system/read-text.ts';
 import { configError, named } from './config-error.ts';
 import { configFileBytesMax } from './config-files.ts';
 import type { MergedConfig } from './config-source.ts';
-import { datacenterOf } from './resolve-dns.ts';
+import { resolveDnsZone } from './resolve-dns.ts';
+import { optionsOf } from './resolve-options.ts';
 
 export interface HttpPlan {
   readonly listen: Address;
@@ -24,15 +26,7 @@ export async function resolveHttp(
   listen: Address | undefined,
 ): Promise<HttpPlan | undefined> {
   if (listen === undefined) return undefined;
-  const {
-    httpReadToken: readToken = '',
-    httpWriteToken: writeToken = '',
-    httpHosts: hosts = [],
-    enableScriptChecks: scriptChecks = false,
-    httpEmptyKv: emptyKv,
-    datacenter,
-    registry,
-  } = merged.config;
+  const { httpEmptyKv: emptyKv, registry } = merged.config;
   const where = merged.origin('httpAddr');
   if (registry === false) {
     throw configError(
@@ -40,7 +34,7 @@ export async function resolveHttp(
       `It answers for the registry, which ${merged.origin('registry')} turns off.`,
     );
   }
-  const access = resolveAccess({ readToken, writeToken, hosts, scriptChecks });
+  const access = resolveAccess(optionsOf<AccessOptions>(merged, accessOptions));
   if (isOpenToOthers(listen, access)) {
     const text =
       'Other machines reach this address, and no http_write_token is set: whoever connects registers services and makes members leave. Set one (FOLKMOOT_HTTP_WRITE_TOKEN), or listen on 127.0.0.1.';
@@ -50,7 +44,7 @@ export async function resolveHttp(
     listen,
     tls: await resolveTls(merged),
     consul: {
-      ...named(merged, 'datacenter', () => datacenterOf(datacenter)),
+      datacenter: resolveDnsZone(merged).datacenter,
       ...access,
       ...(emptyKv !== undefined && { emptyKv }),
     },

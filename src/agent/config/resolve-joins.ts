@@ -6,7 +6,7 @@ import type { VerifyInput } from '../../node/options/verify-option.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import { configError } from './config-error.ts';
 import type { MergedConfig } from './config-source.ts';
-import { atLeast, whole } from './resolve-numbers.ts';
+import { atLeast, whole } from './resolve-options.ts';
 
 export interface JoinPlan {
   readonly start: readonly string[];

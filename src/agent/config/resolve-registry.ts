@@ -3,14 +3,16 @@
 import { devNull } from 'node:os';
 import { join } from 'node:path';
 
-import { parseZone, registryDefaults } from '../../registry/options/registry-options.ts';
-import type { RegistryLimits } from '../../registry/options/registry-options.ts';
-import { named } from './config-error.ts';
+import {
+  registryLimitOptions,
+  registryOptions,
+  resolveRegistryOptions,
+} from '../../registry/options/registry-options.ts';
+import type { RegistryLimits, RegistryOptions } from '../../registry/options/registry-options.ts';
 import type { MergedConfig } from './config-source.ts';
 import { judgeDeclarations } from './judge-services.ts';
 import type { Declarations } from './judge-services.ts';
-import { registryLimitName, registryLimits } from './limit-keys.ts';
-import { wholeNumbers } from './resolve-numbers.ts';
+import { optionsOf } from './resolve-options.ts';
 
 /** The location of the file in which an agent stores the services that clients have registered. */
 export interface StatePlace {
@@ -34,9 +36,11 @@ export function resolveRegistry(
   warnings: string[],
 ): RegistryPlan | undefined {
   const { registry, dnsAddr, httpAddr, enableScriptChecks } = merged.config;
-  const zone = named(merged, 'zone', () => parseZone('zone', merged.config.zone ?? ''));
-  const keys = registryLimits.map((limit) => [limit, registryLimitName(limit)] as const);
-  const limits = { ...registryDefaults.limits, ...wholeNumbers(merged, keys) };
+  const { zone, limits } = resolveRegistryOptions(
+    optionsOf<RegistryOptions>(merged, registryOptions, {
+      limits: optionsOf<Partial<RegistryLimits>>(merged, registryLimitOptions),
+    }),
+  );
   const declarations = judgeDeclarations(merged, { zone, limits });
   const hasAny = declarations.services.length + declarations.nodeChecks.length > 0;
   if (registry ?? (zone !== '' || hasAny || (dnsAddr ?? httpAddr) !== undefined)) {

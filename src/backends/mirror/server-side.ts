@@ -5,7 +5,7 @@ import { auditTime, map, merge, startWith } from 'rxjs';
 import type { ServerRegistryOptions } from '../server-options.ts';
 import type { Registry } from '../../registry/api.ts';
 import { mirrorService } from '../../registry/comparison.ts';
-import { registryLimitRules } from '../../registry/options/registry-options.ts';
+import { registryLimitOptions } from '../../registry/options/registry-options.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { registryOffers } from './offers.ts';
 import { gatherMs } from './side.ts';
@@ -23,7 +23,7 @@ const widest = Object.fromEntries(
       'tagsMax',
       'checksMax',
     ] as const
-  ).map((name) => [name, registryLimitRules[name].max]),
+  ).map((name) => [name, registryLimitOptions[name].range.max]),
 );
 
 export type ConnectServer = (options: ServerRegistryOptions) => Promise<Registry>;

@@ -3,9 +3,10 @@
 import { createHash } from 'node:crypto';
 
 import type { ConsulPool } from '../../core/joining/consul-pool.ts';
-import { fieldsOf } from '../../model/known-options.ts';
 import type { Tags } from '../../model/member.ts';
-import { optionError } from './option-values.ts';
+import { optionError } from '../../model/option-error.ts';
+import { checked } from '../../model/option-table.ts';
+import type { OptionTable, OptionValues } from '../../model/option-table.ts';
 
 /** The type of the option `consul`. */
 export interface ConsulMemberInput {
@@ -26,20 +27,34 @@ export interface ConsulMembership {
   readonly tags: Tags;
 }
 
-/**
- * Validates the option `consul`.
- *
- * @throws FolkmootError `ERR_OPTION`
- */
-export function parseConsul(input: unknown, nodeName: string): ConsulMembership {
-  const known = ['datacenter', 'segment', 'nodeId'] as const;
-  const given = fieldsOf('consul', input, { known, example: "{ datacenter: 'dc1' }" });
-  const datacenter = parseDatacenter(given.datacenter);
-  const segment = given.segment ?? '';
-  if (typeof segment !== 'string') {
-    throw optionError('consul.segment', segment, 'Give the name of a network segment.');
-  }
-  const nodeId = parseNodeId(given.nodeId ?? nodeIdOf(datacenter, nodeName));
+export const consulOptions = {
+  datacenter: {
+    kind: 'text',
+    parse: parseDatacenter,
+    agent: {
+      key: 'consul_datacenter',
+      flag: 'consul-datacenter',
+      help: 'join the gossip pool of this Consul datacenter as a client',
+    },
+  },
+  segment: {
+    kind: 'text',
+    initial: '',
+    parse: checked<string>(
+      (name) => typeof name === 'string',
+      'Give the name of a network segment.',
+    ),
+    agent: { key: 'consul_segment', help: 'network segment in that Consul datacenter' },
+  },
+  nodeId: { parse: parseNodeId },
+} as const satisfies OptionTable<ConsulMemberInput>;
+
+/** Returns the pool and the tags of a node that has the validated option `consul`. */
+export function consulMembership(
+  given: OptionValues<typeof consulOptions>,
+  nodeName: string,
+): ConsulMembership {
+  const { datacenter, segment, nodeId = nodeIdOf(datacenter, nodeName) } = given;
   const tags = { ...fixedTags, dc: datacenter, segment, id: nodeId };
   return { pool: { datacenter, segment }, tags: new Map(Object.entries(tags)) };
 }
@@ -57,18 +72,19 @@ const fixedTags = {
 const tagNames: ReadonlySet<string> = new Set([...Object.keys(fixedTags), 'dc', 'segment', 'id']);
 
 /** Validates the name of a datacenter. Returns the name in lower case, because Consul uses lower case too. */
-function parseDatacenter(input: unknown): string {
+function parseDatacenter(option: string, input: unknown): string {
   const datacenter = typeof input === 'string' ? input.toLowerCase() : '';
   if (/^[a-z0-9_-]+$/.test(datacenter)) return datacenter;
   const remedy =
     "Give the name of Consul's datacenter, of letters, digits, - and _, such as 'dc1'.";
-  throw optionError('consul.datacenter', input, remedy);
+  throw optionError(option, input, remedy);
 }
 
-function parseNodeId(input: unknown): string {
+function parseNodeId(option: string, input: unknown): string | undefined {
+  if (input === undefined || input === null) return undefined;
   const id = typeof input === 'string' ? input.toLowerCase() : '';
   if (/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(id)) return id;
-  throw optionError('consul.nodeId', input, 'Give a UUID, or none.');
+  throw optionError(option, input, 'Give a UUID, or none.');
 }
 
 /**

@@ -1,99 +1,166 @@
-/** Validates the options `profile` and `limits`. An agent's configuration uses the same ranges. */
+/** The table of the option `limits`. Where Serf has the same setting, the default is Serf's. */
 
-import type { ProtocolTiming } from '../../core/options.ts';
-import { fieldsOf } from '../../model/known-options.ts';
+import type { ProtocolLimits } from '../../core/options.ts';
 import { userEventBytesHardMax } from '../../model/message-bounds.ts';
+import { boolean, duration, integer } from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
 import { timerMsMax } from '../../model/timer.ts';
-import type { NumberRule } from '../../model/parse-option.ts';
-import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
-import { optionError, parseChoice } from './option-values.ts';
-import { defaultLimits, profiles } from './profiles.ts';
 
-/**
- * Maximum value of a duration option that does not start a timer: ten years. Options that start a timer are limited to
- * the longest delay of `setTimeout`.
- */
-const ageMsMax = 10 * 365 * 24 * 60 * 60 * 1_000;
+/** The type of the option `limits`: any subset of the node's limits. */
+export type LimitsInput = Partial<
+  Omit<ProtocolLimits, 'packetOverheadBytes' | 'allowedCidrs' | 'consults'>
+>;
+
 /** Maximum size of a packet: the size of the largest UDP datagram, minus room for headers. */
 export const packetBytesHardMax = 65_000;
 
-const timerRule: NumberRule = { min: 1, max: timerMsMax };
-const ageRule: NumberRule = { min: 0, max: ageMsMax };
-const messageRule: NumberRule = { min: 1, max: packetBytesHardMax };
+const dayMs = 24 * 60 * 60 * 1_000;
 
-/** The allowed ranges of the fields of the option `profile`. */
-export const timingRules: Readonly<Record<keyof ProtocolTiming, NumberRule>> = {
-  probeIntervalMs: timerRule,
-  probeTimeoutMs: timerRule,
-  indirectChecks: { min: 0, max: 64 },
-  gossipIntervalMs: timerRule,
-  gossipNodes: { min: 0, max: 64 },
-  gossipToTheDeadMs: ageRule,
-  retransmitMult: { min: 1, max: 64 },
-  suspicionMult: { min: 1, max: 64 },
-  suspicionMaxTimeoutMult: { min: 1, max: 64 },
-  pushPullIntervalMs: { min: 0, max: timerMsMax },
-  streamTimeoutMs: timerRule,
-};
+/** The range of a duration that starts a timer. */
+export const timerRange = { min: 1, max: timerMsMax };
+/** The range of a duration that starts no timer: up to ten years. */
+export const ageRange = { min: 0, max: 10 * 365 * dayMs };
 
-type Limits = typeof defaultLimits;
-type NumericLimit = {
-  [Name in keyof Limits]: Limits[Name] extends number ? Name : never;
-}[keyof Limits];
-
-/** The allowed ranges of the numeric fields of the option `limits`. */
-export const limitRules: Readonly<Record<NumericLimit, NumberRule>> = {
-  awarenessMax: { min: 1, max: 64 },
-  deadNodeReclaimMs: ageRule,
-  packetBytesMax: { min: 1_024, max: packetBytesHardMax },
-  broadcastTimeoutMs: timerRule,
-  leavePropagateDelayMs: { min: 0, max: timerMsMax },
-  reapIntervalMs: timerRule,
-  reconnectIntervalMs: timerRule,
-  reconnectTimeoutMs: ageRule,
-  tombstoneTimeoutMs: ageRule,
-  recentIntentTimeoutMs: ageRule,
-  eventSlots: { min: 1, max: 65_536 },
-  querySlots: { min: 1, max: 65_536 },
-  queryTimeoutMult: { min: 1, max: 1_024 },
-  userEventBytesMax: { min: 1, max: userEventBytesHardMax },
-  queryBytesMax: messageRule,
-  queryResponseBytesMax: messageRule,
-  broadcastQueueMax: { min: 1, max: 1_000_000 },
-  membersMax: { min: 1, max: 1_000_000 },
-};
-
-export function resolveTiming(profile: unknown): ProtocolTiming {
-  if (typeof profile === 'string') {
-    return profiles[parseChoice('profile', profile, ['lan', 'wan', 'local'])];
-  }
-  if (typeof profile !== 'object' || profile === null) {
-    throw optionError('profile', profile, "Give 'lan', 'wan', 'local' or an object of timings.");
-  }
-  const timing = resolveSettings('profile', profile, profiles.lan, timingRules);
-  if (timing.probeTimeoutMs <= timing.probeIntervalMs) return timing;
-  const remedy = `Give at most probeIntervalMs (${timing.probeIntervalMs}): a probe ends with its interval.`;
-  throw optionError('profile.probeTimeoutMs', timing.probeTimeoutMs, remedy);
-}
-
-export function resolveLimits(input: unknown): Limits {
-  // `allowedCidrs` and `consults` come from other options, so users cannot set these two fields in `limits`.
-  const { allowedCidrs, consults, ...defaults } = defaultLimits;
-  return { ...resolveSettings('limits', input, defaults, limitRules), allowedCidrs, consults };
-}
-
-/** Validates an object of settings, and fills in its defaults. A setting that is not in `rules` must be a boolean. */
-function resolveSettings<Settings extends object>(
-  option: string,
-  input: unknown,
-  defaults: Settings,
-  rules: Readonly<Record<string, NumberRule>>,
-): Settings {
-  const known = Object.keys(defaults);
-  const given = fieldsOf(option, input, { known, example: '{ membersMax: 1000 }' });
-  const resolved = Object.entries(defaults).map(([name, initial]: [string, unknown]) => {
-    const [path, value, rule] = [`${option}.${name}`, given[name] ?? initial, rules[name]];
-    return [name, rule === undefined ? parseBoolean(path, value) : parseInteger(path, value, rule)];
-  });
-  return Object.fromEntries(resolved) as Settings; // Safe: same keys and types as `defaults`.
-}
+export const limitOptions = {
+  awarenessMax: {
+    ...integer(8, { min: 1, max: 64 }),
+    agent: {
+      key: 'awareness_max',
+      help: 'maximum factor by which an unhealthy node slows down its probes',
+    },
+  },
+  gossipAtOnce: boolean(true),
+  streamProbes: boolean(true),
+  deadNodeReclaimMs: {
+    ...duration(0, ageRange),
+    agent: {
+      key: 'dead_node_reclaim',
+      help: "time after which another address may take a failed member's name; 0: never",
+    },
+  },
+  packetBytesMax: {
+    ...integer(1_400, { min: 1_024, max: packetBytesHardMax }),
+    agent: { key: 'packet_bytes_max', help: 'maximum size of a UDP packet, in bytes' },
+  },
+  broadcastTimeoutMs: {
+    ...duration(5_000, timerRange),
+    agent: {
+      key: 'broadcast_timeout',
+      flag: 'broadcast-timeout',
+      inSerf: true,
+      range: { min: 1_000, max: timerMsMax },
+      help: 'timeout for broadcasting a leave or a tag change',
+    },
+  },
+  leavePropagateDelayMs: {
+    ...duration(1_000, { min: 0, max: timerMsMax }),
+    agent: {
+      key: 'leave_propagate_delay',
+      help: 'how long a node stays after it has announced its leave',
+    },
+  },
+  reapIntervalMs: {
+    ...duration(15_000, timerRange),
+    agent: { key: 'reap_interval', help: 'how often expired members are removed from the list' },
+  },
+  reconnectIntervalMs: {
+    ...duration(30_000, timerRange),
+    agent: {
+      key: 'reconnect_interval',
+      inSerf: true,
+      help: 'time between attempts to reconnect to failed members',
+    },
+  },
+  reconnectTimeoutMs: {
+    ...duration(dayMs, ageRange),
+    agent: {
+      key: 'reconnect_timeout',
+      inSerf: true,
+      help: 'how long a failed member stays in the list',
+    },
+  },
+  tombstoneTimeoutMs: {
+    ...duration(dayMs, ageRange),
+    agent: {
+      key: 'tombstone_timeout',
+      inSerf: true,
+      help: 'how long a member that has left stays in the list',
+    },
+  },
+  recentIntentTimeoutMs: {
+    ...duration(5 * 60_000, ageRange),
+    agent: {
+      key: 'recent_intent_timeout',
+      help: 'how long a join or leave intent for an unknown member is kept',
+    },
+  },
+  eventSlots: {
+    ...integer(512, { min: 1, max: 65_536 }),
+    agent: { key: 'event_slots', help: 'for how many Lamport times user events are remembered' },
+  },
+  querySlots: {
+    ...integer(512, { min: 1, max: 65_536 }),
+    agent: { key: 'query_slots', help: 'for how many Lamport times queries are remembered' },
+  },
+  queryTimeoutMult: {
+    ...integer(16, { min: 1, max: 1_024 }),
+    agent: { key: 'query_timeout_mult', help: 'multiplier for the default timeout of a query' },
+  },
+  userEventBytesMax: {
+    ...integer(512, { min: 1, max: userEventBytesHardMax }),
+    agent: {
+      key: 'user_event_size_limit',
+      inSerf: true,
+      help: 'maximum size of a user event, in bytes',
+    },
+  },
+  queryBytesMax: {
+    ...integer(1_024, { min: 1, max: packetBytesHardMax }),
+    agent: { key: 'query_size_limit', inSerf: true, help: 'maximum size of a query, in bytes' },
+  },
+  queryResponseBytesMax: {
+    ...integer(1_024, { min: 1, max: packetBytesHardMax }),
+    agent: {
+      key: 'query_response_size_limit',
+      inSerf: true,
+      help: 'maximum size of a query response, in bytes',
+    },
+  },
+  broadcastQueueMax: {
+    ...integer(4_096, { min: 1, max: 1_000_000 }),
+    agent: {
+      key: 'broadcast_queue_max',
+      help: 'maximum number of messages that wait to be gossiped',
+    },
+  },
+  membersMax: {
+    ...integer(100_000, { min: 1, max: 1_000_000 }),
+    agent: { key: 'members_max', help: 'maximum number of known members' },
+  },
+  coordinates: {
+    ...boolean(true),
+    agent: {
+      key: 'disable_coordinates',
+      inSerf: true,
+      isNegated: true,
+      help: 'do not compute network coordinates',
+    },
+  },
+  nameConflictResolution: {
+    ...boolean(true),
+    agent: {
+      key: 'disable_name_resolution',
+      inSerf: true,
+      isNegated: true,
+      help: 'do not hold a vote when two members claim the same name',
+    },
+  },
+  tethers: {
+    ...boolean(true),
+    agent: {
+      key: 'disable_tethers',
+      isNegated: true,
+      help: 'do not use idle TCP connections to detect crashed members',
+    },
+  },
+} as const satisfies OptionTable<LimitsInput>;

@@ -1,17 +1,17 @@
 /** Parses the values of individual options. Each error says what is wrong and how to correct it. */
 
-import type { Address, Cidr } from '../../model/address.ts';
+import type { Cidr } from '../../model/address.ts';
 import { parseCidr, parseIp } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { Tags } from '../../model/member.ts';
 import { metaBytesMax } from '../../model/message-bounds.ts';
 import { optionError } from '../../model/option-error.ts';
-import { limits } from '../../wire/limits.ts';
 import { encodeTags } from '../../wire/tags.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { isObject } from '../../model/is-object.ts';
 
 export { refuseUnknown } from '../../model/known-options.ts';
+export { parseChoice } from '../../model/parse-option.ts';
 export { optionError };
 
 /** Tags, as a plain object or a `Map` of strings. */
@@ -19,8 +19,6 @@ export type TagsInput = Tags | Readonly<Record<string, string>>;
 
 /** An encryption key: 16, 24 or 32 bytes, or the base64 string that `folkmoot keygen` prints. */
 export type KeyInput = string | Uint8Array;
-
-const { labelBytesMax } = limits;
 
 /** Maximum length of a node name. Serf has the same limit if its name validation is on. */
 const nameBytesMax = 128;
@@ -31,11 +29,11 @@ const keysMax = 64;
 const keySizes: readonly number[] = [16, 24, 32];
 
 /** Parses an address to listen on or to advertise. Refuses a host name, which might resolve to several addresses. */
-export function parseSocketAddress(
+export function parseSocketAddress<Port extends number | undefined>(
   option: string,
   text: unknown,
-  defaults: { readonly ip: string; readonly port: number },
-): Address {
+  defaults: { readonly ip: string; readonly port: Port },
+): { readonly ip: string; readonly port: number | Port } {
   const parts = typeof text === 'string' ? parseHostPort(text) : undefined;
   const ip = parts === undefined || parts.host === '' ? defaults.ip : parseIp(parts.host);
   if (parts === undefined || ip === undefined || ip === '') {
@@ -55,12 +53,6 @@ export function parseName(name: unknown): string {
   const bytes = Buffer.byteLength(name);
   if (bytes <= nameBytesMax) return name;
   throw optionError('name', name, `Give at most ${nameBytesMax} bytes of UTF-8, not ${bytes}.`);
-}
-
-/** Validates the option `label`, which separates clusters on one network. An empty string means no label. */
-export function parseLabel(label: unknown): string {
-  if (typeof label === 'string' && Buffer.byteLength(label) <= labelBytesMax) return label;
-  throw optionError('label', label, `Give a string of at most ${labelBytesMax} bytes of UTF-8.`);
 }
 
 /**
@@ -92,42 +84,21 @@ export function parseTagTexts(input: unknown): Tags {
   return tags;
 }
 
-/** Parses all keys, and removes duplicates. The primary key comes first. */
-export function parseKeys(primary: KeyInput | undefined, others: unknown): readonly Uint8Array[] {
-  const list = others === undefined ? [] : others;
+export function parseKeys(option: string, list: unknown): readonly Uint8Array[] {
   if (!Array.isArray(list) || list.length > keysMax) {
-    throw optionError('keys', '(hidden)', `Give a list of at most ${keysMax} keys.`);
+    throw optionError(option, '(hidden)', `Give a list of at most ${keysMax} keys.`);
   }
-  const keys = new Map<string, Uint8Array>();
-  const add = (option: string, input: unknown): void => {
-    const key = parseKey(option, input);
-    keys.set(Buffer.from(key).toString('base64'), key);
-  };
-  if (primary !== undefined) add('encryptKey', primary);
-  for (const [index, input] of list.entries()) add(`keys[${index}]`, input);
-  return [...keys.values()];
+  return Array.from(list, (input, index) => parseKey(`${option}[${index}]`, input));
 }
 
-export function parseCidrs(texts: unknown): readonly Cidr[] {
-  if (!Array.isArray(texts)) {
-    throw optionError('allowedCidrs', texts, "Give a list such as ['10.0.0.0/8'].");
-  }
+export function parseCidrs(option: string, texts: unknown): readonly Cidr[] {
+  if (!Array.isArray(texts))
+    throw optionError(option, texts, "Give a list such as ['10.0.0.0/8'].");
   return texts.map((text: unknown) => {
     const block = typeof text === 'string' ? parseCidr(text) : undefined;
     if (block !== undefined) return block;
-    throw optionError('allowedCidrs', text, "Give blocks such as '10.0.0.0/8' or 'fd00::/8'.");
+    throw optionError(option, text, "Give blocks such as '10.0.0.0/8' or 'fd00::/8'.");
   });
-}
-
-/** Validates that a value is one of `choices`. */
-export function parseChoice<T extends string>(
-  option: string,
-  value: unknown,
-  choices: readonly T[],
-): T {
-  const choice = choices.find((candidate) => candidate === value);
-  if (choice !== undefined) return choice;
-  throw optionError(option, value, `Give ${choices.map((text) => `'${text}'`).join(' or ')}.`);
 }
 
 /** Parses one key, given as bytes or as base64. */

@@ -1,23 +1,32 @@
-/** The defaults: memberlist's three timing profiles, and Serf's values for everything else. */
+/** The option `profile` with memberlist's three timing profiles, and the defaults of a node's sizes. */
 
 import type { ProtocolLimits, ProtocolTiming } from '../../core/options.ts';
+import { optionError } from '../../model/option-error.ts';
+import { duration, integer, parseOptions, readOptions } from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
+import { parseChoice } from '../../model/parse-option.ts';
+import { timerMsMax } from '../../model/timer.ts';
+import { ageRange, limitOptions, timerRange } from './limits.ts';
 
 /** The names of the built-in profiles. */
 export type ProfileName = 'lan' | 'wan' | 'local';
 
-const lan: ProtocolTiming = {
-  probeIntervalMs: 1_000,
-  probeTimeoutMs: 500,
-  indirectChecks: 3,
-  gossipIntervalMs: 200,
-  gossipNodes: 3,
-  gossipToTheDeadMs: 30_000,
-  retransmitMult: 4,
-  suspicionMult: 4,
-  suspicionMaxTimeoutMult: 6,
-  pushPullIntervalMs: 30_000,
-  streamTimeoutMs: 10_000,
-};
+/** The table of the option `profile`. Its defaults are the profile `lan`. */
+const timingOptions = {
+  probeIntervalMs: duration(1_000, timerRange),
+  probeTimeoutMs: duration(500, timerRange),
+  indirectChecks: integer(3, { min: 0, max: 64 }),
+  gossipIntervalMs: duration(200, timerRange),
+  gossipNodes: integer(3, { min: 0, max: 64 }),
+  gossipToTheDeadMs: duration(30_000, ageRange),
+  retransmitMult: integer(4, { min: 1, max: 64 }),
+  suspicionMult: integer(4, { min: 1, max: 64 }),
+  suspicionMaxTimeoutMult: integer(6, { min: 1, max: 64 }),
+  pushPullIntervalMs: duration(30_000, { min: 0, max: timerMsMax }),
+  streamTimeoutMs: duration(10_000, timerRange),
+} satisfies OptionTable<ProtocolTiming>;
+
+const lan: ProtocolTiming = readOptions(timingOptions, {});
 
 const wan: ProtocolTiming = {
   ...lan,
@@ -54,34 +63,27 @@ export const profiles: Readonly<Record<ProfileName, ProtocolTiming>> = Object.fr
   local: Object.freeze(local),
 });
 
-const dayMs = 24 * 60 * 60 * 1_000;
+/** Parses the name of a profile, or an object of timings. */
+export function parseProfile(option: string, profile: unknown): ProtocolTiming {
+  if (typeof profile === 'string') {
+    return profiles[parseChoice(option, profile, ['lan', 'wan', 'local'])];
+  }
+  if (typeof profile !== 'object' || profile === null) {
+    throw optionError(option, profile, "Give 'lan', 'wan', 'local' or an object of timings.");
+  }
+  const timing = parseOptions(timingOptions, profile, option);
+  if (timing.probeTimeoutMs <= timing.probeIntervalMs) return timing;
+  const remedy = `Give at most probeIntervalMs (${timing.probeIntervalMs}): a probe ends with its interval.`;
+  throw optionError(`${option}.probeTimeoutMs`, timing.probeTimeoutMs, remedy);
+}
 
-/** The defaults of the option `limits`. Where Serf has the same setting, the value is Serf's. */
+/**
+ * The defaults of the option `limits`, as docs/operations/LIMITS.md lists them. Where Serf has the same setting, the
+ * value is Serf's.
+ */
 export const defaultLimits: Omit<ProtocolLimits, 'packetOverheadBytes'> = Object.freeze({
-  awarenessMax: 8,
-  gossipAtOnce: true,
-  streamProbes: true,
-  deadNodeReclaimMs: 0,
+  ...readOptions(limitOptions, {}),
   allowedCidrs: [],
-  packetBytesMax: 1_400,
-  broadcastTimeoutMs: 5_000,
-  leavePropagateDelayMs: 1_000,
-  reapIntervalMs: 15_000,
-  reconnectIntervalMs: 30_000,
-  reconnectTimeoutMs: dayMs,
-  tombstoneTimeoutMs: dayMs,
-  recentIntentTimeoutMs: 5 * 60 * 1_000,
-  eventSlots: 512,
-  querySlots: 512,
-  queryTimeoutMult: 16,
-  userEventBytesMax: 512,
-  queryBytesMax: 1_024,
-  queryResponseBytesMax: 1_024,
-  broadcastQueueMax: 4_096,
-  membersMax: 100_000,
-  coordinates: true,
-  nameConflictResolution: true,
-  tethers: true,
   consults: Object.freeze({ merge: false, alive: false, timeoutMs: 5_000, acceptOnTimeout: false }),
 });
 

@@ -3,14 +3,14 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 
+import { optionError } from '../../model/option-error.ts';
 import type { RuntimeOptions } from '../../workers/runtime.ts';
-import { optionError } from './option-values.ts';
 
 /** Maximum length of a socket path, in bytes. The limit comes from macOS, which silently truncates a longer path. */
 export const socketPathBytesMax = 103;
 
 interface SharingInput {
-  readonly sharedSocket?: unknown;
+  readonly sharedSocket?: string | undefined;
   readonly runtime?: unknown;
   readonly limits?: { readonly tethers?: boolean } | undefined;
 }
@@ -26,9 +26,6 @@ export function withSharing(
 ): RuntimeOptions {
   if (sharedSocket === undefined) return options;
   const refusal = (remedy: string): Error => optionError('sharedSocket', sharedSocket, remedy);
-  if (typeof sharedSocket !== 'string' || !/^[^\0]+$/.test(sharedSocket)) {
-    throw refusal("Give a path such as '/run/app/folkmoot.sock'.");
-  }
   const path = resolve(sharedSocket);
   if (Buffer.byteLength(path) > socketPathBytesMax) {
     throw refusal(`Give a path of at most ${socketPathBytesMax} bytes, counted from the root.`);

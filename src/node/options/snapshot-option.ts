@@ -2,10 +2,11 @@
 
 import { resolve } from 'node:path';
 
+import { optionError } from '../../model/option-error.ts';
+import { boolean, duration, parseOptions } from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
 import { flushIntervalMsDefault } from '../../snapshot/snapshot-file.ts';
 import type { SnapshotSettings } from '../../workers/storage/snapshot-keeper.ts';
-import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
-import { optionError, refuseUnknown } from './option-values.ts';
 
 /** The option `snapshot` as an object, which allows more settings than a plain path. */
 export interface SnapshotInput {
@@ -23,24 +24,38 @@ export interface SnapshotInput {
   readonly flushIntervalMs?: number | undefined;
 }
 
-/** The allowed range of `flushIntervalMs`. Below the minimum, nearly every change would cause a blocking write. */
-const flushRule = { min: 10, max: 60 * 60 * 1_000 };
+export const snapshotOptions = {
+  path: {
+    kind: 'text',
+    parse: parsePath,
+    agent: {
+      key: 'snapshot_path',
+      flag: 'snapshot',
+      inSerf: true,
+      help: 'file that stores the known members across restarts',
+    },
+  },
+  rejoinAfterLeave: {
+    ...boolean(false),
+    agent: {
+      key: 'rejoin_after_leave',
+      flag: 'rejoin',
+      inSerf: true,
+      help: 'rejoin from the snapshot even after a graceful leave',
+    },
+  },
+  // Below the minimum, nearly every change would cause a blocking write.
+  flushIntervalMs: duration(flushIntervalMsDefault, { min: 10, max: 60 * 60 * 1_000 }),
+} as const satisfies OptionTable<SnapshotInput>;
 
 /** Parses the option `snapshot`. A plain string is taken as the path. */
-export function parseSnapshot(input: unknown): SnapshotSettings {
-  if (typeof input !== 'object' || input === null) return parseSnapshot({ path: input });
-  refuseUnknown('snapshot', input, ['path', 'rejoinAfterLeave', 'flushIntervalMs']);
-  const given: Partial<Record<keyof SnapshotInput, unknown>> = input;
-  const flushIntervalMs = given.flushIntervalMs ?? flushIntervalMsDefault;
-  return {
-    path: parsePath(given.path),
-    rejoinAfterLeave: parseBoolean('snapshot.rejoinAfterLeave', given.rejoinAfterLeave ?? false),
-    flushIntervalMs: parseInteger('snapshot.flushIntervalMs', flushIntervalMs, flushRule),
-  };
+export function parseSnapshot(option: string, input: unknown): SnapshotSettings {
+  const isPath = typeof input !== 'object' || input === null;
+  return parseOptions(snapshotOptions, isPath ? { path: input } : input, option);
 }
 
 /** Validates the path. Makes it absolute, so that a restarted worker thread finds the file even after a `chdir`. */
-function parsePath(path: unknown): string {
+function parsePath(option: string, path: unknown): string {
   if (typeof path === 'string' && path !== '' && !path.includes('\0')) return resolve(path);
-  throw optionError('snapshot.path', path, 'Give the path of a file.');
+  throw optionError(option, path, 'Give the path of a file.');
 }

@@ -1,10 +1,9 @@
 /** Parses `encryptVerify` and `labelVerify`. These options let you add a key or a label to a running cluster. */
 
-import { fieldsOf } from '../../model/known-options.ts';
+import { optionError } from '../../model/option-error.ts';
+import { boolean, nested } from '../../model/option-table.ts';
+import type { OptionTable, Parse } from '../../model/option-table.ts';
 import type { Stage } from '../../wire/security.ts';
-import type { RuntimeOptions } from '../../workers/runtime.ts';
-import { parseBoolean } from '../../model/parse-option.ts';
-import { optionError } from './option-values.ts';
 
 /**
  * The options for adding a key or a label to a running cluster. They correspond to memberlist's `GossipVerifyIncoming`
@@ -17,30 +16,54 @@ export interface VerifyInput {
   readonly outgoing?: boolean | undefined;
 }
 
-type Stages = Pick<RuntimeOptions, 'keyStage' | 'labelStage'>;
+export const encryptVerifyOptions = {
+  incoming: {
+    ...boolean(true),
+    agent: {
+      key: 'encrypt_verify_incoming',
+      flag: 'encrypt-verify-incoming',
+      help: 'if false, also accept unencrypted messages',
+    },
+  },
+  outgoing: {
+    ...boolean(true),
+    agent: {
+      key: 'encrypt_verify_outgoing',
+      flag: 'encrypt-verify-outgoing',
+      help: 'if false, send messages unencrypted',
+    },
+  },
+} as const satisfies OptionTable<VerifyInput>;
 
-/** @throws FolkmootError `ERR_OPTION`. */
-export function parseStages(
-  options: Readonly<Partial<Record<'encryptVerify' | 'labelVerify', VerifyInput | undefined>>>,
-  { keys, label }: Pick<RuntimeOptions, 'keys' | 'label'>,
-): Stages {
-  const keyStage = stageOf('encryptVerify', options.encryptVerify);
-  const labelStage = stageOf('labelVerify', options.labelVerify);
-  // As in Consul, ignore these options until a key or a label is set. Operators can therefore deploy the options first,
-  // and the key or label later.
-  return {
-    ...(keyStage !== undefined && keys.length > 0 && { keyStage }),
-    ...(labelStage !== undefined && label !== '' && { labelStage }),
+export const labelVerifyOptions = {
+  incoming: {
+    ...boolean(true),
+    agent: {
+      key: 'label_verify_incoming',
+      flag: 'label-verify-incoming',
+      help: 'if false, also accept messages without the label',
+    },
+  },
+  outgoing: {
+    ...boolean(true),
+    agent: {
+      key: 'label_verify_outgoing',
+      flag: 'label-verify-outgoing',
+      help: 'if false, send messages without the label',
+    },
+  },
+} as const satisfies OptionTable<VerifyInput>;
+
+/** Converts the two settings to the stage of the rollout. Gives `undefined` if the rollout is complete. */
+export function rolloutStage(
+  table: typeof encryptVerifyOptions | typeof labelVerifyOptions,
+): Parse<Stage | undefined> {
+  const parse = nested(table, '{ incoming: false }');
+  return (option, input = {}) => {
+    const { incoming, outgoing } = parse(option, input);
+    if (!incoming) return outgoing ? 'sent' : 'accepted';
+    if (outgoing) return undefined;
+    const remedy = `Set ${option}.incoming to false too, or members refuse what the others send.`;
+    throw optionError(`${option}.outgoing`, outgoing, remedy);
   };
-}
-
-function stageOf(option: string, input: VerifyInput = {}): Stage | undefined {
-  const known = ['incoming', 'outgoing'] as const;
-  const given = fieldsOf(option, input, { known, example: '{ incoming: false }' });
-  const incoming = parseBoolean(`${option}.incoming`, given.incoming ?? true);
-  const outgoing = parseBoolean(`${option}.outgoing`, given.outgoing ?? true);
-  if (!incoming) return outgoing ? 'sent' : 'accepted';
-  if (outgoing) return undefined;
-  const remedy = `Set ${option}.incoming to false too, or members refuse what the others send.`;
-  throw optionError(`${option}.outgoing`, outgoing, remedy);
 }

@@ -1,12 +1,13 @@
 /** The options `seeds`, `seedIntervalMs` and `minMembers`. */
 
 import { isLoopback, parseIp } from '../../model/address.ts';
+import { optionError } from '../../model/option-error.ts';
+import { duration, integer, readOptions } from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import type { SeedSource } from '../../seeds/source.ts';
 import { shownAddress, shownValue } from '../../system/secrets.ts';
 import { hasUsableHost, hostOf, shownSeed } from '../joining/address-resolver.ts';
-import { parseInteger } from '../../model/parse-option.ts';
-import { optionError } from '../options/option-values.ts';
 
 /**
  * A function that returns seed addresses, in the forms that `join` accepts. `signal` is aborted after 30 s, or earlier
@@ -37,22 +38,43 @@ export interface SeedPlan {
 /** Maximum number of entries in the option `seeds`. */
 const seedsMax = 1_024;
 
-const seedIntervalMsDefault = 60_000;
+export const seedOptions = {
+  seeds: { parse: parseSources },
+  seedIntervalMs: {
+    ...duration(60_000, { min: 0, max: 2 ** 30 }),
+    agent: {
+      key: 'seed_interval',
+      flag: 'seed-interval',
+      initial: 'twice retry_interval',
+      help: 'time between seed look-ups in a stable cluster; 0: only while alone',
+    },
+  },
+  minMembers: {
+    ...integer(1, { min: 1, max: 100_000 }),
+    agent: {
+      key: 'min_members',
+      flag: 'min-members',
+      help: 'the agent is ready only when it knows this many live members, including itself',
+    },
+  },
+} as const satisfies OptionTable<SeedOptions>;
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function parseSeeds(options: SeedOptions): SeedPlan {
-  const { seeds = [], seedIntervalMs = seedIntervalMsDefault, minMembers = 1 } = options;
-  if (!Array.isArray(seeds) || seeds.length > seedsMax) {
-    const remedy = `Give a list of at most ${seedsMax} seeds, such as ['10.0.0.1', 'peers.example.com'].`;
-    throw optionError('seeds', typeof seeds === 'string' ? 'a string' : shownValue(seeds), remedy);
-  }
+  const { seeds, seedIntervalMs, minMembers } = readOptions(seedOptions, options);
   return {
-    sources: sourcesOf(seeds),
-    intervalMs: parseInteger('seedIntervalMs', seedIntervalMs, { min: 0, max: 2 ** 30 }),
-    minMembers: parseInteger('minMembers', minMembers, { min: 1, max: 100_000 }),
+    sources: seeds,
+    intervalMs: seedIntervalMs,
+    minMembers,
     ignoreOld: false,
     isDeferred: false,
   };
+}
+
+function parseSources(option: string, seeds: unknown = []): readonly SeedSource[] {
+  if (Array.isArray(seeds) && seeds.length <= seedsMax) return sourcesOf(seeds);
+  const remedy = `Give a list of at most ${seedsMax} seeds, such as ['10.0.0.1', 'peers.example.com'].`;
+  throw optionError(option, typeof seeds === 'string' ? 'a string' : shownValue(seeds), remedy);
 }
 
 /**

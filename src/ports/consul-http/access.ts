@@ -6,8 +6,9 @@ import { isIP } from 'node:net';
 import { isLoopback } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
 import { parseHostPort } from '../../model/host-port.ts';
-import { parseBoolean } from '../../model/parse-option.ts';
-import { optionError } from '../../node/options/option-values.ts';
+import { optionError } from '../../model/option-error.ts';
+import { boolean, readOptions } from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
 import { isSameSecret } from '../../system/same-secret.ts';
 
 /** The port of Consul's HTTP API. */
@@ -27,17 +28,57 @@ export interface AccessOptions {
 /** The validated access options. An empty token means that no token is needed. */
 export type Access = Required<AccessOptions>;
 
+export const accessOptions = {
+  readToken: {
+    kind: 'text',
+    parse: parseToken,
+    agent: {
+      key: 'http_read_token',
+      isSecret: true,
+      help: 'token that HTTP clients need for reading',
+    },
+  },
+  writeToken: {
+    kind: 'text',
+    parse: parseToken,
+    agent: {
+      key: 'http_write_token',
+      isSecret: true,
+      help: 'token that HTTP clients need for writing',
+    },
+  },
+  hosts: {
+    kind: 'texts',
+    initial: [],
+    parse: parseHosts,
+    agent: { key: 'http_hosts', help: 'host names that HTTP clients may use for this agent' },
+  },
+  scriptChecks: {
+    ...boolean(false),
+    agent: {
+      key: 'enable_script_checks',
+      flag: 'enable-script-checks',
+      help: 'allow HTTP clients to register script checks',
+    },
+  },
+} as const satisfies OptionTable<AccessOptions>;
+
 /** @throws FolkmootError `ERR_OPTION` */
 export function resolveAccess(options: AccessOptions): Access {
-  const { readToken = '', writeToken = '', hosts = [], scriptChecks = false } = options;
-  for (const [option, token] of Object.entries({ readToken, writeToken })) {
-    if (typeof token !== 'string') throw optionError(option, '(hidden)', 'Give a string.');
+  return readOptions(accessOptions, options);
+}
+
+/** Refuses `null`, so that a secret that failed to load does not open the port. */
+function parseToken(option: string, token: unknown = ''): string {
+  if (typeof token === 'string') return token;
+  throw optionError(option, '(hidden)', 'Give a string.');
+}
+
+function parseHosts(option: string, hosts: unknown): readonly string[] {
+  if (Array.isArray(hosts) && hosts.every((host) => typeof host === 'string')) {
+    return hosts.map((host) => host.toLowerCase());
   }
-  if (!Array.isArray(hosts) || !hosts.every((host) => typeof host === 'string')) {
-    throw optionError('hosts', hosts, "Give an array of host names, such as ['consul.example'].");
-  }
-  parseBoolean('scriptChecks', scriptChecks);
-  return { readToken, writeToken, hosts: hosts.map((host) => host.toLowerCase()), scriptChecks };
+  throw optionError(option, hosts, "Give an array of host names, such as ['consul.example'].");
 }
 
 /** Whether other machines would have write access without a token, for example to register services. */

@@ -1,7 +1,8 @@
 /** The options of a DNS server: which names it answers for, and how long its answers are valid. */
 
-import { parseInteger } from '../../model/parse-option.ts';
-import { optionError } from '../../node/options/option-values.ts';
+import { optionError } from '../../model/option-error.ts';
+import { checked, integer, readOptions } from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
 import { dnsDefaults, ttlSecondsMax } from './dns-limits.ts';
 import type { ZoneOptions } from './zone.ts';
 
@@ -19,26 +20,47 @@ export interface DnsZoneOptions {
 
 const label = /^[a-z\d_](?:[\w-]{0,61}[a-z\d_])?$/i;
 
+export const zoneOptions = {
+  domains: {
+    kind: 'texts',
+    initial: dnsDefaults.domains,
+    parse: parseDomains,
+    agent: {
+      key: 'dns_domain',
+      flag: 'dns-domain',
+      initial: dnsDefaults.domains.join(),
+      help: 'domain of the DNS names',
+    },
+  },
+  datacenter: {
+    kind: 'text',
+    initial: dnsDefaults.datacenter,
+    parse: checked<string>(
+      (text) => typeof text === 'string' && label.test(text),
+      "Give a word such as 'dc1'.",
+    ),
+    agent: {
+      key: 'datacenter',
+      flag: 'datacenter',
+      help: 'datacenter name that DNS and HTTP clients see',
+    },
+  },
+  ttlSeconds: integer(dnsDefaults.ttlSeconds, { min: 0, max: ttlSecondsMax }),
+} as const satisfies OptionTable<DnsZoneOptions>;
+
 /** @throws FolkmootError `ERR_OPTION` */
 export function resolveZone(options: DnsZoneOptions): ZoneOptions {
-  const { domains, datacenter, ttlSeconds } = { ...dnsDefaults, ...options };
+  const { domains, datacenter, ttlSeconds } = readOptions(zoneOptions, options);
+  return { domains, datacenter: datacenter.toLowerCase(), ttl: ttlSeconds };
+}
+
+function parseDomains(option: string, domains: unknown): readonly string[] {
   if (!Array.isArray(domains) || domains.length === 0) {
-    throw optionError('domains', domains, "Give an array such as ['folkmoot', 'consul'].");
+    throw optionError(option, domains, "Give an array such as ['folkmoot', 'consul'].");
   }
-  return {
-    domains: domains.map(parseDomain),
-    datacenter: parseDatacenter(datacenter),
-    ttl: parseInteger('ttlSeconds', ttlSeconds, { min: 0, max: ttlSecondsMax }),
-  };
-}
-
-function parseDomain(text: unknown): string {
-  const name = typeof text === 'string' ? text.replace(/\.$/, '').toLowerCase() : '';
-  if (name.length <= 100 && name.split('.').every((each) => label.test(each))) return name;
-  throw optionError('domains', text, "Give names such as 'consul' or 'servers.example.com'.");
-}
-
-function parseDatacenter(text: unknown): string {
-  if (typeof text === 'string' && label.test(text)) return text.toLowerCase();
-  throw optionError('datacenter', text, "Give a word such as 'dc1'.");
+  return domains.map((text: unknown) => {
+    const name = typeof text === 'string' ? text.replace(/\.$/, '').toLowerCase() : '';
+    if (name.length <= 100 && name.split('.').every((each) => label.test(each))) return name;
+    throw optionError(option, text, "Give names such as 'consul' or 'servers.example.com'.");
+  });
 }

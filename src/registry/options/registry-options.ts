@@ -6,9 +6,10 @@ import type { CatalogueLimits, NarrowLimits } from '../../catalogue/settings.ts'
 import { catalogueBounds } from '../../model/catalogue-message.ts';
 import type { FreezeOptions } from '../../machines/freeze-machine.ts';
 import { isObject } from '../../model/is-object.ts';
+import { optionError } from '../../model/option-error.ts';
+import { checked, duration, integer, parseOptions, readOptions } from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
 import { parseInteger } from '../../model/parse-option.ts';
-import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
-import type { NumberRule } from '../../model/parse-option.ts';
 import { nameKey } from '../../model/service.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import { instancesMax, parseServiceName, parseText, zoneBytesMax } from './service-values.ts';
@@ -63,73 +64,132 @@ export interface ResolvedRegistryOptions extends FreezeOptions {
   readonly minHealthy: ReadonlyMap<string, number>;
 }
 
-/** The defaults of a registry's options. */
-export const registryDefaults = Object.freeze({
-  zone: '',
-  limits: Object.freeze({
-    ...catalogueDefaults,
-    serviceIdBytesMax: 255,
-    metaBytesMax: 4096,
-    tagsMax: 4096,
-    checksMax: 256,
-  }) satisfies RegistryLimits,
-  freezeShare: 0.3,
-  freezeWindowMs: 10_000,
-  freezeMsMax: 60_000,
-});
-
 const mebi = 1024 * 1024;
 
-/** The valid ranges of the limits. Several maximums come from the wire format. */
-export const registryLimitRules: Readonly<Record<keyof RegistryLimits, NumberRule>> = {
-  bytesPerSecondMax: { min: 256, max: 64 * mebi },
-  burstBytesMax: { min: 1_400, max: 256 * mebi },
-  changeSetsPerSecondMax: { min: 1, max: 1_000 },
-  changeSetsBurstMax: { min: 1, max: 10_000 },
-  recordBytesMax: { min: 64, max: catalogueBounds.recordBytesMax },
-  servicesPerNodeMax: { min: 1, max: catalogueBounds.servicesMax },
-  nodeBytesMax: { min: 1_024, max: 4 * mebi },
-  catalogueBytesMax: { min: 64 * 1024, max: 1_024 * mebi },
-  tombstonesMax: { min: 1, max: catalogueBounds.tombstonesMax },
-  tombstoneTimeoutMs: { min: 1_000, max: timerMsMax },
-  serviceIdBytesMax: { min: 1, max: catalogueBounds.nameBytesMax },
-  metaBytesMax: { min: 0, max: catalogueBounds.recordBytesMax },
-  tagsMax: { min: 0, max: catalogueBounds.recordBytesMax },
-  checksMax: { min: 0, max: catalogueBounds.recordItemsMax },
-};
+/** The table of the option `limits`. Several maximums come from the wire format. */
+export const registryLimitOptions = {
+  bytesPerSecondMax: {
+    ...integer(catalogueDefaults.bytesPerSecondMax, { min: 256, max: 64 * mebi }),
+    agent: {
+      key: 'registry_bytes_per_second_max',
+      help: 'bandwidth for pushing service changes, in bytes per second',
+    },
+  },
+  burstBytesMax: {
+    ...integer(catalogueDefaults.burstBytesMax, { min: 1_400, max: 256 * mebi }),
+    agent: {
+      key: 'registry_burst_bytes_max',
+      help: 'maximum burst of pushed service changes, in bytes',
+    },
+  },
+  changeSetsPerSecondMax: {
+    ...integer(catalogueDefaults.changeSetsPerSecondMax, { min: 1, max: 1_000 }),
+    agent: {
+      key: 'registry_change_sets_per_second_max',
+      help: 'how many times per second this node may push its changes',
+    },
+  },
+  changeSetsBurstMax: {
+    ...integer(catalogueDefaults.changeSetsBurstMax, { min: 1, max: 10_000 }),
+    agent: { key: 'registry_change_sets_burst_max', help: 'maximum number of pushes in one burst' },
+  },
+  recordBytesMax: {
+    ...integer(catalogueDefaults.recordBytesMax, { min: 64, max: catalogueBounds.recordBytesMax }),
+    agent: {
+      key: 'registry_record_bytes_max',
+      help: 'maximum size of one service record, in bytes',
+    },
+  },
+  servicesPerNodeMax: {
+    ...integer(catalogueDefaults.servicesPerNodeMax, { min: 1, max: catalogueBounds.servicesMax }),
+    agent: {
+      key: 'registry_services_per_node_max',
+      help: 'maximum number of services on one node',
+    },
+  },
+  nodeBytesMax: {
+    ...integer(catalogueDefaults.nodeBytesMax, { min: 1_024, max: 4 * mebi }),
+    agent: {
+      key: 'registry_node_bytes_max',
+      help: 'maximum size of all service records of one node, in bytes',
+    },
+  },
+  catalogueBytesMax: {
+    ...integer(catalogueDefaults.catalogueBytesMax, { min: 64 * 1024, max: 1_024 * mebi }),
+    agent: {
+      key: 'registry_catalogue_bytes_max',
+      help: 'maximum size of all service records in the cluster, in bytes',
+    },
+  },
+  tombstonesMax: {
+    ...integer(catalogueDefaults.tombstonesMax, { min: 1, max: catalogueBounds.tombstonesMax }),
+    agent: {
+      key: 'registry_tombstones_max',
+      help: 'how many deregistrations are remembered for each node',
+    },
+  },
+  tombstoneTimeoutMs: {
+    ...duration(catalogueDefaults.tombstoneTimeoutMs, { min: 1_000, max: timerMsMax }),
+    agent: { key: 'registry_tombstone_timeout', help: 'how long a deregistration is remembered' },
+  },
+  serviceIdBytesMax: {
+    ...integer(255, { min: 1, max: catalogueBounds.nameBytesMax }),
+    agent: { key: 'registry_service_id_bytes_max', help: 'maximum size of a service id, in bytes' },
+  },
+  metaBytesMax: {
+    ...integer(4096, { min: 0, max: catalogueBounds.recordBytesMax }),
+    agent: {
+      key: 'registry_meta_bytes_max',
+      help: "maximum size of a service's metadata, in bytes",
+    },
+  },
+  tagsMax: {
+    ...integer(4096, { min: 0, max: catalogueBounds.recordBytesMax }),
+    agent: { key: 'registry_tags_max', help: 'maximum number of tags of a service' },
+  },
+  checksMax: {
+    ...integer(256, { min: 0, max: catalogueBounds.recordItemsMax }),
+    agent: { key: 'registry_checks_max', help: 'maximum number of checks of a service' },
+  },
+} as const satisfies OptionTable<RegistryLimits>;
 
-const optionNames = [
-  'zone',
-  'limits',
-  'minHealthy',
-  'freezeShare',
-  'freezeWindowMs',
-  'freezeMsMax',
-] as const;
+const freezeRange = { min: 100, max: timerMsMax };
+
+export const registryOptions = {
+  zone: {
+    kind: 'text',
+    initial: '',
+    parse: parseZone,
+    agent: { key: 'zone', flag: 'zone', help: 'default zone of the services on this node' },
+  },
+  limits: { initial: {}, parse: parseLimits },
+  minHealthy: { initial: {}, parse: parseMinHealthy },
+  freezeShare: {
+    initial: 0.3,
+    parse: checked<number>(
+      (share) => typeof share === 'number' && share >= 0 && share <= 1,
+      'Give a share of the members, from 0 to 1.',
+    ),
+  },
+  freezeWindowMs: duration(10_000, freezeRange),
+  freezeMsMax: duration(60_000, freezeRange),
+} as const satisfies OptionTable<RegistryOptions>;
+
+/** The defaults of a registry's options. docs/operations/LIMITS.md lists the defaults of the limits. */
+export const registryDefaults: Required<Omit<RegistryOptions, 'limits' | 'minHealthy'>> & {
+  readonly limits: RegistryLimits;
+} = Object.freeze({
+  zone: registryOptions.zone.initial,
+  limits: Object.freeze(readOptions(registryLimitOptions, {})),
+  freezeShare: registryOptions.freezeShare.initial,
+  freezeWindowMs: registryOptions.freezeWindowMs.initial,
+  freezeMsMax: registryOptions.freezeMsMax.initial,
+});
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function resolveRegistryOptions(options: RegistryOptions): ResolvedRegistryOptions {
-  refuseUnknown('', options, optionNames);
-  const {
-    zone = registryDefaults.zone,
-    freezeShare = registryDefaults.freezeShare,
-    freezeWindowMs = registryDefaults.freezeWindowMs,
-    freezeMsMax = registryDefaults.freezeMsMax,
-  } = options;
-  if (!(typeof freezeShare === 'number' && freezeShare >= 0 && freezeShare <= 1)) {
-    throw optionError('freezeShare', freezeShare, 'Give a share of the members, from 0 to 1.');
-  }
-  const limits = parseLimits(options.limits ?? {});
-  const window = { min: 100, max: timerMsMax };
-  return {
-    zone: parseZone('zone', zone),
-    limits,
-    narrow: narrowLimitsOf(limits),
-    minHealthy: parseMinHealthy(options.minHealthy ?? {}),
-    freezeShare,
-    freezeWindowMs: parseInteger('freezeWindowMs', freezeWindowMs, window),
-    freezeMsMax: parseInteger('freezeMsMax', freezeMsMax, window),
-  };
+  const values = parseOptions(registryOptions, options);
+  return { ...values, narrow: narrowLimitsOf(values.limits) };
 }
 
 /** @throws FolkmootError `ERR_OPTION`. */
@@ -138,19 +198,13 @@ export function parseZone(option: string, zone: unknown): string {
 }
 
 /** Throws if `input` is not an object. Without this check, a number or a string would be silently ignored. */
-function demandObject(option: string, input: unknown, example: string): void {
-  if (isObject(input)) return;
+function objectOf(option: string, input: unknown, example: string): object {
+  if (isObject(input)) return input;
   throw optionError(option, input, `Give an object such as ${example}.`);
 }
 
-function parseLimits(input: Partial<RegistryLimits>): RegistryLimits {
-  demandObject('limits', input, '{ tagsMax: 64 }');
-  refuseUnknown('limits', input, Object.keys(registryLimitRules));
-  const limits: RegistryLimits = { ...registryDefaults.limits, ...input };
-  for (const name of Object.keys(registryLimitRules) as (keyof RegistryLimits)[]) {
-    parseInteger(`limits.${name}`, limits[name], registryLimitRules[name]);
-  }
-  return limits;
+function parseLimits(option: string, input: unknown): RegistryLimits {
+  return parseOptions(registryLimitOptions, objectOf(option, input, '{ tagsMax: 64 }'), option);
 }
 
 /**
@@ -167,13 +221,12 @@ function narrowLimitsOf(limits: RegistryLimits): NarrowLimits {
   };
 }
 
-function parseMinHealthy(input: Readonly<Record<string, number>>): ReadonlyMap<string, number> {
-  demandObject('minHealthy', input, '{ web: 2 }');
+function parseMinHealthy(option: string, input: unknown): ReadonlyMap<string, number> {
   const minimums = new Map<string, number>();
-  for (const [service, minimum] of Object.entries(input)) {
-    const rule = { min: 0, max: instancesMax };
+  for (const [service, minimum] of Object.entries(objectOf(option, input, '{ web: 2 }'))) {
+    const range = { min: 0, max: instancesMax };
     const key = nameKey(parseServiceName(service));
-    minimums.set(key, parseInteger(`minHealthy.${service}`, minimum, rule));
+    minimums.set(key, parseInteger(`${option}.${service}`, minimum, range));
   }
   return minimums;
 }

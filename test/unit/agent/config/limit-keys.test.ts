@@ -5,8 +5,9 @@ import { describe, expect, it } from 'vitest';
 import { configKeys } from '../../../../src/agent/config/config-keys.ts';
 import { decodeConfig } from '../../../../src/agent/config/decode-config.ts';
 import { fieldsInKeys, inKeys } from '../../../../src/agent/config/in-keys.ts';
-import { limitRules } from '../../../../src/node/options/limits.ts';
-import { registryLimitRules } from '../../../../src/registry/options/registry-options.ts';
+import type { OptionTable } from '../../../../src/model/option-table.ts';
+import { limitOptions } from '../../../../src/node/options/limits.ts';
+import { registryLimitOptions } from '../../../../src/registry/options/registry-options.ts';
 import { resolve } from './resolve-stage.ts';
 
 /** Resolves a file that has one key, with the value of a limit as a user writes it. */
@@ -15,15 +16,21 @@ function resolveWith(key: string, limit: string, value: number) {
   return resolve(decodeConfig(JSON.stringify(file), 'a.json'));
 }
 
+function maximums(table: OptionTable): (readonly [string, number])[] {
+  return Object.entries(table).flatMap(([limit, { range }]) =>
+    range?.max === undefined ? [] : [[limit, range.max] as const],
+  );
+}
+
 describe('the keys for limits', () => {
-  it.each(Object.entries(registryLimitRules))('set %s of the registry', async (limit, { max }) => {
+  it.each(maximums(registryLimitOptions))('set %s of the registry', async (limit, max) => {
     // The node has a limit of this name too, and messages mean that one.
     const key = limit === 'tombstoneTimeoutMs' ? 'registry_tombstone_timeout' : inKeys(limit);
     const { registry } = await resolveWith(key, limit, max);
     expect(registry?.limits).toMatchObject({ [limit]: max });
   });
 
-  it.each(Object.entries(limitRules))('set %s of the node', async (limit, { max }) => {
+  it.each(maximums(limitOptions))('set %s of the node', async (limit, max) => {
     const { node } = await resolveWith(inKeys(limit), limit, max);
     expect(node.limits).toMatchObject({ [limit]: max });
   });
@@ -36,6 +43,15 @@ describe('the keys for limits', () => {
   it('refuse a value outside the range by the name of the key', async () => {
     await expect(resolveWith('packet_bytes_max', 'packetBytesMax', 100)).rejects.toThrow(
       'a.json: packet_bytes_max: 100 is not possible. Give 1024 to 65000.',
+    );
+  });
+
+  it('refuse a size of the journal or of the receive buffer by the name of the file', async () => {
+    await expect(resolveWith('journal_entries_max', '', -1)).rejects.toThrow(
+      'a.json: journal_entries_max: -1 is not possible. Give 1 to 10000000.',
+    );
+    await expect(resolveWith('receive_buffer_bytes', '', 1)).rejects.toThrow(
+      'a.json: receive_buffer_bytes: 1 is not possible.',
     );
   });
 
