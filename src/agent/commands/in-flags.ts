@@ -1,35 +1,54 @@
-/** Rewords the errors of Folkmoot's API for the command line, so that they name flags instead of API options. */
+/** Describes an invalid option in the terms of the command line: flags instead of options, and durations such as `5s`. */
 
+import type { FolkmootError } from '../../model/error.ts';
 import { formatGoDuration } from '../../model/go-duration.ts';
+import { isObject } from '../../model/is-object.ts';
+import { problemOf, problemText, rangeText } from '../../model/option-error.ts';
+import type { OptionProblem } from '../../model/option-error.ts';
 
-/** Rewrites an error message: option names become flags, and milliseconds become durations such as `5s`. */
-export function inFlags(reason: string): string {
-  const { name = '', rest = '' } =
-    /^Option (?:checks\[\d+\]\.)?(?<name>\w+)(?:\[\d+\]|\.[^ ]+)? is not valid: (?<rest>.*)$/s.exec(
-      reason,
-    )?.groups ?? {};
-  const flag = flagNames[name];
-  if (flag === undefined) return reason;
-  const problem = name.endsWith('Ms')
-    ? rest
-        .replace('Give a whole number from', 'Give a duration from')
-        .replaceAll(/\d+/g, (ms) => formatGoDuration(Number(ms)))
-    : rest;
-  return `-${flag} is not valid: ${problem}`;
+/** Returns a message that names the flag, or `undefined` if the error is not about an option that has a flag. */
+export function inFlags(error: FolkmootError): string | undefined {
+  const problem = problemOf(error) ?? problemFromAgent(error);
+  if (problem === undefined) return undefined;
+  // A path such as `tags[1]` belongs to the flag of `tags`, and `checks[0].ttlMs` to the flag of `ttlMs`.
+  const [outer = '', , inner = ''] = problem.option.split(/\W+/);
+  const name = outer === 'checks' ? inner : outer;
+  const flag = flagNames.get(name);
+  if (flag === undefined) return undefined;
+  return `-${flag} is ${problemText(name.endsWith('Ms') ? inDurations(problem) : problem)}`;
+}
+
+function inDurations({ option, value, remedy, range }: OptionProblem): OptionProblem {
+  return {
+    option,
+    value: typeof value === 'number' ? formatGoDuration(value) : value,
+    remedy: range === undefined ? remedy : `Give a duration ${rangeText(range, formatGoDuration)}.`,
+  };
+}
+
+/** Reads the problem from the body of an agent's error response. Agents before 0.4.0 send `null`. */
+function problemFromAgent({ details: { body } }: FolkmootError): OptionProblem | undefined {
+  if (!isObject(body)) return undefined;
+  try {
+    const { problem } = JSON.parse(String(body['Json'])) as { problem: OptionProblem };
+    return typeof problem.option === 'string' ? problem : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** The API options that have a flag of the same name. */
 const sameNames =
   'advertise bind label name id port address meta zone weight service http tcp grpc strategy near key status check';
 
-const flagNames: Readonly<Record<string, string | undefined>> = {
-  ...Object.fromEntries(sameNames.split(' ').map((name) => [name, name])),
-  addresses: 'join',
-  encryptKey: 'encrypt',
-  tags: 'tag',
-  warningWeight: 'warning-weight',
-  taggedAddresses: 'tagged-address',
-  ttlMs: 'ttl',
-  intervalMs: 'interval',
-  settleMs: 'settle',
-};
+const flagNames: ReadonlyMap<string, string> = new Map([
+  ...sameNames.split(' ').map((name) => [name, name] as const),
+  ['addresses', 'join'],
+  ['encryptKey', 'encrypt'],
+  ['tags', 'tag'],
+  ['warningWeight', 'warning-weight'],
+  ['taggedAddresses', 'tagged-address'],
+  ['ttlMs', 'ttl'],
+  ['intervalMs', 'interval'],
+  ['settleMs', 'settle'],
+]);

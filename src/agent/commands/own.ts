@@ -32,9 +32,10 @@ export async function askOwn(
 
 /** Reports an error, and resolves to the exit code. Adds a hint if the agent does not know the command. */
 export async function ownFailure(context: CommandContext, error: unknown): Promise<number> {
-  const isUnknown =
-    FolkmootError.is(error) && error.details['error'] === rpcErrors.unsupportedCommand;
-  if (!isUnknown) return fail(context, `Error: ${inFlags(reasonOf(error))}`);
+  if (!FolkmootError.is(error)) throw error;
+  if (error.details['error'] !== rpcErrors.unsupportedCommand) {
+    return fail(context, `Error: ${inFlags(error) ?? reasonOf(error)}`);
+  }
   const other = (await isGoAgent(context))
     ? 'an agent of Serf’s own'
     : 'an older version, or a program that serves RPC without these commands';

@@ -1,5 +1,6 @@
 /** Runs the extension commands, which Folkmoot adds to Serf's protocol. */
 
+import { problemOf } from '../../../model/option-error.ts';
 import { rpcErrors } from '../protocol.ts';
 import type { ExtensionBody } from '../protocol.ts';
 import { errorText } from './error-text.ts';
@@ -31,7 +32,10 @@ export async function runExtension(
     return follow(exchange, extension, body);
   } catch (error) {
     await before;
-    return exchange.answer(errorText(error), nothing);
+    // Send the data of an invalid option too, so that the `folkmoot` command can name its own flag.
+    const problem = problemOf(error);
+    const body = problem === undefined ? nothing : { Json: JSON.stringify({ problem }) };
+    return exchange.answer(errorText(error), body);
   }
 }
 

@@ -5,6 +5,7 @@ import { runProgram } from '../../../../src/agent/program.ts';
 import type { ProgramHost } from '../../../../src/agent/program-host.ts';
 import { formatAddress } from '../../../../src/model/address.ts';
 import { connectRpc } from '../../../../src/ports/rpc/client/rpc-client.ts';
+import type { RpcExtensions } from '../../../../src/ports/rpc/server/extensions.ts';
 import { RpcServer } from '../../../../src/ports/rpc/server/rpc-server.ts';
 import { ScriptedBackend } from '../../rpc/scripted-backend.ts';
 
@@ -16,6 +17,7 @@ export interface Run {
 
 export interface CliOptions {
   readonly authKey?: string;
+  readonly extensions?: RpcExtensions;
   readonly environment?: Readonly<Record<string, string>>;
   readonly terminal?: Terminal;
   readonly isErrTerminal?: boolean;
@@ -24,8 +26,12 @@ export interface CliOptions {
 /** A server for a test, and the command line that finds it by its environment. */
 export async function openCli(options: CliOptions = {}): Promise<Cli> {
   const backend = new ScriptedBackend();
-  const { authKey = '' } = options;
-  const server = new RpcServer(backend, { listen: { ip: '127.0.0.1', port: 0 }, authKey });
+  const { authKey = '', extensions = new Map() } = options;
+  const server = new RpcServer(backend, {
+    listen: { ip: '127.0.0.1', port: 0 },
+    authKey,
+    extensions,
+  });
   await server.open();
   return new Cli(backend, server, options);
 }

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 
-import type { CommandContext } from '../../../../src/agent/commands/command-context.ts';
-import { ownFailure } from '../../../../src/agent/commands/own.ts';
-import { FolkmootError } from '../../../../src/model/error.ts';
+import { optionError } from '../../../../src/model/option-error.ts';
+import { parseInteger } from '../../../../src/model/parse-option.ts';
 import { openCli } from './cli.ts';
 
 it.each([
@@ -37,18 +36,20 @@ it('names the flag that a service cannot be registered without', async () => {
   expect((await cli.run('register -service api -port x')).err).toContain('whole number');
 });
 
-it.each([
+it.each<[string, () => Promise<unknown>]>([
   [
-    'Option checks[0].ttlMs is not valid: 0. Give a whole number from 1 to 60000.',
     '-ttl is not valid: 0s. Give a duration from 1ms to 1m0s.',
+    async () => parseInteger('checks[0].ttlMs', 0, { min: 1, max: 60_000 }),
   ],
-  ["Option tags[1] is not valid: ''. Give a text.", "-tag is not valid: ''. Give a text."],
-  ["Option mode is not valid: 'A'. Give", "Option mode is not valid: 'A'. Give"],
-])('says %s in the words of the command line', async (reason, said) => {
-  const err: string[] = [];
-  const context = { err: (text: string) => err.push(text) } as unknown as CommandContext;
-  expect(await ownFailure(context, new FolkmootError('ERR_RPC', reason, { error: reason }))).toBe(
-    1,
-  );
-  expect(err).toEqual([`Error: ${said}\n`]);
+  [
+    "-tag is not valid: ''. Give a text.",
+    () => Promise.reject(optionError('tags[1]', '', 'Give a text.')),
+  ],
+  ["Option mode is not valid: 'A'. Give", () => Promise.reject(optionError('mode', 'A', 'Give'))],
+  // An error that carries no data is shown as it is, however it is worded.
+  ['Option port is not valid: 0.', () => Promise.reject(new Error('Option port is not valid: 0.'))],
+])('reports the refusal of an agent as: %s', async (message, ask) => {
+  await using cli = await openCli({ extensions: new Map([['folkmoot-register', { ask }]]) });
+  const err = `Error: ${message}\n`;
+  expect(await cli.run('register -service api')).toEqual({ exitCode: 1, out: '', err });
 });
