@@ -3,13 +3,13 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 
-import type { CheckTls } from '../checks/check-spec.ts';
 import { optionError } from '../model/option-error.ts';
+import { checked, duration, optional, readOptions } from '../model/option-table.ts';
+import type { OptionTable, OptionValues } from '../model/option-table.ts';
 import { isServiceAddress } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
 import { resolveLogger } from '../node/logger.ts';
 import type { NodeLogger } from '../node/logger.ts';
-import { parseInteger } from '../model/parse-option.ts';
 import { isWildcard, parseName } from '../node/options/option-values.ts';
 import type { CheckTlsInput } from '../registry/options/check-input.ts';
 import { unnamed } from '../registry/lookup/identity.ts';
@@ -48,33 +48,37 @@ export interface ServerRegistryOptions extends Pick<
   readonly logger?: NodeLogger | false;
 }
 
-export interface ResolvedServerOptions {
-  readonly name: string;
-  readonly address: string | undefined;
-  readonly ttlMs: number;
-  readonly tls: CheckTls | undefined;
-  /** The services to follow, or `undefined` for all. */
-  readonly services: readonly string[] | undefined;
-  readonly connectTimeoutMs: number;
+const serverOptions = {
+  name: {
+    parse: (_, name) => parseName(name ?? unnamed(hostname(), randomBytes(3).toString('hex'))),
+  },
+  address: {
+    parse: optional(
+      checked<string>(
+        isOwnAddress,
+        'Give the IP address or host name by which others reach this machine.',
+      ),
+    ),
+  },
+  ttlMs: duration(15_000, { min: 1_000, max: timerMsMax }),
+  tls: { parse: optional(parseTls) },
+  services: { parse: optional(parseServices) },
+  connectTimeoutMs: duration(10_000, { min: 1, max: timerMsMax }),
+} satisfies OptionTable<Omit<ServerRegistryOptions, keyof RegistryOptions | 'logger'>>;
+
+export interface ResolvedServerOptions extends OptionValues<typeof serverOptions> {
   readonly log: NodeLogger;
   readonly registry: ResolvedRegistryOptions;
 }
 
 /** The names of all {@link ServerRegistryOptions}. */
-export const serverRegistryOptions = [
-  'name',
-  'address',
-  'ttlMs',
-  'tls',
-  'services',
-  'connectTimeoutMs',
+export const serverRegistryOptions: readonly string[] = [
+  ...Object.keys(serverOptions),
   'logger',
   'zone',
   'limits',
   'minHealthy',
-] as const satisfies readonly (keyof ServerRegistryOptions)[];
-
-export const serverDefaults = Object.freeze({ ttlMs: 15_000, connectTimeoutMs: 10_000 });
+];
 
 /**
  * Validates the options and fills in the defaults.
@@ -82,18 +86,9 @@ export const serverDefaults = Object.freeze({ ttlMs: 15_000, connectTimeoutMs: 1
  * @throws FolkmootError `ERR_OPTION`.
  */
 export function resolveServerOptions(options: ServerRegistryOptions): ResolvedServerOptions {
-  const { zone, limits, minHealthy, services, tls } = options;
-  const { ttlMs, connectTimeoutMs } = { ...serverDefaults, ...options };
+  const { zone, limits, minHealthy } = options;
   return {
-    name: parseName(options.name ?? unnamed(hostname(), randomBytes(3).toString('hex'))),
-    address: options.address === undefined ? undefined : parseAddress(options.address),
-    ttlMs: parseInteger('ttlMs', ttlMs, { min: 1_000, max: timerMsMax }),
-    tls: tls === undefined ? undefined : parseTls('tls', tls),
-    services: services === undefined ? undefined : parseServices(services),
-    connectTimeoutMs: parseInteger('connectTimeoutMs', connectTimeoutMs, {
-      min: 1,
-      max: timerMsMax,
-    }),
+    ...readOptions(serverOptions, options),
     log: resolveLogger(options.logger),
     registry: resolveRegistryOptions({
       ...(zone !== undefined && { zone }),
@@ -103,17 +98,13 @@ export function resolveServerOptions(options: ServerRegistryOptions): ResolvedSe
   };
 }
 
-function parseAddress(address: unknown): string {
-  if (
+function isOwnAddress(address: unknown): boolean {
+  return (
     typeof address === 'string' &&
     address !== '' &&
     isServiceAddress(address) &&
     !isWildcard(address)
-  ) {
-    return address;
-  }
-  const remedy = 'Give the IP address or host name by which others reach this machine.';
-  throw optionError('address', address, remedy);
+  );
 }
 
 /**
@@ -124,12 +115,12 @@ export function pathNamesOf(services: readonly string[]): readonly string[] {
   return [...new Set(services.flatMap((name) => [encodeURIComponent(name), name]))];
 }
 
-function parseServices(services: unknown): readonly string[] {
+function parseServices(option: string, services: unknown): readonly string[] {
   const isList = Array.isArray(services) && services.length > 0;
   if (isList && services.every((name) => typeof name === 'string' && name !== '')) {
     return [...new Set(services as readonly string[])];
   }
-  throw optionError('services', services, "Give an array of names, such as ['log'].");
+  throw optionError(option, services, "Give an array of names, such as ['log'].");
 }
 
 /**

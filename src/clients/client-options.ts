@@ -1,18 +1,19 @@
 /** The options that the service clients have in common, and their defaults. */
 
 import { optionError } from '../model/option-error.ts';
-import { parseInteger } from '../model/parse-option.ts';
+import { duration, feature, integer, optional, readOptions } from '../model/option-table.ts';
+import type { OptionTable, OptionValues } from '../model/option-table.ts';
 import type { Registry, ResolveOptions } from '../registry/api.ts';
 import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
-import { resolveOutlierDetection } from './outlier-options.ts';
-import type { OutlierDetectionOptions, ResolvedOutlierDetection } from './outlier-options.ts';
-import { resolveRetryBudget } from './retry-budget.ts';
-import type { ResolvedRetryBudget, RetryBudgetOptions } from './retry-budget.ts';
+import { parseOutlierDetection } from './outlier-options.ts';
+import type { OutlierDetectionOptions } from './outlier-options.ts';
+import { retryBudgetOptions } from './retry-budget.ts';
+import type { RetryBudgetOptions } from './retry-budget.ts';
 import { defaultSuffix } from './service-host.ts';
-import { resolveSlowStart } from './slow-start.ts';
-import type { ResolvedSlowStart, SlowStartOptions } from './slow-start.ts';
-import { resolveZonePreference } from './zone-preference.ts';
-import type { ResolvedZonePreference, ZonePreferenceOptions } from './zone-preference.ts';
+import { slowStartOptions } from './slow-start.ts';
+import type { SlowStartOptions } from './slow-start.ts';
+import { parseZonePreference } from './zone-preference.ts';
+import type { ZonePreferenceOptions } from './zone-preference.ts';
 
 /** The parts of a registry that a client uses. */
 export type ServiceReader = Pick<Registry, 'resolve' | 'watch' | 'waitFor'> &
@@ -69,23 +70,32 @@ export interface ClientOptions extends Pick<
   readonly retryBudget?: boolean | RetryBudgetOptions;
 }
 
-/** The options for ranking instances, shared by HTTP and gRPC clients. A feature that is off is `undefined`. */
-export interface RankingOptions {
-  readonly suffix: string;
-  readonly silenceMs: number;
-  readonly outlierDetection: ResolvedOutlierDetection | undefined;
-  readonly slowStart: ResolvedSlowStart | undefined;
-  readonly preferZone: ResolvedZonePreference | undefined;
-}
+/** The options for ranking instances, shared by HTTP and gRPC clients. A feature that is off gives `undefined`. */
+const rankingOptions = {
+  suffix: { initial: defaultSuffix, parse: parseSuffix },
+  silenceMs: duration(1_000, { min: 1 }),
+  outlierDetection: { parse: parseOutlierDetection },
+  slowStart: { parse: feature(slowStartOptions) },
+  preferZone: { parse: optional(parseZonePreference) },
+};
 
-export interface ResolvedClientOptions extends RankingOptions {
-  readonly attemptsMax: number;
-  readonly ejectMs: number;
-  readonly waitMs: number;
-  readonly connectTimeoutMs: number;
+/** The options that a client passes on to the registry, which validates them. */
+const lookUpOptions = ['healthy', 'minHealthy', 'near', 'strategy', 'zone'] as const;
+
+const ownOptions = {
+  ...rankingOptions,
+  attemptsMax: integer(3, { min: 1 }),
+  ejectMs: duration(10_000, { min: 0 }),
+  waitMs: duration(0, { min: 0 }),
+  connectTimeoutMs: duration(3_000, { min: 1 }),
+  retryBudget: { parse: feature(retryBudgetOptions) },
+} satisfies OptionTable<Omit<ClientOptions, (typeof lookUpOptions)[number]>>;
+
+export type RankingOptions = OptionValues<typeof rankingOptions>;
+
+export interface ResolvedClientOptions extends OptionValues<typeof ownOptions> {
   /** Whether the user has set `connectTimeoutMs`. Only then does one timeout rule out the last instance. */
   readonly isConnectTimeoutSet: boolean;
-  readonly retryBudget: ResolvedRetryBudget | undefined;
   /** The options that select which instances are used. */
   readonly selection: Pick<ResolveOptions, 'hasPort' | 'healthy' | 'minHealthy' | 'zone'>;
   /** The options that sort the instances. They apply only to requests without a key for rendezvous hashing. */
@@ -93,23 +103,7 @@ export interface ResolvedClientOptions extends RankingOptions {
 }
 
 /** The names of all {@link ClientOptions}. */
-export const clientOptions = [
-  'suffix',
-  'attemptsMax',
-  'ejectMs',
-  'waitMs',
-  'connectTimeoutMs',
-  'silenceMs',
-  'outlierDetection',
-  'slowStart',
-  'preferZone',
-  'retryBudget',
-  'healthy',
-  'minHealthy',
-  'near',
-  'strategy',
-  'zone',
-] as const satisfies readonly (keyof ClientOptions)[];
+export const clientOptions: readonly string[] = [...Object.keys(ownOptions), ...lookUpOptions];
 
 /** A placeholder service name for calls that only validate options. The service need not exist. */
 export const askedForOptions = 'options';
@@ -118,15 +112,8 @@ export const askedForOptions = 'options';
 export function resolveClientOptions(options: ClientOptions): ResolvedClientOptions {
   const { healthy, minHealthy, near, strategy, zone } = options;
   return {
-    ...resolveRankingOptions(options),
-    attemptsMax: parseInteger('attemptsMax', options.attemptsMax ?? 3, { min: 1 }),
-    ejectMs: parseInteger('ejectMs', options.ejectMs ?? 10_000, { min: 0 }),
-    waitMs: parseInteger('waitMs', options.waitMs ?? 0, { min: 0 }),
-    connectTimeoutMs: parseInteger('connectTimeoutMs', options.connectTimeoutMs ?? 3_000, {
-      min: 1,
-    }),
+    ...readOptions(ownOptions, options),
     isConnectTimeoutSet: options.connectTimeoutMs !== undefined,
-    retryBudget: resolveRetryBudget(options.retryBudget),
     selection: {
       hasPort: true,
       ...(healthy !== undefined && { healthy }),
@@ -143,13 +130,7 @@ export function resolveClientOptions(options: ClientOptions): ResolvedClientOpti
 
 /** @throws FolkmootError `ERR_OPTION` for a value that is not valid. */
 export function resolveRankingOptions(options: ClientOptions): RankingOptions {
-  return {
-    suffix: parseSuffix(options.suffix ?? defaultSuffix),
-    silenceMs: parseInteger('silenceMs', options.silenceMs ?? 1_000, { min: 1 }),
-    outlierDetection: resolveOutlierDetection(options.outlierDetection),
-    slowStart: resolveSlowStart(options.slowStart),
-    preferZone: resolveZonePreference(options.preferZone),
-  };
+  return readOptions(rankingOptions, options);
 }
 
 /**
@@ -166,8 +147,8 @@ export function demandRegistry<Method extends keyof Registry, T extends Pick<Reg
 }
 
 /** Normalises a suffix so that it can be compared with host names. An empty suffix is refused. */
-function parseSuffix(suffix: unknown): string {
+function parseSuffix(option: string, suffix: unknown): string {
   const text = typeof suffix === 'string' ? suffix.toLowerCase().replaceAll(/^\.|\.$/g, '') : '';
   if (text !== '') return text;
-  throw optionError('suffix', suffix, `Give what names of services end in: '${defaultSuffix}'.`);
+  throw optionError(option, suffix, `Give what names of services end in: '${defaultSuffix}'.`);
 }

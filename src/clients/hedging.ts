@@ -1,8 +1,7 @@
 /** Hedging: a slow read request is also sent to another instance. Option names follow gRPC's proposal A6. */
 
-import { refuseUnknown } from '../model/known-options.ts';
-import { optionError } from '../model/option-error.ts';
-import { parseInteger } from '../model/parse-option.ts';
+import { integer, nested, wholeNumber } from '../model/option-table.ts';
+import type { OptionTable } from '../model/option-table.ts';
 import { timerMsMax } from '../model/timer.ts';
 
 /** Maximum number of times that hedging may send one request. gRPC has the same limit. */
@@ -20,18 +19,18 @@ export interface HedgingOptions {
 
 export type ResolvedHedging = Required<HedgingOptions>;
 
+const parseFields = nested(
+  {
+    hedgingDelayMs: { parse: wholeNumber({ min: 0 }) },
+    maxAttempts: integer(2, { min: 2, max: copiesMax }),
+  } satisfies OptionTable<HedgingOptions>,
+  '{ hedgingDelayMs: 50 }',
+);
+
 /** @throws FolkmootError `ERR_OPTION` for a value that is not valid, and for an unknown option. */
-export function resolveHedging(given: HedgingOptions): ResolvedHedging {
-  if (typeof given !== 'object' || given === null) {
-    throw optionError('hedging', given, 'Give an object such as { hedgingDelayMs: 50 }.');
-  }
-  refuseUnknown('hedging', given, ['hedgingDelayMs', 'maxAttempts']);
-  const delayMs = parseInteger('hedging.hedgingDelayMs', given.hedgingDelayMs, { min: 0 });
-  const maxAttempts = parseInteger('hedging.maxAttempts', given.maxAttempts ?? 2, { min: 2 });
-  if (maxAttempts > copiesMax) {
-    throw optionError('hedging.maxAttempts', maxAttempts, `Give at most ${copiesMax}.`);
-  }
-  return { hedgingDelayMs: Math.min(delayMs, timerMsMax), maxAttempts };
+export function parseHedging(option: string, given: unknown): ResolvedHedging {
+  const { hedgingDelayMs, maxAttempts } = parseFields(option, given);
+  return { hedgingDelayMs: Math.min(hedgingDelayMs, timerMsMax), maxAttempts };
 }
 
 /** Whether an HTTP method is read-only (RFC 9110, 9.2.1), so that several instances may process the same request. */

@@ -1,8 +1,14 @@
 /** The options of outlier detection. Names and defaults are those of Envoy and of gRPC's proposal A50. */
 
-import { optionError } from '../model/option-error.ts';
-import { parseInteger } from '../model/parse-option.ts';
-import { parseGroup } from './option-group.ts';
+import {
+  checked,
+  duration,
+  feature,
+  integer,
+  orFalse,
+  wholeNumber,
+} from '../model/option-table.ts';
+import type { OptionTable } from '../model/option-table.ts';
 
 /** Ejects an instance if too many of its requests fail in one interval. */
 export interface FailurePercentageEjection {
@@ -46,81 +52,48 @@ export interface OutlierDetectionOptions {
   readonly latencyEjection?: LatencyEjection | false;
 }
 
-export interface ResolvedOutlierDetection {
-  readonly intervalMs: number;
-  readonly baseEjectionTimeMs: number;
-  readonly maxEjectionTimeMs: number;
-  readonly maxEjectionPercent: number;
-  readonly consecutive5xx: number | false;
-  readonly failurePercentageEjection: Required<FailurePercentageEjection> | false;
-  readonly latencyEjection: Required<LatencyEjection> | false;
+const positive = { min: 1 };
+
+function percentage(initial: number) {
+  const isPercentage = (value: unknown): boolean =>
+    Number.isInteger(value) && Number(value) >= 1 && Number(value) <= 100;
+  return { initial, parse: checked<number>(isPercentage, 'Give a percentage: 1 to 100.') };
 }
 
-const times = {
-  intervalMs: 10_000,
-  baseEjectionTimeMs: 30_000,
-  maxEjectionTimeMs: 300_000,
-  maxEjectionPercent: 10,
-};
-const failurePercentage = { threshold: 85, minimumHosts: 5, requestVolume: 50 };
-const latency = { factor: 3, minimumMs: 100, minimumHosts: 5, requestVolume: 50 };
-const consecutiveDefault = 5;
-
-const percentages: ReadonlySet<string> = new Set(['maxEjectionPercent', 'threshold']);
-
-/**
- * Validates the option `outlierDetection`, and fills in defaults. Returns `undefined` if the option is off.
- *
- * @throws FolkmootError `ERR_OPTION` for a value that is not valid, and for an unknown option.
- */
-export function resolveOutlierDetection(
-  given: boolean | OutlierDetectionOptions | undefined,
-): ResolvedOutlierDetection | undefined {
-  const group = 'outlierDetection';
-  const rules = ['consecutive5xx', 'failurePercentageEjection', 'latencyEjection'];
-  const options = parseGroup(group, given, [...Object.keys(times), ...rules]);
-  if (options === undefined) return undefined;
-  const {
-    consecutive5xx = consecutiveDefault,
-    failurePercentageEjection,
-    latencyEjection,
-  } = options;
-  const resolved = withDefaults(group, options, times);
-  return {
-    ...resolved,
-    maxEjectionTimeMs: Math.max(resolved.maxEjectionTimeMs, resolved.baseEjectionTimeMs),
-    consecutive5xx:
-      consecutive5xx !== false &&
-      parseInteger(`${group}.consecutive5xx`, consecutive5xx, { min: 1 }),
-    failurePercentageEjection: parseRule(
-      `${group}.failurePercentageEjection`,
-      failurePercentageEjection,
-      failurePercentage,
-    ),
-    latencyEjection: parseRule(`${group}.latencyEjection`, latencyEjection, latency),
-  };
+/** A rule is on unless it is `false`. */
+function rule<Table extends OptionTable>(table: Table) {
+  const parse = feature(table);
+  return { parse: (option: string, given: unknown) => parse(option, given ?? true) ?? false };
 }
 
-function parseRule<Numbers extends Readonly<Record<string, number>>>(
+const parseSettings = feature({
+  intervalMs: duration(10_000, positive),
+  baseEjectionTimeMs: duration(30_000, positive),
+  maxEjectionTimeMs: duration(300_000, positive),
+  maxEjectionPercent: percentage(10),
+  consecutive5xx: { initial: 5, parse: orFalse(wholeNumber(positive)) },
+  failurePercentageEjection: rule({
+    threshold: percentage(85),
+    minimumHosts: integer(5, positive),
+    requestVolume: integer(50, positive),
+  } satisfies OptionTable<FailurePercentageEjection>),
+  latencyEjection: rule({
+    factor: integer(3, positive),
+    minimumMs: duration(100, positive),
+    minimumHosts: integer(5, positive),
+    requestVolume: integer(50, positive),
+  } satisfies OptionTable<LatencyEjection>),
+} satisfies OptionTable<OutlierDetectionOptions>);
+
+export type ResolvedOutlierDetection = NonNullable<ReturnType<typeof parseSettings>>;
+
+/** Gives `undefined` if outlier detection is off. */
+export function parseOutlierDetection(
   option: string,
-  given: Partial<Numbers> | false | undefined,
-  defaults: Numbers,
-): Numbers | false {
-  const settings = parseGroup(option, given ?? true, Object.keys(defaults));
-  return settings !== undefined && withDefaults(option, settings, defaults);
-}
-
-/** Validates a group of numeric options, and takes the missing values from `defaults`. */
-function withDefaults<Numbers extends Readonly<Record<string, number>>>(
-  group: string,
-  given: NoInfer<Partial<Numbers>>,
-  defaults: Numbers,
-): Numbers {
-  const entries = Object.entries(defaults).map(([name, value]) => {
-    const option = `${group}.${name}`;
-    const number = parseInteger(option, given[name] ?? value, { min: 1 });
-    if (!percentages.has(name) || number <= 100) return [name, number];
-    throw optionError(option, number, 'Give a percentage: 1 to 100.');
-  });
-  return Object.fromEntries(entries) as Numbers;
+  given: unknown,
+): ResolvedOutlierDetection | undefined {
+  const settings = parseSettings(option, given);
+  if (settings === undefined) return undefined;
+  const maxEjectionTimeMs = Math.max(settings.maxEjectionTimeMs, settings.baseEjectionTimeMs);
+  return { ...settings, maxEjectionTimeMs };
 }

@@ -4,8 +4,8 @@
  * retries when requests fail quickly.
  */
 
-import { parseInteger } from '../model/parse-option.ts';
-import { parseGroup } from './option-group.ts';
+import { integer } from '../model/option-table.ts';
+import type { OptionTable } from '../model/option-table.ts';
 
 const windowSeconds = 10;
 
@@ -18,22 +18,10 @@ export interface RetryBudgetOptions {
 
 export type ResolvedRetryBudget = Required<RetryBudgetOptions>;
 
-/**
- * Validates the option `retryBudget`, and fills in defaults. Returns `undefined` if the option is off.
- *
- * @throws FolkmootError `ERR_OPTION` for a value that is not valid, and for an unknown option.
- */
-export function resolveRetryBudget(
-  given: boolean | RetryBudgetOptions | undefined,
-): ResolvedRetryBudget | undefined {
-  const options = parseGroup('retryBudget', given, ['budgetPercent', 'minRetries']);
-  if (options === undefined) return undefined;
-  const { budgetPercent = 20, minRetries = 3 } = options;
-  return {
-    budgetPercent: parseInteger('retryBudget.budgetPercent', budgetPercent, { min: 0 }),
-    minRetries: parseInteger('retryBudget.minRetries', minRetries, { min: 0 }),
-  };
-}
+export const retryBudgetOptions = {
+  budgetPercent: integer(20, { min: 0 }),
+  minRetries: integer(3, { min: 0 }),
+} satisfies OptionTable<RetryBudgetOptions>;
 
 /** Counts the events that happened in the last ten seconds. */
 class Recent {

@@ -3,11 +3,10 @@
  * until its caches, connections and code are warm.
  */
 
-import { optionError } from '../model/option-error.ts';
-import { parseInteger } from '../model/parse-option.ts';
+import { checked, duration, integer } from '../model/option-table.ts';
+import type { OptionTable } from '../model/option-table.ts';
 import type { Random } from '../model/random.ts';
 import type { ServiceInstance } from '../registry/api.ts';
-import { parseGroup } from './option-group.ts';
 
 export interface SlowStartOptions {
   /** How long an instance counts as new, in milliseconds. Default 30,000. */
@@ -23,30 +22,17 @@ export interface SlowStartOptions {
 
 export type ResolvedSlowStart = Required<SlowStartOptions>;
 
-/**
- * Validates the option `slowStart`, and fills in defaults. Returns `undefined` if the option is off.
- *
- * @throws FolkmootError `ERR_OPTION` for a value that is not valid, and for an unknown option.
- */
-export function resolveSlowStart(
-  given: boolean | SlowStartOptions | undefined,
-): ResolvedSlowStart | undefined {
-  const options = parseGroup('slowStart', given, [
-    'slowStartWindowMs',
-    'aggression',
-    'minWeightPercent',
-  ]);
-  if (options === undefined) return undefined;
-  const { slowStartWindowMs = 30_000, aggression = 1, minWeightPercent = 10 } = options;
-  if (typeof aggression !== 'number' || !(aggression > 0 && aggression < Infinity)) {
-    throw optionError('slowStart.aggression', aggression, 'Give a number above 0.');
-  }
-  return {
-    slowStartWindowMs: parseInteger('slowStart.slowStartWindowMs', slowStartWindowMs, { min: 1 }),
-    aggression,
-    minWeightPercent: parseInteger('slowStart.minWeightPercent', minWeightPercent, { min: 0 }),
-  };
-}
+export const slowStartOptions = {
+  slowStartWindowMs: duration(30_000, { min: 1 }),
+  aggression: {
+    initial: 1,
+    parse: checked<number>(
+      (value) => Number.isFinite(value) && Number(value) > 0,
+      'Give a number above 0.',
+    ),
+  },
+  minWeightPercent: integer(10, { min: 0 }),
+} satisfies OptionTable<SlowStartOptions>;
 
 /** Records when the client first saw each service instance. Each client has one `SlowStart` per host name. */
 export class SlowStart {

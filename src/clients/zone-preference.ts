@@ -3,9 +3,10 @@
  * unhealthy, more requests go to other zones. Envoy's overprovisioning factor works the same way.
  */
 
-import { refuseUnknown } from '../model/known-options.ts';
+import { isObject } from '../model/is-object.ts';
 import { optionError } from '../model/option-error.ts';
-import { parseInteger } from '../model/parse-option.ts';
+import { checked, integer, parseOptions } from '../model/option-table.ts';
+import type { OptionTable } from '../model/option-table.ts';
 import type { Random } from '../model/random.ts';
 import type { Registry, ServiceInstance } from '../registry/api.ts';
 import type { ServiceName } from './service-host.ts';
@@ -25,23 +26,21 @@ export interface ZonePreferenceOptions {
 
 export type ResolvedZonePreference = Required<ZonePreferenceOptions>;
 
-/**
- * Validates the option `preferZone`, and fills in the default. Returns `undefined` if the option is not set.
- *
- * @throws FolkmootError `ERR_OPTION` for a value that is not valid, and for an unknown option.
- */
-export function resolveZonePreference(
-  given: string | ZonePreferenceOptions | undefined,
-): ResolvedZonePreference | undefined {
-  if (given === undefined) return undefined;
-  const options = typeof given === 'string' ? { zone: given } : given;
-  if (typeof options !== 'object' || typeof options?.zone !== 'string' || options.zone === '') {
-    throw optionError('preferZone', given, "Give the name of a zone, or { zone: 'a' }.");
-  }
-  refuseUnknown('preferZone', options, ['zone', 'overprovisioningFactor']);
-  const { zone, overprovisioningFactor = 140 } = options;
-  const name = 'preferZone.overprovisioningFactor';
-  return { zone, overprovisioningFactor: parseInteger(name, overprovisioningFactor, { min: 100 }) };
+const remedy = "Give the name of a zone, or { zone: 'a' }.";
+
+const zonePreferenceOptions = {
+  zone: { parse: checked<string>(isZone, remedy) },
+  overprovisioningFactor: integer(140, { min: 100 }),
+} satisfies OptionTable<ZonePreferenceOptions>;
+
+function isZone(zone: unknown): boolean {
+  return typeof zone === 'string' && zone !== '';
+}
+
+export function parseZonePreference(option: string, given: unknown): ResolvedZonePreference {
+  const options = isObject(given) ? given : { zone: given };
+  if (!isZone(options['zone'])) throw optionError(option, given, remedy);
+  return parseOptions(zonePreferenceOptions, options, option);
 }
 
 /** Returns the total number of a service's instances in a zone, healthy or not. */

@@ -1,8 +1,18 @@
 /** The options for registering a server as a service. `registry.serve` and the Fastify plugin both use them. */
 
 import { FolkmootError } from '../model/error.ts';
+import { isObject } from '../model/is-object.ts';
 import { optionError } from '../model/option-error.ts';
-import { parseInteger } from '../model/parse-option.ts';
+import {
+  callback,
+  checked,
+  optional,
+  orFalse,
+  readOptions,
+  wholeNumber,
+} from '../model/option-table.ts';
+import type { OptionTable } from '../model/option-table.ts';
+import { parseBoolean } from '../model/parse-option.ts';
 import type { CheckOptions } from '../registry/options/check-input.ts';
 import type { ServiceInput } from '../registry/options/service-options.ts';
 import type { HealthFunction } from './health.ts';
@@ -52,6 +62,36 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
 
 export const healthPathDefault = '/health';
 
+const builtInCheck = optional(
+  orFalse(
+    checked(
+      (check) => typeof check === 'object',
+      'Give an object such as { intervalMs: 5000 }, or false.',
+    ),
+  ),
+);
+
+/** The options that `serve` reads itself. The registry validates the others, and the contents of the checks. */
+const serverOptions = {
+  healthPath: {
+    parse: optional(
+      orFalse(
+        checked(
+          (path) => typeof path === 'string' && path.startsWith('/'),
+          "Give a path such as '/health', or false.",
+        ),
+      ),
+    ),
+  },
+  health: { parse: callback('Give a function that reports whether the server is healthy.') },
+  check: { parse: builtInCheck },
+  eventLoopCheck: { parse: builtInCheck },
+  checks: { parse: optional(checked(Array.isArray, 'Give a list of checks.')) },
+  drainGraceMs: { parse: optional(wholeNumber({ min: 0 })) },
+  handOver: { parse: callback() },
+  deadlines: { parse: optional(parseBoolean) },
+} satisfies OptionTable<Omit<ServeOptions, Exclude<keyof ServiceInput, 'checks'>>>;
+
 /**
  * Validates the options as soon as `serve` is called, so that the caller gets any error. The registration can happen
  * after `serve` has returned. An error at that point can only be logged.
@@ -64,43 +104,16 @@ export function judgeServeOptions(
   hasOwnCheck: boolean,
   judge: () => void,
 ): void {
-  demandForms(options);
+  readOptions(serverOptions, options);
+  const { check } = options;
+  if (isObject(check) && 'http' in check) {
+    throw optionError('check.http', check['http'], 'Give the path as healthPath.');
+  }
   try {
     judge();
   } catch (error) {
     throw FolkmootError.is(error) ? inOwnWords(error, options, hasOwnCheck) : error;
   }
-}
-
-function demandForms(options: ServeOptions): void {
-  const { healthPath = healthPathDefault, health, handOver, checks = [] } = options;
-  const { drainGraceMs = 0, deadlines = false } = options;
-  if (healthPath !== false && !(typeof healthPath === 'string' && healthPath.startsWith('/'))) {
-    throw optionError('healthPath', healthPath, "Give a path such as '/health', or false.");
-  }
-  if (health !== undefined && typeof health !== 'function') {
-    throw optionError(
-      'health',
-      health,
-      'Give a function that reports whether the server is healthy.',
-    );
-  }
-  if (handOver !== undefined && typeof handOver !== 'function') {
-    throw optionError('handOver', handOver, 'Give a function.');
-  }
-  if (typeof deadlines !== 'boolean') {
-    throw optionError('deadlines', deadlines, 'Give true or false.');
-  }
-  if (!Array.isArray(checks)) throw optionError('checks', checks, 'Give a list of checks.');
-  parseInteger('drainGraceMs', drainGraceMs, { min: 0 });
-  for (const name of ['check', 'eventLoopCheck'] as const) {
-    const value = options[name] ?? {};
-    if (value === false || typeof value === 'object') continue;
-    throw optionError(name, value, 'Give an object such as { intervalMs: 5000 }, or false.');
-  }
-  const { check = {} } = options;
-  if (check === false || check === null || !('http' in check)) return;
-  throw optionError('check.http', check.http, 'Give the path as healthPath.');
 }
 
 /**

@@ -42,7 +42,6 @@ export interface ConsulOptions extends ServerRegistryOptions {
 }
 
 const consulOptions = [
-  ...serverRegistryOptions,
   'url',
   'token',
   'node',
@@ -60,7 +59,7 @@ export const consulDefaults = Object.freeze({ url: 'http://127.0.0.1:8500', conn
  * `ERR_BACKEND_CONNECTION` if Consul cannot be reached.
  */
 export async function connectConsul(options: ConsulOptions = {}): Promise<RegistryWithPartitions> {
-  refuseUnknown('', options, consulOptions);
+  refuseUnknown('', options, [...serverRegistryOptions, ...consulOptions]);
   const { node } = options;
   const owner = node === undefined ? undefined : ownerOf(node);
   const resolved = resolveServerOptions({ ...(owner && { name: owner.name }), ...options });

@@ -29,7 +29,6 @@ export interface EtcdOptions extends ServerRegistryOptions {
 }
 
 const etcdOptions = [
-  ...serverRegistryOptions,
   'url',
   'user',
   'password',
@@ -51,7 +50,7 @@ export const etcdDefaults = Object.freeze({
  * `ERR_BACKEND_CONNECTION` if etcd cannot be reached.
  */
 export async function connectEtcd(options: EtcdOptions = {}): Promise<RegistryWithPartitions> {
-  refuseUnknown('', options, etcdOptions);
+  refuseUnknown('', options, [...serverRegistryOptions, ...etcdOptions]);
   const resolved = resolveServerOptions(options);
   const { url, prefix, grpcPrefix } = { ...etcdDefaults, ...options };
   const { user, password } = options;

@@ -32,7 +32,6 @@ export interface ZooKeeperOptions extends ServerRegistryOptions {
 }
 
 const zooKeeperOptions = [
-  ...serverRegistryOptions,
   'servers',
   'user',
   'password',
@@ -58,7 +57,7 @@ const defaultPort = 2_181;
 export async function connectZooKeeper(
   options: ZooKeeperOptions = {},
 ): Promise<RegistryWithPartitions> {
-  refuseUnknown('', options, zooKeeperOptions);
+  refuseUnknown('', options, [...serverRegistryOptions, ...zooKeeperOptions]);
   const resolved = resolveServerOptions(options);
   const { servers: input, path, curatorPath } = { ...zooKeeperDefaults, ...options };
   const { user, password } = options;

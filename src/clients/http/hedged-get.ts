@@ -5,7 +5,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { get as getByTls } from 'node:https';
 import type { RequestOptions } from 'node:https';
 
-import { isRead, resolveHedging, scheduleHedges } from '../hedging.ts';
+import { isRead, parseHedging, scheduleHedges } from '../hedging.ts';
 import type { HedgingOptions } from '../hedging.ts';
 import { optionError } from '../../model/option-error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -29,7 +29,7 @@ export async function hedgedGet(
   url: string | URL,
   { hedging, ...options }: HedgedGetOptions,
 ): Promise<IncomingMessage> {
-  const schedule = resolveHedging(hedging);
+  const schedule = parseHedging('hedging', hedging);
   demandRead(options);
   const { hostname, protocol } = new URL(url);
   const send = protocol === 'https:' ? getByTls : get;

@@ -4,12 +4,14 @@ import type { Dispatcher } from 'undici';
 
 import { clientOptions, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions } from '../client-options.ts';
-import { resolveHedging } from '../hedging.ts';
-import type { HedgingOptions, ResolvedHedging } from '../hedging.ts';
+import { parseHedging } from '../hedging.ts';
+import type { HedgingOptions } from '../hedging.ts';
 import type { ServiceHost } from '../service-host.ts';
+import { isObject } from '../../model/is-object.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
-import { optionError } from '../../model/option-error.ts';
-import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
+import { boolean, checked, integer, optional, readOptions } from '../../model/option-table.ts';
+import type { OptionTable, OptionValues } from '../../model/option-table.ts';
+import { parseInteger } from '../../model/parse-option.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 
 export interface RegistryInterceptorOptions extends ClientOptions {
@@ -45,27 +47,45 @@ export interface RegistryInterceptorOptions extends ClientOptions {
   readonly requestsMax?: number;
 }
 
-export interface ResolvedServiceOptions extends ResolvedClientOptions {
-  readonly rendezvousKey: RegistryInterceptorOptions['rendezvousKey'];
-  readonly retryNonIdempotent: boolean;
-  /** The hedging settings, or `undefined` if hedging is off. */
-  readonly hedging: ResolvedHedging | undefined;
-  readonly host: NonNullable<RegistryInterceptorOptions['host']>;
-  readonly servername: RegistryInterceptorOptions['servername'];
-  readonly replayBytesMax: number;
-  readonly requestsMax: number;
-}
+type Given<Name extends keyof RegistryInterceptorOptions> = NonNullable<
+  RegistryInterceptorOptions[Name]
+>;
 
-const serviceOptions = [
-  ...clientOptions,
-  'rendezvousKey',
-  'retryNonIdempotent',
-  'hedging',
-  'host',
-  'servername',
-  'replayBytesMax',
-  'requestsMax',
-] as const satisfies readonly (keyof RegistryInterceptorOptions)[];
+const serviceOptions = {
+  rendezvousKey: {
+    parse: optional(
+      checked<Given<'rendezvousKey'>>(
+        (key) => typeof key === 'function' || (isObject(key) && typeof key['header'] === 'string'),
+        "Give { header: 'x-user' }, or a function.",
+      ),
+    ),
+  },
+  retryNonIdempotent: boolean(false),
+  hedging: {
+    parse: optional((option, given) => (given === false ? undefined : parseHedging(option, given))),
+  },
+  host: {
+    initial: 'service',
+    parse: checked<Given<'host'>>(
+      (host) => host === 'service' || host === 'instance' || typeof host === 'function',
+      "Give 'service', 'instance' or a function.",
+    ),
+  },
+  servername: {
+    parse: optional(
+      checked<Given<'servername'>>(
+        (name) => typeof name === 'string' || typeof name === 'function',
+        'Give the name in the certificate, or a function.',
+      ),
+    ),
+  },
+  replayBytesMax: integer(65_536, { min: 0 }),
+  requestsMax: {
+    parse: (option, max) => (max === undefined ? Infinity : parseInteger(option, max, { min: 1 })),
+  },
+} satisfies OptionTable<Omit<RegistryInterceptorOptions, keyof ClientOptions>>;
+
+export type ResolvedServiceOptions = ResolvedClientOptions & OptionValues<typeof serviceOptions>;
 
 /**
  * Validates the options, and fills in the defaults. `others` lists further option names that the caller reads itself.
@@ -76,34 +96,6 @@ export function resolveServiceOptions(
   options: RegistryInterceptorOptions,
   others: readonly string[] = [],
 ): ResolvedServiceOptions {
-  refuseUnknown('', options, [...serviceOptions, ...others]);
-  demandForms(options);
-  const { hedging = false, requestsMax } = options;
-  return {
-    ...resolveClientOptions(options),
-    rendezvousKey: options.rendezvousKey,
-    // Require a real boolean. The string 'false' is truthy, and would let a POST be processed twice.
-    retryNonIdempotent: parseBoolean('retryNonIdempotent', options.retryNonIdempotent ?? false),
-    hedging: hedging === false ? undefined : resolveHedging(hedging),
-    host: options.host ?? 'service',
-    servername: options.servername,
-    replayBytesMax: parseInteger('replayBytesMax', options.replayBytesMax ?? 65_536, { min: 0 }),
-    requestsMax:
-      requestsMax === undefined ? Infinity : parseInteger('requestsMax', requestsMax, { min: 1 }),
-  };
-}
-
-/** Validates the non-numeric options, so that a bad value fails now and not during a request. */
-function demandForms(options: RegistryInterceptorOptions): void {
-  const { rendezvousKey: key, host, servername } = options;
-  const isHeader = typeof key === 'object' && typeof key?.header === 'string';
-  if (key !== undefined && typeof key !== 'function' && !isHeader) {
-    throw optionError('rendezvousKey', key, "Give { header: 'x-user' }, or a function.");
-  }
-  if (typeof host !== 'function' && !['service', 'instance'].includes(host ?? 'service')) {
-    throw optionError('host', host, "Give 'service', 'instance' or a function.");
-  }
-  if (servername !== undefined && !['string', 'function'].includes(typeof servername)) {
-    throw optionError('servername', servername, 'Give the name in the certificate, or a function.');
-  }
+  refuseUnknown('', options, [...clientOptions, ...Object.keys(serviceOptions), ...others]);
+  return { ...resolveClientOptions(options), ...readOptions(serviceOptions, options) };
 }

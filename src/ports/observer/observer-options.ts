@@ -2,8 +2,12 @@
 
 import { resolveLogger } from '../../node/logger.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
-import { resolveRegistryOptions } from '../../registry/options/registry-options.ts';
+import { refuseUnknown } from '../../model/known-options.ts';
+import { optionError } from '../../model/option-error.ts';
+import {
+  registryOptions,
+  resolveRegistryOptions,
+} from '../../registry/options/registry-options.ts';
 import type {
   RegistryOptions,
   ResolvedRegistryOptions,
@@ -26,16 +30,12 @@ export interface ResolvedObserverOptions {
   readonly log: NodeLogger;
 }
 
-const optionNames = Object.keys({
-  address: 0,
-  authKey: 0,
-  logger: 0,
-  zone: 0,
-  minHealthy: 0,
-  freezeShare: 0,
-  freezeWindowMs: 0,
-  freezeMsMax: 0,
-} satisfies Record<keyof ObserverOptions, 0>);
+const optionNames = [
+  'address',
+  'authKey',
+  'logger',
+  ...Object.keys(registryOptions).filter((name) => name !== 'limits'),
+];
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function resolveObserverOptions(options: ObserverOptions): ResolvedObserverOptions {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { OutlierDetector } from '../../../src/clients/outlier-detector.ts';
-import { resolveOutlierDetection } from '../../../src/clients/outlier-options.ts';
+import { parseOutlierDetection } from '../../../src/clients/outlier-options.ts';
 import type { OutlierDetectionOptions } from '../../../src/clients/outlier-options.ts';
 import { simulateClient } from '../../support/client-simulation.ts';
 import type { Answer, Outcome } from '../../support/client-simulation.ts';
@@ -67,7 +67,7 @@ class Bench {
     this.instances = Array.from({ length: count }, (_, at) =>
       instanceAt({ address: 'a', port: at + 1 }),
     );
-    const resolved = resolveOutlierDetection(options);
+    const resolved = parseOutlierDetection('outlierDetection', options);
     if (resolved === undefined) throw new Error('It is on.');
     this.detector = new OutlierDetector(resolved, () => this.now);
     this.detector.observe(this.instances);

@@ -3,10 +3,11 @@
 import { rpcPort } from '../../../model/default-ports.ts';
 import { FolkmootError } from '../../../model/error.ts';
 import { refuseMistyped } from '../../../model/known-options.ts';
+import { optionError } from '../../../model/option-error.ts';
+import { boolean, duration, readOptions } from '../../../model/option-table.ts';
+import type { OptionTable, OptionValues } from '../../../model/option-table.ts';
 import { timerMsMax } from '../../../model/timer.ts';
 import { parseHostPort } from '../../../model/host-port.ts';
-import { parseBoolean, parseInteger } from '../../../model/parse-option.ts';
-import { optionError } from '../../../node/options/option-values.ts';
 import type { RpcAddress } from './dial.ts';
 
 export interface RpcClientOptions {
@@ -26,40 +27,25 @@ export interface RpcClientOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface ResolvedRpcOptions {
-  readonly address: RpcAddress;
-  readonly authKey: string;
-  readonly timeoutMs: number;
-  readonly responseTimeoutMs: number;
-  readonly reconnect: boolean;
-}
+const timeoutRange = { min: 1, max: timerMsMax };
+
+const rpcOptions = {
+  address: { parse: parseAddress },
+  authKey: { parse: (_, authKey = '') => parseAuthKey(authKey) },
+  timeoutMs: duration(10_000, timeoutRange),
+  responseTimeoutMs: duration(60_000, timeoutRange),
+  reconnect: boolean(false),
+} satisfies OptionTable<Omit<RpcClientOptions, 'signal'>>;
+
+export type ResolvedRpcOptions = OptionValues<typeof rpcOptions>;
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function parseRpcOptions(options: RpcClientOptions): ResolvedRpcOptions {
   // Refuse an unknown option only if it looks like a typo. Programs written for 0.1.0 may pass other unknown options,
   // and those programs must keep working.
-  refuseMistyped(options, optionNames);
-  const { address = '127.0.0.1', authKey = '', reconnect = false } = options;
-  const { timeoutMs = 10_000, responseTimeoutMs = 60_000 } = options;
-  return {
-    address: parseAddress(address),
-    authKey: parseAuthKey(authKey),
-    timeoutMs: parseInteger('timeoutMs', timeoutMs, timeoutRule),
-    responseTimeoutMs: parseInteger('responseTimeoutMs', responseTimeoutMs, timeoutRule),
-    reconnect: parseBoolean('reconnect', reconnect),
-  };
+  refuseMistyped(options, [...Object.keys(rpcOptions), 'signal']);
+  return readOptions(rpcOptions, options);
 }
-
-const timeoutRule = { min: 1, max: timerMsMax };
-
-const optionNames = [
-  'address',
-  'authKey',
-  'timeoutMs',
-  'responseTimeoutMs',
-  'reconnect',
-  'signal',
-] as const satisfies readonly (keyof RpcClientOptions)[];
 
 /** Validates an auth key, for clients and servers. */
 export function parseAuthKey(authKey: unknown): string {
@@ -67,12 +53,12 @@ export function parseAuthKey(authKey: unknown): string {
   throw optionError('authKey', '(hidden)', "Give a string, or '' for none.");
 }
 
-function parseAddress(address: unknown): RpcAddress {
+function parseAddress(option: string, address: unknown = '127.0.0.1'): RpcAddress {
   const parsed = typeof address === 'string' ? parseHostPort(address) : undefined;
   const { host = '', port = rpcPort } = parsed ?? {};
   if (host === '' || port === 0) {
     const message = `'${String(address)}' is no RPC address: give host:port, such as 127.0.0.1:7373 or [::1]:7373.`;
-    throw new FolkmootError('ERR_OPTION', message, { option: 'address', value: address });
+    throw new FolkmootError('ERR_OPTION', message, { option, value: address });
   }
   return { host, port };
 }
