@@ -194,6 +194,6 @@ async function stopOnSignal(node: FolkmootNode, { signals, err }: Surroundings):
 /** Prints an error and returns the exit code. Rethrows unexpected errors, so that their stack is shown. */
 function complain(error: unknown, { err }: Surroundings): number {
   if (!FolkmootError.is(error)) throw error;
-  err(`error: ${inFlags(error.message)}`);
+  err(`error: ${inFlags(error) ?? error.message}`);
   return 1;
 }
