@@ -142,8 +142,9 @@ it('requests wait while a client has not read a megabyte of responses', async ()
   const socket = await connected(backend);
   socket.isStalled = true;
   socket.push(Buffer.concat(Array.from({ length: 30 }, () => request('members', 1))));
+  // On a busy machine, the connection needs several time slices to get there.
+  await waitFor(() => socket.writableLength > rpcLimits.unsentBytesMax);
   await nextTurn();
-  expect(socket.writableLength).toBeGreaterThan(rpcLimits.unsentBytesMax);
   expect(socket.writableLength).toBeLessThanOrEqual(rpcLimits.unsentBytesMax + responseBytes);
   socket.unstall();
   await waitFor(() => socket.sent.length === 30 * responseBytes);
