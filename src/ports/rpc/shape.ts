@@ -15,7 +15,7 @@ export interface ValueShape<T> {
   zero(): T;
   write(writer: MsgpackWriter, value: T): void;
   /** Decodes a value. Throws a `WireError` if the data does not match this schema. */
-  read(this: void, reader: MsgpackReader): T;
+  read(reader: MsgpackReader): T;
 }
 
 /** The TypeScript type of the values that a `ValueShape` encodes and decodes. */
@@ -132,7 +132,9 @@ export function struct<T extends object>(shapes: {
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, shape]) => ({ name, key: encodeKey(name), shape }));
   const zero = Object.fromEntries(declared.map(([name, shape]) => [name, shape.zero()]));
-  const fields = declared.map(([name, { read }]) => [name, [name, read, zero[name]]] as const);
+  const fields = declared.map(
+    ([name, shape]) => [name, [name, shape.read.bind(shape), zero[name]]] as const,
+  );
   return {
     zero: () => zero as T,
     write(writer, value) {

@@ -24,9 +24,13 @@ const filterTooLarge = 'The filter is too large: use fewer or simpler expression
 
 export const handlers: Handlers = {
   event: (exchange, { Name, Payload, Coalesce }) =>
-    run(exchange, () =>
-      exchange.backend.emit(Name, Payload ?? noBytes, Coalesce).finally(() => exchange.previous),
-    ),
+    run(exchange, async () => {
+      try {
+        await exchange.backend.emit(Name, Payload ?? noBytes, Coalesce);
+      } finally {
+        await exchange.previous;
+      }
+    }),
 
   'force-leave': (exchange, { Node, Prune }) =>
     run(exchange, () => exchange.backend.forceLeave(Node, Prune)),
