@@ -17,7 +17,8 @@ import type { RunProbe } from './probe.ts';
 import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 import { RunningCheck } from './running-check.ts';
 import type { TimerFunctions } from './running-check.ts';
-import { checksRunningMax, Semaphore } from './semaphore.ts';
+import { checksRunningMax, checkSemaphore } from './semaphore.ts';
+import type { Semaphore } from '../system/semaphore.ts';
 
 /**
  * Maximum number of quick retries for a check that has never passed. A quick retry does not wait for the check's
@@ -67,10 +68,10 @@ interface Runner {
 
 export class CheckHost {
   readonly #options: CheckHostOptions;
-  readonly #slots = new Semaphore(checksRunningMax);
-  readonly #scriptSlots = new Semaphore(checksRunningMax);
+  readonly #slots = checkSemaphore(checksRunningMax);
+  readonly #scriptSlots = checkSemaphore(checksRunningMax);
   /** The concurrency limit for checks on the main thread. A separate limit keeps them from delaying other checks. */
-  readonly #mainSlots = new Semaphore(checksRunningMax);
+  readonly #mainSlots = checkSemaphore(checksRunningMax);
   readonly #sockets: Semaphore;
   readonly #pipes: Semaphore;
   readonly #mainRuns: MainRuns;
@@ -83,7 +84,7 @@ export class CheckHost {
     this.#options = options;
     // Checks that hang may use half of the descriptors: a quarter for sockets, and a quarter for two pipes per script.
     const share = (parts: number): Semaphore =>
-      new Semaphore(Math.ceil(options.descriptorsMax / parts), () => this.#reportShortage());
+      checkSemaphore(Math.ceil(options.descriptorsMax / parts), () => this.#reportShortage());
     this.#sockets = share(4);
     this.#pipes = share(8);
     this.#mainRuns = new MainRuns(options.runCheck);

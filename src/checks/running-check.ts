@@ -11,7 +11,7 @@ import { checkTimeMsMax, summaryOf } from './check-spec.ts';
 import type { CheckSpec, CheckStart } from './check-spec.ts';
 import { clipped } from './clipped.ts';
 import { checkSlotMsMax } from './semaphore.ts';
-import type { Semaphore } from './semaphore.ts';
+import type { Semaphore } from '../system/semaphore.ts';
 
 /** Timer functions as XState expects them. */
 export interface TimerFunctions {

@@ -5,6 +5,7 @@ import type { Observable } from 'rxjs';
 import { arch, availableParallelism, platform } from 'node:os';
 
 import { processNow } from '../../system/process-now.ts';
+import { Semaphore } from '../../system/semaphore.ts';
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { Member } from '../../model/member.ts';
 import { joinable } from '../../node/joining/address-resolver.ts';
@@ -32,9 +33,13 @@ export interface NodeBackendOptions {
 
 const reservedPrefix = '_serf_';
 
+/** Further events wait in order of arrival. Without this limit, the node would refuse events when many clients pipeline. */
+const eventsEmittingMax = 256;
+
 export class NodeBackend implements RpcBackend {
   readonly #node: FolkmootNode;
   readonly #options: NodeBackendOptions;
+  readonly #emitting = new Semaphore(eventsEmittingMax);
   readonly event$: Observable<AgentEvent>;
   /** Resolves when the latest tag update has finished. The next update waits for this promise. */
   #tagged: Promise<unknown> = Promise.resolve();
@@ -91,7 +96,8 @@ export class NodeBackend implements RpcBackend {
   async emit(name: string, payload: Uint8Array, coalesce: boolean): Promise<void> {
     const plainBytes = new TextEncoder().encode(name).length + payload.length;
     const emit = (): Promise<unknown> => this.#node.emit(name, payload, { coalesce });
-    await inSerfsWords(emit, eventWords(plainBytes));
+    const release = await this.#emitting.take();
+    await inSerfsWords(emit, eventWords(plainBytes)).finally(release);
   }
 
   async query(query: BackendQuery): Promise<Observable<BackendAnswer>> {

@@ -40,6 +40,23 @@ async function serve(
 }
 
 describe('a program that serves RPC', () => {
+  it('refuses no event of 64 clients that pipeline, and keeps the order of each client', async () => {
+    await using crew = new Crew();
+    const { node, server } = await serve(crew, 'a');
+    await node.join([at(crew.add(await embed('b')))]);
+    const numbers = Array.from({ length: 20 }, (_, number) => number);
+    const emitted = Array.from({ length: 64 }, (): number[] => []);
+    node.event$.subscribe(({ name, payload }) => emitted[Number(name)]?.push(payload[0] ?? -1));
+    const clients = await Promise.all(
+      emitted.map(async () => crew.add(await connectRpc({ address: addressOf(server) }))),
+    );
+    const emits = clients.flatMap((client, index) =>
+      numbers.map((number) => client.emit(`${index}`, Uint8Array.of(number), { coalesce: false })),
+    );
+    await Promise.all(emits);
+    expect(emitted).toEqual(emitted.map(() => numbers));
+  });
+
   it('answers for its services and reasons as an agent does, at each of its ports', async () => {
     await using crew = new Crew();
     const { node, client } = await serve(crew, 'a');

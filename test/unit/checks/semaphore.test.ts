@@ -2,13 +2,13 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { Semaphore } from '../../../src/checks/semaphore.ts';
+import { checkSemaphore } from '../../../src/checks/semaphore.ts';
 
 const { signal } = new AbortController();
 
 describe('the slots for checks', () => {
   it('are given out in the order of the requests, one for each slot that is released', async () => {
-    const semaphore = new Semaphore(1);
+    const semaphore = checkSemaphore(1);
     const release = await semaphore.take(signal);
     const had: string[] = [];
     const [first, ...others] = ['one', 'two', 'three'].map(async (name) => {
@@ -27,7 +27,7 @@ describe('the slots for checks', () => {
   });
 
   it('skip a waiter that has given up', async () => {
-    const semaphore = new Semaphore(1);
+    const semaphore = checkSemaphore(1);
     const release = await semaphore.take(signal);
     const impatient = new AbortController();
     const given = semaphore.take(impatient.signal);
