@@ -60,7 +60,7 @@ const values: Readonly<Record<ConfigKey['kind'], unknown>> = {
 const newerKeys = new Set(['mdns', 'mdns_interface', 'mdns_disable_ipv4', 'mdns_disable_ipv6']);
 
 describeWithPeers('the configuration of the Go agent', (peer) => {
-  it('has no flag that ours does not take, with a value or as a switch', async () => {
+  it('has no flag that Folkmoot refuses, with a value or as a switch', async () => {
     const flags = await flagsOf(peer);
     expect(flags.length).toBeGreaterThan(25);
     for (const flag of flags) {
@@ -77,7 +77,7 @@ describeWithPeers('the configuration of the Go agent', (peer) => {
     }
   });
 
-  it('has every key that we say is Serf’s, and ours takes each as it is', async () => {
+  it('has every key that Folkmoot marks as Serf’s, and Folkmoot accepts each unchanged', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'folkmoot-keys-'));
     try {
       // The bogus ends each try at once, and Go names every key that it does not know.

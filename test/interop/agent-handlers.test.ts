@@ -122,7 +122,7 @@ async function ask(agent: GoAgent, timeout: string, ...query: readonly string[])
 }
 
 describeWithPeers('the same script', (peer) => {
-  it('is told the same by both of members that come, change and go', async () => {
+  it('gets the same input from both agents for members that join, change and leave', async () => {
     await using crew = new Crew();
     const { place, third } = await cluster(crew, peer);
     expect(await expectSame(place, 'third\t127.0.0.1\tdb\trole=db\n')).toHaveLength(1);
@@ -132,7 +132,7 @@ describeWithPeers('the same script', (peer) => {
     await expectSame(place, 'member-leave\n');
   });
 
-  it('is told the same by both of events: their names, times and payloads', async () => {
+  it('gets the same names, times and payloads of events from both agents', async () => {
     await using crew = new Crew();
     const { place, third } = await cluster(crew, peer);
     await third.emit('deploy', 'v1.2 ü');

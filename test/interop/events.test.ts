@@ -67,7 +67,7 @@ describeWithPeers('two Go agents and two nodes of ours', (peer) => {
     expect(coalesce.filter(Boolean).length).toBeGreaterThan(eventsEach);
   });
 
-  it('the Go agents tell only the latest of a burst of one name that may be coalesced', async () => {
+  it('the Go agents deliver only the latest of a burst of coalescable events with one name', async () => {
     await using crew = new Crew();
     const { ours, hearers } = await startMixedCluster(crew, { peer });
     const agents = hearers.filter(({ name }) => name.startsWith('go'));

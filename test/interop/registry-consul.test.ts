@@ -202,7 +202,7 @@ describeRegistry({
       for (const name of names) await consul.put(`agent/service/deregister/${name}`);
     });
 
-    it('says what is refused, and keeps nothing of it', async () => {
+    it('reports a refused registration, and stores nothing of it', async () => {
       const { a } = registries();
       const url = consul.url;
       const reading = await connect({ token: await tokenFor('read') });

@@ -78,7 +78,7 @@ describeRegistry({
       await log.deregister();
     });
 
-    it('follows each of many listed services and no other, and skips what is no service', async () => {
+    it('follows each of many listed services and no other, and skips keys that are not services', async () => {
       const services = Array.from({ length: 20 }, (_, index) => `listed-${index}`);
       const { warnings, logger } = keptWarnings();
       await using reader = await connect({ services, logger });
@@ -109,7 +109,7 @@ describeRegistry({
       await waitFor(async () => isDeepStrictEqual(await read(), right));
     });
 
-    it('loses nothing while etcd stands still for longer than the leases', async () => {
+    it('loses nothing while etcd is paused for longer than the leases', async () => {
       const { a, b } = registries();
       await using _paused = await a.register({ service: 'paused', port: 1 });
       await using reader = await connect({ ttlMs: 6_000 });
@@ -200,7 +200,7 @@ describeRegistry({
       await log.deregister();
     });
 
-    it('says what is refused', async () => {
+    it('reports a refused request', async () => {
       const url = `https://127.0.0.1:${etcd.port}`;
       for (const wrong of [{ password: 'wrong' }, { prefix: 'elsewhere/' }]) {
         const refused = connectEtcd({ url, ...access, ...wrong, logger: false });

@@ -165,7 +165,7 @@ describeRegistry({
       expect(await childrenOf(connection, '/blind/services/web')).toEqual([whole]);
     });
 
-    it('says what is refused, and uses the next server', async () => {
+    it('reports a refused request, and uses the next server', async () => {
       const { a } = registries();
       const nobody = connectZooKeeper({ servers: '127.0.0.1:1', connectTimeoutMs: 300 });
       await expect(nobody).rejects.toMatchObject({ code: 'ERR_BACKEND_CONNECTION' });

@@ -80,7 +80,7 @@ const isReady = folders.every((id) =>
 
 // Not concurrent: all nodes share this thread, and changing 1,024 services blocks it for longer than a join may take.
 describe.skipIf(!isReady)('a cluster of 4aefce7, 917c1fb and this version', () => {
-  it('has wide records at nodes of this version, and goes on following the others at all', async () => {
+  it('shows wide records at nodes of this version, and all nodes keep following the other records', async () => {
     await using crew = new Crew();
     const { owner, olds, warnings, newcomer } = await cluster(crew);
     const plain = await owner.registry.register('plain', { port: 1 });

@@ -110,7 +110,7 @@ describe.skipIf(record?.status !== 'ready')(
       },
     );
 
-    it('reads records that a later version wrote, and wrote what is read today', async () => {
+    it('reads the records of a later version, and wrote records that the current version reads', async () => {
       const old = await load('build/wire/service-record.js');
       const instance = recordOf('api', {
         id: 'api-1',

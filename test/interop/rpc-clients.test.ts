@@ -206,7 +206,7 @@ describeWithPeers('our client', (peer) => {
     expect(FolkmootError.is(refusal) && refusal.message).toBe('Unsupported command');
   });
 
-  it('goes on with its stream after a Go agent was killed and started again', async () => {
+  it('resumes its stream after a Go agent was killed and restarted', async () => {
     await using crew = new Crew();
     const a = await start(crew, { name: 'a' });
     const client = crew.add(await connectRpc({ address: a.rpcAddress, reconnect: true }));

@@ -220,7 +220,7 @@ describeWithPeers('the serf command', (peer) => {
     expect(none).toBe(await ask(peer, pair.go, 'members', '-format=json', '-name=nobody'));
   });
 
-  it('tells how far members are from each other, and what goes on, in the same words', async () => {
+  it('prints round-trip times and statistics in the same words', async () => {
     await using crew = new Crew();
     const pair = await Pair.start(crew, peer);
     for (const side of [pair.go, pair.ours]) {

@@ -28,7 +28,7 @@ class Election {
   }
 }
 
-test('there is one leader after all that can happen', () =>
+test('there is one leader after any sequence of faults', () =>
   fc.assert(
     fc.asyncProperty(schedules({ nodes: 5 }), async (schedule) => {
       const cluster = await startCluster(schedule, (node) => new Election(node));

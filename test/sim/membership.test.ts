@@ -148,7 +148,7 @@ describe('a crash', () => {
 });
 
 describe('a leave', () => {
-  it('is told to everybody, and nobody calls it a failure', () => {
+  it('reaches every member, and none reports it as a failure', () => {
     expect(
       story('leave', [
         ...boot(10),

@@ -65,7 +65,7 @@ describe.each([2 ** 31 - 2, 2 ** 32 - 2, 2 ** 33, lastLamportTime - 100])(
   },
 );
 
-it('beyond the last Lamport time messages are dropped and counted, and membership goes on', () => {
+it('beyond the last Lamport time, messages are dropped and counted, and membership keeps working', () => {
   const sim = clusterAt(lastLamportTime + 1);
   expect(exchange(sim, 'n1', 'n2')).toEqual([]);
   expect(sim.node('n2').stats().drops['bad-time']).toBeGreaterThan(0);

@@ -76,7 +76,7 @@ describe('an alias', () => {
   const alias = (target: object) => (registry: ServiceRegistry) =>
     registry.register('proxy', { port: 1, checks: [{ alias: target }] });
 
-  it('follows a service of its own node: its checks, its maintenance and its end', async () => {
+  it('follows a service on the same node: its checks, its maintenance and its deregistration', async () => {
     const { at, on, seen } = await start();
     const statuses: unknown[] = [];
     const steps = [
@@ -106,7 +106,7 @@ describe('an alias', () => {
     expect(seen('proxy')?.status).toBe('critical');
   });
 
-  it('of its own node does not hold itself critical', async () => {
+  it('of the local node does not keep itself critical', async () => {
     const { on, seen } = await start();
     await on((registry) => registry.register('web', { checks: [ttl('beat')] }));
     await on(({ own }) => own.putCheck('', { name: 'main', alias: { service: 'web' } }));
@@ -192,7 +192,7 @@ describe('what is saved', () => {
     expect(told).toEqual(['passing undefined', 'warning undefined', 'renewal', 'warning repair']);
   });
 
-  it('goes on in a new process, each TTL for the rest of its time', async () => {
+  it('is restored in a new process, each TTL with its remaining time', async () => {
     const { cluster, at, on, seen } = await start();
     const checks = [ttl('long'), ttl('short', { ttlMs: 10_000 })];
     await on((registry) => registry.register('web', { port: 80, checks }));

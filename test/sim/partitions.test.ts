@@ -66,7 +66,7 @@ describe('a new server', () => {
     expectSettled(['a', 'b']);
   });
 
-  it('aborts an acquire that is obsolete, never holds its partition, and releases what is left of it', async () => {
+  it('aborts an obsolete acquire, never holds its partition, and releases the partial copy', async () => {
     const { cluster, at, calls, hooks, expectSettled } = await partitionedCluster({
       owning: abc,
       others: ['d'],

@@ -103,7 +103,7 @@ describe('a process that lives', () => {
     expect(failuresOf(simulation)).toEqual([]);
   });
 
-  it('has not failed when it leaves, stands still or is cut off for less than a suspicion', () => {
+  it('is not reported failed when it leaves, pauses or is cut off for less than a suspicion timeout', () => {
     const simulation = settled({ nodes: 30, seed: 9 });
     simulation.leave('n3');
     simulation.run(5_000);

@@ -208,7 +208,7 @@ describe('a restart', () => {
     ).toSurvive({ registry });
   });
 
-  it('at another address under the same name replaces what was at the old one', () => {
+  it('at another address under the same name replaces the instances at the old address', () => {
     const back: Operation[] = [
       { kind: 'restart', node: 'n3', ip: '10.9.9.9', via: ['n1'] },
       register('n3', { new: 'yes' }),

@@ -108,7 +108,7 @@ describe('generated schedules', () => {
 });
 
 describe('a cluster that plays a schedule', () => {
-  it('does what is said, and leaves out what makes no sense', async () => {
+  it('applies each step, and skips the steps that are impossible', async () => {
     const schedule = Schedule.parse(`web-1, web-2 and db-1;
       the cut is mended; web-1 crashes; web-1 crashes; web-1 stands still; db-1 is to write; 20 s pass;
       web-1 starts again; web-2 stands still; web-2 is to write; 500 ms pass; web-2 goes on (seed 3)`);

@@ -114,7 +114,7 @@ describe('user code on simulated nodes', () => {
     expect(cluster.node('n1').members.get('n2')?.status).toBe('alive');
   });
 
-  it('stands still with its process, and does afterwards what was due', async () => {
+  it('pauses with its process, and runs the overdue timers afterwards', async () => {
     const cluster = await startCluster({ nodes: 3 }, () => {
       const at: number[] = [];
       setTimeout(() => at.push(cluster.now), 20_000);

@@ -70,7 +70,7 @@ describe('a TCP connection between simulated servers', () => {
     expect(cluster.apps.get('n2')?.map(({ remoteAddress }) => remoteAddress)).toEqual(['10.0.0.1']);
   });
 
-  it('makes a writer wait for a reader that stands still', async () => {
+  it('makes a writer wait for a paused reader', async () => {
     const cluster = await startCluster({ nodes: 2 }, echo);
     const socket = await cluster.call('n1', () => open('n2'));
     const megabyte = Buffer.alloc(2 ** 20, 'x');
@@ -81,7 +81,7 @@ describe('a TCP connection between simulated servers', () => {
     expect((await cluster.call('n1', () => buffer(socket.end()))).equals(megabyte)).toBe(true);
   });
 
-  it('hangs during a cut, goes on after a short one, and times out after a long one', async () => {
+  it('hangs during a cut, resumes after a short one, and times out after a long one', async () => {
     const cluster = await startCluster({ nodes: 2 }, echo);
     const socket = await cluster.call('n1', () => open('n2'));
     const heard: string[] = [];

@@ -67,14 +67,14 @@ describe.concurrent('an agent', () => {
   });
 
   // Go: TestCommandRun_advertiseAddr
-  it('shows the address that it advertises, and tells it to others', async () => {
+  it('shows the address that it advertises, and other members see that address', async () => {
     await using agent = await startOurAgent({ flags: ['-advertise=127.0.0.10:12345'] });
     expect(agent.text).toContain("Advertise addr: '127.0.0.10:12345'");
     expect((await agent.view())[agent.name]?.address).toBe('127.0.0.10:12345');
   });
 
   // Go: TestAgent_eventHandler, TestAgentUserEvent
-  it('runs the scripts of its own arrival and of its own leave, and of user events', async () => {
+  it('runs event handlers for its own join, for its own leave and for user events', async () => {
     const seen = join(folder, 'handlers');
     await using agent = await startOurAgent({
       name: 'a',
@@ -276,7 +276,7 @@ describe.concurrent('a name that another node has', { tags: 'long' }, () => {
 });
 
 describe.concurrent('a reload', () => {
-  it('changes tags, handlers, the log level and how it ends', async () => {
+  it('changes tags, handlers, the log level and the shutdown behaviour', async () => {
     await using agent = await startOurAgent({
       name: 'a',
       config: { tags: { role: 'web', dc: 'east' }, event_handlers: ['user:x=true'] },

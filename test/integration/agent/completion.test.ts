@@ -111,7 +111,7 @@ describe.concurrent('completion', () => {
     });
   }
 
-  it('goes on after `=` in bash, for which that is a word of its own', async () => {
+  it('completes after `=`, which bash treats as a separate word', async () => {
     const ask =
       'source ./bash; COMP_WORDS=(folkmoot query -format = j); COMP_CWORD=4; _folkmoot; echo "${COMPREPLY[@]}"';
     const { stdout } = await run('bash', ['-c', ask], { cwd: folder });

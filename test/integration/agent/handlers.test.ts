@@ -36,7 +36,7 @@ const joined = (...names: readonly string[]) =>
 
 describe('a script', () => {
   // Go: TestScriptEventHandler
-  it('is told of a join by its environment and a line for each member', async () => {
+  it('gets a join in its environment, with one input line for each member', async () => {
     await using on = await stage([
       'echo "$SERF_EVENT $SERF_SELF_NAME $SERF_SELF_ROLE $SERF_TAG_DC $SERF_TAG_BAD_TAG $os_env_var" >>$OUT; cat >>$OUT',
     ]);
@@ -49,7 +49,7 @@ describe('a script', () => {
   });
 
   // Go: TestScriptUserEventHandler
-  it('is told of a user event: name, time and payload', async () => {
+  it('gets the name, time and payload of a user event', async () => {
     await using on = await stage([
       'user=echo "$SERF_EVENT $SERF_USER_EVENT $SERF_USER_LTIME" >>$OUT; cat >>$OUT',
     ]);
@@ -58,7 +58,7 @@ describe('a script', () => {
   });
 
   // Go: TestScriptQueryEventHandler
-  it('is told of a query: name, time and payload', async () => {
+  it('gets the name, time and payload of a query', async () => {
     await using on = await stage([
       'query=echo "$SERF_EVENT $SERF_QUERY_NAME $SERF_QUERY_LTIME" >>$OUT; cat >>$OUT',
     ]);
@@ -86,7 +86,7 @@ describe('a script', () => {
     await expectLogged(on, "debug Event 'user' script output: 1\n2\n3\n4\n");
   });
 
-  it('has the last 8,192 bytes of its output kept, and the rest is said to be cut', async () => {
+  it('keeps the last 8,192 bytes of its output, with a notice that the rest was cut', async () => {
     await using on = await stage(['head -c 10000 /dev/zero | tr "\\0" a; printf end']);
     on.handlers.handle(userEventOf({ name: 'e' }));
     await expectLogged(on, `debug Event 'user' script output: ${'a'.repeat(8189)}end`);
@@ -208,7 +208,7 @@ describe('events', () => {
     await expectWritten(on, 'a\nlast\nb\nagain\nlast\nc\nlast\n');
   });
 
-  it('are handled several at a time if told so', async () => {
+  it('are handled concurrently if configured', async () => {
     await using on = await stage([`user=${slowly}`], { concurrency: 2 });
     for (const name of ['a', 'b', 'c']) {
       await fifo(join(on.path, `out.${name}`));

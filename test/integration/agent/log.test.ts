@@ -128,7 +128,7 @@ describe('syslog', () => {
   });
 
   // Go: TestSyslogFilter
-  it('does not get what is below the level', async () => {
+  it('gets no lines below the log level', async () => {
     await using at = await machine();
     const log = await openAgentLog(options, at.system('cat >"$1/out"'));
     log.logger.info({ component: 'agent' }, 'test');

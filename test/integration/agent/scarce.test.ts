@@ -81,7 +81,7 @@ describe.concurrent('an agent', () => {
     await waitFor(async () => (await readFile(keyring, 'utf8')).includes(second ?? ''));
   });
 
-  it('goes on when the reader of its log has ended', async () => {
+  it('keeps running when the reader of its log has ended', async () => {
     await using crew = new Crew();
     const agent = crew.add(await startOurAgent());
     agent.child.process.stdout?.destroy();

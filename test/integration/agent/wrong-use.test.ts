@@ -87,7 +87,7 @@ describe.concurrent('the command line', () => {
     expect(outcome.err).toMatch(keyless);
   });
 
-  it('that takes the gossip port for the RPC port is told which one that is', async () => {
+  it('that dials the gossip port instead of the RPC port names the mistake', async () => {
     const outcome = await folkmoot('members', { FOLKMOOT_RPC_ADDR: agent.address });
     expect(outcome).toMatchObject({ exitCode: 1, out: '' });
     expect(outcome.err).toMatch(/closed the connection.*this is its RPC port \(7373 by default\)/);

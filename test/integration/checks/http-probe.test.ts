@@ -54,7 +54,7 @@ describe('an HTTP check', () => {
     expect(own.status).toBe([302, 503].includes(status) ? 'passing' : 'critical');
   });
 
-  it('sends its method, headers and body, each time on a connection of its own', async () => {
+  it('sends its method, headers and body, each time on a new connection', async () => {
     const requests: { method?: string; header: unknown; connection: unknown; body: string }[] = [];
     const ports = new Set<number | undefined>();
     const handler = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
@@ -75,7 +75,7 @@ describe('an HTTP check', () => {
     expect(ports.size).toBe(2);
   });
 
-  it('follows redirects if it is to, with what is meant for one host sent to no other', async () => {
+  it('follows redirects if enabled, and sends no credentials of one host to another', async () => {
     const seen: string[] = [];
     const handler: RequestListener = ({ method = '', url = '', headers }, response) => {
       seen.push(`${method} ${url} ${String(headers['x-probe'])} ${headers.authorization ?? '-'}`);
@@ -188,7 +188,7 @@ describe('an HTTP check', () => {
     expect(output).toBe(`${shown}: nobody knows postgres://db/main`);
   });
 
-  it('speaks HTTP/2 where the server wants it, and without TLS if it is told to', async () => {
+  it('speaks HTTP/2 if the server asks for it, and without TLS if configured', async () => {
     const answer = (request: Http2ServerRequest, response: Http2ServerResponse): void => {
       const { method, url, authority, headers } = request;
       request.resume().on('end', () => {

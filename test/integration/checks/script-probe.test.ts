@@ -34,7 +34,7 @@ describe('a script check', () => {
     expect((await runScriptProbe(script(), never)).status).toBe('critical');
   });
 
-  it('says what is not found where the system names the script', async () => {
+  it('names the real cause when the system blames a missing script', async () => {
     await using at = await place();
     const path = join(at.path, 'check.sh');
     await writeFile(path, '#!/bin/sh\r\nexit 0\r\n', { mode: 0o755 });

@@ -48,7 +48,7 @@ describe('the agent itself', () => {
   const headers = { 'X-Consul-Token': token };
   const put = (path: string) => ask(path, { method: 'PUT', headers });
 
-  it('shows its log as it goes on, and reads its configuration again', async () => {
+  it('streams its log, and reloads its configuration', async () => {
     const monitor = await fetch(`http://127.0.0.1:${port}/v1/agent/monitor?loglevel=info`);
     const lines: string[] = [];
     const reading = monitor.body?.pipeThrough(new TextDecoderStream()).getReader();

@@ -43,7 +43,7 @@ function askSafely(port: number, options: RequestOptions = {}) {
 const anyName = { checkServerIdentity: () => undefined };
 
 describe('a port with TLS', () => {
-  it('takes other certificates as it goes on, and can demand one of clients', async () => {
+  it('reloads its certificates while running, and can require a client certificate', async () => {
     await using node = await createNode({ name: 'n1', bind: '127.0.0.1:0' });
     const server = await serveConsulHttp(node, { listen: '127.0.0.1:0', tls: own });
     const { port } = server.address;

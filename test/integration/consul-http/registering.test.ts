@@ -146,7 +146,7 @@ describe.concurrent('a check of Consul', () => {
     expect(await ids()).toEqual([]);
   });
 
-  it('has an id of its own beside a check of the same name', async ({ expect }) => {
+  it('keeps a separate id beside a check of the same name', async ({ expect }) => {
     const checks = [{ ttlMs: 600_000 }];
     await Promise.all(['web', 'db'].map((name) => agent.registry.register(name, { checks })));
     await agent.put('check/pass/service:db');

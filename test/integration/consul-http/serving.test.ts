@@ -141,7 +141,7 @@ describe('a registration by HTTP', () => {
     expect(await serviceOf('api')).toMatchObject({ Service: 'renamed', Port: 3 });
   });
 
-  it('keeps the checks that were added to it, unless told otherwise', async () => {
+  it('keeps the checks that were added to it, unless asked to replace them', async () => {
     const put = (path: string, body?: object) =>
       ask(path, { method: 'PUT', ...(body && { body: JSON.stringify(body) }) });
     const checks = async () => Object.keys(JSON.parse((await ask('agent/checks')).text)).toSorted();

@@ -146,7 +146,7 @@ it.each(exchanges)('$name: $query', async (recorded) => {
   });
 });
 
-it('each difference is one of a recorded query', () => {
+it('each listed difference belongs to a recorded query', () => {
   const names = new Set(exchanges.map(({ name }) => name));
   expect(Object.keys(differences).filter((name) => !names.has(name))).toEqual([]);
 });

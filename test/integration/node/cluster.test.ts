@@ -35,7 +35,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
   });
 
   // Go: TestMemberlist_Join_IPv6
-  it('three nodes know each other, whoever joined whom, over IPv6 too', async () => {
+  it('three nodes know each other in any order of joins, over IPv6 too', async () => {
     await using crew = new Crew();
     const nodes: FolkmootNode[] = [];
     for (const name of ['a', 'b', 'c']) {

@@ -30,7 +30,7 @@ describe('a node whose process may open few files', () => {
     await letsIn(crew, [poor, rich]);
   });
 
-  it('stays a member when there are none at all, and takes part in exchanges again when there are some', async () => {
+  it('stays a member without any free descriptor, and resumes exchanges when some are free', async () => {
     await using crew = new Crew();
     const { poor, rich } = await poorAndRich(crew);
     expect(await poor.host.order('takeDescriptors', '')).toBe('EMFILE');

@@ -92,7 +92,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
 });
 
 describe('events of a definition', () => {
-  it('are typed at both ends; what others send under that name is told apart', async () => {
+  it('are typed at both ends, and a foreign payload under that name is reported as invalid', async () => {
     await using crew = new Crew();
     const [a, b] = await cluster(crew, ['a', 'b'], 'worker');
     const [heard, invalid]: [number[], string[]] = [[], []];

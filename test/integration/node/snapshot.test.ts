@@ -52,7 +52,7 @@ describe.each(runtimes)('with a snapshot file and the %s runtime', (runtime) => 
     expect(viewOf(a)['b']?.status).toBe('left');
   }); // TestSerf_Leave_SnapshotRecovery
 
-  it('a node that left comes back if it is told to rejoin after a leave', async () => {
+  it('a node that left comes back if it is configured to rejoin after a leave', async () => {
     await using place = await makePlace();
     await using a = await embed('a', { runtime });
     const snapshot = { path: place.path, rejoinAfterLeave: true };
@@ -92,7 +92,7 @@ describe.each(runtimes)('with a snapshot file and the %s runtime', (runtime) => 
     expect(Object.keys(place.state.nodes).toSorted()).toEqual(['a', 'b']);
   });
 
-  it('a node goes on to the next member it remembers, until one is there', async () => {
+  it('a node tries each remembered member until one answers', async () => {
     await using place = await makePlace();
     const { notes, logger } = listening();
     const options = await fixed({ runtime, snapshot: place.path, logger });

@@ -13,7 +13,7 @@ import { at, embed } from './embedded.ts';
 const script = fileURLToPath(new URL('../../../scripts/start.mjs', import.meta.url));
 
 describe('npm start', () => {
-  it('says how another node joins, and that command works as it stands', async () => {
+  it('prints a command that joins another node, and that command works unchanged', async () => {
     await using first = start('--profile', 'local');
     const command = await expectLine(first, /^ {2}npm start -- (.*)$/);
     await expectLine(first, /^ {2}serf agent -join 127\.0\.0\.1:\d+ -bind 127\.0\.0\.1:7946 /);

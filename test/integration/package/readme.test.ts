@@ -25,7 +25,7 @@ const folder = join(root, '.cache', 'readme');
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe.concurrent('the README', () => {
-  it('has two servers find each other, and tells who dies, comes back and leaves', async () => {
+  it('has two servers find each other, and prints who fails, returns and leaves', async () => {
     const [first, second] = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
     await using one = paste('hello.mjs', `${hello}\n${follow}`, first);
     await expectLine(one, `here are server-${first}`);
@@ -73,7 +73,7 @@ describe.concurrent('the README', () => {
     expect(pod.process.exitCode).toBe(0);
   });
 
-  it('goes on calling beside a server that hangs', async () => {
+  it('keeps calling the service while one server hangs', async () => {
     const [first, second] = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
     const eager = web.replace('1_000', '50');
     await using one = paste('eager.mjs', eager, first);

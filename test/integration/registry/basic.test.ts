@@ -195,7 +195,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     await allResolve(servers, 'log', []);
   });
 
-  it('a service that stays critical for too long is deregistered, and its owner is told', async () => {
+  it('a service that stays critical for too long is deregistered, and its owner is notified', async () => {
     await using crew = new Crew();
     const servers = await cluster(crew, ['a', 'b', 'c'], runtime);
     const [a, b] = servers;

@@ -84,7 +84,7 @@ describe('the distributed log', () => {
     },
   );
 
-  it('says how it is used', async () => {
+  it('prints its usage', async () => {
     await using help = runExample('--help');
     await help.ended;
     expect(help.process.exitCode).toBe(0);

@@ -99,7 +99,7 @@ describe('services of real processes', () => {
     report('main thread runs again, passing at the others', passing);
   });
 
-  it('are not told of a check that flaps below its thresholds, and once of each one beyond', async () => {
+  it('report no check that flaps below its thresholds, and each change beyond them once', async () => {
     await using crew = new Crew();
     const [owner, ...others] = parts(await cluster(crew, 3));
     // Reported to, so that the results come in just this order, however busy the machine is.

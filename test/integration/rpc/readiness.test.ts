@@ -90,7 +90,7 @@ describe.concurrent('a node that is not ready', () => {
   });
 });
 
-it('counts an agent that cannot tell as ready, and says why', async () => {
+it('counts an agent that does not report readiness as ready, and says why', async () => {
   await using a = await member('a');
   await using asSerf = new RpcServer(new NodeBackend(a.node), { listen: { ip, port: 0 } });
   await asSerf.open();

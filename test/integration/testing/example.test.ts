@@ -15,7 +15,7 @@ it('holds for the leader election that is right', () => {
   expect(run()).toMatchObject({ status: 0, stdout: expect.stringMatching(/^One leader after/) });
 });
 
-it('tells what it takes for the planted fault to show', () => {
+it('reports the minimal schedule that reveals the planted fault', () => {
   const { status, stderr } = run('--fault');
   expect(status).toBe(1);
   expect(stderr).toMatch(/seed: -?\d+, path: "/);

@@ -122,7 +122,7 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
     await expectSeen(page, 'No service matches the search.');
   });
 
-  it('shows what a check said, as text', async () => {
+  it('shows the output of a check as text', async () => {
     await page.goto(`${base}/ui/#/services`);
     await expectSeen(page, 'ill');
     await page.click('a[href="#/services/ill"]');
@@ -213,7 +213,7 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
     await page.setViewport({ width: 1_280, height: 700 });
   });
 
-  it('asks for the read token where there is one, and keeps it for the tab', async () => {
+  it('asks for the read token if one is configured, and keeps it for the tab', async () => {
     await page.goto(lockedBase);
     await expectSeen(page, 'This agent needs a token');
     await page.type('input', 'wrong');
@@ -235,7 +235,7 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
     await expectSeen(page, 'Round trips from n2', 'n1', ' ms');
   });
 
-  it('shows a suspicion as it arises, and how it ends', async () => {
+  it('shows a suspicion when it begins, and its outcome', async () => {
     await page.goto(`${base}/ui/#/history`);
     await expectSeen(page, 'History', 'n3', 'It joined at');
     third.host.signal('SIGSTOP');
@@ -262,7 +262,7 @@ describe.skipIf(chromium === undefined)('the page for people, in chromium', () =
     await page.goto(`${base}/ui/#/history`);
   });
 
-  it('tells what happened and why, and how the cluster was at that time', async () => {
+  it('shows what happened and why, and the cluster at that time', async () => {
     await third.host.kill();
     await expectSeen(page, 'failed', 'n3', 'declared it failed', 'n3', 'It joined at');
     await page.click('.steps li a');

@@ -60,7 +60,7 @@ describe('an inline engine', () => {
     await Promise.all(running.splice(0).map((runtime) => runtime.close()));
   });
 
-  it('that throws is started again at the same address, and its caller goes on', async () => {
+  it('that throws is restarted at the same address, and its caller keeps running', async () => {
     const network = memoryNetwork();
     const start = async (
       name: string,
@@ -95,7 +95,7 @@ describe('an inline engine', () => {
     expect(b.recorder.story).not.toContain('node-failed');
   });
 
-  it('that lost its name tells so, and is closed', async () => {
+  it('that lost its name reports the loss, and is closed', async () => {
     const network = memoryNetwork();
     const recorder = new RuntimeRecorder();
     const runtime = await startInline(
@@ -142,7 +142,7 @@ describe('an inline engine', () => {
   });
 
   // Go: TestSerfQueries_Passthrough
-  it('tells facts, user events and queries in the order in which they came', async () => {
+  it('delivers facts, user events and queries in their order of arrival', async () => {
     const network = memoryNetwork();
     const recorder = new RuntimeRecorder();
     const { story } = recorder;

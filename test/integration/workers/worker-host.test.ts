@@ -89,7 +89,7 @@ describe('an engine in a worker thread', () => {
     expect(missing).toMatchObject({ code: 'ERR_WORKER' });
   });
 
-  it('tells the facts of a command before its answer', async () => {
+  it('delivers the facts of a command before its answer', async () => {
     const [a, b] = [await start({ name: 'a' }), await start({ name: 'b' })];
     const targets = [b.runtime.bound];
     const joined = await a.runtime.command({ kind: 'join', targets, ignoreOld: false });
@@ -116,7 +116,7 @@ describe('an engine in a worker thread', () => {
     expect(again.runtime.bound).toEqual(runtime.bound);
   });
 
-  it('rejects what is still waiting when it is closed', async () => {
+  it('rejects the pending requests when it is closed', async () => {
     const { runtime } = await start({ name: 'a' });
     const waiting = runtime.command({ kind: 'force-leave', name: 'b', prune: false });
     const outcome = waiting.catch((error: unknown) => error);

@@ -58,7 +58,7 @@ class Engine {
 }
 
 describe('the registrar, whatever happens,', () => {
-  it('has told the engine what it holds, and leaves nothing behind', async () => {
+  it('has sent its services to the engine, and leaks nothing', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(step, { maxLength: 25 }),

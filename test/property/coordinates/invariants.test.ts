@@ -73,7 +73,7 @@ describe('after any sequence of pings, whatever they claim and however long they
     );
   });
 
-  it('each ping was either taken or counted as refused, and what was refused moved nothing', () => {
+  it('each ping was either accepted or counted as refused, and a refused ping moved nothing', () => {
     fc.assert(
       fc.property(meetings, fc.nat(), (met, seed) => {
         const known = knowledge(seed);

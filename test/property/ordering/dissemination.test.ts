@@ -8,7 +8,7 @@ import { claimOf, isStronger, pairs } from './claims.ts';
 /** Some rounds of gossip, and less than any suspicion takes. */
 const soonMs = 500;
 
-it('holds for what is said of a node, whatever was known of it', () => {
+it('holds for messages about a node, whatever its earlier state', () => {
   fc.assert(
     fc.property(pairs, (pair) => {
       const { known, knownAt, said, saidAt } = pair;

@@ -84,7 +84,7 @@ it('holds for intents that are heard before their member', () => {
   );
 });
 
-it('holds where another node has told of some by its state', () => {
+it('holds when some intents arrive in the state of another node', () => {
   // Of two at one time the first would win, and that need not be the same one on both nodes.
   const distinct = intents.map((drawn) => [
     ...new Map(drawn.map((each) => [each.time, each])).values(),

@@ -20,7 +20,7 @@ function outcomeOf(pair: Pair) {
 }
 
 describe('of a node’s known state and a message about it', () => {
-  it('the later one in the order of SWIM stands, and the other changes nothing', () => {
+  it('the later one in the order of SWIM wins, and the other changes nothing', () => {
     fc.assert(
       fc.property(pairs, (pair) => {
         const node = new Harness();
@@ -106,7 +106,7 @@ describe('a node that is there, whatever it is accused of', () => {
     );
   });
 
-  it('is so too after a restart, with or without what it knew', () => {
+  it('refutes after a restart too, with or without its earlier state', () => {
     fc.assert(
       fc.property(
         fc.array(accusation, { maxLength: 8 }),

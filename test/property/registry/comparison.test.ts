@@ -49,7 +49,7 @@ describe('the comparison of two registries', () => {
     );
   });
 
-  it('names what is missing, extra and different, in order', () => {
+  it('lists the missing, extra and different instances, in order', () => {
     const at = (port: number, more: Partial<ServiceInstance> = {}) => instanceAt({ port, ...more });
     const from = [at(3, { tags: ['a', 'b'], weight: 2 }), at(1), at(5, { nodeStatus: 'failed' })];
     const to = [at(3, { tags: ['b', 'a'], meta: { 'mirrored-from': 'x' } }), at(2)];

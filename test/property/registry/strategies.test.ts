@@ -116,7 +116,7 @@ describe('weighted', () => {
     }
   });
 
-  it('draws the second in proportion to what is left', () => {
+  it('draws the second instance in proportion to the remaining weights', () => {
     const list = [instance('a', 1), instance('b', 3), instance('c', 96)];
     const shared = context(43);
     let times = 0;

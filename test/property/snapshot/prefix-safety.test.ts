@@ -89,7 +89,7 @@ describe('a file', () => {
     );
   });
 
-  it('of any bytes is read without a crash, and every member in it is one that a line names', () => {
+  it('of any bytes is read without a crash, and yields only members that a line names', () => {
     const bytes = fc.uint8Array({ maxLength: 200 });
     const prefixes = fc.constantFrom(
       'alive: ',

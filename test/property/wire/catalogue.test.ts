@@ -67,7 +67,7 @@ function readMutations(seeds: readonly Uint8Array[], read: (bytes: Uint8Array) =
 }
 
 describe('the bytes of the catalogue', () => {
-  it('are read as what was written, and as many as was announced', () => {
+  it('decode to the encoded value, and have the predicted length', () => {
     fc.assert(
       fc.property(catalogueMessage, (message) => {
         const bytes = codec.encodeSerf(message);
@@ -87,7 +87,7 @@ describe('the bytes of the catalogue', () => {
     expect(read).toEqual({ ok: true, value: { kind: 'catalogue-deltas', deltas: [delta] } });
   });
 
-  it('never throw when they are damaged, and what is still read can be written', () => {
+  it('never throw when they are damaged, and any decoded value can be encoded again', () => {
     const seeds = fc
       .sample(catalogueMessage, { numRuns: 200 })
       .map((message) => codec.encodeSerf(message))

@@ -166,7 +166,7 @@ describe('a registry on a server', () => {
     await registry.close();
   });
 
-  it('goes on holding while the connection is lost once more', async () => {
+  it('keeps its instances while the connection is lost a second time', async () => {
     const server = new FakeServer();
     server.set(entryOf('b'));
     const { registry, clock } = await open(server);

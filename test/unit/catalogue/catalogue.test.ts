@@ -83,7 +83,7 @@ describe('the catalogue', () => {
     expect(made.sendableSince('o', undefined)?.entries).toHaveLength(3);
   });
 
-  it('takes what was left out once there is room', () => {
+  it('accepts the omitted records once there is room', () => {
     const made = catalogue(limits);
     const all = complete(4, [1, 1, 1, 1]);
     made.take(all, 0);

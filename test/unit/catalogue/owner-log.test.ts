@@ -115,7 +115,7 @@ describe('the log of an owner', () => {
     expect(since(source, 4)?.from).toBe(4);
   });
 
-  it('keeps its entries in a new epoch, and goes on counting versions', () => {
+  it('keeps its entries in a new epoch, and continues its version numbers', () => {
     const log = owner();
     change(log, 'c', 'four');
     log.renew(9, 0);

@@ -88,7 +88,7 @@ describe('a budget', () => {
     expect(budget.waitMs(1_000, 100_000)).toBe(0);
   });
 
-  it('does not lose by a clock that stands still or falls', () => {
+  it('is not reduced by a clock that stops or goes backwards', () => {
     const budget = new TokenBucket({ perSecond: 100, burst: 50 }, 1_000);
     budget.spend(50, 1_000);
     expect(budget.available(500)).toBe(0);

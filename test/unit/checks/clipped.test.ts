@@ -5,7 +5,7 @@ import { clipped, Tail } from '../../../src/checks/clipped.ts';
 const text = fc.string({ unit: 'grapheme', maxLength: 3000 });
 
 describe('an output that is kept', () => {
-  it('is the begin of the text, at most 4,096 bytes, with whole characters', () => {
+  it('is the start of the text, at most 4,096 bytes, with whole characters', () => {
     expect(clipped('short')).toBe('short');
     expect(clipped('x'.repeat(5000))).toBe('x'.repeat(4096));
     expect(clipped(`x${'€'.repeat(2000)}`)).toBe(`x${'€'.repeat(1365)}`);

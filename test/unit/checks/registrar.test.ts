@@ -62,7 +62,7 @@ describe('a registration', () => {
     expect(stage.clock.armed).toBe(0);
   });
 
-  it('after the loss of the thread goes on from what its checks had said', async () => {
+  it('resumes with its last check results after a thread crash', async () => {
     const stage = new Stage();
     stage.does = () => Promise.resolve(bad);
     await stage.register([tcp], {}, [{ name: 'tcp', status: 'passing' }]);
@@ -159,7 +159,7 @@ describe('requests for one instance', () => {
 });
 
 describe('a deregistration', () => {
-  it('stops the checks, ends their runs and tells the engine', async () => {
+  it('stops the checks, aborts their runs and notifies the engine', async () => {
     const stage = new Stage();
     stage.does = hanging(stage.clock);
     await stage.register();
@@ -171,7 +171,7 @@ describe('a deregistration', () => {
     expect(stage.clock.armed).toBe(0);
   });
 
-  it('of what is not known here is told to the engine all the same', async () => {
+  it('of an unknown service still reaches the engine', async () => {
     const stage = new Stage();
     const request = { kind: 'deregister', id: 'old', awaitSpread: false } as const;
     expect(codeOf(await stage.registrar.request(request))).toBe('ok');

@@ -61,7 +61,7 @@ function registryOf(...instances: ServiceInstance[]) {
 }
 
 describe('a socket to a service', () => {
-  it('skips an instance that refuses, and delivers what was written before it connected', async () => {
+  it('skips an instance that refuses, and delivers the data that was written before it connected', async () => {
     const { instance } = await echo();
     const socket = connect(registryOf(await refusing(), instance).registry, 'log');
     expect([socket.connecting, socket.instance]).toEqual([true, undefined]);
@@ -105,7 +105,7 @@ describe('a socket to a service', () => {
     expect(await written).toBe(error);
   });
 
-  it('selects by tag, and waits for an instance if it is told to', async () => {
+  it('selects by tag, and waits for an instance if asked to', async () => {
     const { fake, registry } = registryOf((await echo()).instance);
     const socket = connect(registry, 'primary.log', { waitMs: 60_000 });
     const primary = createServer((accepted) => accepted.end('primary'));

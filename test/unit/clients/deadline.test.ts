@@ -77,7 +77,7 @@ describe.each(Object.entries(clients))('a request by %s', (_, clientOf) => {
   });
 });
 
-it('a redirect keeps the deadline of its own request, not that of the first on the connection', async () => {
+it('a redirect keeps the deadline of its request, not that of the first request on the connection', async () => {
   const registry = await serving((asked, response) => {
     if (asked.url === '/') response.writeHead(302, { location: '/there' }).end();
     else sayMinutesLeft(asked, response);

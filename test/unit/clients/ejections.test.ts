@@ -8,7 +8,7 @@ import { instanceAt } from '../../support/fake-registry.ts';
 const at = (port: number, address = '::1') => instanceAt({ address, port });
 
 describe('an address that could not be reached', () => {
-  it('is ejected until its time is over, or it answers again', () => {
+  it('is ejected until its ejection time ends, or it answers again', () => {
     let now = 100;
     const ejections = new Ejections(50, () => now);
     ejections.add(at(81, '10.0.0.1'));

@@ -71,7 +71,7 @@ describe('the check of a server', () => {
     expect(await checked(server, registry)).toBe('passing /health: 200: {"status":"ok"}');
   });
 
-  it('warns if the health function does, while others are told that the server can be used', async () => {
+  it('warns if the health function does, and the instance stays usable for others', async () => {
     const registry = new FakeRegistry();
     const server = Fastify();
     const health = (): Health => ({ status: 'warning', output: 'slow: redis://me:secret@cache' });

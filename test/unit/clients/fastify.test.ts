@@ -82,7 +82,7 @@ describe('a Fastify server with the plugin', () => {
     ]);
   });
 
-  it('leaves the address to the node when it listens on all, and can be told where it is reached', async () => {
+  it('uses the node’s address when it listens on a wildcard, and accepts an explicit address', async () => {
     const registry = new FakeRegistry();
     const port = await listening(serverOf(registry), '0.0.0.0');
     expect(registry.inputs[0]).not.toHaveProperty('address');
@@ -94,7 +94,7 @@ describe('a Fastify server with the plugin', () => {
     expect(registry.inputs[1]).toMatchObject({ address: 'log.example', port: 80 });
   });
 
-  it('has the checks that it is told, and none of its own if it is told so', async () => {
+  it('has the given checks, and no built-in check if that is turned off', async () => {
     const registry = new FakeRegistry();
     await listening(
       serverOf(registry, {
@@ -270,7 +270,7 @@ describe('a server that is closed', () => {
     await expect(statusOf(port, '/')).rejects.toThrow('fetch failed');
   });
 
-  it('does not wait once the news has spread if it is told so', async () => {
+  it('can skip the wait after the deregistration has spread', async () => {
     const registry = new FakeRegistry();
     const server = serverOf(registry, { drainGraceMs: 0 });
     await listening(server);
@@ -297,7 +297,7 @@ describe('a server that is closed', () => {
     expect(registry.log).toEqual(['register log', 'drain log default', 'deregister log']);
   });
 
-  it('registers several services, each with an id and a health route of its own', async () => {
+  it('registers several services, each with its own id and health route', async () => {
     const registry = new FakeRegistry();
     const server = serverOf(registry);
     server.register(folkmoot, {

@@ -70,7 +70,7 @@ describe('a client of folkmoot:///log', () => {
     for (let at = 0; at < 20; at += 1) expect(await say(client, 'x')).toBe('two: x');
   });
 
-  it('goes on with the others when a server dies that the registry still lists', async () => {
+  it('uses the other servers when one dies that the registry still lists', async () => {
     const [one, two] = [await start('one'), await start('two')];
     const registry = new FakeRegistry();
     registry.set([one.instance, two.instance]);
@@ -84,7 +84,7 @@ describe('a client of folkmoot:///log', () => {
     });
   });
 
-  it('fails at once with UNAVAILABLE while there is none, and goes on when there is', async () => {
+  it('fails at once with UNAVAILABLE while there is no instance, and recovers when one appears', async () => {
     const one = await start('one');
     const registry = new FakeRegistry();
     const client = clientOf(registry);
@@ -109,7 +109,7 @@ describe('a client of folkmoot:///log', () => {
     expect(await namesSaid(clientOf(registry, {}, 'v2.log'), 4)).toEqual(new Set(['two']));
   });
 
-  it('uses the balancer of a service configuration of its own', async () => {
+  it('uses the balancer of the caller’s service configuration', async () => {
     const [one, two] = [await start('one'), await start('two')];
     const registry = new FakeRegistry();
     registry.set([one.instance, two.instance]);
@@ -269,7 +269,7 @@ describe('a client of folkmoot:///log', () => {
 });
 
 describe('the resolver', () => {
-  it('tells nothing before it is asked, nothing twice, and nothing once destroyed', async () => {
+  it('reports nothing before it is asked, nothing twice, and nothing once destroyed', async () => {
     const registry = new FakeRegistry();
     registry.set([instanceAt({ port: 1 })]);
     const told: string[] = [];
@@ -337,7 +337,7 @@ describe('the resolver', () => {
     expect(told).toEqual(ports.map((port) => ({ addresses: [{ host: '127.0.0.1', port }] })));
   });
 
-  it('refuses what is not a scheme', () => {
+  it('refuses an invalid scheme', () => {
     const registry = new FakeRegistry().asRegistry();
     expect(() => {
       registerResolver(registry, { scheme: 'not valid' });

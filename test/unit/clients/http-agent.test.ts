@@ -97,7 +97,7 @@ describe('an agent for node:http', () => {
     expect([one.connections.taken, two.connections.taken]).toEqual([1, 1]);
   });
 
-  it('goes on with the connection it has when it may make no other', async () => {
+  it('reuses its connection when it may open no other', async () => {
     const [one, two] = [await start('one'), await start('two')];
     const registry = new FakeRegistry();
     registry.set([one.instance, two.instance]);
@@ -139,7 +139,7 @@ describe('an agent for node:http', () => {
     expect(one.connections.taken + two.connections.taken).toBe(2);
   });
 
-  it('closes what is idle when its instance goes, and what is in use when its request is over', async () => {
+  it('closes idle connections when their instance goes, and busy ones when their request ends', async () => {
     const held: (() => void)[] = [];
     const one = await start('one');
     const slow = await start('slow', (_request, response) => held.push(() => response.end('late')));
@@ -180,7 +180,7 @@ describe('an agent for node:http', () => {
     }
   });
 
-  it('makes no more connections at once than it may, and goes on after those that fail', async () => {
+  it('keeps to its limit of concurrent connections, and continues after some fail', async () => {
     const one = await start('one');
     const registry = new FakeRegistry();
     registry.set([one.instance]);

@@ -24,7 +24,7 @@ const clients: readonly (readonly [string, (registry: Registry, options: Options
 const strict = clients.filter(([name]) => !name.endsWith('Agent'));
 
 describe.each(clients)('%s', (_, make) => {
-  it('refuses what is no registry', () => {
+  it('refuses a value that is not a registry', () => {
     for (const given of [undefined, null, {}, new FakeNode()] as unknown as Registry[]) {
       expect(() => make(given, {})).toThrow(/createRegistry/);
     }
@@ -133,7 +133,7 @@ it.each([
   await expect(server.ready()).rejects.toThrow(text);
 });
 
-it('the Fastify plugin refuses what is no registry before the server listens', async () => {
+it('the Fastify plugin refuses a value that is not a registry before the server listens', async () => {
   const server = Fastify();
   server.register(folkmoot, { registry: undefined as unknown as Registry, service: 'log' });
   await expect(server.ready()).rejects.toThrow(/createRegistry/);

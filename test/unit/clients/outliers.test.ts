@@ -113,7 +113,7 @@ describe('an instance', () => {
     expect(bench.at(70_000)).toEqual([]);
   });
 
-  it('is not ejected by what was under way at its ejection', () => {
+  it('is not ejected again by requests that were running at its ejection', () => {
     const bench = new Bench(3);
     const late = Array.from({ length: 10 }, () => bench.detector.begin('a:1'));
     bench.ask(1, '-----');

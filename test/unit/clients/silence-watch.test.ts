@@ -61,7 +61,7 @@ describe('a request under way', () => {
     expect(pass(60, [failed])).toBe(1);
   });
 
-  it('goes on for as long as something comes, and begins anew when the node is back', () => {
+  it('continues as long as data moves, and restarts its timeout when the node is back', () => {
     for (let at = 0; at < 10; at += 1) {
       asked[at % 2 === 0 ? 'received' : 'sent'] += 1;
       expect(pass(1, [failed])).toBe(0);
@@ -81,7 +81,7 @@ describe('a request under way', () => {
     expect(pass(600, [{ ...instance, port: 2 }])).toBe(0);
   });
 
-  it('leaves no timer when there is none any more', () => {
+  it('leaves no timer after the last request', () => {
     watch.delete(asked);
     expect(vi.getTimerCount()).toBe(1);
     vi.advanceTimersByTime(1_000);

@@ -136,7 +136,7 @@ describe('a body that may be sent again', () => {
     return [outcome, one.bodies];
   }
 
-  it('is not sent again if it is a stream that does not tell whether it was read', async () => {
+  it('is not sent again if it is a stream that does not report whether it was read', async () => {
     const hidden = { value: undefined };
     const body = Readable.from(['record'], { objectMode: false });
     Object.defineProperties(body, { readableDidRead: hidden, readableAborted: hidden });

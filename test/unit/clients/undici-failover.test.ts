@@ -31,7 +31,7 @@ describe('when an instance cannot be reached', () => {
     expect(one.bodies[4]).toContain('value');
   });
 
-  it('the failed one is asked last for a while, and again when that is over', async () => {
+  it('the failed instance is tried last for a while, and normally again afterwards', async () => {
     const one = await start('one');
     const dead = await deadInstance();
     const registry = new FakeRegistry();
@@ -105,7 +105,7 @@ describe('when a connection breaks before the answer', () => {
     expect(broken.requests).toHaveLength(2);
   });
 
-  it('one whose body is longer than what is kept does not', async () => {
+  it('a request whose body exceeds the replay buffer is not sent again', async () => {
     const [broken, one] = [await breaking('broken'), await start('one')];
     const registry = new FakeRegistry();
     registry.set([broken.instance, one.instance]);
@@ -211,7 +211,7 @@ describe('when the node of an instance fails, and nothing comes from it', () => 
 });
 
 describe('when there is no instance', () => {
-  it('the request fails at once, and says what is known', async () => {
+  it('the request fails at once, with the known state of the service', async () => {
     const registry = new FakeRegistry();
     registry.set([instanceAt({ port: 1, mode: 'draining' })]);
     const error = await causeOf(get(dispatcherOf(registry)));

@@ -87,7 +87,7 @@ describe('a request to a service', () => {
     expect(await get(consul, 'http://v1.2.LOG.service.consul:8080/')).toBe('one');
   });
 
-  it('keeps the host of the URL, or takes the one that is told', async () => {
+  it('keeps the host of the URL, or uses the configured host', async () => {
     const one = await start('one');
     const registry = new FakeRegistry();
     registry.set([one.instance]);
@@ -174,7 +174,7 @@ describe('a request to a service', () => {
     expect(one.connections.taken).toBe(2);
   });
 
-  it('is one of 200 at once, spread over all instances but the dead one', async () => {
+  it('is spread over all instances but the dead one when 200 run at once', async () => {
     const servers = [await start('one'), await start('two'), await start('three')];
     const registry = new FakeRegistry();
     registry.set([...servers.map((server) => server.instance), await deadInstance()]);
@@ -210,7 +210,7 @@ describe('a request to a service', () => {
 });
 
 describe('a request by https', () => {
-  it('verifies the certificate by the name of the service, or by one that is told', async () => {
+  it('verifies the certificate by the name of the service, or by a configured name', async () => {
     const listener: RequestListener = (_request, response) => response.end('secret');
     const one = await served(
       'one',

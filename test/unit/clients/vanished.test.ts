@@ -113,7 +113,7 @@ describe('undici', () => {
     expect(well.requests).toEqual([]);
   });
 
-  it('goes on waiting for the only instance', async () => {
+  it('keeps waiting for the only instance', async () => {
     const { gone, held, wake, cluster } = await twoInstances();
     cluster.set([gone.instance]);
     const answer = get(dispatcherOf(cluster));

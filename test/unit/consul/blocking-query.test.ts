@@ -35,7 +35,7 @@ async function follow(indexes: readonly number[]) {
 }
 
 describe('a blocking query', () => {
-  it('waits for what is newer than the last answer, and takes nothing twice', async () => {
+  it('waits for a newer index than the last answer, and delivers nothing twice', async () => {
     const { asked, taken } = await follow([5, 7, 7, 8]);
     expect(asked).toEqual([0, 5, 7, 7, 8]);
     expect(taken).toEqual(['5', '7', '8']);

@@ -86,7 +86,7 @@ describe('a coordinate client', () => {
 
   // TestClient_DistanceTo
   // Go: TestClient_DistanceTo
-  it('tells how far another is', () => {
+  it('estimates the distance to another coordinate', () => {
     const client = clientWith({ heightMinSeconds: 0 });
     expect(client.distanceTo({ ...origin, height: 0, vec: [0, 0, 12.345] })).toBe(12.345);
   });
@@ -133,7 +133,7 @@ describe('the latency filter', () => {
 
   // TestClient_latencyFilter
   // Go: TestClient_latencyFilter
-  it('keeps the nodes apart, and forgets one when told to', () => {
+  it('keeps separate samples for each node, and can forget a node', () => {
     const latencies = filter();
     for (const rtt of [0.2, 0.3, 0.4]) latencies.sample('a', rtt);
     expect(latencies.sample('b', 0.9)).toBe(0.9);

@@ -51,7 +51,7 @@ describe('the coordinates that a node knows', () => {
     expect([...known.byName.keys()].toSorted()).toEqual(['a', 'b', 'd']);
   });
 
-  it('count the resets of its own coordinate', () => {
+  it('count the resets of the local coordinate', () => {
     const known = knowledge();
     known.learn('b', at(1e300), 0.1);
     expect(known.resets).toBe(1);
@@ -94,7 +94,7 @@ describe('the estimated round trip', () => {
     expect(first).toBe(members[1]);
   });
 
-  it('puts oneself first though others are said to be nearer, or nobody knows where one is', () => {
+  it('puts the local node first, even if others seem nearer or its coordinate is unknown', () => {
     const far = new Map([...view, ['far', { ...origin, height: 1 }] as const]);
     for (const from of ['far', 'nobody']) {
       expect(nearestFirst(far, from, ['a', from, 'b'], (name) => name)[0]).toBe(from);

@@ -221,7 +221,7 @@ describe('a node that probes', () => {
 describe('a node with coordinates turned off', () => {
   // TestSerf_Coordinates
   // Go: TestSerf_Coordinates
-  it('tells nothing, learns nothing, and probes as ever', () => {
+  it('sends and learns no coordinates, and probes as usual', () => {
     const node = probing({ coordinates: false });
     node.hear('b', pingToA);
     expect(node.sentOf('ack')).toEqual([{ kind: 'ack', sequence: 9, payload: null }]);

@@ -46,7 +46,7 @@ it('makes one more push/pull in place of the gossip', () => {
   expect(node.exchanges()).toMatchObject([{ request: { kind: 'push-pull' } }]);
 });
 
-it('goes on with newer messages, suspicions, deaths and leaves', () => {
+it('keeps gossiping newer messages, suspicions, deaths and leaves', () => {
   const node = afterJoins(100);
   const before = stateOf(afterJoins(100));
   node.hear('n', alive('n1', 2));
@@ -59,13 +59,13 @@ it('goes on with newer messages, suspicions, deaths and leaves', () => {
   expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 3 + ownAlive, intentQueue: 2 });
 });
 
-it('goes on with alive messages once the cluster has stopped growing', () => {
+it('resumes gossiping alive messages once the cluster has stopped growing', () => {
   const node = afterJoins(100);
   node.pushPullReply(stateOf(node));
   expect(node.engine.queueSizes).toMatchObject({ nodeQueue: 100 + ownAlive, intentQueue: 0 });
 });
 
-it('goes on with alive messages if it has returned from a failure itself', () => {
+it('keeps gossiping alive messages if it has returned from a failure itself', () => {
   const node = afterJoins(100);
   node.hear('n', { kind: 'dead', incarnation: 1, node: 'a', from: 'n9' });
   node.pushPullReply(stateOf(afterJoins(100)));

@@ -26,7 +26,7 @@ describe('the broadcast queue', () => {
     expect(parts[0]?.[0]).toBe(2);
   });
 
-  it('fills what is left with the longest message that still fits', () => {
+  it('fills the remaining space with the longest message that fits', () => {
     const queue = new BroadcastQueue(100);
     for (const length of [50, 40, 12, 10, 5]) queue.add(bytes(length));
     expect(take(queue, 66)).toEqual([50, 12]);
@@ -84,7 +84,7 @@ describe('the broadcast queue', () => {
   // Go: TestSerf_getQueueMax
   // Differs from TestSerf_getQueueMax: The bound is one option, `broadcastQueueMax`, which does not
   // grow with the cluster.
-  it('keeps to its bound by dropping what was sent most, oldest and shortest first', () => {
+  it('keeps to its limit by dropping the most sent messages, oldest and shortest first', () => {
     const queue = new BroadcastQueue(3);
     let dropped = 0;
     queue.add(bytes(10), undefined, () => (dropped += 1));

@@ -41,7 +41,7 @@ describe('leaving', () => {
     expect(node.result(id)?.ok).toBe(true);
   });
 
-  it('stops waiting when the last one who could be told is gone as well', () => {
+  it('stops waiting when the last other member is gone as well', () => {
     const node = new Harness({ gossipNodes: 0, probeIntervalMs: 1_000_000 });
     node.hear('b', alive('b'));
     const id = node.command({ kind: 'leave' });
@@ -51,7 +51,7 @@ describe('leaving', () => {
     expect(node.result(id)).toEqual({ ok: true, value: { kind: 'leave', complete: true } });
   });
 
-  it('twice is one leave, and leaving when left is done at once', () => {
+  it('twice is one leave, and leaving again afterwards resolves at once', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     const ids = [node.command({ kind: 'leave' }), node.command({ kind: 'leave' })];
@@ -73,7 +73,7 @@ describe('leaving', () => {
 });
 
 describe('a forced leave', () => {
-  it('of a failed member makes it left here and tells everybody', () => {
+  it('of a failed member marks it as left, and is gossiped', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'));
     node.hear('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
@@ -91,7 +91,7 @@ describe('a forced leave', () => {
     expect(node.result(id)).toEqual({ ok: true, value: { kind: 'force-leave', known: false } });
   });
 
-  it('whose news could not be sent often enough says so, and stands', () => {
+  it('that could not be gossiped often enough reports that, and stays in effect', () => {
     const node = new Harness({ gossipNodes: 0, probeIntervalMs: 1_000_000 });
     node.hear('b', alive('b'), alive('c'));
     node.hear('c', { kind: 'dead', node: 'b', incarnation: 1, from: 'c' });
@@ -104,7 +104,7 @@ describe('a forced leave', () => {
 });
 
 describe('setting tags', () => {
-  it('takes a new incarnation, updates this node and tells everybody', () => {
+  it('raises the incarnation, updates this node and is gossiped', () => {
     const node = new Harness({ tags: new Map([['role', 'web']]) });
     node.hear('b', alive('b'));
     const tags = new Map([['role', 'db']]);

@@ -136,7 +136,7 @@ describe('a member', () => {
 describe('user events', () => {
   // TestSerf_eventsUser
   // Go: TestSerf_eventsUser
-  it('are told to another member in their order, with their payloads', () => {
+  it('reach another member in order, with their payloads', () => {
     const sim = cluster(2);
     const events = listen(sim, 'n1');
     emit(sim, 'n2', 'event!', 'test');
@@ -148,7 +148,7 @@ describe('user events', () => {
 
   // TestMemberlist_UserData
   // Go: TestMemberlist_UserData
-  it('are all told once when there are 256 of them', () => {
+  it('are each delivered once when there are 256 of them', () => {
     const sim = cluster(2);
     const events = listen(sim, 'n1');
     const names = Array.from({ length: 256 }, (_, index) => `${index}`);
@@ -159,7 +159,7 @@ describe('user events', () => {
 
   // TestSerf_Join_IgnoreOld
   // Go: TestSerf_Join_IgnoreOld
-  it('from before a join are told to whoever does not ignore them', () => {
+  it('from before a join are delivered unless the node ignores old events', () => {
     const toldAfterJoin = (ignoreOld: boolean): string[] => {
       const sim = createSimulation();
       sim.start({ id: 'n1' });

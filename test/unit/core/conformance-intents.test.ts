@@ -68,7 +68,7 @@ describe('a fresh node', () => {
 
   // TestSerf_NumNodes, TestSerf_LocalMember
   // Go: TestSerf_NumNodes, TestSerf_LocalMember
-  it('counts itself, then whoever joins, and shows new tags at once', () => {
+  it('counts itself, then each node that joins, and shows new tags at once', () => {
     const node = new Harness({ tags: new Map([['role', 'web']]) });
     expect(node.engine.stats().members).toBe(1);
     node.hear('b', alive('b'));
@@ -82,7 +82,7 @@ describe('a fresh node', () => {
 describe('the recent intents', () => {
   // TestRecentIntent
   // Go: TestRecentIntent
-  it('take only what is newer, and forget what is old', () => {
+  it('accept only newer intents, and forget old ones', () => {
     const intents = new RecentIntents();
     const steps = [
       ['foo', 'join', 1, 0, true],

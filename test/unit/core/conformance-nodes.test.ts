@@ -148,7 +148,7 @@ describe('a death', () => {
 describe('a name', () => {
   // TestMemberlist_conflictDelegate
   // Go: TestMemberlist_conflictDelegate
-  it('that another node claims is told with both addresses', () => {
+  it('that another node claims is reported with both addresses', () => {
     const node = settled('b');
     node.hear('c', alive('b', 2, { address: ipToBytes('127.0.0.99'), port: 9000 }));
     node.advance(100);
@@ -303,7 +303,7 @@ describe('the networks that are allowed', () => {
 
   // TestMemberlist_JoinDifferentNetworksUniqueMask, TestMemberlist_JoinDifferentNetworksMultiMasks
   // Go: TestMemberlist_JoinDifferentNetworksUniqueMask
-  it('decide who is seen, by gossip and by push/pull, whoever that one sees', () => {
+  it('decide which members are accepted, by gossip and by push/pull, whatever the sender accepts', () => {
     const strict = new Harness({ allowedCidrs: [['127.0.0.0', 24]] });
     const open = new Harness({ allowedCidrs: [['127.0.0.0', 8], ['10.0.0.0', 8]] }); // prettier-ignore
     for (const node of [strict, open]) {

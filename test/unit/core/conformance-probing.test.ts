@@ -145,7 +145,7 @@ function nack(node: Harness, missing = 0): void {
 describe('a probe', () => {
   // TestMemberList_NextSeq, TestMemberList_Probe, TestMemberList_ProbeNode
   // Go: TestMemberList_Probe, TestMemberList_ProbeNode, TestMemberList_NextSeq
-  it('has a number of its own, counted from 1, and leaves who answers alive', () => {
+  it('has a unique sequence number, counted from 1, and leaves a member that answers alive', () => {
     const { node, target } = probing();
     expect(target.sequence).toBe(1);
     node.hear(target.node, ack(1));
@@ -263,7 +263,7 @@ describe('a probe', () => {
 describe('a probe for another', () => {
   // TestMemberList_setProbeChannels, TestMemberList_setAckHandler
   // Go: TestMemberList_setProbeChannels, TestMemberList_setAckHandler
-  it('is over with its nack: an ack that comes later is not passed on', () => {
+  it('ends with its nack: a later ack is not forwarded', () => {
     const node = new Harness();
     node.hear('b', {
       ...ping({ sequence: 77, node: 'c', sourceNode: 'b' }),
@@ -357,7 +357,7 @@ describe('a ping', () => {
 
   // TestRawSendUdp_CRC
   // Go: TestRawSendUdp_CRC
-  it('and its ack carry no checksum; gossip does, to whoever is new enough', () => {
+  it('and its ack carry no checksum; gossip has one if the receiver supports it', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c', 1, { versions: Uint8Array.of(1, 4, 2, 2, 5, 5) }));
     node.hear('d', ping());

@@ -104,7 +104,7 @@ describe('a query from another', () => {
 
   // TestSerf_query_sameClock
   // Go: TestSerf_query_sameClock
-  it('of one time is told and passed on once for each number, with its payload', () => {
+  it('with the same time is delivered and forwarded once for each id, with its payload', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     const queries = [
@@ -140,7 +140,7 @@ describe('a user event', () => {
 
   // TestSerf_userEvent_sameClock
   // Go: TestSerf_userEvent_sameClock
-  it('of one time is told and passed on for each name and payload', () => {
+  it('with the same time is delivered and forwarded for each name and payload', () => {
     const node = new Harness();
     const events = [
       ['first', 'test'],
@@ -185,7 +185,7 @@ describe('a query of the cluster itself', () => {
 
   // TestSerfQueries_Ping
   // Go: TestSerfQueries_Ping
-  it('that only pings is acknowledged and not told', () => {
+  it('that only pings is acknowledged and not delivered', () => {
     const node = new Harness();
     node.hearSerf('b', heard({ name: '_serf_ping', payload: null, flags: 1 }));
     expect(told(node)).toEqual([]);
@@ -194,7 +194,7 @@ describe('a query of the cluster itself', () => {
 
   // TestSerfQueries_Conflict_SameName
   // Go: TestSerfQueries_Conflict_SameName
-  it('about the name of this node is neither answered nor told', () => {
+  it('about the name of this node is neither answered nor delivered', () => {
     const node = new Harness();
     node.hearSerf('b', heard({ name: '_serf_conflict', payload: bytes('a') }));
     expect(told(node)).toEqual([]);

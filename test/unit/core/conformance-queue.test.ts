@@ -40,7 +40,7 @@ describe('the broadcast queue', () => {
   // TestTransmitLimited_Queue, TestMemberlistBroadcast_Invalidates, TestMemberlistBroadcast_Message
   // Go: TestMemberlistBroadcast_Invalidates, TestMemberlistBroadcast_Message
   // Go: TestTransmitLimited_Queue
-  it('replaces what is of the same name only, and hands out the bytes that it was given', () => {
+  it('replaces only a message with the same key, and returns the bytes that it was given', () => {
     const queue = new BroadcastQueue(100);
     for (const name of ['one', 'two', 'six']) queue.add(codec.encodeText(`${name} 1`), name);
     expect(queue.size).toBe(3);
@@ -103,7 +103,7 @@ describe('the broadcast queue', () => {
 
   // TestSerf_getQueueMax
   // Go: TestSerf_getQueueMax
-  it('holds 4,096 messages unless told otherwise', () => {
+  it('holds 4,096 messages by default', () => {
     expect(defaultLimits.broadcastQueueMax).toBe(4096);
   });
 });

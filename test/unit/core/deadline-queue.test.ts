@@ -74,7 +74,7 @@ describe('the recent intents', () => {
     expect(intents.get('a')?.kind).toBe('leave');
   });
 
-  it('forget what is old, and the oldest when there are too many', () => {
+  it('forget old intents, and the oldest when there are too many', () => {
     const intents = new RecentIntents();
     intents.upsert('old', { kind: 'join', time: 1, receivedAt: 0 });
     intents.upsert('new', { kind: 'join', time: 1, receivedAt: 10 });

@@ -39,7 +39,7 @@ describe('a user event', () => {
     });
   });
 
-  it('is told once however often it comes, and passed on once', () => {
+  it('is delivered and forwarded once, however often it arrives', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     for (let copy = 0; copy < 5; copy += 1) node.hearSerf('b', event('deploy', 7));
@@ -60,7 +60,7 @@ describe('a user event', () => {
     expect(told(node)).toEqual(['a:1', 'a:2', 'b:1']);
   });
 
-  it('from before the window is neither told nor passed on', () => {
+  it('from before the window is neither delivered nor forwarded', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     node.hearSerf('b', event('new', 1000));
@@ -204,7 +204,7 @@ const questions = (node: Harness) =>
 
 describe('a query from another', () => {
   // Go: TestQueryFlags
-  it('is told once, acknowledged if asked, answered once, and passed on', () => {
+  it('is delivered once, acknowledged if asked, answered once, and forwarded', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     node.hearSerf('b', heard({ flags: 1 }));
@@ -220,7 +220,7 @@ describe('a query from another', () => {
     expect(node.engine.stats()).toMatchObject({ queryQueue: 1, queryTime: 6 });
   });
 
-  it('for others is passed on and not told', () => {
+  it('for other members is forwarded and not delivered', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     const filters = [codec.encodeFilter({ kind: 'nodes', names: ['b'] })];
@@ -272,7 +272,7 @@ describe('a query from another', () => {
     expect(relays[0]).toMatchObject({ destinationName: 'b', destinationPort: 7946 });
   });
 
-  it('relayed through this node goes on to whom it is for, as it is', () => {
+  it('relayed through this node is forwarded unchanged to its destination', () => {
     const node = new Harness();
     const message = codec.encodeSerf(reply(heard(), 'c', 'hello'));
     node.hearSerf('c', {

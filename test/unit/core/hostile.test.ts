@@ -56,7 +56,7 @@ describe('a message that is too large for any packet', () => {
     expect(drops(node)).toEqual({ 'too-large': 1 });
   });
 
-  it('is told here if it is within Serf’s limit, and does not wait to be passed on', () => {
+  it('is delivered locally if it is within Serf’s limit, and is not queued for gossip', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     node.hearSerf('b', event(1, new Uint8Array(2000)));
@@ -83,7 +83,7 @@ it('events that fill the memory push out the oldest, and a push/pull can still c
   expect(node.outputs.filter(({ kind }) => kind === 'user-event')).toEqual([]);
 });
 
-it('names that no packet could carry are not kept, whoever they are told of', () => {
+it('names that no packet could carry are not kept, in any kind of message', () => {
   const node = new Harness();
   const name = 'x'.repeat(nodeNameLengthMax + 1);
   node.hear('b', alive('b'), alive(name));

@@ -105,7 +105,7 @@ describe('a leave intent', () => {
     expect(node.sentSerf('leave-intent')).toHaveLength(0);
   });
 
-  it('about this node at the time of its own join intent is answered too', () => {
+  it('about this node with the time of its join intent is refuted too', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     node.hearSerf('b', leave('a', 30));
@@ -116,7 +116,7 @@ describe('a leave intent', () => {
     expect(node.member('a')?.statusTime).toBe(32);
   });
 
-  it('that a live member may not have heard is told it again, until it objects', () => {
+  it('that a live member may have missed is sent to it again, until it objects', () => {
     const node = new Harness({ reapIntervalMs: 15_000, probeIntervalMs: 1_000_000 });
     node.hear('b', alive('b'), alive('c'));
     node.hearSerf('c', leave('b', 5));
@@ -134,7 +134,7 @@ describe('a leave intent', () => {
   });
 
   // Go: TestSerf_eventsLeave_avoidInfiniteLeaveRebroadcast
-  it('said twice and heard out of order ends with the member left and nothing queued', () => {
+  it('sent twice and received out of order ends with the member left and nothing queued', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'));
     node.hearSerf('b', leave('b', 6));

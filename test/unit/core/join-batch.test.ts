@@ -27,7 +27,7 @@ function joined(count: number, everyMs = 0, seed = new Harness()): Harness {
   return seed;
 }
 
-it('answers four joins at once, and the rest of a burst together when it is over', () => {
+it('answers four joins at once, and the rest of a burst together when the burst ends', () => {
   const seed = joined(7, 10);
   seed.advance(19);
   expect(replies(seed)).toEqual([1, 2, 3, 4]);

@@ -17,7 +17,7 @@ describe('a key operation', () => {
     }),
   });
 
-  it('tells who refused, who stayed silent and whose list is cut, and ends when all have answered', () => {
+  it('reports who refused, who stayed silent and whose list is cut, and ends when all have answered', () => {
     const node = new Harness();
     node.hear('b', alive('b'), alive('c'));
     const list = {
@@ -84,7 +84,7 @@ describe('a key query', () => {
     return decoded.ok && decoded.value.kind === 'key-response' ? decoded.value : undefined;
   }
 
-  it('is answered by what the keyring says, and never told to the user', () => {
+  it('is answered with the keyring’s result, and never delivered to the user', () => {
     const calls: string[] = [];
     const keyring = {
       install: (key: Uint8Array) => void calls.push(`install ${key.length}`),

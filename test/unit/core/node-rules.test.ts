@@ -11,7 +11,7 @@ const tagged = (text: string) => codec.encodeTags(new Map([['role', text]]));
 
 describe('an alive claim', () => {
   // Go: TestMemberList_AliveNode_NewNode
-  it('adds a new node, tells of the join and passes it on', () => {
+  it('adds a new node, reports the join and is forwarded', () => {
     const node = new Harness();
     node.hear('b', alive('b'));
     expect(node.member('b')).toMatchObject({ status: 'alive', nodeState: 'alive', incarnation: 1 });
@@ -21,7 +21,7 @@ describe('an alive claim', () => {
   });
 
   // Go: TestMemberList_AliveNode_SuspectNode
-  it('at the same incarnation leaves a suspicion standing; a newer one clears it without a join', () => {
+  it('at the same incarnation keeps a suspicion; a newer one clears it without a join', () => {
     const node = new Harness();
     node.hear('b', alive('b'), suspect('b', 1));
     node.hear('b', alive('b'));
@@ -69,7 +69,7 @@ describe('an alive claim', () => {
   });
 
   // Go: TestMemberList_AliveNode_Conflict
-  it('from another address is taken once the reclaim time of a failed node is over', () => {
+  it('from another address is accepted after the reclaim time of a failed node', () => {
     const node = new Harness({ deadNodeReclaimMs: 10 });
     node.hear('b', alive('b'), dead('b', 1));
     node.now += 11;
@@ -243,7 +243,7 @@ describe('a declaration of death', () => {
     expect(node.member('b')?.status).toBe('alive');
   });
 
-  it('makes the member failed, and is told and passed on once', () => {
+  it('makes the member failed, and is reported and forwarded once', () => {
     const node = new Harness();
     node.hear('b', alive('b'), dead('b', 1), dead('b', 2));
     expect(node.facts('member-failed')).toHaveLength(1);

@@ -101,7 +101,7 @@ describe('a probe', () => {
     expect(node.facts('node-suspected')).toHaveLength(1);
   });
 
-  it('tries no stream when told so, or when the member is too old to understand it', () => {
+  it('tries no stream if that is turned off, or if the member is too old to understand it', () => {
     const off = probing({ streamProbes: false });
     off.node.advance(1100);
     expect(off.node.exchanges()).toHaveLength(0);
@@ -187,7 +187,7 @@ describe('a suspicion', () => {
     return node;
   }
 
-  it('that nobody confirms is told to the suspect, again and again, so that it can refute', () => {
+  it('that nobody confirms is sent to the suspect repeatedly, so that it can refute', () => {
     const node = suspecting('c');
     expect(sentAfter(node, shortestMs)).toContain('suspect');
     expect(sentAfter(node, shortestMs - 100)).toContain('suspect');

@@ -47,7 +47,7 @@ describe('the ring of live nodes', () => {
     expect(ring.names(1_000, live(others))).toBeUndefined();
   });
 
-  it('tells where a name is', () => {
+  it('finds the index of a name', () => {
     const ring = ['B', 'a', 'c', 'ä'];
     expect(ring.map((name) => indexOnRing(ring, name))).toEqual([0, 1, 2, 3]);
     expect(indexOnRing(ring, 'b')).toBe(-1);

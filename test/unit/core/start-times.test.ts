@@ -50,7 +50,7 @@ describe('a node that starts with the clocks of an earlier run', () => {
     expect(told(node)).toEqual(['at 80', 90, 'at 81', 91]);
   });
 
-  it('is told nothing old by the push/pull of a join, but moves its clocks on', () => {
+  it('delivers no old events from the push/pull of a join, but advances its clocks', () => {
     const node = new Harness({ startClocks });
     node.command({ kind: 'join', targets: [addressOf('b')], ignoreOld: false });
     const events = [78, 79, 80, 81].map((time) => ({
@@ -74,7 +74,7 @@ describe('a node that starts with the clocks of an earlier run', () => {
     expect(node.engine.clocks).toMatchObject({ eventTime: 82, queryTime: 95 });
   });
 
-  it('does not pass on what is old to it', () => {
+  it('does not forward old events', () => {
     const node = new Harness({ startClocks });
     node.hear('b', alive('b'));
     node.hearSerf('b', event(79));

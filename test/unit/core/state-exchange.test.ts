@@ -151,7 +151,7 @@ describe('joining', () => {
   });
 
   // Go: TestMemberlist_Join_DeadNode
-  it('tells of each target that failed, and why', () => {
+  it('reports each target that failed, and why', () => {
     const node = new Harness();
     const targets = ['b', 'c', 'd', 'e'].map(addressOf);
     const id = node.command({ kind: 'join', targets, ignoreOld: false });

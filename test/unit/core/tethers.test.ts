@@ -142,7 +142,7 @@ describe('a tether that closes', () => {
     expect(node.sentOf('dead')[0]).toEqual({ kind: 'dead', incarnation: 1, node: 'b', from: 'a' });
   });
 
-  it('needs no second witness where there is none to ask', () => {
+  it('needs no second witness if there is no other member', () => {
     const { node, tether } = tetheredTo('b');
     node.input({ kind: 'tether-closed', tether, hasParted: false });
     refused(node);

@@ -74,7 +74,7 @@ describe('a store', () => {
     expect(parseRecords(store.read(other, 0).toString())).toEqual(records(0, 5));
   });
 
-  it('takes nothing of its own origin from others', () => {
+  it('accepts no records of its own origin from others', () => {
     const store = new Store(directory, 'log-1');
     const forged = { ...record(0), origin: store.origin };
     expect(store.take([forged])).toBe(0);
@@ -90,7 +90,7 @@ describe('a store', () => {
     expect(second.append({ producer: 'p', sequence: 0, body: 'x' })?.origin).toBe(first.origin);
   });
 
-  it('cuts off what was torn by a kill, at any byte, and goes on from there', () => {
+  it('truncates a record that a kill has torn, at any byte, and continues from there', () => {
     const whole = records(0, 3).map(lineOf).join('');
     const path = join(directory, `${other}.log`);
     for (let bytes = 0; bytes <= Buffer.byteLength(whole); bytes += 1) {

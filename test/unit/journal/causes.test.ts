@@ -80,7 +80,7 @@ describe('the cause of', () => {
     expect(causeOf(told, gone, memberLeft)).toMatchObject({ ...gossip, forced: true });
   });
 
-  it('an arrival says how it was heard, and the leave intent that came first', () => {
+  it('a join says how it was received, and names an earlier leave intent', () => {
     const [joined] = arrival() as [Fact];
     const member = { kind: 'member-joined', statusTime: 5, cause: consequence } as const;
     expect(causeOf(joined, fact({ ...member, memberState: 'alive' }))).toEqual(joined.cause);
@@ -90,7 +90,7 @@ describe('the cause of', () => {
     });
   });
 
-  it('what a checkpoint tells names nobody', () => {
+  it('a change from a checkpoint names no source', () => {
     const missed: Cause = { kind: 'checkpoint' };
     const facts = [
       fact({ kind: 'node-suspected', incarnation: 1, from: '', cause: missed }),

@@ -48,14 +48,14 @@ describe('after a gap', () => {
     expect(facts.at(-1)).toMatchObject({ at: 5 });
   });
 
-  it('a failure is told with its time', () => {
+  it('a failure is reported with its time', () => {
     expect(story(arrival(), failed)).toMatchObject([
       { kind: 'node-failed', at: 5, incarnation: 1, from: '' },
       { kind: 'member-failed', at: 5 },
     ]);
   });
 
-  it('a leave is told as one', () => {
+  it('a leave is reported as a leave', () => {
     expect(story(arrival(), left)).toMatchObject([
       { kind: 'node-left', at: 5 },
       { kind: 'member-left', at: 5, statusTime: 4, forced: false },
@@ -68,7 +68,7 @@ describe('after a gap', () => {
     ]);
   });
 
-  it('a member that failed twice is told to have come back in between', () => {
+  it('a member that failed twice is reported as returned in between', () => {
     const again = failed.map((each) => ({ ...each, at: 9 }));
     expect(kinds(story([...arrival(), ...failed], [...back, ...again]))).toEqual([
       'node-joined',
@@ -92,11 +92,11 @@ describe('after a gap', () => {
     expect(kinds(story([...arrival(), ...failed], [forgotten]))).toEqual(['node-forgotten']);
   });
 
-  it('a member that is back with other tags has joined with them, and is not told to have changed', () => {
+  it('a member that is back with other tags is reported as joined, and not as updated', () => {
     expect(kinds(story([...arrival(), ...failed], back))).toEqual(['node-joined', 'member-joined']);
   });
 
-  it('changed tags are told with what they were', () => {
+  it('changed tags are reported with the previous tags', () => {
     const facts = story(arrival(), [fact({ kind: 'node-refreshed', at: 3, ...claim(2, 'db') })]);
     expect(facts).toMatchObject([
       { kind: 'node-refreshed', at: 99, incarnation: 2 },
@@ -104,14 +104,14 @@ describe('after a gap', () => {
     ]);
   });
 
-  it('a suspicion is told, and so is the end of one', () => {
+  it('a suspicion is reported, and so is its end', () => {
     const suspected = fact({ kind: 'node-suspected', at: 3, incarnation: 1, from: 'db' });
     const refuted = fact({ kind: 'node-refuted', at: 4, ...claim(2) });
     expect(story(arrival(), [suspected])).toMatchObject([{ kind: 'node-suspected', at: 3 }]);
     expect(kinds(story([...arrival(), suspected], [refuted]))).toEqual(['node-refuted']);
   });
 
-  it('a suspicion refuted and raised again is told as both', () => {
+  it('a suspicion refuted and raised again is reported as both', () => {
     const suspected = fact({ kind: 'node-suspected', at: 3, incarnation: 1, from: 'db' });
     const refuted = fact({ kind: 'node-refuted', at: 4, ...claim(2) });
     const again = fact({ kind: 'node-suspected', at: 5, incarnation: 2, from: 'db' });
@@ -121,7 +121,7 @@ describe('after a gap', () => {
     ]);
   });
 
-  it('a member that announced its leave, or took it back, is told so', () => {
+  it('an announced leave is reported, and so is its withdrawal', () => {
     const leaving = fact({ kind: 'member-leaving', at: 3, statusTime: 4 });
     const stayed = fact({ kind: 'member-stayed', at: 4, statusTime: 5 });
     expect(kinds(story(arrival(), [leaving]))).toEqual(['member-leaving']);
@@ -129,7 +129,7 @@ describe('after a gap', () => {
     expect(kinds(story(arrival(), [leaving, stayed]))).toEqual(['member-time-advanced']);
   });
 
-  it('a member that was reaped is told so, with the likely reason', () => {
+  it('a reaped member is reported with the likely reason', () => {
     const gone = (facts: readonly Fact[]): readonly Fact[] => factsBetween(fold(...facts), [], 99);
     expect(gone([...arrival(), ...failed])).toMatchObject([
       { kind: 'member-reaped', at: 99, reason: 'failed-timeout' },
@@ -144,7 +144,7 @@ describe('after a gap', () => {
     ]);
   });
 
-  it('nothing is told of a member that did not change', () => {
+  it('nothing is reported for a member that did not change', () => {
     expect(story([...arrival(), ...failed], [])).toEqual([]);
   });
 });

@@ -19,7 +19,7 @@ import {
 } from './reasons.ts';
 
 describe('an alive member', () => {
-  it('is explained by who told of it', () => {
+  it('is explained by the source of its alive message', () => {
     const { status, since, chain, gaps } = reasons([
       fact({ kind: 'node-joined', at: 5, cause: gossip, ...claim(1) }),
       fact({
@@ -59,7 +59,7 @@ describe('an alive member', () => {
     );
   });
 
-  it('that refuted often tells the last suspicion, and how many there were', () => {
+  it('that refuted often shows the last suspicion, and their number', () => {
     const facts = [...arrival()];
     for (let round = 1; round <= 50; round += 1) {
       facts.push(suspected(round * 1_000));
@@ -119,7 +119,7 @@ describe('an alive member', () => {
     );
   });
 
-  it('whose name another node claims tells of the latest disputes', () => {
+  it('whose name another node claims shows the latest disputes', () => {
     const disputes = Array.from({ length: 10 }, (_, index) =>
       fact({
         kind: 'name-conflicted',
@@ -222,7 +222,7 @@ describe('a failed member', () => {
     expect(texts(told)[1]).toBe('a declared it failed, heard by gossip from a (10.0.0.2:7946).');
   });
 
-  it('that only said that it goes, without a leave intent, says why it counts as failed', () => {
+  it('that declared itself dead without a leave intent shows why it counts as failed', () => {
     const told = reasons([
       ...arrival(),
       fact({ kind: 'node-left', at: 3, incarnation: 1, cause: gossip }),
@@ -281,7 +281,7 @@ describe('a leaving or left member', () => {
     expect(texts(told)[0]).toContain('Its leave intent (Lamport time 7) had been heard before');
   });
 
-  it('that had failed and was forced to leave says by whom, as far as that is known', () => {
+  it('that had failed and was forced to leave shows who forced it, if that is known', () => {
     const forced = (cause: Cause): readonly string[] =>
       texts(
         reasons([

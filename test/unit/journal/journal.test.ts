@@ -36,7 +36,7 @@ describe('the journal', () => {
     expect(journal.replay()).toEqual(fold(...facts));
   });
 
-  it('tells what came after an index, and by the first index what was dropped in between', () => {
+  it('returns the entries after an index, and its first index reveals dropped entries', () => {
     const journal = new Journal({ journalEntriesMax: 3 });
     for (const each of [...arrival('a'), ...arrival('b'), ...arrival('c')]) journal.append(each);
     expect(indices(journal.since(4))).toEqual([5, 6]);
@@ -45,7 +45,7 @@ describe('the journal', () => {
     expect(indices(journal.since(0))).toEqual([4, 5, 6]);
   });
 
-  it('tells what happened to one node', () => {
+  it('returns the entries of one node', () => {
     const journal = new Journal();
     for (const each of [...arrival('a'), ...arrival('b'), ...failure]) journal.append(each);
     expect(indices(journal.about('b'))).toEqual([3, 4]);
@@ -62,7 +62,7 @@ describe('the journal', () => {
     expect(journal.replay().size).toBe(1);
   });
 
-  it('keeps one entry at least, whatever it is told', () => {
+  it('keeps at least one entry, whatever its limit', () => {
     const journal = new Journal({ journalEntriesMax: 0 });
     for (const each of arrival()) journal.append(each);
     expect(journal.entries).toHaveLength(1);

@@ -12,7 +12,7 @@ function journalOf(facts: readonly ReturnType<typeof fact>[], journalEntriesMax 
   return journal;
 }
 
-it('tells what happened to all nodes, in order, with the names of those who told of it', () => {
+it('lists the changes of all nodes in order, with the names of their sources', () => {
   const journal = journalOf([
     fact({ kind: 'node-joined', name: 'db', at: 1, ...claim(1), address }),
     fact({ kind: 'member-joined', name: 'db', at: 1, memberState: 'alive', statusTime: 0 }),
@@ -65,7 +65,7 @@ it('leaves out that a node has only opened its registry', () => {
   expect(new Timeline(journal, 'me').read()).toMatchObject([{ index: 1 }]);
 });
 
-it('goes on from members whose beginning the journal has dropped', () => {
+it('includes members whose first entries the journal has dropped', () => {
   const left = fact({ kind: 'node-failed', at: 9, incarnation: 1, from: 'db', cause: gossip });
   const journal = journalOf([...arrival('db'), ...arrival('web'), left], 1);
   expect(new Timeline(journal, 'me').read()).toMatchObject([{ name: 'web', index: 5 }]);

@@ -102,7 +102,7 @@ describe('the verdict of a check', () => {
     );
   });
 
-  it('goes on from what it was before, if it is told', () => {
+  it('can start from an earlier status', () => {
     const { actor } = listening({ resumed: 'passing' });
     expect(statusOfCheck(actor.getSnapshot())).toBe('passing');
     expect(report(actor, bad, bad, bad)).toBe('passing passing critical');
@@ -196,7 +196,7 @@ describe('the runs of a check', () => {
     expect(actor.getSnapshot().context.last).toEqual({ status: 'critical', output: 'no route' });
   });
 
-  it('are critical if nobody said what to run', async () => {
+  it('are critical if no function was given', async () => {
     const clock = new ManualClock();
     const actor = createActor(checkMachine, { clock, input }).start();
     await clock.advance(0);

@@ -37,7 +37,7 @@ describe('a member that is followed', () => {
     expect(createActor(followMember(view, 'nobody')).start().getSnapshot().value).toBe('none');
   });
 
-  it('tells each change with its cause, through reap and return, and ends with the node', () => {
+  it('emits each change with its cause, through reap and return, and ends with the node', () => {
     const view = newView();
     const actor = createActor(followMember(view, 'web'));
     const heard: string[] = [];

@@ -44,7 +44,7 @@ describe('the local node', () => {
     ]);
   });
 
-  it('goes on leaving when its thread was replaced in the middle', () => {
+  it('continues leaving when its thread is replaced meanwhile', () => {
     expect(lifeOf('started', 'leave', 'worker-lost', 'worker-restored', 'leave-finished')).toEqual([
       'starting',
       'alive',
@@ -55,7 +55,7 @@ describe('the local node', () => {
     ]);
   });
 
-  it('leaves after the restart if it was told to during it', () => {
+  it('leaves after the restart if it was asked to during the restart', () => {
     expect(lifeOf('started', 'worker-lost', 'leave', 'worker-restored').at(-1)).toBe('leaving');
   });
 

@@ -8,7 +8,7 @@ const alive = { type: 'alive', addressChanged: false, mayMove: false } as const;
 describe('the node table', () => {
   const at = (incarnation: number): { readonly incarnation: number } => ({ incarnation });
 
-  it('accepts an alive message only if it is newer than what is known', () => {
+  it('accepts an alive message only if it is newer than the known state', () => {
     expect(nodeTable.step('alive', { ...alive, incarnation: 3 }, at(3))).toBeUndefined();
     expect(nodeTable.step('alive', { ...alive, incarnation: 4 }, at(3))).toMatchObject({
       target: 'alive',
@@ -73,7 +73,7 @@ describe('the node table', () => {
 describe('the member table', () => {
   const at = (statusTime: number): { readonly statusTime: number } => ({ statusTime });
 
-  it('takes a node that goes as failed, and as left only if it had said that it leaves', () => {
+  it('marks a dead node as failed, and as left only after its leave intent', () => {
     expect(memberTable.step('alive', { type: 'node-gone' }, at(0))?.facts).toEqual([
       'member-failed',
     ]);

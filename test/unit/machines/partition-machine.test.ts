@@ -22,7 +22,7 @@ const steps = (Object.keys(partitionMachine.states) as PartitionState[])
   .filter(({ from, to }) => from !== to);
 
 describe('the machine of a partition', () => {
-  it('goes the whole way as an actor', () => {
+  it('passes through all its states as an actor', () => {
     const actor = createActor(partitionMachine).start();
     const [started, succeeded] = [{ type: 'started' }, { type: 'succeeded' }] as const;
     const way = [

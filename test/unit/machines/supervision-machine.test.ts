@@ -59,7 +59,7 @@ describe('the supervision of the worker', () => {
     expect(actor.getSnapshot().context.restarts).toBe(3);
   });
 
-  it('goes on for ever if the losses are rare enough', () => {
+  it('keeps restarting if crashes are rare enough', () => {
     const actor = running();
     for (let at = 0; at <= 100 * 20_000; at += 20_000) {
       expect(loseAt(actor, at)).toBe('backing-off');

@@ -25,7 +25,7 @@ describe('an IP', () => {
     expect(ipFromBytes(Uint8Array.from(bytes))).toBe(text);
   });
 
-  it('in its mapped form keeps a text of its own, since Go compares bytes', () => {
+  it('in its mapped form keeps a separate string, because Go compares bytes', () => {
     expect(ipFromBytes(mapped)).toBe('::ffff:10.1.2.3');
     expect(ipToBytes('::ffff:10.1.2.3')).toEqual(mapped);
     expect(unmapIp('::ffff:10.1.2.3')).toBe('10.1.2.3');

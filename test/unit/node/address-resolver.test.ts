@@ -118,7 +118,7 @@ describe('addresses to join', () => {
     },
   );
 
-  it('are refused when there is none', async () => {
+  it('are refused if the list is empty', async () => {
     expect((await rejection(resolve())).code).toBe('ERR_OPTION');
   });
 

@@ -105,7 +105,7 @@ describe('a handler', () => {
     expect((await node.stats()).answersFailed).toBe(4);
   });
 
-  it('is not called when the deadline is past already; what is too late is counted', async () => {
+  it('is not called after the deadline, and late answers are counted', async () => {
     const { node, ask } = await answerer();
     const called = vi.fn<() => string>(() => 'x');
     node.answer('load', called);
@@ -170,7 +170,7 @@ describe('a handler', () => {
 });
 
 describe('query$', () => {
-  it('tells every query, answered by a handler or not, each to be answered', async () => {
+  it('emits every query, whether a handler answers it or not, and each can be answered', async () => {
     const { node, responses, ask } = await answerer();
     const heard: IncomingQuery[] = [];
     node.query$.subscribe((each) => heard.push(each));

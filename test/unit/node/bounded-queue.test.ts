@@ -51,7 +51,7 @@ describe('a bounded queue', () => {
     expect(taken).toEqual(Array.from({ length: next }, (_, at) => at));
   });
 
-  it('fails once, after what was there; when aborted, at once', async () => {
+  it('fails once after its queued items, or at once when aborted', async () => {
     const { queue: failing } = queue();
     failing.push(1);
     failing.fail(new Error('gone'));

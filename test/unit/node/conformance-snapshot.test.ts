@@ -54,7 +54,7 @@ function sees(node: FolkmootNode, name: string, status: string): Promise<boolean
 describe('a node with a snapshot', () => {
   // TestSerf_SnapshotRecovery
   // Go: TestSerf_SnapshotRecovery
-  it('that was killed and forced out comes back by itself, and is told nothing again', async () => {
+  it('that was killed and forced out comes back by itself, and gets no event twice', async () => {
     await using s1 = await start('s1', '10.0.0.1');
     const s2 = await start('s2', '10.0.0.2');
     await s1.join(['10.0.0.2']);

@@ -19,7 +19,7 @@ async function nodeAmong(distances: Readonly<Record<string, number>>) {
 }
 
 describe('distances', () => {
-  it('are round trips in milliseconds, from this node unless said otherwise', async () => {
+  it('are round trips in milliseconds, from this node by default', async () => {
     const { node } = await nodeAmong({ self: 10, b: 50, c: 20 });
     expect(await node.rtt('b')).toBeCloseTo(40, 5);
     expect(await node.rtt('b', 'c')).toBeCloseTo(30, 5);

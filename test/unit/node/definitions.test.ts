@@ -27,7 +27,7 @@ describe('a definition without a codec', () => {
     expect(() => defineEvent('deploy').decode(utf8(payload))).toThrow(SyntaxError);
   });
 
-  it('does not take what is not UTF-8', () => {
+  it('refuses invalid UTF-8', () => {
     expect(() => defineEvent('deploy').decode(Uint8Array.of(0x22, 0xff, 0x22))).toThrow(TypeError);
   });
 });

@@ -46,7 +46,7 @@ describe('the delegates merge and alive', () => {
     });
   });
 
-  it('get the candidates, and by whom they come', async () => {
+  it('get the candidates and their source', async () => {
     const merge = vi.fn<() => boolean>(() => true);
     const alive = vi.fn<() => Promise<boolean>>(async () => true);
     const { runtime } = await fakeNode({ delegates: { merge, alive } });
@@ -186,7 +186,7 @@ describe('the delegate reconnectTimeoutMs', () => {
 });
 
 describe('the delegate validateMessage', () => {
-  it('keeps messages from subscribers and handlers, and tells of them on invalid$', async () => {
+  it('keeps messages from subscribers and handlers, and emits them on invalid$', async () => {
     const asked: unknown[] = [];
     const { node, runtime } = await fakeNode({
       delegates: {
@@ -237,7 +237,7 @@ describe('the delegate validateMessage', () => {
 });
 
 describe('a name conflict', () => {
-  it('is told on conflict$ and to the delegate, whose error is its own', async () => {
+  it('is emitted on conflict$ and passed to the delegate, whose errors are contained', async () => {
     const told: NameConflict[] = [];
     const { node, runtime } = await fakeNode({
       delegates: {

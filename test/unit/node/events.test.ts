@@ -86,7 +86,7 @@ describe('emitting', () => {
 });
 
 describe('event$', () => {
-  it('tells every event as it came, in the order in which the engine told it', async () => {
+  it('emits every event unchanged, in the engine’s order', async () => {
     const { node, runtime } = await fakeNode();
     const heard: UserEvent[] = [];
     let isComplete = false;
@@ -115,7 +115,7 @@ describe('the events of a definition', () => {
     expect(heard).toEqual(['1 4']);
   });
 
-  it('that cannot be decoded are told on invalid$ and counted, once however many listen', async () => {
+  it('that cannot be decoded are emitted on invalid$ and counted once, with any number of subscribers', async () => {
     const { node, runtime } = await fakeNode();
     const [heard, invalid]: [unknown[], InvalidMessage[]] = [[], []];
     node.on(deploy).subscribe((each) => heard.push(each));

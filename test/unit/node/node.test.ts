@@ -23,7 +23,7 @@ describe('a node that was created', () => {
     expect(node.members.size).toBe(1);
   });
 
-  it('changes its members before it tells the event', async () => {
+  it('updates its members before it emits the event', async () => {
     const { node, runtime } = await fakeNode();
     const seen: string[] = [];
     node.member$.subscribe((event) => {
@@ -305,7 +305,7 @@ describe('the lifecycle of a node', () => {
     expect(node.state).toBe('shutdown');
   });
 
-  it('is over at the end of its scope, with a leave before', async () => {
+  it('ends with its scope, after a leave', async () => {
     const { runtime } = await scope();
     expect(runtime.commands).toEqual([{ kind: 'leave' }]);
     expect(runtime.isClosed).toBe(true);
@@ -317,7 +317,7 @@ describe('the lifecycle of a node', () => {
     }
   });
 
-  it('is over by disposal even when the leave fails', async () => {
+  it('ends by disposal even when the leave fails', async () => {
     const { node, runtime } = await fakeNode();
     runtime.answer = () => Promise.reject(new FolkmootError('ERR_WORKER', 'lost'));
     await node[Symbol.asyncDispose]();
@@ -326,7 +326,7 @@ describe('the lifecycle of a node', () => {
     expect(await node.closed).toEqual({ kind: 'shutdown', hasLeft: false });
   });
 
-  it('is over when the name is lost, and everything afterwards says so', async () => {
+  it('ends when the name is lost, and every later call reports that', async () => {
     const { node, runtime } = await fakeNode();
     runtime.answer = () => new Promise(() => undefined);
     const pending = rejection(node.setTags({}));
@@ -344,7 +344,7 @@ describe('the lifecycle of a node', () => {
     expect(runtime.isClosed).toBe(true);
   });
 
-  it('goes on over a restart of the thread: commands wait for it', async () => {
+  it('continues across a restart of the thread, and commands wait for it', async () => {
     const { node, runtime } = await fakeNode();
     const { listener } = runtime;
     listener.supervision({ kind: 'lost', restarts: 0, reason: 'out of memory' });
@@ -360,7 +360,7 @@ describe('the lifecycle of a node', () => {
     expect(node.state).toBe('left');
   });
 
-  it('is over when the thread is given up', async () => {
+  it('ends when the thread is given up', async () => {
     const { node, runtime } = await fakeNode();
     runtime.listener.supervision({ kind: 'given-up', restarts: 5, reason: 'out of memory' });
     expect(await node.closed).toMatchObject({ kind: 'failed', error: { code: 'ERR_WORKER' } });

@@ -109,7 +109,7 @@ describe('addresses', () => {
 });
 
 describe('a profile', () => {
-  it('is one of memberlist by its name', () => {
+  it('selects memberlist’s timing of the same name', () => {
     expect(resolveOptions({ ...loopback, profile: 'wan' }).runtime.engine.probeIntervalMs).toBe(
       5_000,
     );
@@ -240,7 +240,7 @@ describe('an option that cannot be', () => {
     expect(error.message).toMatch(/ Give /);
   });
 
-  it('says of compression what is wished: all that it makes smaller, as Serf, or nothing', () => {
+  it('maps compression to a minimum size: every message as in Serf, or none', () => {
     const compressedFrom = (compression: boolean): number =>
       resolveOptions({ ...loopback, compression }).runtime.compressedBytesMin;
     expect(compressedFrom(true)).toBe(0);

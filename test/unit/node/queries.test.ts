@@ -91,7 +91,7 @@ describe('a query', () => {
     expect(await query.summary).toEqual({ ...ended(), invalid: [], overflowed: 0 });
   });
 
-  it('by a definition has its types both ways, and tells apart what cannot be decoded', async () => {
+  it('by a definition is typed both ways, and reports undecodable answers separately', async () => {
     const { node, underWay, asked, say, finish } = await asker();
     const invalid: unknown[] = [];
     node.invalid$.subscribe((message) => invalid.push(message));
@@ -123,7 +123,7 @@ describe('a query', () => {
     expect(await all(query)).toEqual([]);
   });
 
-  it('goes on when only the loop over its acks is left', async () => {
+  it('continues when only the loop over its acks has ended', async () => {
     const { node, underWay, ack, say, finish, endings } = await asker();
     const query = node.query('load', '', { requestAck: true });
     await underWay();
@@ -193,7 +193,7 @@ describe('a query', () => {
     await expect(late.summary).rejects.toMatchObject({ code: 'ERR_STATE' });
   });
 
-  it('keeps what nobody takes only up to a bound, and says what was left out', async () => {
+  it('buffers unread answers only up to a limit, and reports the dropped ones', async () => {
     const { node, underWay, say, finish } = await asker();
     const query = node.query('load');
     await underWay();

@@ -52,7 +52,7 @@ describe('what a node has for its registry', () => {
     }
   });
 
-  it('hands on what the runtime tells, in the turn in which it does', async () => {
+  it('forwards the runtime’s reports synchronously', async () => {
     const { runtime, inner, heard } = await started();
     const deltas: (readonly OwnerDelta[])[] = [];
     inner.feed.catalogue$.subscribe((told) => deltas.push(told));
@@ -76,7 +76,7 @@ describe('what a node has for its registry', () => {
     expect(states).toEqual(['alive']);
   });
 
-  it('completes its streams when the node is shut down, after everything was told', async () => {
+  it('completes its streams when the node is shut down, after the last value', async () => {
     const { node, heard } = await started();
     heard.length = 0;
     await node.shutdown();
@@ -89,7 +89,7 @@ describe('what a node has for its registry', () => {
     ]);
   });
 
-  it('has function checks run by the registry, and fails them while there is none', async () => {
+  it('lets the registry run function checks, and fails them while there is no registry', async () => {
     const { runtime, inner } = await started();
     const run = { run: 3, id: 'api', check: 'x', timeoutMs: 1 };
     expect(await runtime.listener.runCheck?.(run)).toMatchObject({ run: 3, status: 'critical' });

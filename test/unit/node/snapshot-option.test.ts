@@ -22,7 +22,7 @@ describe('the option snapshot', () => {
     });
   });
 
-  it('may have settings of its own', () => {
+  it('accepts an object with settings', () => {
     const snapshot = { path: '/s', rejoinAfterLeave: true, flushIntervalMs: 2_000 };
     expect(settings(snapshot)).toEqual(snapshot);
   });

@@ -20,7 +20,7 @@ function thrown(call: () => unknown): unknown {
 }
 
 describe('a recording', () => {
-  it('replays what a node was told and did: members, events, queries, time', () => {
+  it('replays a node’s inputs and outputs: members, events, queries, time', () => {
     const node = new RecordedNode();
     node.hear('b', alive('b'), alive('c'));
     node.hearSerf('b', heard({ time: 4, id: 4, name: 'load' }));
@@ -44,7 +44,7 @@ describe('a recording', () => {
     expect(seen).toHaveLength(result.inputs);
   });
 
-  it('is the same twice, and does not change what is recorded later', () => {
+  it('is the same twice, and does not affect later recordings', () => {
     const node = new RecordedNode();
     node.hear('b', alive('b'));
     expect(node.engine.recording()).toEqual(node.engine.recording());
@@ -84,7 +84,7 @@ describe('a recording', () => {
     expect(members).toEqual(node.engine.members);
   });
 
-  it('keeps few bytes if it is told so, even if one input alone is more', () => {
+  it('keeps to a low byte limit, even if a single input exceeds it', () => {
     const node = new RecordedNode({ bounds: { bytesMax: 1_000 } });
     node.advance(60_000);
     expect(node.engine.recording().length).toBeLessThan(10_000);
@@ -127,7 +127,7 @@ describe('a recording', () => {
 });
 
 describe('a replay that takes another course', () => {
-  it('says at which input, and goes on', () => {
+  it('names the input at which it differs, and continues', () => {
     const node = new RecordedNode();
     node.hear('b', alive('b'));
     node.advance(5_000);

@@ -24,7 +24,7 @@ const steps = fc.array(fc.oneof(sizes, fc.constant('drop' as const)), {
 });
 
 describe('a tape', () => {
-  it('has what was put on it and not dropped since, in order, small or large', () => {
+  it('holds the appended items that were not dropped, in order, small or large', () => {
     fc.assert(
       fc.property(steps, (script) => {
         const tape = new Tape();
@@ -47,7 +47,7 @@ describe('a tape', () => {
     );
   });
 
-  it('holds no more memory than a block beside what is on it', () => {
+  it('holds at most one block of memory beyond its items', () => {
     const tape = new Tape();
     for (let count = 0; count < 100_000; count += 1) {
       tape.append(Uint8Array.of(1, 2, 3));

@@ -43,7 +43,7 @@ describe('a check function', () => {
     expect(await runs(undefined).run(asked)).toMatchObject({ status: 'critical' });
   });
 
-  it('is told by its signal when its time is over, and is not begun again before it ends', async () => {
+  it('is aborted by its signal at the timeout, and is not started again before it ends', async () => {
     vi.useFakeTimers();
     try {
       let signal: AbortSignal | undefined;

@@ -52,7 +52,7 @@ describe('a dual registry', () => {
     );
   });
 
-  it('reports what the shadow refuses, and goes on', async () => {
+  it('reports the errors of the shadow, and keeps working', async () => {
     await shadow.register('log', { port: 1 });
     const log = await dual.register('log', { port: 1 });
     expect(said).toMatchObject([{ call: 'register', error: { code: 'ERR_STATE' } }]);

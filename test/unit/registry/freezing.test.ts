@@ -102,7 +102,7 @@ describe('a mass failure', () => {
     expect(registry.resolve('log')).toHaveLength(8);
   });
 
-  it('is told when the services have just been kept, and before watchers hear of them', async () => {
+  it('is reported right after the services are frozen, and before watchers are notified', async () => {
     const { node, registry } = await ten();
     const seen: string[] = [];
     registry.freeze$.subscribe(({ isFrozen }) => {
@@ -175,7 +175,7 @@ describe('a mass failure', () => {
     expect(registry.freeze.isFrozen).toBe(false);
   });
 
-  it('lets go when the node is shut down: what was seen stays, and no timer', async () => {
+  it('keeps its last view when the node is shut down, and leaves no timer', async () => {
     const { node, registry } = await ten();
     fail(node, 'a', 'b', 'c', 'd');
     node.shutdown();

@@ -136,7 +136,7 @@ describe('a check', () => {
     expect(check({ ttlMs: 30_000 })).toMatchObject({ rise: 1, fall: 1, intervalMs: 30_000 });
   });
 
-  it('asks the service itself by path, or whom it is told', () => {
+  it('requests a path from the service itself, or from the given target', () => {
     expect(check({ http: '/up' }).probe).toMatchObject({
       url: 'http://10.0.0.1:80/up',
       method: 'GET',
@@ -158,7 +158,7 @@ describe('a check', () => {
     expect(check({ tcp: '[::1]:7' }).probe).toMatchObject({ host: '::1', port: 7 });
   });
 
-  it('is called by its kind, numbered where there are several, or as it is told', () => {
+  it('is named after its kind, numbered if there are several, unless it has a name', () => {
     const checks: CheckInput[] = [
       { tcp: true },
       { name: 'tcp-2', http: '/' },

@@ -93,7 +93,7 @@ describe('register', () => {
 });
 
 describe('a registration', () => {
-  it('changes what is given and keeps the rest', async () => {
+  it('changes the given fields and keeps the rest', async () => {
     const node = new FakeNode();
     const registry = await node.open();
     const registration = await registry.register({
@@ -243,7 +243,7 @@ describe('a registration', () => {
     await registry.register({ service: 'log', port: 1 });
   });
 
-  it('ends when the registrar deregisters it, which expired$ tells', async () => {
+  it('ends when the registrar deregisters it, and expired$ reports that', async () => {
     const node = new FakeNode();
     const registry = await node.open();
     const expired: unknown[] = [];
@@ -298,7 +298,7 @@ describe('the registry of a node', () => {
     expect(registry.limits.recordBytesMax).toBe(2_048);
   });
 
-  it('is one at a time; the next sees what is known, and ends the reading of the one before', async () => {
+  it('is unique at any time; the next one sees the known services, and ends the reads of the previous one', async () => {
     const node = new FakeNode();
     const first = await node.open();
     await expect(node.open()).rejects.toMatchObject({

@@ -56,7 +56,7 @@ describe('resolve', () => {
     expect(registry.resolve('other')).toEqual([]);
   });
 
-  it('knows nothing of an owner that is no member, until it is one', async () => {
+  it('ignores the services of an owner until it is a member', async () => {
     const { node, registry } = await three();
     node.offer('d', 'log');
     expect(nodesOf(registry)).toEqual(['a', 'b', 'c']);
@@ -291,7 +291,7 @@ describe('a definition', () => {
     expect(nodesOf(registry)).toEqual(['a', 'b', 'c']);
   });
 
-  it('guards what is registered and updated', async () => {
+  it('validates registrations and updates', async () => {
     const { registry } = await three();
     await expect(
       registry.register(numbered, { port: 1, meta: { shard: 'x' } }),

@@ -7,7 +7,7 @@ import { FolkmootError } from '../../../src/model/error.ts';
 import { FakeNode, turn } from './fake-node.ts';
 
 describe('when the thread is lost', () => {
-  it('tells a new registrar everything again, with what the checks had said', async () => {
+  it('sends all services to the new registrar, with their last check results', async () => {
     const node = new FakeNode();
     const registry = await node.open();
     const checks = [{ tcp: true as const }, { eventLoop: true as const }];
@@ -30,7 +30,7 @@ describe('when the thread is lost', () => {
     await registry.close();
   });
 
-  it('asks once more for what was under way, after the registration was told again', async () => {
+  it('repeats the pending requests, after the registration was sent again', async () => {
     const node = new FakeNode();
     const registry = await node.open();
     const registration = await registry.register({ service: 'log', port: 1 });

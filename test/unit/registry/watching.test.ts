@@ -43,7 +43,7 @@ async function opened(): Promise<{ node: FakeNode; registry: Registry }> {
 }
 
 describe('watch', () => {
-  it('tells the present first, then each change in the turn in which it happens', async () => {
+  it('emits the current state first, then each change synchronously', async () => {
     const { node, registry } = await opened();
     const { lines, sets } = told(registry);
     node.offer('b', 'log');
@@ -87,7 +87,7 @@ describe('watch', () => {
     expect(await waiting).toMatchObject([{ port: 81 }]);
   });
 
-  it('goes on showing what this node offers when it begins a later epoch', async () => {
+  it('keeps showing this node’s services when the node begins a later epoch', async () => {
     const { node, registry } = await opened();
     await registry.register({ service: 'log', port: 80 });
     const { lines } = told(registry);
@@ -106,7 +106,7 @@ describe('watch', () => {
     expect(lines).toEqual([' | ', '+b | b']);
   });
 
-  it('tells only what matches', async () => {
+  it('emits only matching instances', async () => {
     const { node, registry } = await opened();
     const byTag = told(registry, { tag: 'v2' });
     const all = told(registry, { healthy: false });
@@ -145,7 +145,7 @@ describe('watch', () => {
     expect(node.clock.timers).toBe(0);
   });
 
-  it('ends when the node is shut down, after telling what was still settling', async () => {
+  it('ends when the node is shut down, after emitting the delayed changes', async () => {
     const { node, registry } = await opened();
     const { lines } = told(registry, { settleMs: 100 });
     node.offer('b', 'log');
@@ -188,7 +188,7 @@ describe('watch', () => {
     expect(lines).toEqual(['+a | a', '-a | ']);
   });
 
-  it('tells of a change that happens during its first change-set', async () => {
+  it('emits a change that happens during its first change-set', async () => {
     const { node, registry } = await opened();
     const sizes: number[] = [];
     registry.watch('log').subscribe(({ instances }) => {
@@ -197,7 +197,7 @@ describe('watch', () => {
     expect(sizes).toEqual([1, 2]);
   });
 
-  it('tells the last state, and ends, if it begins after the shutdown', async () => {
+  it('emits the last state, and ends, if it begins after the shutdown', async () => {
     const { node, registry } = await opened();
     node.shutdown();
     expect(told(registry).lines).toEqual(['+a | a', 'end']);
@@ -212,7 +212,7 @@ describe('watch', () => {
 });
 
 describe('services$', () => {
-  it('lists all services by name, and tells when a summary changes', async () => {
+  it('lists all services by name, and emits when a summary changes', async () => {
     const { node, registry } = await opened();
     const lines: string[] = [];
     registry.services$.subscribe((services) => {
@@ -232,7 +232,7 @@ describe('services$', () => {
     expect([...registry.services.keys()]).toEqual(['log']);
   });
 
-  it('is up to date for whoever hears of a change by watch', async () => {
+  it('is up to date when a watch emits a change', async () => {
     const { node, registry } = await opened();
     const seen: (number | undefined)[] = [];
     registry.watch('log').subscribe(() => seen.push(registry.services.get('log')?.instances));

@@ -290,7 +290,7 @@ describe('a client that is closed', () => {
     expect(await failure).toMatchObject({ code: 'ERR_STATE' });
   });
 
-  it('refuses what comes later, gives up what is being dialled, and may be closed twice', async () => {
+  it('refuses later calls, aborts a pending connection, and may be closed twice', async () => {
     await using agent = await FakeAgent.start(answering(ok));
     const client = await connectRpc({ address: agent.address });
     const ends: string[] = [];

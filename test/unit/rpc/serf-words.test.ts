@@ -48,7 +48,7 @@ describe('what a node refuses', () => {
     await expect(told).rejects.toMatchObject({ code, message, details: { bytesMax: 8 } });
   });
 
-  it('is told of an event by what is too long, itself or as it is sent', async () => {
+  it('names the size that is too large: of the event itself, or as it is sent', async () => {
     const told = (plainBytes: number): Promise<never> =>
       inSerfsWords(refuse('ERR_EVENT_SIZE'), eventWords(plainBytes));
     await expect(told(9)).rejects.toThrow(

@@ -117,7 +117,7 @@ describe('a client of the RPC port', () => {
     expect(stranger.conversation.refusedCommands).toBe(1);
   });
 
-  it('may be wrong about the key a few times, and is closed when it goes on trying', async () => {
+  it('may send a wrong key a few times, and is closed if it keeps trying', async () => {
     const caller = await Caller.shaken({ authKey: 'sekret' });
     const { conversation } = caller;
     for (let attempt = 1; attempt < rpcLimits.wrongKeysMax; attempt += 1) {
@@ -138,7 +138,7 @@ describe('a client of the RPC port', () => {
     );
   });
 
-  it('is told what a backend refuses, with the body that the command has', async () => {
+  it('gets the backend’s error, with the response body of the command', async () => {
     const caller = await Caller.shaken();
     for (const [command, body, answer] of [
       ['join', { Existing: ['a'], Replay: false }, '{"Num":0}'],
@@ -218,7 +218,7 @@ describe('a stream of the RPC port', () => {
 
   // Go: TestIPCEventStream, TestRPCClientStream_User, TestRPCClientStream_Member
   // Go: TestRPCClientStream_Query
-  it('tells member, user and query events of its filter, by the number of its request', async () => {
+  it('sends the member, user and query events of its filter, with the sequence number of its request', async () => {
     const caller = await Caller.shaken();
     await caller.ask('stream', { Type: 'member-join,user:deploy,query' });
     const before = caller.said.length;
@@ -234,7 +234,7 @@ describe('a stream of the RPC port', () => {
     expect(records[2]).toBe('2> {"Event":"query","ID":1,"LTime":1,"Name":"ask","Payload":null}');
   });
 
-  it('tells the same to each stream of a client, and no more after its stop or the client’s end', async () => {
+  it('sends the same to each stream of a client, and nothing after a stop or a disconnect', async () => {
     const caller = await Caller.shaken();
     const first = await caller.ask('stream', { Type: '*' });
     const second = await caller.ask('stream', { Type: '' });
@@ -248,7 +248,7 @@ describe('a stream of the RPC port', () => {
     expect(caller.backend.event$.observed).toBe(false);
   });
 
-  it('is one of 128 at the most, queries that run included', async () => {
+  it('counts towards a limit of 128, together with running queries', async () => {
     const caller = await Caller.shaken();
     const answer$ = new Subject<never>();
     caller.backend.answer$ = answer$;
@@ -292,7 +292,7 @@ describe('a stream of the RPC port', () => {
 });
 
 describe('a query', () => {
-  it('that is told by two streams has two numbers, each to be answered until its deadline', async () => {
+  it('that two streams deliver has two ids, and each can be answered until its deadline', async () => {
     const caller = await Caller.shaken();
     await caller.ask('stream', { Type: '*' });
     await caller.ask('stream', { Type: 'query' });
@@ -308,7 +308,7 @@ describe('a query', () => {
     expect(answers).toBe(2);
   });
 
-  it('whose time is over is no longer pending', async () => {
+  it('is no longer pending after its deadline', async () => {
     const caller = await Caller.shaken();
     await caller.ask('stream', { Type: '*' });
     caller.backend.event$.next(query(performance.timeOrigin + performance.now()));
@@ -424,7 +424,7 @@ describe('a Folkmoot command', () => {
     expect(error).toContain('JSON');
   });
 
-  it('goes on until it completes or fails', async () => {
+  it('streams values until it completes or fails', async () => {
     expect(await asking('folkmoot-count', '"x"')).toEqual([
       '',
       'null',

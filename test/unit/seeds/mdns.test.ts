@@ -27,7 +27,7 @@ const host = (name: string, data: string): Answer => ({
 });
 
 describe('an answer', () => {
-  it('tells an address when it names an instance, its port and its host', () => {
+  it('yields an address when it names an instance, its port and its host', () => {
     const answers = [ptr('a'), srv('a', 'box.'), host('box.', '10.0.0.1')];
     expect(finder().read({ answers })).toEqual({
       addresses: [{ ip: '10.0.0.1', port: 7946 }],
@@ -35,14 +35,14 @@ describe('an answer', () => {
     });
   });
 
-  it('tells it once, in whatever case', () => {
+  it('yields an address once, in any letter case', () => {
     const one = finder();
     const answers = [ptr('A'), srv('a', 'BOX'), host('box', 'fd00::1')];
     expect(one.read({ answers }).addresses.map(formatAddress)).toEqual(['[fd00::1]:7946']);
     expect(one.read({ answers })).toEqual({ addresses: [], missing: [] });
   });
 
-  it('may come in parts: what is missing is asked for, once', () => {
+  it('may come in parts, and each missing part is requested once', () => {
     const one = finder();
     const name = `a.${service}`;
     expect(one.read({ answers: [ptr('a')] }).missing).toEqual([{ name, type: 'SRV' }]);

@@ -25,7 +25,7 @@ function refusal(seed: unknown): string {
 }
 
 describe('seeds', () => {
-  it('are one source for all addresses, and one for each other seed, each with a name of its own', () => {
+  it('are one source for all addresses, and one for each other seed, each with a unique name', () => {
     const seeds = ['peers', '10.0.0.1', ' peers:1\r', '[::1]:2', 'peers', '_gossip._tcp.shop'];
     const providers = [
       'provider=k8s',

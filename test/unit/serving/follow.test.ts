@@ -54,7 +54,7 @@ describe('a registry that follows a service', () => {
     },
   );
 
-  it('goes on while an instance is suspected, critical or draining, unless only healthy ones are asked for', async () => {
+  it('keeps following an instance that is suspected, critical or draining, unless only healthy ones are asked for', async () => {
     const { node, registry, follower, heard } = await world();
     node.offer('a', 'log', { port: 1 });
     const all = registry.follow('log', follower);

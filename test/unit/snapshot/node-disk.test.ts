@@ -36,7 +36,7 @@ afterEach(() => {
 });
 
 describe('a snapshot file on a real disk', () => {
-  it('is made readable for all, and keeps what was told', async () => {
+  it('is made readable for all, and stores the facts', async () => {
     const file = await open('s');
     tell(file, 'a', 1);
     await file.close();
@@ -44,7 +44,7 @@ describe('a snapshot file on a real disk', () => {
     expect(modeOf('s')).toBe(0o644 & ~process.umask());
   });
 
-  it('goes on after what is there, without a torn end', async () => {
+  it('is appended to, after a torn last line is removed', async () => {
     writeFileSync(pathOf('s'), 'clock: 7\nalive: a 127.0.0.1:25');
     const file = await open('s');
     expect(file.state).toMatchObject({ memberTime: 7, tornBytes: 21 });

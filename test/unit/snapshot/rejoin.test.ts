@@ -15,7 +15,7 @@ it('names every member of the snapshot but this node, each with its address', ()
   expect(named).toEqual(others.map(([name, address]) => ({ name, ...address })));
 });
 
-it('names them in an order of its own for each node', () => {
+it('lists them in a different order for each node', () => {
   const [one, other] = [1, 2].map((seed) => {
     return rejoinTargets({ nodes, failed }, { self: 'n7', random: seededRandom(seed) });
   });

@@ -10,7 +10,7 @@ import type { World } from './world.ts';
 
 describe('a snapshot file', () => {
   // Go: TestSnapshotter
-  it('restores members and clocks of what was told before it was closed', async () => {
+  it('restores the members and clocks from before it was closed', async () => {
     const world = await openWorld();
     await world.tell([...joined('a', at(1)), ...joined('b', at(2))]);
     await world.tell(failed('a'), { memberTime: 100, eventTime: 42, queryTime: 50 });
@@ -63,7 +63,7 @@ describe('a snapshot file', () => {
 
   // Go: TestSnapshotter_slowDiskNotBlockingEventCh
   // Go: TestSnapshotter_blockedUpstreamNotBlockingMemberlist
-  it('takes facts at once and in bounded memory while the disk stands still', async () => {
+  it('accepts facts at once and in bounded memory while the disk hangs', async () => {
     const world = await openWorld();
     world.disk.hold();
     const names = Array.from({ length: 50 }, (_, index) => `${index}`.padStart(100, 'n'));
@@ -93,7 +93,7 @@ describe('a change', () => {
     expect(world.text).toBe('alive: a 127.0.0.1:1\nclock: 1\n');
   });
 
-  it('is written within the interval when much is told, in one go', async () => {
+  it('is written within the interval in one write, even if there are many', async () => {
     const world = await openWorld();
     await world.tell(joined('a', at(1)));
     for (let time = 1; time <= 40; time += 1) {
@@ -123,7 +123,7 @@ describe('a change', () => {
     expect(world.text).toBe('alive: a 127.0.0.1:1\nalive: b 127.0.0.1:2\n');
   });
 
-  it('is told of clocks that move while no member does', async () => {
+  it('of the clocks is written while no member changes', async () => {
     const world = await openWorld();
     world.clocks = { memberTime: 3, eventTime: 0, queryTime: 0 };
     await world.pass(500);
@@ -151,7 +151,7 @@ describe('a change', () => {
     expect(world.file.deadline).toBe(Infinity);
   });
 
-  it('is not in the file if its name would forge a line, which is said once', async () => {
+  it('is not in the file if its name would forge a line, and that is logged once', async () => {
     const world = await openWorld();
     await world.tell(joined('a\nleave', at(1)));
     await world.tell(joined('b\nleave', at(1)));
@@ -261,7 +261,7 @@ describe('compaction', () => {
     expect(world.file.stats).toMatchObject({ compactions: 1, errors: 0 });
   });
 
-  it('keeps what is told meanwhile', async () => {
+  it('keeps the changes that arrive meanwhile', async () => {
     const world = await openWorld(new MemoryDisk(), { compactBytesMin: 500 });
     await world.tell(joined('a', at(1)));
     await grow(world, 485);

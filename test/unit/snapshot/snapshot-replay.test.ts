@@ -44,7 +44,7 @@ describe('a file that a Go agent left', () => {
     expect(state.left).toBe(true);
   });
 
-  it('when it left gives what was before to one that rejoins after a leave', () => {
+  it('after a leave still gives its members to a node that rejoins after a leave', () => {
     expect(replayed(vector('left-serf-0.10.1'), true)).toEqual({
       nodes: { 'node-a': '127.0.0.1:25120', 'node-b': '127.0.0.1:25121' },
       clocks: [6, 3, 11],
@@ -119,7 +119,7 @@ describe('replay', () => {
     ]);
   });
 
-  it('remembers a bounded number of members, and of those what is new', () => {
+  it('remembers a limited number of members, each with its latest address', () => {
     const many = lines('alive: a 10.0.0.1:1', 'alive: b 10.0.0.1:2', 'alive: c 10.0.0.1:3');
     const again = lines('alive: b 10.0.0.1:4', 'not-alive: a', 'alive: d 10.0.0.1:5');
     const state = replaySnapshot(Buffer.concat([many, again]), { ...replayOptions, nodesMax: 2 });

@@ -112,7 +112,7 @@ describe('the writer of a snapshot', () => {
     expect(writer.refused).toBe(1);
   });
 
-  it('goes on from a checkpoint with what the file missed', () => {
+  it('writes the changes that the file lacks when it gets a checkpoint', () => {
     const writer = fresh('alive: a 127.0.0.1:1\nalive: b 127.0.0.1:2\nalive: c 127.0.0.1:3\n');
     writer.resume([
       member('a', 1, 'alive'),

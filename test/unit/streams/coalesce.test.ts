@@ -72,12 +72,12 @@ const update = (name: string, version: string, previous: string) =>
 
 describe('member events that are coalesced', () => {
   // Go: TestCoalescer_quiescent
-  it('are told together once nothing more came for the quiescent period', () => {
+  it('are emitted together once the input was quiet for the quiescent period', () => {
     expect(memberStory().at(0, join('a')).at(99, join('b')).run()).toEqual(['199 member-join a b']);
   }); // TestCoalescer_quiescent
 
   // Go: TestCoalescer_basic
-  it('are told at the end of the period, however much keeps coming', () => {
+  it('are emitted at the end of the period, however many keep coming', () => {
     const story = memberStory();
     for (let ms = 0; ms < 600; ms += 50) story.at(ms, join(`n${ms}`));
     expect(story.run()).toEqual([
@@ -87,7 +87,7 @@ describe('member events that are coalesced', () => {
   }); // TestCoalescer_basic
 
   // Go: TestMemberEventCoalesce_Basic
-  it('tell the last of each member, in one event for each kind', () => {
+  it('keep the last event of each member, in one event for each kind', () => {
     const story = memberStory();
     story.at(0, join('a'), leave('a'), leave('b'), update('c', '2', '1'));
     story.at(50, memberEvent('member-reap', 'd'), update('c', '3', '2'), fail('e'));
@@ -110,7 +110,7 @@ describe('member events that are coalesced', () => {
   });
 
   // Go: TestMemberEventCoalesce_TagUpdate
-  it('are told each time that tags change, with the tags that were last told', () => {
+  it('are emitted for each change of tags, with the tags that were last emitted', () => {
     const story = memberStory().at(0, update('a', '2', '1'));
     story.at(1_000, update('a', '3', '2'), update('a', '4', '3'));
     expect(story.run()).toEqual(['100 member-update a', '1100 member-update a']);
@@ -130,7 +130,7 @@ describe('member events that are coalesced', () => {
     ]);
   });
 
-  it('are told before the stream completes, and an error passes at once', () => {
+  it('are emitted before the stream completes, and an error passes at once', () => {
     expect(memberStory().at(0, join('a')).endsAt(50).run()).toEqual([
       '50 member-join a',
       'complete',
@@ -142,7 +142,7 @@ describe('member events that are coalesced', () => {
     expect(errors).toEqual(['gone']);
   });
 
-  it('are told no more once nobody listens', () => {
+  it('are no longer emitted after an unsubscribe', () => {
     const { source, scheduler, lines } = memberStory();
     const heard = source.pipe(coalesceMembers({ scheduler })).subscribe(() => lines.push('late'));
     source.next(join('a'));
@@ -186,7 +186,7 @@ const event = (name: string, time: number, payload = '', coalesce = true): Told 
 
 describe('user events that are coalesced', () => {
   // Go: TestUserEventCoalesce_Basic
-  it('tell the newest of each name by its Lamport time, all of them at a tie', () => {
+  it('keep the newest of each name by its Lamport time, and all of them at a tie', () => {
     const story = eventStory();
     story.at(0, event('deploy', 5, 'a'), event('check', 3, 'b'), event('deploy', 7, 'c'));
     story.at(50, event('deploy', 6, 'late'), event('deploy', 7, 'd'));

@@ -39,7 +39,7 @@ describe('in JSON', () => {
     expect(json({ ...members.get('web') })).toMatchObject({ tags: shown.tags });
   });
 
-  it('so has a member that only a checkpoint told of', () => {
+  it('a member that is known only from a checkpoint is readable too', () => {
     const view = new MemberView();
     view.reset({ members: [...fold(...arrival()).values()] }, 9);
     expect(json(view.members.get('web'))).toMatchObject(shown);

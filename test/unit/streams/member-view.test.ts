@@ -47,7 +47,7 @@ describe('members', () => {
 });
 
 describe('member$', () => {
-  it('tells what happens from now on, not what was', () => {
+  it('emits future changes, and not past ones', () => {
     const view = new MemberView();
     view.apply(arrival('old'));
     const heard = listen(view);
@@ -68,7 +68,7 @@ describe('member$', () => {
     ]);
   });
 
-  it('keeps suspicions out, which suspicion$ tells', () => {
+  it('omits suspicions, which suspicion$ emits', () => {
     const view = new MemberView();
     view.apply(arrival());
     const kinds: string[] = [];
@@ -91,7 +91,7 @@ describe('member$', () => {
     });
   });
 
-  it('tells everybody the same order when a subscriber causes something itself', () => {
+  it('emits in the same order to all subscribers when one of them causes a change', () => {
     const view = new MemberView();
     view.member$.subscribe(({ kind, members }) => {
       // By the time the second subscriber hears of `a`, there is a `b`.
@@ -137,7 +137,7 @@ describe('member$', () => {
       config.onUnhandledError = onUnhandledError;
     });
 
-    it('goes on for the others, for that one and for the view', async () => {
+    it('keeps working for that subscriber, the others and the view', async () => {
       const reported: unknown[] = [];
       config.onUnhandledError = (error) => reported.push(error);
       const view = new MemberView();
@@ -157,7 +157,7 @@ describe('member$', () => {
 });
 
 describe('a checkpoint', () => {
-  it('is told as the events that lead to it', () => {
+  it('is emitted as the events that lead to it', () => {
     const view = new MemberView();
     view.apply([...arrival('stays'), ...arrival('gone'), ...arrival()]);
     const heard = listen(view);
@@ -175,7 +175,7 @@ describe('a checkpoint', () => {
     expect(causes).toEqual(['checkpoint']);
   });
 
-  it('that brings nothing new is not told at all', () => {
+  it('that changes nothing emits nothing', () => {
     const view = new MemberView();
     view.apply(arrival());
     const heard = listen(view);
@@ -194,7 +194,7 @@ describe('a checkpoint', () => {
   });
 });
 
-it('keeps the facts in its journal before it tells them', () => {
+it('stores the facts in its journal before it emits them', () => {
   const journal = new Journal();
   const view = new MemberView({ journal });
   const indices: number[] = [];

@@ -42,7 +42,7 @@ describe('members$', () => {
     expect(late[0]).toBe(states.at(-1));
   });
 
-  it('tells what did not change as the same object', () => {
+  it('keeps the same object for a member that did not change', () => {
     const { view, states } = follow();
     view.apply(failure('a'));
     const [before, after] = states;
@@ -68,7 +68,7 @@ describe('members$', () => {
     expect(words(states[0])).toEqual(['a alive', 'b alive']);
   });
 
-  it('tells one state for all that came together, when member$ has told it', () => {
+  it('emits one state for a batch of changes, after member$ has emitted them', () => {
     const view = new MemberView();
     const heard: string[] = [];
     view.members$.subscribe((members) => heard.push(`${members.length} members`));
@@ -89,7 +89,7 @@ describe('members$', () => {
     expect(states).toHaveLength(1);
   });
 
-  it('tells a subscriber what it caused itself', () => {
+  it('emits to a subscriber the changes that it caused itself', () => {
     const view = new MemberView();
     const seen: number[] = [];
     view.members$.subscribe((members) => {
@@ -139,7 +139,7 @@ describe('members$', () => {
     expect(words(getSnapshot())).toEqual(['a failed', 'b failed']);
   });
 
-  it('takes the failure of thousands, each told alone', () => {
+  it('handles the failure of thousands, each delivered alone', () => {
     const names = Array.from({ length: 5_000 }, (_, index) => `node-${index}`);
     const view = new MemberView();
     view.apply(names.flatMap((name) => arrival(name)));

@@ -26,7 +26,7 @@ function changesBy(facts: readonly Fact[], known: readonly Fact[] = []): string[
 }
 
 describe('status$', () => {
-  it('tells of a member when it is first seen, and each status that it takes', () => {
+  it('emits a member when it is first seen, and each later status', () => {
     const life = [...arrival(), suspicion, refutation, leave, ...departure];
     expect(changesBy(life)).toEqual([
       'web: none → alive',
@@ -44,7 +44,7 @@ describe('status$', () => {
     ]);
   });
 
-  it('tells when a leave is taken back, and when a member comes back', () => {
+  it('emits when a leave is withdrawn, and when a member comes back', () => {
     const stayed = fact({ kind: 'member-stayed', at: 6, statusTime: 8 });
     expect(changesBy([leave, stayed, ...failure, ...arrival()], arrival())).toEqual([
       'web: alive → leaving',
@@ -54,7 +54,7 @@ describe('status$', () => {
     ]);
   });
 
-  it('tells the last record of a member that is reaped', () => {
+  it('emits the last record of a reaped member', () => {
     const view = new MemberView();
     view.apply([...arrival(), ...failure]);
     const last = view.members.get('web');
@@ -85,7 +85,7 @@ describe('status$', () => {
     expect(heard).toEqual([['alive', true], 'member-join']);
   });
 
-  it('tells the difference that a checkpoint makes', () => {
+  it('emits the changes that a checkpoint makes', () => {
     const view = new MemberView();
     view.apply([...arrival('gone'), ...arrival('stays'), ...arrival()]);
     const heard: string[] = [];

@@ -65,7 +65,7 @@ describe('a file that is not Unicode', () => {
 });
 
 describe('a file that exceeds the size limit', () => {
-  it('is not read, and its size is told', () => {
+  it('is not read, and the error gives its size', () => {
     writeFileSync(path, 'wéb');
     expect(readTextFile(path, 4)).toBe('wéb');
     expect(() => readTextFile(path, 3)).toThrow('it has 4 bytes, at most 3 are read');

@@ -249,7 +249,7 @@ describe('what an owner offers', () => {
     expect([...checker.wanted.keys()]).toEqual(['a', 'b', 'c']);
   });
 
-  it('is not what was refused, and nothing that nobody asked for', () => {
+  it('includes no refused service, and no service that was not registered', () => {
     const { owner } = scene();
     const { catalogue, checker } = owner;
     checker.asked(1, [{ id: 'a', body: bytes('a') }]);

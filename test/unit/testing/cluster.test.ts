@@ -97,7 +97,7 @@ describe('a simulated stream', () => {
     expect(failed).toMatchObject({ kind: 'exchange-failed', failure: { reason: 'refused' } });
   });
 
-  it('times out when the machine is gone, cut off, or its process stands still', () => {
+  it('times out when the machine is gone or cut off, or its process is paused', () => {
     const timeout = { kind: 'exchange-failed', failure: { reason: 'timeout' } };
     expect(dialling(2, (sim) => sim.crash('n2', { host: true }))).toMatchObject(timeout);
     expect(dialling(2, (sim) => sim.faults.isolate(['n2']))).toMatchObject(timeout);
@@ -122,7 +122,7 @@ describe('a simulated stream', () => {
     expect(engines.of('n1').steps.at(-1)?.input).toMatchObject({ failure: { reason: 'closed' } });
   });
 
-  it('tells nothing of success when no reply is expected', () => {
+  it('reports no success when no reply is expected', () => {
     const { sim, engines, act } = quiet(2);
     act('n1', dialTo(2, 1, false));
     sim.run(900);
@@ -212,7 +212,7 @@ describe('a simulated node', () => {
     expect(engines.made).toHaveLength(3);
   });
 
-  it('does not hear what was meant for the epoch before', () => {
+  it('does not receive what was sent to its previous epoch', () => {
     const { sim, engines, act } = quiet(2);
     engines.of('n1').deadline = epochMs + 50;
     act('n1', dialTo(2));

@@ -21,7 +21,7 @@ describe('the simulated network', () => {
     expect(Math.max(...travels)).toBeLessThanOrEqual(3.1);
   });
 
-  it('loses, doubles and holds back as often as it is told', () => {
+  it('loses, duplicates and delays packets at the configured rates', () => {
     const network = new SimulatedNetwork({
       lossRate: 0.3,
       duplicateRate: 0.2,
@@ -65,7 +65,7 @@ describe('the simulated network', () => {
     expect(network.flight(route, random)).toBeUndefined();
   });
 
-  it('drops what is larger than the path carries', () => {
+  it('drops a packet that exceeds the path’s size limit', () => {
     const network = new SimulatedNetwork({ datagramBytesMax: 1_000 });
     const random = seededRandom(1);
     expect(network.datagram(route, 1_001, random)).toEqual({ kind: 'lost', reason: 'mtu' });

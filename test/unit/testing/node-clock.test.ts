@@ -38,7 +38,7 @@ describe('the clock of a simulated machine', () => {
     expect(clock.timeOf(deadline, 500)).toBe(1_000);
   });
 
-  it('stands still after a jump back until it has caught up', () => {
+  it('stops after a jump back until it has caught up', () => {
     const clock = new NodeClock(0);
     expect(clock.read(1_000)).toBe(epochMs + 1_000);
     clock.jump(-600, 1_000);

@@ -17,7 +17,7 @@ function failureOf(operations: readonly Operation[]): string {
 }
 
 describe('a scenario that does not meet its expectation', () => {
-  it('says what was expected, the seed, the script and the last events', () => {
+  it('reports the expectation, the seed, the script and the last events', () => {
     const failure = failureOf([
       { kind: 'crash', nodes: ['n2'] },
       {

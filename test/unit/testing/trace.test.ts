@@ -9,7 +9,7 @@ describe('a trace', () => {
     expect(trace.lines()).toEqual(['    1203.250  n3       send      -> n7 (312 B)']);
   });
 
-  it('has a hash of everything, but keeps only the last lines when told so', () => {
+  it('has a hash of everything, but can keep only the last lines', () => {
     const hashed = new Trace('hash');
     const full = new Trace('full');
     for (let index = 0; index < 100; index += 1) {

@@ -15,6 +15,6 @@ it('the API reference has the pages that `npm run docs` writes', () => {
   expect(stale, 'Run `npm run docs`, and commit docs/api.').toEqual([]);
 });
 
-it('each table stands on a page', () => {
+it('each table appears on a page', () => {
   expect(pages.flatMap(({ text }) => namesIn(text)).sort()).toEqual(Object.keys(tables).sort());
 });

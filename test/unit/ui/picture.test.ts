@@ -8,7 +8,7 @@ import { instanceAt } from '../../support/fake-registry.ts';
 const web = (node: string, port: number): ServiceInstance =>
   instanceAt({ service: 'web', node, address: '10.0.0.1', port });
 
-it('tells of a service only the instances that changed, and those that are gone', () => {
+it('sends only the changed and the removed instances of a service', () => {
   let instances = Array.from({ length: 1_000 }, (_, index) => web(`n${index}`, 80));
   const sources = {
     node: { name: 'n0', members: new Map(), journal: new Journal() },

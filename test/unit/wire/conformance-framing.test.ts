@@ -161,7 +161,7 @@ describe('encryption', () => {
 
   // TestKeyring_EmptyRing, TestKeyring_PrimaryOnly, TestKeyring_GetPrimaryKey, TestKeyring_AddRemoveUse
   // Go: TestKeyring_PrimaryOnly, TestKeyring_AddRemoveUse
-  it('uses a ring whose primary key changes only when told, and cannot be removed', () => {
+  it('uses a keyring whose primary key changes only on request, and cannot be removed', () => {
     const keyring = ring(1);
     expect(keyring.all).toEqual([keys[1]]);
     const third = keys[2] as Uint8Array;

@@ -175,7 +175,7 @@ describe('the outputs of checks', () => {
     expect(decodeCheckOutputs(encodeCheckOutputs([waiting]))).toEqual([waiting]);
   });
 
-  it('survive a clock that counts fractions, or stands before 1970', () => {
+  it('survive a clock that has fractions, or is before 1970', () => {
     const odd = { ...output, ranAt: -5.5, tookMs: Number.NaN };
     expect(decodeCheckOutputs(encodeCheckOutputs([odd]))).toEqual([
       { ...output, ranAt: 0, tookMs: 0 },

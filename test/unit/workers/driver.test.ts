@@ -43,7 +43,7 @@ describe('the driver', () => {
     expect(packet?.messages).toMatchObject([{ kind: 'ping', sequence: 7, node: 'b' }]);
   });
 
-  it('compresses what is long enough to be worth it, in packets and on streams', async () => {
+  it('compresses messages from the minimum size on, in packets and on streams', async () => {
     const [a, b] = [await node({ compressedBytesMin: 300 }), await node()];
     const payloadOf = (bytes: number) =>
       ({ kind: 'user', payload: new Uint8Array(bytes) }) as const;
@@ -62,7 +62,7 @@ describe('the driver', () => {
     expect(sealed(payloadOf(400), options)?.length).toBeLessThan(100);
   });
 
-  it('counts and drops what it cannot read, and goes on', async () => {
+  it('counts and drops unreadable input, and keeps running', async () => {
     const [a, b] = [await node(), await node({ security: secret(1) })];
     perform(a, [{ kind: 'send', to: b.address, message: codec.encode(ping(7)), checksum: false }]);
     a.transport.send(Uint8Array.of(250, 1, 2), b.address);
@@ -224,7 +224,7 @@ describe('the driver', () => {
     expect(step?.now).toBeGreaterThanOrEqual(deadline);
   });
 
-  it('tells the engine of an own pause after what arrived meanwhile, and before the deadline', async () => {
+  it('reports its own pause to the engine after the input that arrived meanwhile, and before the deadline', async () => {
     const [a, b] = [await node(), await node()];
     a.engine.deadline = processNow() + 50;
     a.engine.react = (input) => {

@@ -178,7 +178,7 @@ describe('the outbox of an engine', () => {
     expect(last?.answers.map(({ id }) => id)).toEqual([1]);
   });
 
-  it('begins with a checkpoint when it is told to', () => {
+  it('can begin with a checkpoint', () => {
     const bench = new Bench();
     bench.outbox.sendCheckpoint();
     bench.say(1);
@@ -227,7 +227,7 @@ describe('the outbox of an engine', () => {
     expect(bench.batches.at(-1)?.notes).toMatchObject([{ level: 'warn', fields: { count: 5 } }]);
   });
 
-  it('tells messages after the checkpoint that replaces the facts before them', () => {
+  it('sends messages after the checkpoint that replaces the facts before them', () => {
     const bench = new Bench();
     bench.say((batchesUntakenMax + 1) * factsPerBatchMax);
     bench.outbox.message(progress('x'));
@@ -238,7 +238,7 @@ describe('the outbox of an engine', () => {
     expect(last?.messages).toEqual([{ facts: 0, message: progress('x') }]);
   });
 
-  it('tells that the name was lost, once', () => {
+  it('reports a lost name once', () => {
     const bench = new Bench();
     bench.outbox.nameLost({ matching: 1, responses: 3 });
     bench.tick();

@@ -75,7 +75,7 @@ describe('the host of the registrar', () => {
     expect(bench.replies.map(({ id }) => id)).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it('brings records into the engine under numbers of its own, and their answers back', async () => {
+  it('passes records to the engine under separate ids, and returns their answers', async () => {
     const bench = new Bench();
     const { options } = await bench.loaded();
     const services = [{ id: 'api', body: Uint8Array.of(1) }];
@@ -99,7 +99,7 @@ describe('the host of the registrar', () => {
     expect(bench.host.answered(ids[0] ?? 0, { ok: true, value })).toBe(false);
   });
 
-  it('passes on what is due, what expired, results and notes', async () => {
+  it('forwards due runs, expiries, results and log entries', async () => {
     const bench = new Bench();
     const registrar = await bench.loaded();
     const { options } = registrar;
@@ -115,7 +115,7 @@ describe('the host of the registrar', () => {
     expect(bench.host.outputs('other')).toBeNull();
   });
 
-  it('closes the registrar, settles what is under way, and then says and does nothing more', async () => {
+  it('closes the registrar, settles the pending requests, and then does nothing more', async () => {
     const bench = new Bench();
     const registrar = await bench.loaded();
     let reply: (reply: RegistrarReply) => void = () => undefined;

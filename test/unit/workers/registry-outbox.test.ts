@@ -213,7 +213,7 @@ describe('the catalogue updates of an outbox', () => {
     expect(stateOf(bench.replica.states())).toEqual(bench.catalogue.state());
   });
 
-  it('have an owner that exceeds the batch size in a batch of its own', () => {
+  it('put an owner that exceeds the batch size into a separate batch', () => {
     const bench = new Bench();
     bench.put('small', '1', 'one');
     bench.put('large', '1', 'x'.repeat(catalogueBatchBytesMax));

@@ -275,7 +275,7 @@ describe('the services of a runtime', () => {
     await waitFor(() => recorder.expiries.length === 1);
   });
 
-  it('are not told results of runs of an earlier instance', async () => {
+  it('get no check results from an earlier engine', async () => {
     const { runtime, recorder } = await started();
     await runtime.registrar({ kind: 'outputs', id: 'api' });
     const finish: (() => void)[] = [];

@@ -26,7 +26,7 @@ const remembered = [
 ].join('\n');
 
 describe('the snapshot of an engine', () => {
-  it('says where the clocks start: one ahead of what was seen', async () => {
+  it('starts the clocks one ahead of the stored times', async () => {
     const { keeper } = keep(new MemoryDisk({ [path]: remembered }));
     expect(await keeper.open()).toEqual({ memberTime: 71, eventTime: 81, queryTime: 91 });
     await keeper.close();
@@ -38,7 +38,7 @@ describe('the snapshot of an engine', () => {
     await keeper.close();
   });
 
-  it('writes the times that were seen, which is one less than the clocks', async () => {
+  it('writes the last seen times, which are one less than the clocks', async () => {
     const disk = new MemoryDisk();
     const { keeper, engine } = keep(disk);
     await keeper.open();
@@ -58,7 +58,7 @@ describe('the snapshot of an engine', () => {
     await keeper.close();
   });
 
-  it('lists nobody to rejoin after a leave, unless it is told to', async () => {
+  it('lists nobody to rejoin after a leave, unless that is configured', async () => {
     for (const rejoinAfterLeave of [false, true]) {
       const disk = new MemoryDisk({ [path]: `${remembered}# failed: d 127.0.0.1:4\nleave\n` });
       const { keeper } = keep(disk, { rejoinAfterLeave });
@@ -112,7 +112,7 @@ describe('a snapshot file that cannot be opened', () => {
     expect(Object.keys(replayed(disk.bytes(path)).nodes)).toContain('new');
   });
 
-  it('is told of a leave that it missed', async () => {
+  it('records a leave that it missed', async () => {
     const disk = new MemoryDisk({ [path]: remembered });
     disk.hold();
     const open = disk.open.bind(disk);

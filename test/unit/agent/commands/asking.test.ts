@@ -50,7 +50,7 @@ describe('query', () => {
     );
   });
 
-  it('says that it was dispatched when the agent has taken it, whoever answers then', async () => {
+  it('prints that it was dispatched once the agent accepts it, even if nobody answers', async () => {
     cli.backend.answer$ = NEVER;
     const running = cli.run('query x');
     await waitFor(() => cli.out === "Query 'x' dispatched\n", { describe: 'it is dispatched' });
@@ -69,7 +69,7 @@ describe('query', () => {
 
   // Go: TestQueryCommandRun_tagFilter, TestQueryCommandRun_tagFilter_failed
   // Go: TestQueryCommandRun_nodeFilter, TestQueryCommandRun_nodeFilter_failed
-  it('asks whom the filters name, as long as it is told', async () => {
+  it('asks the members that the filters select, until the given timeout', async () => {
     await cli.run('query -node a -node=b --tag role=w.* -timeout 1m0.5s -relay-factor=3 x');
     const { nodes, tags, timeoutMs, relayFactor } = cli.backend.queried ?? {};
     expect({ nodes, timeoutMs, relayFactor }).toEqual({

@@ -33,7 +33,7 @@ describe('event', () => {
     expect(err).toContain('Too many command line arguments');
   });
 
-  it('is sent with its payload, to be coalesced unless told otherwise', async () => {
+  it('is sent with its payload, and is coalescable by default', async () => {
     const sent = await cli.run('event deploy 4f2a');
     const out = "Event 'deploy' dispatched! Coalescing enabled: true\n";
     expect(sent).toEqual({ exitCode: 0, out, err: '' });

@@ -113,7 +113,7 @@ describe('the environment', () => {
   const read = (environment: Record<string, string>) =>
     mergeSources([], readEnvironment(environment), []).config;
 
-  it('says what files say, each key by a variable of its own', () => {
+  it('can set the same keys as files, each with one variable', () => {
     expect(
       read({
         FOLKMOOT_NODE_NAME: 'a',
@@ -186,7 +186,7 @@ describe('the environment', () => {
     ]);
   });
 
-  it('says nothing of its own variables, and of those that Kubernetes sets for a service', () => {
+  it('does not warn of Folkmoot’s other variables, or of those that Kubernetes sets for a service', () => {
     const ours = Object.keys(configKeys).map((name) => environmentName(name as 'bind'));
     const services = {
       FOLKMOOT_SERVICE_HOST: '10.0.0.1',

@@ -106,7 +106,7 @@ describe('configuration on the disk', () => {
     await expect(readConfigFiles([path])).rejects.toThrow(/it cannot be read: ENOTDIR/);
   });
 
-  it('that is too large, or of too many files, is none', async () => {
+  it('is refused if it is too large or has too many files', async () => {
     const path = join(folder, 'large.json');
     await writeFile(path, ' '.repeat(configFileBytesMax + 1));
     await expect(readConfigFiles([path])).rejects.toThrow(/bytes, at most \d+ are read/);

@@ -97,7 +97,7 @@ describe('a file of configuration', () => {
     expect(() => decode(values)).toThrow(text);
   });
 
-  it('never shows what is secret', () => {
+  it('never shows a secret', () => {
     const failure = (text: string): string => {
       try {
         decodeConfig(text, 'a.json');

@@ -7,7 +7,7 @@ import { mergeConfig, overlayConfig } from '../../../../src/agent/config/merge-c
 
 describe('files', () => {
   // Go: TestMergeConfig
-  it('override texts and numbers, add to lists, merge tags, and keep what is not said', () => {
+  it('override strings and numbers, append to lists, merge tags, and keep the keys that they omit', () => {
     const first = {
       nodeName: 'foo',
       protocol: 4,
@@ -70,7 +70,7 @@ describe('flags and variables', () => {
     });
   });
 
-  it('can say zero where that is a wish of its own', () => {
+  it('can set zero where zero has a meaning', () => {
     const file = { handlerTimeoutMs: 30_000, dnsTtlMs: 5_000, retryIntervalMs: 9_000 };
     const zero = { handlerTimeoutMs: 0, dnsTtlMs: 0, retryIntervalMs: 0 };
     expect(overlayConfig(file, zero)).toEqual({ ...zero, retryIntervalMs: 9_000 });
@@ -89,7 +89,7 @@ describe('flags and variables', () => {
     });
   });
 
-  it('are named as who said what, and so are files', () => {
+  it('are named as the source of a value, and so are files', () => {
     const { origin } = mergeSources(
       [{ where: 'a.json', config: { nodeName: 'file', zone: 'file' } }],
       [],

@@ -107,7 +107,7 @@ describe('an agent that is told of its node', () => {
     });
   });
 
-  it('keeps for itself what is the agent’s', async () => {
+  it('keeps the agent’s own settings', async () => {
     const resolved = await resolve({
       logLevel: 'warn',
       logFormat: 'json',

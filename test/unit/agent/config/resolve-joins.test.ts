@@ -12,7 +12,7 @@ describe('joins in the background', () => {
 });
 
 describe('addresses to join', () => {
-  it('are warned of if they are none, by who said them', async () => {
+  it('cause a warning that names their source if they are invalid', async () => {
     const { join, warnings } = await resolve({ startJoin: ['a', ''], retryJoin: ['a b'] });
     expect(join).toMatchObject({ start: ['a', ''], retry: [], hasRetry: true });
     expect(warnings).toEqual([
@@ -23,7 +23,7 @@ describe('addresses to join', () => {
 });
 
 describe('the discovery of members', () => {
-  it('goes over the interface of its own, or else over the bound one', async () => {
+  it('uses the configured interface, or else the bound one', async () => {
     expect((await resolve({ discover: 'c', interface: 'eth0' })).discovery).toEqual({
       cluster: 'c',
       interface: 'eth0',

@@ -61,7 +61,7 @@ describe('the console', () => {
     expect(texts.out).toContain('\n                       Services: 2\n');
   });
 
-  it('is silent for programs, but for what is wrong', () => {
+  it('prints only errors in the log formats for programs', () => {
     const { texts, console } = record();
     console.setFormat('json');
     console.say('x');

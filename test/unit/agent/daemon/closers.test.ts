@@ -18,7 +18,7 @@ describe('closing', () => {
     expect(closed).toEqual([3, 2, 1]);
   });
 
-  it('goes on when one of them fails', async () => {
+  it('continues when one step fails', async () => {
     const closers = new Closers();
     const closed: string[] = [];
     closers.add(() => void closed.push('first'));

@@ -41,7 +41,7 @@ const log = { service: 'log', port: 80 };
 const web = { service: 'web', id: 'web-1', port: 81, tags: ['v1'] };
 
 describe('declared services', () => {
-  it('are registered once, and what is the same is left alone', async () => {
+  it('are registered once, and unchanged services are left alone', async () => {
     const registry = new FakeRegistry();
     const services = new DeclaredServices(registry, 'z');
     const none = { added: [], removed: [], changed: [] };

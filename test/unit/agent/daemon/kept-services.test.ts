@@ -44,7 +44,7 @@ describe('after a restart', () => {
     expect(restart(saved, [], [{ ...web, service: 'db' }])).toEqual(nothing);
   });
 
-  it('a maintenance is over if the configuration has ended it', () => {
+  it('a maintenance ends if the configuration no longer has it', () => {
     const { declared } = restart(saved, [{ ...web, mode: 'maintenance' }], [web]);
     expect(declared.map(({ maintenance }) => maintenance)).toEqual([undefined]);
   });

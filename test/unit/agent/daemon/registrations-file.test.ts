@@ -48,7 +48,7 @@ afterEach(() => {
 const open = (at = path) => RegistrationsFile.open({ path: at, dataDirOrigin: '-data-dir' }, log);
 const modeOf = (at: string) => statSync(at).mode & 0o777;
 
-it('is made with its folder, for the owner only, and gives back what was saved', async () => {
+it('is created with its folder, readable by the owner only, and returns the saved data', async () => {
   const deep = join(folder, 'a', 'b', 'registrations');
   await open(deep)?.save(services);
   expect([modeOf(join(deep, '..')), modeOf(deep)]).toEqual([0o700, 0o600]);

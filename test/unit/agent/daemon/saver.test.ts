@@ -43,7 +43,7 @@ it('writes once for changes that come together, and at most once a second for re
   expect(write).toHaveBeenCalledTimes(2);
 });
 
-it('writes what is due when it is closed, and nothing later', async () => {
+it('writes the pending changes when it is closed, and nothing later', async () => {
   const { saver, write } = open();
   await saver.now();
   saver.soon();

@@ -42,7 +42,7 @@ describe('a specification', () => {
   });
 
   // Go: TestConfigEventScripts
-  it('is one of several, in their order', () => {
+  it('can be one of several, which keep their order', () => {
     expect(parsed('b.sh', 'user=a.sh')).toEqual(['*: b.sh', 'user: a.sh']);
   });
 

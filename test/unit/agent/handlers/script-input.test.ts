@@ -13,7 +13,7 @@ const self = { name: 'ourname', tags: new Map([['role', 'ourrole']]) };
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
 describe('the environment', () => {
-  it('has the event, the node and its tags beside what is inherited, and wins over that', () => {
+  it('has the event, the node and its tags, which override inherited variables', () => {
     const tags = new Map([
       ['role', 'ourrole'],
       ['dc', 'east-aws'],

@@ -36,7 +36,7 @@ function logAll({ logger }: AgentLog): void {
 
 describe('the console', () => {
   // Go: TestGatedWriter
-  it('gets nothing until it is released, then what was held, then what comes', () => {
+  it('gets nothing until it is released, then the buffered lines, then new lines', () => {
     const shown: string[] = [];
     const gate = new LogGate((text) => shown.push(text));
     gate.write('foo\n');
@@ -69,7 +69,7 @@ describe('the console', () => {
     ]);
   });
 
-  it('shows another level when told so', async () => {
+  it('shows another level after the level is changed', async () => {
     const { log, shown } = await opened();
     log.release();
     log.setLevel('ERR');
@@ -146,7 +146,7 @@ describe('monitoring', () => {
   });
 
   // Go: TestIPCLogStream
-  it('tells lines from the level on that is asked for, whatever the console shows', async () => {
+  it('emits lines at or above the requested level, whatever the console shows', async () => {
     const { log } = await opened({ level: 'ERR' });
     const told: Record<string, string[]> = { DEBUG: [], WARN: [] };
     logAll(log);

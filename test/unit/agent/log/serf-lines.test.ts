@@ -7,7 +7,7 @@ import { logMembers } from '../../../../src/agent/log/serf-lines.ts';
 import type { MemberEvent, SuspicionEvent } from '../../../../src/streams/member-events.ts';
 import { KeptLog, memberOf } from '../handlers/events.ts';
 
-it('Serf’s lines tell of each member, and how it left', () => {
+it('Serf’s lines name each member, and how it left', () => {
   const member$ = new Subject<MemberEvent>();
   const suspicion$ = new Subject<SuspicionEvent>();
   const log = new KeptLog();

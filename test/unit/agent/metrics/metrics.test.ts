@@ -264,7 +264,7 @@ describe('a node', () => {
     expect(told()).toEqual([]);
   });
 
-  it('is read less often when no server gets what is read', async () => {
+  it('is polled less often when there is no metrics server', async () => {
     const { told } = fed([{ bytesSent: 100 }], false);
     told();
     await vi.advanceTimersByTimeAsync(feedTimes.restfulPollMs - 1);

@@ -49,7 +49,7 @@ describe('a catalogue that is not open', () => {
 });
 
 describe('the capability tag', () => {
-  it('is announced by one update when the registry opens, and kept by whoever sets tags', () => {
+  it('is announced by one update when the registry opens, and survives later changes of tags', () => {
     const node = new Harness({ tags: new Map([['role', 'web']]) });
     openRegistry(node, epoch);
     expect(node.facts('member-updated')).toHaveLength(1);
@@ -90,7 +90,7 @@ describe('the capability tag', () => {
 });
 
 describe('own changes', () => {
-  it('are counted, told at once, and pushed within 20 ms and as often as a broadcast', () => {
+  it('are counted, reported at once, and pushed within 20 ms and as often as a broadcast', () => {
     const node = withPeer();
     const id = put(node, { web: 'one' });
     expect(outcome(node.result(id))).toEqual({ kind: 'put-services', version: 1, complete: true });
@@ -103,7 +103,7 @@ describe('own changes', () => {
     expect(sent[0]?.deltas).toEqual([{ ...complete('a', epoch, { web: 'one' }) }]);
   });
 
-  it('are made and answered at once, and told together when they come too fast', () => {
+  it('are applied and answered at once, and pushed together when they come too fast', () => {
     const node = withPeer({ changeSetsBurstMax: 2, changeSetsPerSecondMax: 0.1 });
     const pushes = (): number => viewOf(node).stats().packetsSent - viewOf(node).stats().digests;
     for (const text of ['1', '2']) put(node, { web: text });
@@ -187,7 +187,7 @@ describe('own changes', () => {
 });
 
 describe('what others push', () => {
-  it('is taken, told and passed on', () => {
+  it('is applied, reported and forwarded', () => {
     const node = withPeer();
     node.hear('c', capable('c', epoch));
     node.clear();
@@ -208,7 +208,7 @@ describe('what others push', () => {
     expect([...viewOf(node).heads()].map(({ owner }) => owner).sort()).toEqual(['a', 'b']);
   });
 
-  it('with a gap before it is asked for, of whoever sent it, after a moment', () => {
+  it('with a gap before it is requested from its sender, after a moment', () => {
     const node = withPeer();
     const delta = { owner: 'b', epoch, from: 3, to: 4, entries: [] };
     node.hearSerf('b', deltas(delta));

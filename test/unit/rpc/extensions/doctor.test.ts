@@ -52,7 +52,7 @@ describe('the doctor', () => {
     });
   });
 
-  it('tells lost large packets from lost packets, each way', () => {
+  it('distinguishes lost large packets from lost packets, in each direction', () => {
     const there = out({ udp: 1 });
     expect(verdicts(there)).toMatchObject({ 'udp-out': 'fail', 'udp-in': 'ok' });
     expect(remedyOf(there, 'udp-out')).toContain('MTU');
@@ -72,7 +72,7 @@ describe('the doctor', () => {
     expect(remedyOf(silent, 'udp')).toContain('folkmoot doctor on those members');
   });
 
-  it('tells a connection that carries nothing large from one that is not understood', () => {
+  it('distinguishes a connection that carries nothing large from one that is not understood', () => {
     const stuck = out({ stream: fault('timeout') });
     expect(remedyOf(stuck, 'tcp-stream')).toContain('MTU');
     expect(remedyOf(out({ stream: fault('closed') }), 'tcp-stream')).toContain('keys');
@@ -94,7 +94,7 @@ describe('the doctor', () => {
     expect(new Set(Object.values(verdicts(busy)))).toEqual(new Set(['ok']));
   });
 
-  it('finds a loopback address that is told to other machines', () => {
+  it('finds a loopback address that is advertised to other machines', () => {
     const loopback = { ...place, address: '127.0.0.1:7946', ip: '127.0.0.1' };
     expect(advertiseFinding([sound], loopback)).toMatchObject({ verdict: 'fail' });
     expect(advertiseFinding([], loopback)).toMatchObject({ verdict: 'ok' });
@@ -114,7 +114,7 @@ describe('the doctor', () => {
     expect(advertiseFinding([], { ...place, self: fault('timeout') }).verdict).toBe('warn');
   });
 
-  it('tells failed members that answer from those that are strangers, and from those that are gone', () => {
+  it('distinguishes failed members that answer from strangers, and from those that are gone', () => {
     const all = ([undefined, fault('closed'), fault('refused')] as const).map((reason, index) => ({
       name: `n${index}`,
       address: `10.0.0.${index}:7946`,
@@ -126,7 +126,7 @@ describe('the doctor', () => {
     expect(others).toEqual([]);
   });
 
-  it('tells of another key or label by what is counted, and whether it goes on', () => {
+  it('infers another key or label from the counters, and whether the fault continues', () => {
     const numbers = (wireDrops: NodeStats['wireDrops']): NodeStats =>
       ({ encrypted: true, wireDrops }) as NodeStats; // All that is read of them.
     const found = wireFindings({
