@@ -24,7 +24,7 @@ const counts = () => Object.fromEntries(Object.entries(origins).map(([o, r]) => 
 const merge = (message) => (message.records.forEach(append), message.counts);
 const messageTo = (known, names = Object.keys(origins)) => ({
   counts: counts(),
-  records: names.flatMap((origin) => origins[origin].slice(known[origin] ?? 0)).slice(0, 8_000),
+  records: names.flatMap((origin) => origins[origin].slice(known[origin] ?? 0)).slice(0, 3_000),
 });
 
 function append({ origin, index, id, body }) {

@@ -135,8 +135,8 @@ async function runFleet(cluster: Cluster, source: string, plan: Plan): Promise<O
   report(`${source}: one cluster after ${formed}`);
 
   await settle(cluster, size);
-  const favouring = favourServingPods(cluster);
   const caller = await startCaller(cluster, plan);
+  const favouring = favourServingPods(cluster, caller);
   for (let round = 0; round < replacements; round += 1) {
     const old = cluster.podsOf('log');
     await cluster.plane.kubectl('rollout', 'restart', 'deployment/log');
@@ -267,15 +267,16 @@ async function settle(cluster: Cluster, size: number): Promise<void> {
 
 /**
  * Runs the pods that serve before those that start. In a real cluster, seventeen starting pods would not take the
- * processor from the three that serve all requests. A pod gets requests as soon as it listens, before its probe passes.
+ * processor from the three that serve all requests. A pod gets requests as soon as the caller knows it, even before its
+ * probe passes.
  */
-function favourServingPods(cluster: Cluster): NodeJS.Timeout {
+function favourServingPods(cluster: Cluster, caller: Child): NodeJS.Timeout {
   const favoured = new Set<Pod>();
   const favour = (): void => {
     for (const pod of cluster.podsOf('log')) {
       const { child } = pod.container;
       if (favoured.has(pod) || child?.hasEnded !== false) continue;
-      if (hasPort(pod, 'tcp', httpPort)) favoured.add(pod);
+      if (caller.lines.includes(`serving ${pod.host.ip}`)) favoured.add(pod);
       runFirst([{ child }], favoured.has(pod) ? servingNice : 0);
     }
   };

@@ -16,6 +16,7 @@ const node = await createNode({ name: 'caller', label: 'log', seeds, encryptKey,
 const registry = await createRegistry(node);
 await registry.ready();
 const dispatcher = registryDispatcher(registry);
+registry.follow('log', ({ address }) => console.log(`serving ${address}`));
 
 const [written, failures, latenciesMs] = [[], [], []];
 const underWay = new Set();
@@ -29,30 +30,33 @@ async function send(number) {
       ? { method: 'POST', path: '/records', body }
       : { method: 'GET', path: `/records?from=${from}` };
   const startedAt = performance.now();
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(new Error('no answer in time')), timeoutMs);
   try {
-    const signal = AbortSignal.timeout(timeoutMs);
     const origin = 'http://log.service.folkmoot';
-    const response = await dispatcher.request({ ...request, origin, signal });
+    const response = await dispatcher.request({ ...request, origin, signal: timeout.signal });
     const text = await response.body.text();
     if (response.statusCode >= 300) throw new Error(`${response.statusCode} ${text}`);
     if (request.method === 'POST') written.push(body);
     latenciesMs.push(performance.now() - startedAt);
   } catch (error) {
     failures.push(`${new Date().toISOString()} ${request.method} ${number}: ${error.message}`);
+  } finally {
+    clearTimeout(timer);
   }
 }
 
 const startedAt = performance.now();
 let sent = 0;
-const timer = setInterval(() => {
+const sending = setInterval(() => {
   for (const due = ((performance.now() - startedAt) * rate) / 1_000; sent < due; sent += 1) {
     const request = send(sent).finally(() => underWay.delete(request));
     underWay.add(request);
   }
-}, 10);
+}, 50);
 process.send('sending');
 
 await once(process, 'message');
-clearInterval(timer);
+clearInterval(sending);
 await Promise.all(underWay);
 process.send({ sent, written, failures, latenciesMs });
