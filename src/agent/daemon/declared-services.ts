@@ -185,8 +185,7 @@ export async function replace(
 
 /** Builds an update that sets every field except the mode. A field that is missing in `input` gets its default. */
 function changeTo(input: ServiceInput, zone: string): ServiceChange {
-  // `warningWeight` has no default value, so it is reset with `null`.
-  const all = { ...serviceDefaults, warningWeight: null, zone, ...input };
+  const all = { ...serviceDefaults, zone, ...input };
   const { service: _service, id: _id, mode: _mode, ...change } = all;
   return change as ServiceChange;
 }

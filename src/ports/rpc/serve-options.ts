@@ -3,7 +3,9 @@
 import type { Address } from '../../model/address.ts';
 import { rpcPort } from '../../model/default-ports.ts';
 import { refuseMistyped } from '../../model/known-options.ts';
-import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
+import { optional, readOptions, wholeNumber } from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
+import { parseBoolean } from '../../model/parse-option.ts';
 import { parseSocketAddress, refuseUnknown } from '../../node/options/option-values.ts';
 import { parseAuthKey } from './client/rpc-options.ts';
 import type { NodeBackendOptions } from './node-backend.ts';
@@ -14,23 +16,26 @@ export interface ServeRpcOptions extends Omit<RpcServerOptions, 'listen'>, NodeB
   readonly listen?: Address | string;
 }
 
-const names = [
-  'listen',
-  'authKey',
-  'allowUnauthenticated',
-  'connectionsMax',
-  'heldBytesMax',
-  'extensions',
-  'reword',
-  'beforeTags',
-  'monitor',
-  'shutdown',
-  'eventHandlers',
-  'presentFirst',
-] as const satisfies readonly (keyof ServeRpcOptions)[];
+const defaultAddress = { ip: '127.0.0.1', port: rpcPort };
+const count = { parse: optional(wholeNumber({ min: 1, max: Number.MAX_SAFE_INTEGER })) };
+const unchecked = { parse: (_: string, value: unknown): unknown => value };
 
-const anywhere = { ip: '127.0.0.1', port: rpcPort };
-const countRule = { min: 1, max: Number.MAX_SAFE_INTEGER };
+const serveOptions = {
+  authKey: { parse: optional((_, key) => parseAuthKey(key)) },
+  allowUnauthenticated: { parse: optional(parseBoolean) },
+  connectionsMax: count,
+  heldBytesMax: count,
+  listen: { parse: parseListen },
+  extensions: unchecked,
+  reword: unchecked,
+  beforeTags: unchecked,
+  monitor: unchecked,
+  shutdown: unchecked,
+  eventHandlers: unchecked,
+  presentFirst: unchecked,
+} satisfies OptionTable<ServeRpcOptions>;
+
+const names = Object.keys(serveOptions);
 
 /**
  * @throws FolkmootError `ERR_OPTION` for an invalid or misspelt option. If `authKey` is not set, the function also
@@ -47,21 +52,11 @@ export function resolveServeOptions(
     const secrets = Object.keys(options).filter((name) => /auth|key|token|secret|pass/i.test(name));
     refuseUnknown('', Object.fromEntries(secrets.map((name) => [name, undefined])), names);
   }
-  const {
-    listen = anywhere,
-    authKey,
-    allowUnauthenticated,
-    connectionsMax,
-    heldBytesMax,
-  } = options;
-  if (authKey !== undefined) parseAuthKey(authKey);
-  if (allowUnauthenticated !== undefined)
-    parseBoolean('allowUnauthenticated', allowUnauthenticated);
-  if (connectionsMax !== undefined) parseInteger('connectionsMax', connectionsMax, countRule);
-  if (heldBytesMax !== undefined) parseInteger('heldBytesMax', heldBytesMax, countRule);
+  return { ...options, listen: readOptions(serveOptions, options).listen };
+}
+
+function parseListen(option: string, listen: unknown = defaultAddress): Address {
   const isAddress = typeof listen === 'object' && listen !== null && 'ip' in listen;
-  return {
-    ...options,
-    listen: isAddress ? listen : parseSocketAddress('listen', listen, anywhere),
-  };
+  // The server refuses an invalid address when it binds.
+  return isAddress ? (listen as Address) : parseSocketAddress(option, listen, defaultAddress);
 }

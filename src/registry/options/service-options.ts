@@ -14,13 +14,18 @@ import {
 } from '../../model/service.ts';
 import type { ServiceMode, ServiceRecord, TaggedAddress } from '../../model/service.ts';
 import { timerMsMax } from '../../model/timer.ts';
-import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
 import {
-  isWildcard,
-  optionError,
-  parseChoice,
-  refuseUnknown,
-} from '../../node/options/option-values.ts';
+  boolean,
+  checked,
+  choice,
+  duration,
+  integer,
+  parseOptions,
+  readOptions,
+} from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
+import { parseInteger } from '../../model/parse-option.ts';
+import { isWildcard, optionError, refuseUnknown } from '../../node/options/option-values.ts';
 import { serviceRecordBytes } from '../../wire/service-record.ts';
 import type { CheckInput } from './check-input.ts';
 import { resolveChecks } from './check-options.ts';
@@ -97,33 +102,48 @@ export interface ServiceSetting {
   readonly nodeAddress: string;
 }
 
-export const serviceModes: readonly ServiceMode[] = ['serving', 'draining', 'maintenance'];
-
-/** The defaults of a service's options. The type `Required` turns a missing default into a compile error. */
-export const serviceDefaults: Required<Omit<ServiceInput, 'service' | 'id' | 'warningWeight'>> =
-  Object.freeze({
-    address: '',
-    port: 0,
-    taggedAddresses: {},
-    tags: [],
-    meta: {},
-    weight: 1,
-    /** The registry's zone overrides this default. */
-    zone: '',
-    checks: [],
-    mode: 'serving',
-    restartGraceMs: 0,
-    enableTagOverride: false,
-  });
-
 const portRule = { min: 0, max: portMax };
 const weightRule = { min: 0, max: weightMax };
 
+const parseString = checked<string>(isText, 'Give a string.');
+
+const taggedAddressOptions = {
+  address: { parse: parseString },
+  port: integer(0, portRule),
+} satisfies OptionTable<TaggedAddress>;
+
+const serviceOptions = {
+  port: integer(0, portRule),
+  address: { initial: '', parse: parseAddress },
+  taggedAddresses: { initial: {}, parse: parseTaggedAddresses },
+  tags: { initial: [], parse: parseServiceTags },
+  meta: { initial: {}, parse: (option, meta) => new Map(Object.entries(parseTexts(option, meta))) },
+  weight: integer(1, weightRule),
+  warningWeight: {
+    parse: (option, weight) =>
+      weight === undefined || weight === null
+        ? undefined
+        : parseInteger(option, weight, weightRule),
+  },
+  // The registry's zone overrides this default.
+  zone: { initial: '', parse: parseZone },
+  // `resolveChecks` validates the checks, because they depend on the address and the port.
+  checks: { initial: [], parse: (_, checks) => checks },
+  mode: choice<ServiceMode>('serving', ['serving', 'draining', 'maintenance']),
+  restartGraceMs: duration(0, { min: 0, max: timerMsMax }),
+  enableTagOverride: boolean(false),
+} satisfies OptionTable<Omit<ServiceInput, 'service' | 'id'>>;
+
+/** The defaults of a service's options. An option without a default is `null`. */
+export const serviceDefaults: Readonly<Record<string, unknown>> = Object.fromEntries(
+  Object.entries<OptionTable[string]>(serviceOptions).map(([name, row]) => [
+    name,
+    row.initial ?? null,
+  ]),
+);
+
 /** The options that `update` can change. */
-export const changeableOptions: readonly string[] = [
-  ...Object.keys(serviceDefaults),
-  'warningWeight',
-];
+export const changeableOptions: readonly string[] = Object.keys(serviceOptions);
 
 /** @throws FolkmootError `ERR_OPTION`, `ERR_SERVICE_LIMIT`. */
 export function resolveService(input: ServiceInput, setting: ServiceSetting): ResolvedService {
@@ -149,49 +169,28 @@ function resolveRecord(
   input: Partial<ServiceInput>,
   { limits, nodeAddress, zone }: ServiceSetting,
 ): ResolvedService {
-  const given = { ...serviceDefaults, zone, ...givenIn(input) };
-  const port = parseInteger('port', given.port, portRule);
-  const address = parseAddress(given.address);
+  const given = readOptions(serviceOptions, { ...input, zone: input.zone ?? zone });
+  const { address, port, tags, meta, taggedAddresses, warningWeight, restartGraceMs } = given;
+  demandLimits(tags, meta, limits);
   const record = {
     ...names,
     address,
     port,
-    tags: parseServiceTags(given.tags, limits),
-    meta: parseMeta(given.meta, limits),
-    weight: parseInteger('weight', given.weight, weightRule),
-    zone: parseZone('zone', given.zone),
-    mode: parseChoice('mode', given.mode, serviceModes),
-    ...optionalFields(given),
+    tags,
+    meta,
+    weight: given.weight,
+    zone: given.zone,
+    mode: given.mode,
+    // A record omits these fields if they have their defaults.
+    ...(taggedAddresses.size > 0 && { taggedAddresses }),
+    ...(warningWeight !== undefined && { warningWeight }),
+    ...(restartGraceMs > 0 && { restartGraceMs }),
+    ...(given.enableTagOverride && { enableTagOverride: true }),
   };
   const own = { address: address === '' ? nodeAddress : address, port };
   const checks = resolveChecks(given.checks, own, limits);
   demandSize({ ...record, checks: checks.specs.map(asCritical) }, limits);
   return { record, ...checks };
-}
-
-/** The optional fields of a record. Each is omitted if it has its default value. */
-function optionalFields(given: typeof serviceDefaults & Pick<ServiceInput, 'warningWeight'>) {
-  const { warningWeight } = given;
-  const taggedAddresses = parseTaggedAddresses(given.taggedAddresses);
-  const restartGraceMs = parseInteger('restartGraceMs', given.restartGraceMs, {
-    min: 0,
-    max: timerMsMax,
-  });
-  const enableTagOverride = parseBoolean('enableTagOverride', given.enableTagOverride);
-  return {
-    ...(taggedAddresses.size > 0 && { taggedAddresses }),
-    ...(warningWeight !== undefined && {
-      warningWeight: parseInteger('warningWeight', warningWeight, weightRule),
-    }),
-    ...(restartGraceMs > 0 && { restartGraceMs }),
-    ...(enableTagOverride && { enableTagOverride }),
-  };
-}
-
-/** Removes options that are `undefined` or `null`, so that their defaults apply. */
-function givenIn(input: Partial<ServiceInput>): Partial<ServiceInput> {
-  const given = Object.entries(input).filter(([, value]) => value !== undefined && value !== null);
-  return Object.fromEntries(given);
 }
 
 function parseId(id: unknown, { limits, idSuffix = '' }: ServiceSetting): string {
@@ -205,53 +204,48 @@ function parseId(id: unknown, { limits, idSuffix = '' }: ServiceSetting): string
   return id + idSuffix;
 }
 
-function parseAddress(address: unknown): string {
+function parseAddress(option: string, address: unknown): string {
   const isOne = isText(address) && address.length <= serviceAddressBytesMax;
   if (!isOne || !isServiceAddress(address) || (address.includes(':') && !isIPv6(address))) {
-    throw optionError('address', address, 'Give an IP address or a host name, without a port.');
+    throw optionError(option, address, 'Give an IP address or a host name, without a port.');
   }
   // Refuse a wildcard address such as 0.0.0.0: clients would connect to their own machine instead of the service.
   if (!isWildcard(address)) return address;
   const remedy =
     'Clients cannot connect to a wildcard. Omit the option to use the address of the node.';
-  throw optionError('address', address, remedy);
+  throw optionError(option, address, remedy);
 }
 
-function parseTaggedAddresses(input: unknown): ReadonlyMap<string, TaggedAddress> {
+function parseTaggedAddresses(group: string, input: unknown): ReadonlyMap<string, TaggedAddress> {
   const remedy = "Give addresses by name, such as { wan: { address: 'example.com', port: 443 } }.";
-  if (!isObject(input)) throw optionError('taggedAddresses', input, remedy);
+  if (!isObject(input)) throw optionError(group, input, remedy);
   const addresses = new Map<string, TaggedAddress>();
   for (const [name, tagged] of Object.entries(input)) {
-    const option = `taggedAddresses.${name}`;
+    const option = `${group}.${name}`;
     if (!isText(name) || !isObject(tagged)) throw optionError(option, tagged, remedy);
-    refuseUnknown(option, tagged, ['address', 'port']);
-    const { address, port = 0 } = tagged;
-    if (!isText(address)) throw optionError(`${option}.address`, address, 'Give a string.');
-    addresses.set(name, { address, port: parseInteger(`${option}.port`, port, portRule) });
+    addresses.set(name, parseOptions(taggedAddressOptions, tagged, option));
   }
   return addresses;
 }
 
-function parseServiceTags(tags: unknown, { tagsMax: max }: RegistryLimits): readonly string[] {
-  if (!Array.isArray(tags)) throw optionError('tags', tags, "Give a list, such as ['v2'].");
-  if (tags.length > max)
-    throw limitError('tagsMax', { value: tags.length, max }, 'Give fewer tags.');
-  return Array.from(tags, (tag: unknown, index) => {
-    if (isText(tag)) return tag;
-    throw optionError(`tags[${index}]`, tag, 'Give a string.');
-  });
+function parseServiceTags(option: string, tags: unknown): readonly string[] {
+  if (!Array.isArray(tags)) throw optionError(option, tags, "Give a list, such as ['v2'].");
+  return Array.from(tags, (tag: unknown, index) => parseString(`${option}[${index}]`, tag));
 }
 
-function parseMeta(
-  input: unknown,
-  { metaBytesMax: max }: RegistryLimits,
-): ReadonlyMap<string, string> {
-  const meta = new Map(Object.entries(parseTexts('meta', input)));
+function demandLimits(
+  tags: readonly string[],
+  meta: ReadonlyMap<string, string>,
+  { tagsMax, metaBytesMax }: RegistryLimits,
+): void {
+  if (tags.length > tagsMax) {
+    throw limitError('tagsMax', { value: tags.length, max: tagsMax }, 'Give fewer tags.');
+  }
   let value = 0;
   for (const [key, text] of meta) value += Buffer.byteLength(key) + Buffer.byteLength(text);
-  if (value <= max) return meta;
+  if (value <= metaBytesMax) return;
   const remedy = 'Store larger data elsewhere, and put its location into the metadata.';
-  throw limitError('metaBytesMax', { value, max }, remedy);
+  throw limitError('metaBytesMax', { value, max: metaBytesMax }, remedy);
 }
 
 /** A dummy summary of a check, for measuring the record's size. The status does not affect that size. */
