@@ -13,6 +13,8 @@ import { letGoOfTerminal } from './standard-stream.ts';
 /** Maximum size of the text that waits to be written. Further text is dropped. */
 export const outputBytesMax = 4 * 1024 * 1024;
 
+const batchLengthMax = 16 * 1024;
+
 /** The pause before writing again to a terminal that takes no more text. */
 const againMs = 50;
 
@@ -21,6 +23,11 @@ type Stream = NodeJS.WriteStream & { readonly fd: number };
 interface Piece {
   readonly fd: number;
   readonly bytes: Buffer;
+}
+
+interface Batch {
+  readonly stream: Stream;
+  text: string;
 }
 
 export class ServiceOutput {
@@ -33,10 +40,13 @@ export class ServiceOutput {
   /** The descriptors whose last write stopped in the middle of a line, because the disk was nearly full. */
   readonly #torn = new Set<number>();
   #isTerminalGone = false;
+  /** This tick's text for a pipe. A burst of log lines then needs only one system call. */
+  #batch: Batch | undefined;
 
   constructor() {
     // The last lines before a crash are the most useful ones.
     process.once('exit', () => {
+      this.#flush();
       for (const { fd, bytes } of this.#waiting) quietly(() => writeSync(fd, bytes));
     });
   }
@@ -50,10 +60,26 @@ export class ServiceOutput {
     return (text) => {
       if ((isPipe ? stream.writableLength : this.#waitingBytes) > outputBytesMax) {
         this.onLoss('it is not taken fast enough');
-      } else if (isPipe) stream.write(text);
+      } else if (isPipe) this.#addToBatch(stream, text);
       else this.#add({ fd: stream.fd, bytes: Buffer.from(text) });
     };
   }
+
+  #addToBatch(stream: Stream, text: string): void {
+    if (this.#batch?.stream === stream && this.#batch.text.length < batchLengthMax) {
+      this.#batch.text += text;
+      return;
+    }
+    this.#flush();
+    this.#batch = { stream, text };
+    process.nextTick(this.#flush);
+  }
+
+  readonly #flush = (): void => {
+    const batch = this.#batch;
+    this.#batch = undefined;
+    batch?.stream.write(batch.text);
+  };
 
   #add(piece: Piece): void {
     this.#waiting.push(piece);

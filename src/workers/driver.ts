@@ -108,6 +108,8 @@ export class Driver {
   /** Engine inputs that arrived while the driver was acting on the engine's outputs. The inputs are handled next. */
   readonly #inputs: Input[] = [];
   #engine: DrivenEngine | undefined;
+  /** The last packet of the current step. A first round sends the same packet to several members. */
+  #sealed: { message: Uint8Array; checksum: boolean; packet: Uint8Array } | undefined;
   #isStepping = false;
   #now = 0;
   #clocks: Clocks = { memberTime: 0, eventTime: 0, queryTime: 0 };
@@ -351,6 +353,7 @@ export class Driver {
         this.#clocks = this.#engine.clocks;
         const hasGossiped = this.#engine.gossipRounds > gossipRounds;
         for (const output of outputs) this.#carryOut(output);
+        this.#sealed = undefined;
         if (hasGossiped) this.#tally.gossipMs.add(this.#tick() - startedAt);
         this.#options.snapshot?.expire(this.#now);
       }
@@ -419,9 +422,13 @@ export class Driver {
   }
 
   #send(to: Address, message: Uint8Array, checksum: boolean): void {
-    const { security, compressedBytesMin } = this.#options;
-    const compression = message.length >= compressedBytesMin;
-    this.#transport.send(sealPacket(message, { security, compression, checksum }), to);
+    if (this.#sealed?.message !== message || this.#sealed.checksum !== checksum) {
+      const { security, compressedBytesMin } = this.#options;
+      const compression = message.length >= compressedBytesMin;
+      const packet = sealPacket(message, { security, compression, checksum });
+      this.#sealed = { message, checksum, packet };
+    }
+    this.#transport.send(this.#sealed.packet, to);
   }
 
   #noteReceiveBuffer(): void {

@@ -11,7 +11,7 @@ import { FolkmootError } from '../model/error.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { EngineSession } from './engine-session.ts';
 import type { SessionDependencies } from './engine-session.ts';
-import { PortCodec } from './channel/port-codec.ts';
+import { isCloned, PortCodec } from './channel/port-codec.ts';
 import type { StartResult, ToEngine } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
 import type { RuntimeOptions } from './runtime.ts';
@@ -48,6 +48,7 @@ export async function startSession(
       createAudience: await audienceOf(options),
       transport: new UdpTcpTransport({ receiveBufferBytes }),
       post: (message) => {
+        if (isCloned(message)) return port.postMessage(message);
         const bytes = codec.encode(message);
         port.postMessage(bytes, [bytes.buffer]);
       },

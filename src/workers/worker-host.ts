@@ -10,7 +10,7 @@ import { secondAttemptMs } from '../model/refusal-report.ts';
 import { lossOf } from './engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from './engine-instance.ts';
 import { PortCodec } from './channel/port-codec.ts';
-import type { StartResult, ToEngine } from './channel/port-protocol.ts';
+import type { StartResult, ToEngine, ToHost } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from './runtime.ts';
 import { PortPlaceholder } from './network/port-placeholder.ts';
@@ -143,10 +143,11 @@ class ThreadInstance implements EngineInstance {
     this.#listener = listener;
     this.#cause = cause;
     const codec = new PortCodec();
-    port.on('message', (bytes: Uint8Array) => {
+    port.on('message', (data: Uint8Array | ToHost) => {
       if (this.#isOver) return;
-      if (listener.encodedMessage === undefined) listener.message(codec.decode(bytes));
-      else listener.encodedMessage(() => codec.decode(bytes));
+      if (!(data instanceof Uint8Array)) listener.message(data);
+      else if (listener.encodedMessage === undefined) listener.message(codec.decode(data));
+      else listener.encodedMessage(() => codec.decode(data));
     });
     // Report the engine's end only after the message port has closed and the thread has exited. By then, the engine's
     // last messages have arrived and its sockets are closed.

@@ -95,17 +95,18 @@ class RunningLog implements AgentLog {
 
   #write(nodeLevel: NodeLevel, fields: object, text: string): void {
     const level = levels[nodeLevel];
-    const record = logRecord(level, this.#options.now(), { ...fields }, text);
+    const record = logRecord(level, this.#options.now(), fields as Record<string, unknown>, text);
     // The ring buffer stores lines of every level, because each `monitor` client chooses its own level.
-    this.#ring.push(level, serfLine(record, { colour: false }));
+    const line = serfLine(record, { colour: false });
+    this.#ring.push(level, line);
     if (!isShown(level, this.#level)) return;
     if (this.#options.format === 'json') this.#json[nodeLevel](fields, text);
-    else this.#gate.write(`${this.#consoleLine(record)}\n`);
+    else this.#gate.write(`${this.#consoleLine(record, line)}\n`);
     this.#syslog?.write(syslogPriorities[level], messageOf(record));
   }
 
-  #consoleLine(record: LogRecord): string {
+  #consoleLine(record: LogRecord, plain: string): string {
     if (this.#options.format === 'journald') return journaldLine(record);
-    return `${indent}${serfLine(record, { colour: this.#options.isTerminal })}`;
+    return `${indent}${this.#options.isTerminal ? serfLine(record, { colour: true }) : plain}`;
   }
 }

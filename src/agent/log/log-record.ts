@@ -24,15 +24,17 @@ export function logRecord(
   fields: Readonly<Record<string, unknown>>,
   text: string,
 ): LogRecord {
-  const { component, ...rest } = fields;
-  const parts = Object.entries(rest)
-    .filter(([, value]) => value !== undefined)
-    .map(([key, value]) => `${key}=${fieldText(value)}`);
+  const { component } = fields;
+  let line = text;
+  for (const key of Object.keys(fields)) {
+    if (key !== 'component' && fields[key] !== undefined)
+      line += ` ${key}=${fieldText(fields[key])}`;
+  }
   return {
     level,
     at,
     component: typeof component === 'string' ? component : componentDefault,
-    text: oneLine([text, ...parts].join(' ')),
+    text: oneLine(line),
   };
 }
 
@@ -79,12 +81,18 @@ export const syslogPriorities: Readonly<Record<LogLevel, number>> = {
   ERR: 3,
 };
 
+/** The last formatted second. Under load, most lines have the same second as the line before. */
+let lastTime = { second: NaN, text: '' };
+
 function localTime(at: number): string {
+  const second = Math.floor(at / 1_000);
+  if (second === lastTime.second) return lastTime.text;
   const date = new Date(at);
   const two = (value: number): string => String(value).padStart(2, '0');
   const day = [date.getFullYear(), two(date.getMonth() + 1), two(date.getDate())].join('/');
   const time = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(':');
-  return `${day} ${time}`;
+  lastTime = { second, text: `${day} ${time}` };
+  return lastTime.text;
 }
 
 function fieldText(value: unknown): string {
@@ -105,6 +113,7 @@ function jsonOf(value: object): string {
 
 /** Escapes control characters, so that a name or a script's output cannot start a new line or move the cursor. */
 function oneLine(text: string): string {
+  if (text.search(controls) === -1) return text;
   return text.replaceAll(controls, (character) => {
     const named = escapes.get(character);
     return named ?? `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;

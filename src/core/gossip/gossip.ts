@@ -77,7 +77,8 @@ export function sendUnsentBroadcasts(ctx: Context, targets: readonly Member[]): 
     const copies = targets.length;
     fillWithBroadcasts(ctx, parts, { bytesFree: packetBudget(ctx), counts: true, copies });
     if (parts.length === 0) return packet > 0;
-    for (const member of targets) sendMessages(ctx, member, parts);
+    const joined = [joinParts(ctx, parts)];
+    for (const member of targets) sendMessages(ctx, member, joined);
   }
   return true;
 }
@@ -99,9 +100,12 @@ export function sendParts(
   parts: readonly Uint8Array[],
   checksum: boolean,
 ): void {
-  const only = parts.length === 1 ? parts[0] : undefined;
-  const message = only ?? ctx.codec.compound(parts);
+  const message = joinParts(ctx, parts);
   ctx.outputs.push({ kind: 'send', to: { ip: to.ip, port: to.port }, message, checksum });
+}
+
+function joinParts(ctx: Context, parts: readonly Uint8Array[]): Uint8Array {
+  return (parts.length === 1 ? parts[0] : undefined) ?? ctx.codec.compound(parts);
 }
 
 /** Sends messages in the given order. Uses as many packets as needed. */

@@ -94,7 +94,7 @@ export class NodeBackend implements RpcBackend {
   }
 
   async emit(name: string, payload: Uint8Array, coalesce: boolean): Promise<void> {
-    const plainBytes = new TextEncoder().encode(name).length + payload.length;
+    const plainBytes = Buffer.byteLength(name) + payload.length;
     const emit = (): Promise<unknown> => this.#node.emit(name, payload, { coalesce });
     const release = await this.#emitting.take();
     await inSerfsWords(emit, eventWords(plainBytes)).finally(release);

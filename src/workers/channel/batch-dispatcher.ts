@@ -71,7 +71,7 @@ export class BatchDispatcher {
   *#dispatchInOrder({ facts, messages }: Batch, instance: EngineInstance): SlicedJob {
     let dispatched = 0;
     for (const { facts: before, message } of messages) {
-      yield* this.#dispatchFacts(facts.slice(dispatched, before));
+      if (before > dispatched) yield* this.#dispatchFacts(facts.slice(dispatched, before));
       dispatched = before;
       this.#dispatchMessage(message, instance);
     }

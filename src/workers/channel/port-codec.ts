@@ -6,7 +6,7 @@
 // Import `msgpackr/pack`, because this entry point loads no native code.
 import { Packr } from 'msgpackr/pack';
 
-import type { ToHost } from './port-protocol.ts';
+import type { PositionedMessage, ToHost } from './port-protocol.ts';
 
 /**
  * An encoder or decoder for one end of the message port. Each message is encoded independently, so either end may be
@@ -28,4 +28,26 @@ export class PortCodec<Message = ToHost> {
   decode(bytes: Uint8Array): Message {
     return this.#packr.unpack(bytes) as Message;
   }
+}
+
+/**
+ * Whether a message is sent as a structured clone instead. A stream of user events makes many small batches. V8 would
+ * spend more time on optimising msgpackr for them than the clones take.
+ */
+export function isCloned(message: ToHost): boolean {
+  if (message.kind !== 'batch' || message.messages.length === 0) return false;
+  const { checkpoint, registry, facts, notes, messages } = message;
+  return (
+    checkpoint === undefined &&
+    registry === undefined &&
+    facts.length + notes.length === 0 &&
+    messages.every(isWholeEvent)
+  );
+}
+
+/** A clone of a view would carry its whole buffer along, and a clone of shared memory would stay shared. */
+function isWholeEvent({ message }: PositionedMessage): boolean {
+  if (message.kind !== 'user-event') return false;
+  const { buffer, length } = message.event.payload;
+  return buffer instanceof ArrayBuffer && buffer.byteLength === length;
 }

@@ -1,6 +1,6 @@
 /**
- * The messages between the main thread and an engine's thread. All are plain data. Messages from the engine are encoded
- * by {@link ./port-codec.ts}. Messages to the engine are cloned.
+ * The messages between the main thread and an engine's thread. All are plain data. Most messages from the engine are
+ * encoded by {@link ./port-codec.ts}. Messages to the engine are cloned.
  * Processes that share a node also use these messages. If you change a message, check whether the version in
  * `sharing/protocol.ts` must increase.
  */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 
 import type { Member } from '../../../src/model/member.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
-import { PortCodec } from '../../../src/workers/channel/port-codec.ts';
+import { isCloned, PortCodec } from '../../../src/workers/channel/port-codec.ts';
 import type { ToHost, Batch } from '../../../src/workers/channel/port-protocol.ts';
 
 const member: Member = {
@@ -84,5 +84,27 @@ describe('the codec of the port', () => {
     const meta = carried.checkpoint?.members[0]?.meta;
     expect(meta?.buffer.byteLength).toBe(3);
     expect(meta?.constructor).toBe(Uint8Array);
+  });
+});
+
+describe('a batch of user events', () => {
+  const batchWith = (payload: Uint8Array): Batch => {
+    const event = { time: 1, name: 'deploy', payload, coalesce: false, at: 0 };
+    const messages = [{ facts: 0, message: { kind: 'user-event', event } }] as const;
+    return { ...batch, checkpoint: undefined, facts: [], notes: [], messages };
+  };
+
+  it('is cloned unless it also has other outputs', () => {
+    const events = batchWith(new Uint8Array(64));
+    expect(isCloned(events)).toBe(true);
+    const { checkpoint, facts, notes, messages } = batch;
+    for (const other of [{ checkpoint }, { facts }, { notes }, { messages }]) {
+      expect(isCloned({ ...events, ...other })).toBe(false);
+    }
+  });
+
+  it('is encoded if a clone would expose more memory than the payload', () => {
+    expect(isCloned(batchWith(new Uint8Array(64).subarray(8)))).toBe(false);
+    expect(isCloned(batchWith(new Uint8Array(new SharedArrayBuffer(64))))).toBe(false);
   });
 });

@@ -77,6 +77,8 @@ type OverlapKind = keyof typeof overlappingMax;
 export class Session {
   readonly #options: SessionOptions;
   readonly #streams: ClientStreams;
+  /** The header of the last stream record. All records of a stream have the same header. */
+  #header: { readonly seq: Uint64; readonly bytes: Uint8Array } | undefined;
   #pending: Pending | undefined;
   #hasShakenHands = false;
   #isAuthenticated: boolean;
@@ -98,7 +100,7 @@ export class Session {
       now: processNow,
       caughtUp$: options.caughtUp$,
       send: (seq, record, isRequired) =>
-        options.sendRecord([encodeHeader(seq, ''), record], isRequired),
+        options.sendRecord([this.#headerOf(seq), record], isRequired),
     });
   }
 
@@ -251,6 +253,11 @@ export class Session {
   #reply(seq: Uint64, error: string): AfterRequest {
     this.#options.send([encodeHeader(seq, error)]);
     return 'go-on';
+  }
+
+  #headerOf(seq: Uint64): Uint8Array {
+    if (this.#header?.seq !== seq) this.#header = { seq, bytes: encodeHeader(seq, '') };
+    return this.#header.bytes;
   }
 }
 
