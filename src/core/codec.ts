@@ -46,7 +46,7 @@ export type DropReason =
   | 'bad-name'
   /**
    * A message from or about an address outside `allowedCidrs`. Also a report that a process has died, if the sender of
-   * the report has no tether (an idle TCP connection) to this node.
+   * the report has no tether to this node.
    */
   | 'not-allowed'
   /** A response to a query that has ended. */

@@ -36,7 +36,7 @@ export interface Member extends Address {
   readonly memberState: MemberState;
   /** A counter that orders SWIM's messages about this member. Only the member itself increases the counter. */
   readonly incarnation: number;
-  /** The Lamport time of the last accepted intent (an announcement that this member joins or leaves). */
+  /** The Lamport time of the last accepted join intent or leave intent. */
   readonly statusTime: LamportTime;
   readonly versions: Versions;
   /** When `nodeState` last changed, in Unix milliseconds by the local node's clock. */

@@ -53,7 +53,7 @@ function keepMs({ options }: NodeParts, member: Member | undefined): number | un
   try {
     const forMs: unknown = delegates.reconnectTimeoutMs?.(member, defaultMs);
     if (typeof forMs === 'number' && forMs >= 0) return forMs;
-    log.warn({ member: member.name, said: forMs }, 'reconnectTimeoutMs gave no duration');
+    log.warn({ member: member.name, returned: forMs }, 'reconnectTimeoutMs gave no duration');
   } catch (error) {
     log.warn({ member: member.name, err: error }, 'reconnectTimeoutMs threw');
   }

@@ -19,8 +19,7 @@ import { sendMessages } from '../gossip/gossip.ts';
 import { aliveOf } from '../membership/nodes.ts';
 import { addressOf, pingFor } from './prober.ts';
 
-/** The version of the protocol for tethers (idle TCP connections that reveal the death of a process). */
-const tethersVersion = 1;
+const tetherProtocolVersion = 1;
 
 /** Number of tethers that each node opens to other nodes. */
 export const tethersDialled = 2;
@@ -166,7 +165,7 @@ export class Tethers {
     for (const [tether, other] of accepted) if (other.name === name) this.#release(ctx, tether);
     this.#last += 1;
     this.#held.set(this.#last, { name, isDialled: false });
-    return { ack: { ...ack, tethers: tethersVersion }, tether: this.#last };
+    return { ack: { ...ack, tethers: tetherProtocolVersion }, tether: this.#last };
   }
 
   /**
@@ -229,7 +228,7 @@ export class Tethers {
       kind: 'exchange',
       exchange: ctx.exchanges.open({ kind: 'tether', name, tether }),
       to: addressOf(member),
-      request: { ...pingFor(ctx, member, ctx.nextSequence()), tethers: tethersVersion },
+      request: { ...pingFor(ctx, member, ctx.nextSequence()), tethers: tetherProtocolVersion },
       expectsReply: true,
       timeoutMs: ctx.options.streamTimeoutMs,
       tether,

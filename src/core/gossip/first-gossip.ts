@@ -1,7 +1,7 @@
 /**
  * Sends new broadcasts at once instead of at the next gossip interval (docs/internals/adr/0013). The first round of
- * each broadcast is routed along the ring (the sorted list of live nodes), so that this round reaches every node. The
- * remaining transmissions compensate for lost packets. They go to random nodes at the gossip intervals.
+ * each broadcast is routed along the ring, so that this round reaches every node. The remaining transmissions
+ * compensate for lost packets. They go to random nodes at the gossip intervals.
  */
 
 import type { Member } from '../../model/member.ts';
@@ -108,10 +108,7 @@ function roundEveryMs(ctx: Context): number {
   return ctx.options.gossipIntervalMs * Math.min(1, share);
 }
 
-/**
- * The receivers of the first gossip round of a new broadcast. They are chosen by their position in the ring (the sorted
- * list of live nodes). If there is no ring, they are chosen at random.
- */
+/** The receivers of a first round. They are chosen by their position in the ring, or at random if there is no ring. */
 function targets(ctx: Context): readonly Member[] {
   const { ring, options } = ctx;
   const { gossipNodes, retransmitMult, name } = options;

@@ -14,7 +14,7 @@ import { nameKey } from '../../model/service.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import { instancesMax, parseServiceName, parseText, zoneBytesMax } from './service-values.ts';
 
-/** The limits of a registry. Some apply to the catalogue (all members' services), and some to a single service. */
+/** The limits of a registry. Some apply to the catalogue, and some to a single service. */
 export interface RegistryLimits extends CatalogueLimits {
   /** The maximum size of a service id. */
   readonly serviceIdBytesMax: number;

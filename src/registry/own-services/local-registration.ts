@@ -1,4 +1,4 @@
-/** One service of this node. Sends each change, in order, to the registrar (the scheduler of checks). */
+/** One service of this node. Sends each change, in order, to the registrar. */
 
 import type {
   CheckSpec,

@@ -1,4 +1,4 @@
-/** The main thread's copy of the catalogue (all members' services). It stays open when a registry is closed. */
+/** The main thread's copy of the catalogue. It stays open when a registry is closed. */
 
 import { Subject } from 'rxjs';
 import type { Observable } from 'rxjs';

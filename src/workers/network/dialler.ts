@@ -197,7 +197,7 @@ class Exchange {
   readonly startedAt: number;
   readonly reader: StreamReader;
   connection: Connection | undefined;
-  /** Receives the socket's events while the connection is a tether (an idle connection that is kept open). */
+  /** Receives the socket's events while the connection is a tether. */
   heldBy: ConnectionListener | undefined;
   /** The number of bytes of the reply that have arrived so far. */
   bytes = 0;

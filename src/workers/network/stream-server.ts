@@ -80,7 +80,7 @@ export class StreamServer {
 
   /**
    * Sends the engine's reply, if there is one. Normally the method then closes the stream.
-   * If `tether` is given, the stream stays open. A tether is an idle connection that detects the peer's death.
+   * If `tether` is given, the stream stays open.
    *
    * If the stream has already closed, nothing is sent. In that case, a requested tether is reported as lost.
    */
@@ -216,7 +216,7 @@ class Stream {
   isReading = true;
   /** Whether the peer sent more bytes after its request. */
   hasSurplus = false;
-  /** Receives the socket's events while the connection is a tether (an idle connection that is kept open). */
+  /** Receives the socket's events while the connection is a tether. */
   heldBy: ConnectionListener | undefined;
 
   constructor(id: number, connection: Connection, deadline: number, security: Security) {

@@ -10,7 +10,7 @@ import type { Connection, ConnectionListener } from './transport.ts';
 export const farewell = Uint8Array.of(0);
 
 export class TetherKeeper {
-  /** The open tethers (idle connections to peers), by tether id. The engine limits how many there are. */
+  /** The open tethers, by tether id. The engine limits how many there are. */
   readonly #held = new Map<number, Connection>();
   readonly #report: (input: Extract<Input, { kind: 'tether-closed' }>) => void;
 
@@ -50,7 +50,7 @@ export class TetherKeeper {
     for (const connection of this.#held.values()) connection.write(farewell);
   }
 
-  /** Closes a tether (an idle connection), after telling the peer that the close is intentional. */
+  /** Closes a tether, after telling the peer that the close is intentional. */
   release(tether: number): void {
     const connection = this.#held.get(tether);
     this.#held.delete(tether);
