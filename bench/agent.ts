@@ -19,8 +19,6 @@ export interface AgentOptions {
   readonly profile: Profile;
   /** Flags that both kinds of agent accept, such as `-join=…` and `-tag=…`. */
   readonly flags?: readonly string[];
-  /** The command of another version of Folkmoot. */
-  readonly script?: string;
 }
 
 export interface Agent extends AsyncDisposable {
@@ -42,17 +40,13 @@ const readyEveryMs = 1;
 
 /** Starts the process. Does not wait until it is ready. */
 export async function launch(options: AgentOptions): Promise<Agent> {
-  const { kind, peer, name, profile, flags: own = [], script } = options;
+  const { kind, peer, name, profile, flags: own = [] } = options;
   // As in production, neither agent spends time on debug lines.
   const flags = ['-log-level=info', ...own];
   const started =
     kind === 'go'
       ? await launchGoAgent({ peer, name, profile, flags })
-      : await launchOurAgent({
-          name,
-          flags: [`-profile=${profile}`, ...flags],
-          ...(script !== undefined && { script }),
-        });
+      : await launchOurAgent({ name, flags: [`-profile=${profile}`, ...flags] });
   return {
     kind,
     name,

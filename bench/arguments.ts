@@ -16,17 +16,7 @@ export interface BenchArguments {
   readonly isFromCache: boolean;
 }
 
-const allKinds: readonly Kind[] = [
-  'go',
-  'released',
-  'untuned',
-  'ours',
-  'mixed',
-  'embedded',
-  'plain',
-  'hedged',
-  'bare',
-];
+const allKinds: readonly Kind[] = ['go', 'ours', 'mixed', 'embedded', 'plain', 'hedged', 'bare'];
 
 export const usage = `npm run bench -- [scenario …] [options]
 

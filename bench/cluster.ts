@@ -1,7 +1,5 @@
 /** A cluster of real agents of one kind, or of both, and who watches each of them. */
 
-import { fileURLToPath } from 'node:url';
-import { builds } from './builds.ts';
 import type { AgentKind, Agent, Profile } from './agent.ts';
 import { launch } from './agent.ts';
 import { pause, until } from './pause.ts';
@@ -24,12 +22,6 @@ const startsMax = 4;
 const knitDeadlineMs = 120_000;
 /** After this, who misses somebody is told to join again: that is no part of what is measured. */
 const knitPatienceMs = 3_000;
-
-/** The commands of the kinds that do not run the current build. */
-const scripts: Partial<Record<Kind, string>> = {
-  released: `${builds.released}/dist/agent/main.js`,
-  untuned: fileURLToPath(new URL('untuned-process.mjs', import.meta.url)),
-};
 
 export class Cluster {
   readonly watchers: readonly Watcher[];
@@ -91,7 +83,6 @@ export async function withCluster<T>(
   use: (cluster: Cluster) => Promise<T>,
 ): Promise<T> {
   const { kind, nodes, flagsAt = () => [] } = options;
-  const script = scripts[kind];
   const watchers: Watcher[] = [];
   try {
     for (let begun = 0; begun < nodes; begun += startsMax) {
@@ -101,15 +92,8 @@ export async function withCluster<T>(
       const agents: Agent[] = [];
       for (const place of places) {
         const flags = flagsAt(place);
-        agents.push(
-          await launch({
-            ...options,
-            ...(script !== undefined && { script }),
-            kind: kindAt(kind, place),
-            name: `n${place}`,
-            flags,
-          }),
-        );
+        const name = `n${place}`;
+        agents.push(await launch({ ...options, kind: kindAt(kind, place), name, flags }));
       }
       watchers.push(...(await Promise.all(agents.map(observe))));
     }
@@ -125,9 +109,6 @@ function kindAt(kind: Kind, place: number): AgentKind {
     case 'go':
     case 'ours':
       return kind;
-    case 'released':
-    case 'untuned':
-      return 'ours';
     case 'mixed':
       return place % 2 === 0 ? 'go' : 'ours';
     case 'embedded':

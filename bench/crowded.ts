@@ -15,8 +15,6 @@ export interface CrowdedOptions {
   readonly profile: Profile;
   /** The number of members, including the agent. */
   readonly members: number;
-  /** The command of another version of Folkmoot. */
-  readonly script?: string;
 }
 
 export interface Crowded {
@@ -58,8 +56,6 @@ export interface EmbeddedUse {
   /** The number of members. With 0, the program embeds no node. */
   readonly members: number;
   readonly settleMs: number;
-  /** The URL of another version's main entry. */
-  readonly entry?: string;
 }
 
 /** Runs a program that embeds a node among a crowd. After `settleMs`, calls `look` with the id of its process. */

@@ -11,8 +11,6 @@ export interface EmbeddedOptions {
   readonly join?: readonly string[];
   /** Whether to run an idle Node.js process without a node, as a baseline. */
   readonly isBare?: boolean;
-  /** The URL of another version's main entry. */
-  readonly entry?: string;
 }
 
 export interface Embedded {

@@ -8,8 +8,6 @@ import { figureText, kindNames } from './table.ts';
 
 const colours: Readonly<Record<Kind, string>> = {
   go: '#6b7280',
-  released: '#6b7280',
-  untuned: '#78716c',
   ours: '#2563eb',
   mixed: '#9333ea',
   embedded: '#0d9488',

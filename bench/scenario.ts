@@ -4,12 +4,11 @@ import type { Peer } from '../test/support/peer-records.ts';
 import type { Profile } from './agent.ts';
 
 /**
- * Whose agents: Go's, ours, half of each; or processes that embed a node of ours. Whose client: a library's own
- * (`plain`), ours, or ours with hedging. `bare`: a Node.js process that does no work. `released`: the
- * build of version 0.2.0. `untuned`: that build without its V8 flags and its code cache.
+ * What a run measures. Agents: Serf's (`go`), Folkmoot's (`ours`), half of each (`mixed`), or programs that embed a
+ * node. Clients: a library's own (`plain`), Folkmoot's (`ours`), or Folkmoot's with hedging. `bare` is a Node.js process
+ * without Folkmoot.
  */
-export type Kind =
-  'go' | 'released' | 'untuned' | 'ours' | 'mixed' | 'embedded' | 'plain' | 'hedged' | 'bare';
+export type Kind = 'go' | 'ours' | 'mixed' | 'embedded' | 'plain' | 'hedged' | 'bare';
 
 export interface Figure {
   readonly unit: string;

@@ -11,11 +11,10 @@ import { detection } from './scenarios/detection.ts';
 import { eventLoad } from './scenarios/event-load.ts';
 import { eventRate, eventSize } from './scenarios/event-rate.ts';
 import { events } from './scenarios/events.ts';
-import { idle, idleVersions } from './scenarios/idle.ts';
+import { idle } from './scenarios/idle.ts';
 import { join } from './scenarios/join.ts';
 import { memoryUse } from './scenarios/memory.ts';
 import { partitions } from './scenarios/partitions.ts';
-import { price } from './scenarios/price.ts';
 import { pushPull } from './scenarios/push-pull.ts';
 import { queries } from './scenarios/queries.ts';
 import { registry } from './scenarios/registry.ts';
@@ -29,8 +28,6 @@ export const scenarios: readonly Scenario[] = [
   start,
   idle,
   memoryUse,
-  price,
-  idleVersions,
   join,
   detection,
   changes,

@@ -7,8 +7,6 @@ import { median, spreadOf } from './statistics.ts';
 
 export const kindNames: Readonly<Record<Kind, string>> = {
   go: 'Go agents',
-  released: '0.2.0',
-  untuned: '0.2.0 without tuning',
   ours: 'Folkmoot',
   mixed: 'mixed',
   embedded: 'embedded',

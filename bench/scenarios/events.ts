@@ -17,7 +17,7 @@ export const events: Scenario = {
   title: 'User events: spread',
   about:
     'The members take turns to emit an event of 64 bytes. They emit sixty events in total. The row "at half" shows the time until half of the members have received an event. The rows "at all" show the time until all members have received it. An event counts as lost if any member still lacks it after 5 s.',
-  kinds: ['go', 'released', 'ours', 'mixed'],
+  kinds: ['go', 'ours', 'mixed'],
   figures: {
     'at half, p50': delay,
     'at all, p50': delay,

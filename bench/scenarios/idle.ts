@@ -17,8 +17,9 @@ export const idle: Scenario = {
   name: 'idle',
   title: 'At rest: CPU and memory of an agent',
   about:
-    '"CPU per agent and minute" is measured over a period of 30 s, which begins 30 s after all agents have joined. Memory is measured at the end of that period. "The first minute" begins as soon as all agents have joined. "Proportional memory" is the proportional set size (PSS). If several processes share a memory page, PSS counts an equal part of that page for each process. For example, the agents share the pages that hold the Node or Serf executable. "Bare Node" is one Node process without Folkmoot. It has an idle worker thread and idle sockets.',
+    '"CPU per agent and minute" is measured over a period of 30 s, which begins 30 s after all agents have joined. Memory is measured at the end of that period. "The first minute" begins as soon as all agents have joined. "Proportional memory" is the proportional set size (PSS). If several processes share a memory page, PSS counts an equal part of that page for each process. For example, the agents share the pages that hold the Node or Serf executable. "Bare Node" is one Node process without Folkmoot. It has an idle worker thread and idle sockets. The three kinds run at the same time.',
   kinds: ['go', 'ours', 'bare'],
+  isConcurrent: true,
   figures: {
     'CPU per agent and minute': { unit: 'ms', better: 'lower' },
     'CPU in the first minute': { unit: 'ms', better: 'lower' },
@@ -32,33 +33,15 @@ export const idle: Scenario = {
   run: (context) => (context.kind === 'bare' ? measureBare(context) : measureAgents(context)),
 };
 
-export const idleVersions: Scenario = {
-  name: 'idle-versions',
-  title: 'At rest, beside version 0.2.0',
-  about:
-    'Each figure is the CPU time that one idle agent uses in the given period. The first minute begins when all agents have joined. The benchmark runs one cluster for each of the three columns. These clusters run at the same time, because the speed of a shared machine changes from minute to minute. On Node.js 20, version 0.2.0 tunes V8: it sets two V8 flags, and keeps a cache of compiled code. Later versions of Folkmoot set no V8 flags, and have no such cache on Node.js 20. The column "0.2.0 without tuning" shows the CPU time of version 0.2.0 when its flags and its cache are turned off.',
-  kinds: ['released', 'untuned', 'ours'],
-  isConcurrent: true,
-  figures: {
-    'first minute': { unit: 'ms', better: 'lower' },
-    'second half of the first minute': { unit: 'ms', better: 'lower' },
-    'average of the next three minutes': { unit: 'ms', better: 'lower' },
-  },
-  cases: [sized(10, 'lan')],
-  quickCases: [sized(2, 'local')],
-  run: (context) =>
-    withIdleAgents(context, async (usedWithin) => {
-      const [firstMs, secondMs] = [await usedWithin(settleMs), await usedWithin(measuredMs)];
-      return {
-        'first minute': firstMs + secondMs,
-        'second half of the first minute': secondMs,
-        'average of the next three minutes': (await usedWithin(3 * minuteMs)) / 3,
-      };
-    }),
-};
-
 function measureAgents(context: RunContext): Promise<Samples> {
-  return withIdleAgents(context, async (usedWithin, pids) => {
+  return withCluster({ ...context, ...context.case }, async (cluster) => {
+    await cluster.knit();
+    const pids = cluster.agents.map(({ child }) => child.process.pid ?? 0);
+    const usedWithin = async (forMs: number): Promise<number> => {
+      const beforeMs = sum(pids.map(cpuMs));
+      await pause(context.isQuick ? 200 : forMs);
+      return (sum(pids.map(cpuMs)) - beforeMs) / pids.length;
+    };
     const [firstMs, secondMs] = [await usedWithin(settleMs), await usedWithin(measuredMs)];
     const memory = pids.map(memoryOf);
     return {
@@ -67,25 +50,6 @@ function measureAgents(context: RunContext): Promise<Samples> {
       'resident memory': median(memory.map(({ residentMb }) => residentMb)),
       'proportional memory': median(memory.map(({ proportionalMb }) => proportionalMb)),
     };
-  });
-}
-
-/** Waits for the given time. Returns the average CPU time that an agent has used meanwhile. */
-type UsedWithin = (forMs: number) => Promise<number>;
-
-/** Calls `measure` when all agents have joined. */
-function withIdleAgents(
-  context: RunContext,
-  measure: (usedWithin: UsedWithin, pids: readonly number[]) => Promise<Samples>,
-): Promise<Samples> {
-  return withCluster({ ...context, ...context.case }, async (cluster) => {
-    await cluster.knit();
-    const pids = cluster.agents.map(({ child }) => child.process.pid ?? 0);
-    return measure(async (forMs) => {
-      const beforeMs = sum(pids.map(cpuMs));
-      await pause(context.isQuick ? 200 : forMs);
-      return (sum(pids.map(cpuMs)) - beforeMs) / pids.length;
-    }, pids);
   });
 }
 

@@ -18,7 +18,7 @@ export const queries: Scenario = {
   title: 'Queries answered by all',
   about:
     'The members take turns to send a query. They send sixty queries in total. At every member, an RPC client answers each query. "Half" is the time until half of the answers to a query have arrived. "All" is the time until all answers have arrived. A query counts as incomplete if an answer is still missing after 5 s.',
-  kinds: ['go', 'released', 'ours', 'mixed'],
+  kinds: ['go', 'ours', 'mixed'],
   figures: {
     'half, p50': delay,
     'all, p50': delay,

@@ -59,7 +59,7 @@ export const rpc: Scenario = {
   },
 };
 
-export async function ask(load: RpcLoad): Promise<RpcLoadReport> {
+async function ask(load: RpcLoad): Promise<RpcLoadReport> {
   const child = new Child({ command: process.execPath, args: [program, JSON.stringify(load)] });
   await child.ended;
   const line = child.lines.at(-1) ?? '';

@@ -84,7 +84,7 @@ async function agentStarts(
   }
 }
 
-export async function runMs([command = '', ...args]: readonly string[]): Promise<number> {
+async function runMs([command = '', ...args]: readonly string[]): Promise<number> {
   const child = new Child({ command, args });
   await child.ended;
   if (child.process.exitCode !== 0) throw new Error(child.text());

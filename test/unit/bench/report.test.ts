@@ -38,8 +38,6 @@ function scenarioLike(order: Kind[]): Scenario {
       const delay = {
         go: [199, 200, 60_000],
         ours: 100,
-        released: 0,
-        untuned: 0,
         mixed: 150,
         embedded: 0,
         plain: 0,
@@ -70,7 +68,7 @@ it('runs the kinds of a concurrent scenario together, and its repeats in turn', 
   expect(rows[0]?.samples).toEqual({ go: [1, 1], ours: [1, 1] });
 });
 
-it('runs the kinds in turn, and tells medians, ranges, ratios and what broke off', async () => {
+it('runs the kinds in turn, and reports medians, ranges, ratios and failed runs', async () => {
   const order: Kind[] = [];
   const scenario = scenarioLike(order);
   const result = await runScenario(scenario, { peer, repeats: 2, isQuick: false, say: () => {} });
@@ -82,7 +80,7 @@ it('runs the kinds in turn, and tells medians, ranges, ratios and what broke off
   );
 });
 
-it('writes a section for what was run, and keeps the others', async () => {
+it('writes a section for each benchmark that ran, and keeps the others', async () => {
   const [first, second] = scenarios;
   if (first === undefined || second === undefined) throw new Error('there are no scenarios');
   const folder = await mkdtemp(join(tmpdir(), 'folkmoot-bench-'));
@@ -122,7 +120,7 @@ it('writes a section for what was run, and keeps the others', async () => {
   }
 });
 
-it('reads its arguments, and says what is wrong with them', () => {
+it('parses its arguments, and explains invalid ones', () => {
   const plan = parseBenchArguments(['detection', '--repeats', '3', '--kinds', 'go,ours']);
   expect(plan).toMatchObject({ repeats: 3, kinds: ['go', 'ours'], isWritten: true });
   expect(plan?.scenarios.map(({ name }) => name)).toEqual(['detection']);
