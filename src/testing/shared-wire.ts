@@ -45,6 +45,11 @@ interface SharedUser {
   readonly message: PacketMessage;
 }
 
+/** Has the length of the encoded compound message. An engine may send the same one to several members. */
+interface DummyCompound extends Uint8Array {
+  readonly parts: readonly Uint8Array[];
+}
+
 interface SharedAlive {
   readonly alive: Alive;
   readonly bytes: Uint8Array;
@@ -57,8 +62,6 @@ export class SharedWire {
    */
   readonly codec: Codec;
   readonly #blank = new Uint8Array(blankBytes);
-  /** Maps each dummy buffer, which stands for a compound message, to the parts of that message. */
-  readonly #compounds = new Map<Uint8Array, readonly Uint8Array[]>();
   /** The most recently encoded `alive` message about each node, keyed by node name. */
   readonly #alive = new Map<string, SharedAlive>();
   readonly #bytesOf = new WeakMap<PacketMessage, Uint8Array>();
@@ -84,12 +87,10 @@ export class SharedWire {
 
   /**
    * Returns the parts of a compound message, given the dummy buffer that {@link SharedWire.codec} returned for it.
-   * Returns `undefined` if the argument is not a dummy buffer, or if an earlier call has already returned the parts.
+   * Returns `undefined` if the argument is not a dummy buffer.
    */
   partsOf(message: Uint8Array): readonly Uint8Array[] | undefined {
-    const parts = this.#compounds.get(message);
-    this.#compounds.delete(message);
-    return parts;
+    return (message as Partial<DummyCompound>).parts;
   }
 
   /** Decodes the parts of a compound message. Throws on an invalid part, which only an engine bug can produce. */
@@ -123,13 +124,10 @@ export class SharedWire {
     return bytes;
   }
 
-  #compound(parts: readonly Uint8Array[]): Uint8Array {
+  #compound(parts: readonly Uint8Array[]): DummyCompound {
     let length = compoundHeaderBytes + compoundLengthBytes * parts.length;
     for (const part of parts) length += part.length;
-    // Each compound message needs its own slice object, because the slice is its key in `#compounds`.
-    const message = this.#blank.subarray(0, length);
-    this.#compounds.set(message, parts);
-    return message;
+    return Object.assign(this.#blank.subarray(0, length), { parts });
   }
 
   #read(part: Uint8Array): PacketMessage {
