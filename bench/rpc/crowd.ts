@@ -25,7 +25,7 @@ export interface Crowd extends AsyncDisposable {
   join(address: string): Promise<void>;
   /** Gives each another tag, by one push/pull. */
   changeTags(address: string): Promise<void>;
-  /** Reports by gossip that the first `count` are dead. */
+  /** Silences the first `count`, and reports by gossip that they are dead. */
   fail(address: string, count: number): void;
 }
 
@@ -34,9 +34,10 @@ export async function startCrowd(members: number, tags: CrowdTags = {}): Promise
   const socket = createSocket({ type: 'udp4', recvBufferSize: socketBytes });
   socket.bind(0, '127.0.0.1');
   await once(socket, 'listening');
+  const dead = new Set<string>();
   socket.on('message', (bytes, { port, address }) => {
     for (const message of openPacket(bytes, plain).messages) {
-      if (message.kind !== 'ping') continue;
+      if (message.kind !== 'ping' || dead.has(message.node)) continue;
       const ack = encodeMessage({ kind: 'ack', sequence: message.sequence, payload: null });
       socket.send(sealPacket(ack, packetOptions), port, address);
     }
@@ -53,8 +54,9 @@ export async function startCrowd(members: number, tags: CrowdTags = {}): Promise
     },
     fail(address, count) {
       const from = crowdName(members - 1);
-      const deaths = Array.from({ length: count }, (_, index) =>
-        encodeMessage({ kind: 'dead', incarnation, node: crowdName(index), from }),
+      for (let index = 0; index < count; index += 1) dead.add(crowdName(index));
+      const deaths = [...dead].map((node) =>
+        encodeMessage({ kind: 'dead', incarnation, node, from }),
       );
       while (deaths.length > 0) {
         const packet = sealPacket(codec.compound(deaths.splice(0, deathsPerPacket)), packetOptions);
