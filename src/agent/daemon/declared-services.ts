@@ -187,5 +187,5 @@ export async function replace(
 function changeTo(input: ServiceInput, zone: string): ServiceChange {
   const all = { ...serviceDefaults, zone, ...input };
   const { service: _service, id: _id, mode: _mode, ...change } = all;
-  return change as ServiceChange;
+  return change;
 }
