@@ -16,7 +16,7 @@ const plain = { keyring: undefined, label: '' } as const;
 const versions = Uint8Array.of(1, 5, 2, 2, 5, 4);
 const socketBytes = 4 * 1024 * 1024;
 const packetOptions = { security: plain, compression: false, checksum: false };
-const deathsPerPacket = 25;
+const reportsPerPacket = 24;
 
 type CrowdTags = Readonly<Record<string, string>>;
 
@@ -55,11 +55,17 @@ export async function startCrowd(members: number, tags: CrowdTags = {}): Promise
     fail(address, count) {
       const from = crowdName(members - 1);
       for (let index = 0; index < count; index += 1) dead.add(crowdName(index));
-      const deaths = [...dead].map((node) =>
-        encodeMessage({ kind: 'dead', incarnation, node, from }),
+      // Without a suspicion first, the receiver would take the deaths for exits of processes, which cause no freeze.
+      const reports = [...dead].flatMap((node) =>
+        (['suspect', 'dead'] as const).map((kind) =>
+          encodeMessage({ kind, incarnation, node, from }),
+        ),
       );
-      while (deaths.length > 0) {
-        const packet = sealPacket(codec.compound(deaths.splice(0, deathsPerPacket)), packetOptions);
+      while (reports.length > 0) {
+        const packet = sealPacket(
+          codec.compound(reports.splice(0, reportsPerPacket)),
+          packetOptions,
+        );
         socket.send(packet, ...portAndHost(address));
       }
     },

@@ -26,7 +26,11 @@ describeWithPeers(
 
 // These use no Go agent, and depend on details of the protocol and of the simulator.
 it.each(['scale', 'simulator'])('the benchmark %s runs to its end', async (name) => {
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, [program, name, '--quick']);
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, [
+    program,
+    name,
+    '--quick',
+  ]);
   expect(stdout + stderr).not.toContain('broke off');
   expect(stdout).toMatch(/\| [\d.,]+ \|/);
 });
