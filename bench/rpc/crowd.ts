@@ -55,7 +55,7 @@ export async function startCrowd(members: number, tags: CrowdTags = {}): Promise
     fail(address, count) {
       const from = crowdName(members - 1);
       for (let index = 0; index < count; index += 1) dead.add(crowdName(index));
-      // Without a suspicion first, the receiver would take the deaths for exits of processes, which cause no freeze.
+      // A dead message without an earlier suspicion means that a process has exited. Such exits cause no freeze.
       const reports = [...dead].flatMap((node) =>
         (['suspect', 'dead'] as const).map((kind) =>
           encodeMessage({ kind, incarnation, node, from }),

@@ -45,7 +45,7 @@ interface SharedUser {
   readonly message: PacketMessage;
 }
 
-/** Has the length of the encoded compound message. An engine may send the same one to several members. */
+/** A dummy buffer is as long as the encoded compound message. An engine can send one buffer to several members. */
 interface DummyCompound extends Uint8Array {
   readonly parts: readonly Uint8Array[];
 }

@@ -24,7 +24,7 @@ describeWithPeers(
   ['debian'],
 );
 
-// These use no Go agent, and depend on details of the protocol and of the simulator.
+// A change to the protocol or to the simulator can break these two benchmarks. They need no Go agent.
 it.each(['scale', 'simulator'])('the benchmark %s runs to its end', async (name) => {
   const { stdout, stderr } = await promisify(execFile)(process.execPath, [
     program,
