@@ -20,6 +20,9 @@ const aboutTheRepository = new Set(['package/dockerfile.test.ts', 'node/start-co
 const leftOut = [
   // It fails on any version if the machine needs more than the 5 s of the grace period to restart an agent.
   'never lets another member see a healthy service vanish',
+  // It fails on any version if the connection of its first join closes after the test has taken all descriptors.
+  // The current version of the test, in test/integration/node/descriptors.test.ts, waits for that connection to close.
+  'stays a member when there are none at all',
 ];
 
 checkOut();

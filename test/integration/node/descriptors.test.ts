@@ -56,6 +56,14 @@ async function poorAndRich(crew: Crew): Promise<{ poor: OurNode; rich: OurNode }
   const rich = crew.add(await startOurNode({ name: 'rich', profile }));
   await rich.join(poor.address);
   await allSee([poor, rich], aliveView([poor, rich]));
+  // The join's connection frees a descriptor when it closes. It has closed once the tether that follows it is open.
+  await waitFor(
+    async () => {
+      const { streamsServed, tethers } = await poor.stats();
+      return streamsServed >= 2 && tethers > 0;
+    },
+    { describe: 'poor holds the tether from rich' },
+  );
   return { poor, rich };
 }
 
