@@ -37,7 +37,7 @@ export function originCoordinate(config: CoordinateConfig): Coordinate {
 /** Whether all numbers of a coordinate are finite. */
 export function isValidCoordinate({ vec, error, adjustment, height }: Coordinate): boolean {
   return (
-    vec.every((component) => Number.isFinite(component)) &&
+    vec.every(Number.isFinite) &&
     Number.isFinite(error) &&
     Number.isFinite(adjustment) &&
     Number.isFinite(height)
@@ -62,7 +62,13 @@ export function distance(a: Coordinate, b: Coordinate): number {
 
 /** Like {@link distance}, but without the adjustments and without truncation. */
 export function rawDistance(a: Coordinate, b: Coordinate): number {
-  return magnitude(difference(a.vec, b.vec)) + a.height + b.height;
+  assertSameDimensions(a.vec, b.vec);
+  let squares = 0;
+  for (let axis = 0; axis < a.vec.length; axis += 1) {
+    const apart = (a.vec[axis] as number) - (b.vec[axis] as number);
+    squares += apart * apart;
+  }
+  return Math.sqrt(squares) + a.height + b.height;
 }
 
 /**
@@ -78,7 +84,7 @@ export function applyForce(
   const { other, forceSeconds } = push;
   const { unit, separation } = unitVectorAt(from.vec, other.vec, random);
   return {
-    vec: sum(from.vec, scaled(unit, forceSeconds)),
+    vec: sum(from.vec, unit, forceSeconds),
     error: from.error,
     adjustment: from.adjustment,
     height:
@@ -119,14 +125,14 @@ export function magnitude(vec: readonly number[]): number {
   return Math.sqrt(squares);
 }
 
-export function sum(a: readonly number[], b: readonly number[]): readonly number[] {
+/** Adds `factor` times `b` to `a`. */
+export function sum(a: readonly number[], b: readonly number[], factor = 1): readonly number[] {
   assertSameDimensions(a, b);
-  return a.map((component, axis) => component + (b[axis] as number));
+  return a.map((component, axis) => component + (b[axis] as number) * factor);
 }
 
 export function difference(a: readonly number[], b: readonly number[]): readonly number[] {
-  assertSameDimensions(a, b);
-  return a.map((component, axis) => component - (b[axis] as number));
+  return sum(a, b, -1);
 }
 
 function scaled(vec: readonly number[], factor: number): readonly number[] {

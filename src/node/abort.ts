@@ -24,8 +24,11 @@ export function admitSignal(signal: AbortSignal | null | undefined): void {
 }
 
 /** Waits for `promise`, but rejects as soon as `signal` is aborted. The underlying operation is not cancelled. */
-export async function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise<T> {
-  if (!signal) return promise;
+export function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise<T> {
+  return signal ? untilAborted(promise, signal) : promise;
+}
+
+async function untilAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   // `admitSignal` might throw before `promise` is awaited. Prevent an unhandled rejection in that case.
   promise.catch(() => undefined);
   admitSignal(signal);

@@ -1,6 +1,7 @@
 /** Reads and writes compound messages, which pack up to 255 messages into one packet. */
 
 import { limits } from './limits.ts';
+import { messageBytes } from './message-bytes.ts';
 import { messageTypes } from './message-types.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
@@ -13,28 +14,24 @@ const lengthBytes = 2;
  * bytes. Otherwise the function throws a `RangeError`. An empty part would crash older Serf agents.
  */
 export function encodeCompound(parts: readonly Uint8Array[]): Uint8Array {
-  assertSendable(
-    parts.length > 0 && parts.length <= limits.compoundPartsMax,
-    `a compound of ${parts.length} parts`,
-  );
-  let length = headerBytes + lengthBytes * parts.length;
-  for (const part of parts) {
-    if (part.length === 0 || part.length > limits.compoundPartBytesMax) {
-      assertSendable(false, `a part of ${part.length} bytes`);
-    }
-    length += part.length;
+  if (parts.length === 0 || parts.length > limits.compoundPartsMax) {
+    assertSendable(false, `a compound of ${parts.length} parts`);
   }
-  const bytes = new Uint8Array(length);
+  let at = headerBytes + lengthBytes * parts.length;
+  const bytes = messageBytes(parts.reduce((sum, part) => sum + part.length, at));
   bytes[0] = messageTypes.compound;
   bytes[1] = parts.length;
-  let lengthAt = headerBytes;
-  let at = headerBytes + lengthBytes * parts.length;
-  for (const part of parts) {
-    bytes[lengthAt] = part.length >>> 8;
-    bytes[lengthAt + 1] = part.length;
-    lengthAt += lengthBytes;
+  for (let index = 0; index < parts.length; index += 1) {
+    const part = parts[index] as Uint8Array;
+    const { length } = part;
+    if (length === 0 || length > limits.compoundPartBytesMax) {
+      assertSendable(false, `a part of ${length} bytes`);
+    }
+    const lengthAt = headerBytes + lengthBytes * index;
+    bytes[lengthAt] = length >>> 8;
+    bytes[lengthAt + 1] = length;
     bytes.set(part, at);
-    at += part.length;
+    at += length;
   }
   return bytes;
 }

@@ -11,7 +11,8 @@ export const labelHeaderBytes = 2;
 /** Encodes a label as UTF-8. Throws a `RangeError` if the label is longer than 255 bytes. */
 export function labelBytes(label: string): Uint8Array {
   const bytes = encodeText(label);
-  assertSendable(bytes.length <= limits.labelBytesMax, `a label of ${bytes.length} bytes`);
+  if (bytes.length > limits.labelBytesMax)
+    assertSendable(false, `a label of ${bytes.length} bytes`);
   return bytes;
 }
 

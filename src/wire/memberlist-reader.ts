@@ -16,9 +16,10 @@ import type {
 } from '../model/message.ts';
 import { fieldCount, StructFields } from './fields.ts';
 import { goStruct } from './go-struct.ts';
+import { messageBytes } from './message-bytes.ts';
 import { messageTypes } from './message-types.ts';
 import { readBytes, readText } from './msgpack-containers.ts';
-import { copyBytes, MsgpackReader } from './msgpack-reader.ts';
+import { MsgpackReader } from './msgpack-reader.ts';
 import { wireErrors } from './wire-error.ts';
 import { portMax } from '../model/default-ports.ts';
 
@@ -62,7 +63,9 @@ export function readPacketMessage(bytes: Uint8Array, start: number, end: number)
   if (start >= end) throw wireErrors.empty;
   const type = bytes[start] as number;
   if (type === messageTypes.user) {
-    return { kind: 'user', payload: copyBytes(bytes, start + 1, end) };
+    const payload = messageBytes(end - start - 1);
+    payload.set(bytes.subarray(start + 1, end));
+    return { kind: 'user', payload };
   }
   const reader = new MsgpackReader(bytes, start + 1, end);
   switch (type) {

@@ -24,6 +24,7 @@ const uint32Size = 2 ** 32;
 export class MsgpackReader {
   readonly #bytes: Uint8Array;
   readonly #end: number;
+  #view: DataView | undefined;
   #position: number;
   /** How many more list and map items the reader may read. */
   #items: number;
@@ -163,9 +164,9 @@ export class MsgpackReader {
     if (tag !== 0xca && tag !== 0xcb) return Number(this.#integer());
     this.#position += 1;
     const start = this.#position;
-    const end = this.#advance(tag === 0xca ? 4 : 8);
-    const view = new DataView(this.#bytes.buffer, this.#bytes.byteOffset + start, end - start);
-    return tag === 0xca ? view.getFloat32(0) : view.getFloat64(0);
+    this.#advance(tag === 0xca ? 4 : 8);
+    const view = (this.#view ??= new DataView(this.#bytes.buffer, this.#bytes.byteOffset));
+    return tag === 0xca ? view.getFloat32(start) : view.getFloat64(start);
   }
 
   /** Reads a list header. Returns the length, or -1 for nil. A map is read as a list of its keys and values. */
@@ -224,6 +225,17 @@ export class MsgpackReader {
     if (this.#peek() !== nilTag) return false;
     this.#position += 1;
     return true;
+  }
+
+  /** Skips up to `max` nil values in a row, and returns their number. */
+  nils(max: number): number {
+    const bytes = this.#bytes;
+    const start = this.#position;
+    const end = Math.min(start + max, this.#end);
+    let at = start;
+    while (at < end && bytes[at] === nilTag) at += 1;
+    this.#position = at;
+    return at - start;
   }
 
   #isKey(key: Uint8Array | undefined): boolean {

@@ -2,7 +2,7 @@
 
 import type { Bytes, Uint64 } from '../model/message.ts';
 import { limits } from './limits.ts';
-import { copyBytes } from './msgpack-reader.ts';
+import { messageBytes } from './message-bytes.ts';
 import { textBytes, writeText } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
@@ -13,13 +13,12 @@ import { assertSendable } from './wire-error.ts';
 export type Dialect = 'old' | 'new';
 
 const initialBytes = 1024;
-/** Maximum size of a typed array that V8 stores inside the object itself. Such arrays are cheap to allocate. */
-const inPlaceBytesMax = 64;
-const blockBytes = limits.messageBlockBytes;
 const rawHeaderBytesMax = 5;
 const numberBytesMax = 9;
 const uint32Size = 2 ** 32;
-const floatView = new DataView(new ArrayBuffer(8));
+/** The tag of a 64-bit float, and room for its value. */
+const floatBytes = new Uint8Array(numberBytesMax).fill(0xcb, 0, 1);
+const floatView = new DataView(floatBytes.buffer);
 
 /** A reusable buffer that grows as needed. {@link finish} returns a copy of the contents and empties the buffer. */
 export class MsgpackWriter {
@@ -27,8 +26,6 @@ export class MsgpackWriter {
   readonly #isRpc: boolean;
   #bytes = new Uint8Array(initialBytes);
   #position = 0;
-  #block = new ArrayBuffer(0);
-  #taken = blockBytes;
 
   /** The dialect `rpc` is for Serf's RPC port. Only that dialect uses the newer msgpack types `str 8` and `bin`. */
   constructor(dialect: Dialect | 'rpc' = 'old') {
@@ -43,40 +40,19 @@ export class MsgpackWriter {
 
   /** Returns a copy of the written bytes and resets the writer. */
   finish(): Bytes {
-    const bytes = copyBytes(this.#bytes, 0, this.#position);
-    this.#position = 0;
-    if (this.#bytes.length > limits.scratchBytesMax) this.#bytes = new Uint8Array(initialBytes);
-    return bytes;
+    return this.#finishIn(new Uint8Array(this.#position));
   }
 
-  /**
-   * Like {@link finish}, but faster, because several messages can share one memory block. The whole block stays in
-   * memory while any of those messages is in use. So use this method only for messages that are sent soon or wait in a
-   * bounded queue.
-   */
+  /** Like {@link finish}, but faster, for a short-lived message. See {@link messageBytes}. */
   finishMessage(): Bytes {
-    const length = this.#position;
-    if (length <= inPlaceBytesMax || length > blockBytes / 8) return this.finish();
-    if (this.#taken + length > blockBytes) {
-      this.#block = new ArrayBuffer(blockBytes);
-      this.#taken = 0;
-    }
-    const bytes = new Uint8Array(this.#block, this.#taken, length);
-    this.#taken += length;
-    const written = this.#bytes;
-    for (let at = 0; at < length; at += 1) bytes[at] = written[at] as number;
-    this.#position = 0;
-    return bytes;
+    return this.#finishIn(messageBytes(this.#position));
   }
 
   /** Writes bytes as they are, and adds no header. Used for type bytes, encoded map keys and payloads. */
   plain(bytes: Uint8Array): void {
-    const length = bytes.length;
-    this.#reserve(length);
-    const to = this.#position;
-    if (length > 32) this.#bytes.set(bytes, to);
-    else for (let at = 0; at < length; at += 1) this.#bytes[to + at] = bytes[at] as number;
-    this.#position = to + length;
+    this.#reserve(bytes.length);
+    this.#bytes.set(bytes, this.#position);
+    this.#position += bytes.length;
   }
 
   /** Writes one byte without a header. */
@@ -163,14 +139,18 @@ export class MsgpackWriter {
 
   /** Writes a number as a 64-bit float, even if the number is an integer. */
   float(value: number): void {
-    this.#reserve(numberBytesMax);
-    floatView.setFloat64(0, value);
-    this.#put(0xcb);
-    for (let at = 0; at < 8; at += 1) this.#put(floatView.getUint8(at));
+    floatView.setFloat64(1, value);
+    this.plain(floatBytes);
   }
 
   nil(): void {
     this.byte(0xc0);
+  }
+
+  nils(count: number): void {
+    this.#reserve(count);
+    this.#bytes.fill(0xc0, this.#position, this.#position + count);
+    this.#position += count;
   }
 
   /** Writes the header of a list. */
@@ -181,6 +161,13 @@ export class MsgpackWriter {
   /** Writes the header of a map. */
   map(entries: number): void {
     this.#containerHeader(0x80, 0xde, entries);
+  }
+
+  #finishIn(bytes: Uint8Array): Bytes {
+    bytes.set(this.#bytes.subarray(0, this.#position));
+    this.#position = 0;
+    if (this.#bytes.length > limits.scratchBytesMax) this.#bytes = new Uint8Array(initialBytes);
+    return bytes;
   }
 
   #containerHeader(fixTag: number, tag16: number, length: number): void {

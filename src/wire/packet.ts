@@ -14,6 +14,7 @@ import type { EncryptionVersion } from './encryption.ts';
 import { hasLabel, labelBytes, labelledBytes, readLabel, writeLabel } from './label.ts';
 import { limits } from './limits.ts';
 import { readPacketMessage } from './memberlist-reader.ts';
+import { messageBytes } from './message-bytes.ts';
 import { messageTypes } from './message-types.ts';
 import { expectedLabel, outgoing } from './security.ts';
 import type { Security } from './security.ts';
@@ -77,7 +78,7 @@ export function openPacket(bytes: Uint8Array, security: Security): OpenedPacket 
 function joinText(label: Uint8Array, text: readonly Uint8Array[], textBytes: number): Uint8Array {
   const [only] = text;
   if (label.length === 0 && text.length === 1 && only !== undefined) return only;
-  const bytes = new Uint8Array(labelledBytes(label) + textBytes);
+  const bytes = messageBytes(labelledBytes(label) + textBytes);
   let at = writeLabel(bytes, label);
   for (const part of text) {
     bytes.set(part, at);

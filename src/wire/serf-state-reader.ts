@@ -32,7 +32,7 @@ export function readState(reader: MsgpackReader): SerfState {
         eventTime = reader.uint64();
         break;
       case 'Events':
-        events = readList(reader, readSlot);
+        events = readSlots(reader);
         break;
       case 'LTime':
         time = reader.uint64();
@@ -53,8 +53,21 @@ export function readState(reader: MsgpackReader): SerfState {
   return { kind: 'serf-state', time, statusTimes, leftMembers, eventTime, events, queryTime };
 }
 
-function readSlot(reader: MsgpackReader): EventSlot | null {
-  if (reader.isNil()) return null;
+/** Reads each run of empty slots in one step, because most slots are usually empty. */
+function readSlots(reader: MsgpackReader): SerfState['events'] {
+  const length = reader.list();
+  if (length < 0) return null;
+  const slots: (EventSlot | null)[] = [];
+  while (slots.length < length) {
+    const start = slots.length;
+    slots.length += reader.nils(length - start);
+    if (slots.length > start) slots.fill(null, start);
+    else slots.push(readSlot(reader));
+  }
+  return slots;
+}
+
+function readSlot(reader: MsgpackReader): EventSlot {
   let time: Uint64 = 0;
   let events: EventSlot['events'] = null;
   const shape = reader.struct();

@@ -154,7 +154,10 @@ function writeState(writer: MsgpackWriter, state: SerfState): void {
   if (state.events === null) writer.nil();
   else {
     writer.list(state.events.length);
-    for (const slot of state.events) writeSlot(writer, slot);
+    // In a cluster with few user events, hundreds of empty slots end the list.
+    const used = state.events.findLastIndex(Boolean) + 1;
+    for (const slot of state.events.slice(0, used)) writeSlot(writer, slot);
+    writer.nils(state.events.length - used);
   }
   writer.plain(timeKey);
   writer.uint64(state.time);

@@ -60,9 +60,8 @@ export function mergeSerfState(
   if (options.ignoreOldEvents && ctx.eventClock.accepts(state.eventTime)) {
     ctx.events.ignoreBefore(state.eventTime);
   }
-  for (const slot of state.events ?? []) {
-    for (const { name, payload } of slot?.events ?? []) {
-      const time = slot?.time ?? 0;
+  for (const { time, events } of state.events?.filter((slot) => slot !== null) ?? []) {
+    for (const { name, payload } of events ?? []) {
       const event = { kind: 'user-event', time, name, payload, coalesce: false } as const;
       if (options.ignoreOldEvents) handleUserEvent(ctx, event);
       else receiveUserEvent(ctx, event, () => {});

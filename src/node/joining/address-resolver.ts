@@ -185,7 +185,7 @@ export function hostOf(text: string): string | undefined {
 /** Whether a string is an address whose host is an IP address, or could be a host name. */
 export function hasUsableHost(text: string): boolean {
   const host = hostOf(text) ?? '';
-  return hostName.test(host) || parseIp(host) !== undefined;
+  return parseIp(host) !== undefined || hostName.test(host);
 }
 
 /** Returns an address for the log or an error. Shortens any other text, because it might contain a secret. */

@@ -9,6 +9,13 @@ import type { ValueShape } from './shape.ts';
 // All encoding calls share this writer. That is safe, because each call resets it and finishes synchronously.
 const writer = new MsgpackWriter('rpc');
 
+/** Encodes a value. Throws a RangeError if it cannot be sent. */
+export function encodeValue<T>(shape: ValueShape<T>, value: T): Uint8Array {
+  writer.reset();
+  shape.write(writer, value);
+  return writer.finish();
+}
+
 /** Encodes values one after another. Throws a RangeError for a value that cannot be sent. */
 export function encodeValues(...values: readonly EncodedValue[]): Uint8Array {
   writer.reset();
@@ -25,7 +32,7 @@ export function valueOf<T>(shape: ValueShape<T>, value: T): EncodedValue {
 
 /** Encodes the header of a response or record. */
 export function encodeHeader(seq: Uint64, error: string): Uint8Array {
-  return encodeValues(valueOf(responseHeader, { Seq: seq, Error: error }));
+  return encodeValue(responseHeader, { Seq: seq, Error: error });
 }
 
 /**

@@ -97,7 +97,11 @@ export class NodeBackend implements RpcBackend {
     const plainBytes = Buffer.byteLength(name) + payload.length;
     const emit = (): Promise<unknown> => this.#node.emit(name, payload, { coalesce });
     const release = await this.#emitting.take();
-    await inSerfsWords(emit, eventWords(plainBytes)).finally(release);
+    try {
+      await inSerfsWords(emit, eventWords(plainBytes));
+    } finally {
+      release();
+    }
   }
 
   async query(query: BackendQuery): Promise<Observable<BackendAnswer>> {

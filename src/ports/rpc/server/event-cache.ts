@@ -1,7 +1,7 @@
 /** Encodes each event once, and shares the encoded record among all streams. */
 
 import type { AgentEvent } from '../backend.ts';
-import { encodeValues, valueOf } from '../messages.ts';
+import { encodeValue } from '../messages.ts';
 import { memberEventRecord, userEventRecord } from '../protocol.ts';
 import { rpcMember } from './members-cache.ts';
 
@@ -9,15 +9,12 @@ import { rpcMember } from './members-cache.ts';
 export type SharedEvent = Exclude<AgentEvent, { readonly kind: 'query' }>;
 
 export class EventCache {
-  readonly #records = new WeakMap<SharedEvent, Uint8Array>();
+  /** All streams get an event before any of them gets the next one, so only the last record is kept. */
+  #last: { readonly event: SharedEvent; readonly record: Uint8Array } | undefined;
 
   record(event: SharedEvent): Uint8Array {
-    let record = this.#records.get(event);
-    if (record === undefined) {
-      record = encodeEvent(event);
-      this.#records.set(event, record);
-    }
-    return record;
+    if (this.#last?.event !== event) this.#last = { event, record: encodeEvent(event) };
+    return this.#last.record;
   }
 }
 
@@ -30,10 +27,8 @@ function encodeEvent(event: SharedEvent): Uint8Array {
   if (event.kind === 'user') {
     const { time: LTime, name: Name, coalesce: Coalesce } = event;
     const Payload = payloadOf(event);
-    return encodeValues(
-      valueOf(userEventRecord, { Event: 'user', LTime, Name, Payload, Coalesce }),
-    );
+    return encodeValue(userEventRecord, { Event: 'user', LTime, Name, Payload, Coalesce });
   }
   const Members = event.members.map(rpcMember);
-  return encodeValues(valueOf(memberEventRecord, { Event: event.kind, Members }));
+  return encodeValue(memberEventRecord, { Event: event.kind, Members });
 }

@@ -11,7 +11,7 @@ import { isSameSecret } from '../../../system/same-secret.ts';
 import type { Uint64 } from '../../../model/message.ts';
 import type { RpcBackend } from '../backend.ts';
 import { rpcLimits } from '../limits.ts';
-import { decodeValue, encodeHeader, encodeValues, valueOf } from '../messages.ts';
+import { decodeValue, encodeHeader, encodeValue } from '../messages.ts';
 import {
   commands,
   extensionBody,
@@ -219,7 +219,7 @@ export class Session {
         const header = encodeHeader(seq, error === '' ? error : (reword?.(error) ?? error));
         if (shape === undefined || body === undefined) send([header]);
         else if (body instanceof Uint8Array) send([header, body]);
-        else send([header, encodeValues(valueOf(shape, body))]);
+        else send([header, encodeValue(shape, body)]);
         return 'go-on';
       },
     };

@@ -8,7 +8,7 @@ import type { AgentEvent } from '../backend.ts';
 import { matchesEvent } from '../event-filter.ts';
 import type { EventFilter } from '../event-filter.ts';
 import { rpcLimits } from '../limits.ts';
-import { encodeValues, valueOf } from '../messages.ts';
+import { encodeValue } from '../messages.ts';
 import { extensionRecord, logRecord, queryEventRecord, queryRecord } from '../protocol.ts';
 import type { QueryRecord } from '../protocol.ts';
 import { errorText } from './error-text.ts';
@@ -86,7 +86,7 @@ export class ClientStreams {
 
   startMonitor(seq: Uint64, line$: Observable<string>): void {
     const subscription = line$.subscribe({
-      next: (Log) => this.#send(seq, encodeValues(valueOf(logRecord, { Log }))),
+      next: (Log) => this.#send(seq, encodeValue(logRecord, { Log })),
       error: () => undefined,
     });
     this.#monitor = { key: keyOf(seq), subscription };
@@ -98,7 +98,7 @@ export class ClientStreams {
     let lastBytes = 0;
     const send = (Type: string, value: unknown, isLast: boolean): void => {
       const Json = JSON.stringify(value ?? null);
-      const record = encodeValues(valueOf(extensionRecord, { Type, Json }));
+      const record = encodeValue(extensionRecord, { Type, Json });
       lastBytes = record.length;
       this.#send(seq, record, isLast || isState);
       if (isLast) this.#streams.delete(key);
@@ -135,7 +135,7 @@ export class ClientStreams {
     let quietAt = -Infinity;
     const send = (record: QueryRecord): void => {
       quietAt = now() + queryQuietMs;
-      this.#send(seq, encodeValues(valueOf(queryRecord, record)), record.Type === 'done');
+      this.#send(seq, encodeValue(queryRecord, record), record.Type === 'done');
     };
     const cancel = (): void => void this.#queries.delete(controller);
     const finish = (): void => {
@@ -186,7 +186,7 @@ export class ClientStreams {
     const { time: LTime, name: Name } = event;
     const Payload = payloadOf(event);
     const ID = this.#remember(event);
-    return encodeValues(valueOf(queryEventRecord, { Event: 'query', ID, LTime, Name, Payload }));
+    return encodeValue(queryEventRecord, { Event: 'query', ID, LTime, Name, Payload });
   }
 
   /**
