@@ -75,7 +75,7 @@ export class BatchDispatcher {
       dispatched = before;
       this.#dispatchMessage(message, instance);
     }
-    yield* this.#dispatchFacts(facts.slice(dispatched));
+    if (facts.length > dispatched) yield* this.#dispatchFacts(facts.slice(dispatched));
   }
 
   /**

@@ -30,24 +30,32 @@ export class PortCodec<Message = ToHost> {
   }
 }
 
+/** Maximum number of facts in a batch that is cloned. A join of a small cluster stays below it. */
+const clonedFactsMax = 128;
+
 /**
- * Whether a message is sent as a structured clone instead. A stream of user events makes many small batches. V8 would
- * spend more time on optimising msgpackr for them than the clones take.
+ * Whether a message is sent as a structured clone instead. For statistics and small batches, V8 would spend more time
+ * on compiling msgpackr and its record readers than the clones take.
  */
 export function isCloned(message: ToHost): boolean {
-  if (message.kind !== 'batch' || message.messages.length === 0) return false;
+  if (message.kind !== 'batch') return message.kind === 'stats';
   const { checkpoint, registry, facts, notes, messages } = message;
   return (
     checkpoint === undefined &&
     registry === undefined &&
-    facts.length + notes.length === 0 &&
+    notes.length === 0 &&
+    facts.length + messages.length > 0 &&
+    facts.length <= clonedFactsMax &&
+    facts.every((fact) => !('meta' in fact) || isWhole(fact.meta)) &&
     messages.every(isWholeEvent)
   );
 }
 
-/** A clone of a view would carry its whole buffer along, and a clone of shared memory would stay shared. */
 function isWholeEvent({ message }: PositionedMessage): boolean {
-  if (message.kind !== 'user-event') return false;
-  const { buffer, length } = message.event.payload;
+  return message.kind === 'user-event' && isWhole(message.event.payload);
+}
+
+/** A clone of a view would carry its whole buffer along, and a clone of shared memory would stay shared. */
+function isWhole({ buffer, length }: Uint8Array): boolean {
   return buffer instanceof ArrayBuffer && buffer.byteLength === length;
 }

@@ -94,10 +94,12 @@ describe('a batch of user events', () => {
     return { ...batch, checkpoint: undefined, facts: [], notes: [], messages };
   };
 
-  it('is cloned unless it also has other outputs', () => {
+  it('is cloned unless it also has many facts or other outputs', () => {
     const events = batchWith(new Uint8Array(64));
     expect(isCloned(events)).toBe(true);
-    const { checkpoint, facts, notes, messages } = batch;
+    expect(isCloned({ ...events, facts: batch.facts })).toBe(true);
+    const { checkpoint, notes, messages } = batch;
+    const facts = Array.from({ length: 65 }, () => batch.facts).flat();
     for (const other of [{ checkpoint }, { facts }, { notes }, { messages }]) {
       expect(isCloned({ ...events, ...other })).toBe(false);
     }
@@ -106,5 +108,7 @@ describe('a batch of user events', () => {
   it('is encoded if a clone would expose more memory than the payload', () => {
     expect(isCloned(batchWith(new Uint8Array(64).subarray(8)))).toBe(false);
     expect(isCloned(batchWith(new Uint8Array(new SharedArrayBuffer(64))))).toBe(false);
+    const facts = batch.facts.map((fact) => ({ ...fact, meta: new Uint8Array(64).subarray(8) }));
+    expect(isCloned({ ...batchWith(new Uint8Array(64)), facts })).toBe(false);
   });
 });
