@@ -19,6 +19,8 @@ export interface AgentOptions {
   readonly profile: Profile;
   /** Flags that both kinds of agent accept, such as `-join=…` and `-tag=…`. */
   readonly flags?: readonly string[];
+  /** Configuration keys for a Folkmoot agent. */
+  readonly config?: Readonly<Record<string, unknown>>;
 }
 
 export interface Agent extends AsyncDisposable {
@@ -40,13 +42,13 @@ const readyEveryMs = 1;
 
 /** Starts the process. Does not wait until it is ready. */
 export async function launch(options: AgentOptions): Promise<Agent> {
-  const { kind, peer, name, profile, flags: own = [] } = options;
+  const { kind, peer, name, profile, flags: own = [], config = {} } = options;
   // As in production, neither agent spends time on debug lines.
   const flags = ['-log-level=info', ...own];
   const started =
     kind === 'go'
       ? await launchGoAgent({ peer, name, profile, flags })
-      : await launchOurAgent({ name, flags: [`-profile=${profile}`, ...flags] });
+      : await launchOurAgent({ name, config, flags: [`-profile=${profile}`, ...flags] });
   return {
     kind,
     name,

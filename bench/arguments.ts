@@ -3,6 +3,7 @@
 import { parseArgs } from 'node:util';
 import type { Kind, Scenario } from './scenario.ts';
 import { scenarios } from './scenarios.ts';
+import { kindNames } from './table.ts';
 
 export interface BenchArguments {
   readonly scenarios: readonly Scenario[];
@@ -16,7 +17,7 @@ export interface BenchArguments {
   readonly isFromCache: boolean;
 }
 
-const allKinds: readonly Kind[] = ['go', 'ours', 'mixed', 'embedded', 'plain', 'hedged', 'bare'];
+const allKinds = Object.keys(kindNames) as readonly Kind[];
 
 export const usage = `npm run bench -- [scenario …] [options]
 

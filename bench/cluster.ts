@@ -1,6 +1,6 @@
 /** A cluster of real agents of one kind, or of both, and who watches each of them. */
 
-import type { AgentKind, Agent, Profile } from './agent.ts';
+import type { AgentKind, Agent, AgentOptions, Profile } from './agent.ts';
 import { launch } from './agent.ts';
 import { pause, until } from './pause.ts';
 import type { Peer } from '../test/support/peer-records.ts';
@@ -8,7 +8,7 @@ import { observe } from './watcher.ts';
 import type { Watcher } from './watcher.ts';
 import type { Kind } from './scenario.ts';
 
-export interface ClusterOptions {
+export interface ClusterOptions extends Pick<AgentOptions, 'config'> {
   readonly kind: Kind;
   readonly nodes: number;
   readonly profile: Profile;
@@ -109,6 +109,8 @@ function kindAt(kind: Kind, place: number): AgentKind {
     case 'go':
     case 'ours':
       return kind;
+    case 'floor':
+      return 'ours';
     case 'mixed':
       return place % 2 === 0 ? 'go' : 'ours';
     case 'embedded':

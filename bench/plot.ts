@@ -12,6 +12,7 @@ const colours: Readonly<Record<Kind, string>> = {
   mixed: '#9333ea',
   embedded: '#0d9488',
   plain: '#6b7280',
+  floor: '#be185d',
   hedged: '#0d9488',
   bare: '#78716c',
 };

@@ -12,6 +12,7 @@ export const kindNames: Readonly<Record<Kind, string>> = {
   embedded: 'embedded',
   plain: 'plain',
   hedged: 'hedged',
+  floor: 'floor',
   bare: 'bare Node',
 };
 

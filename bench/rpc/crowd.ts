@@ -21,6 +21,8 @@ const reportsPerPacket = 24;
 type CrowdTags = Readonly<Record<string, string>>;
 
 export interface Crowd extends AsyncDisposable {
+  /** The UDP port that answers their pings. */
+  readonly port: number;
   /** Makes an agent know them all, by one push/pull. `address`: where it gossips, `ip:port`. */
   join(address: string): Promise<void>;
   /** Gives each another tag, by one push/pull. */
@@ -46,6 +48,7 @@ export async function startCrowd(members: number, tags: CrowdTags = {}): Promise
   let incarnation = 1;
   let state = stateOf(members, port, incarnation, tags);
   return {
+    port,
     join: (address) => sendOnStream(address, state),
     changeTags(address) {
       incarnation += 1;

@@ -2,10 +2,13 @@
 
 import { withCluster } from '../cluster.ts';
 import type { Cluster } from '../cluster.ts';
+import { withInstantSeed } from '../instant-seed.ts';
 import { until } from '../pause.ts';
 import { sized } from '../scenario.ts';
 import type { Samples, Scenario } from '../scenario.ts';
-import { median, percentile } from '../statistics.ts';
+import { median, percentile, sum } from '../statistics.ts';
+import { cpuMs } from '../usage.ts';
+import type { Watcher } from '../watcher.ts';
 
 const deadlineMs = 120_000;
 const time = { unit: 'ms', better: 'lower', ceiling: deadlineMs } as const;
@@ -14,27 +17,44 @@ export const join: Scenario = {
   name: 'join',
   title: 'Many join one seed at once',
   about:
-    'One agent is the seed. The benchmark tells all other agents at the same moment to join the seed. "Answered" is the median time until an agent answers this `join` command. "Half see all" is the time until half of the agents know every member. "All see all" is the time until every agent knows every member.',
-  kinds: ['go', 'ours', 'mixed'],
-  figures: { answered: time, 'half see all': time, 'all see all': time },
+    'One agent is the seed. The benchmark tells all other agents at the same moment to join the seed. "Answered" is the median time until an agent answers this `join` command. "Half see all" is the time until half of the agents know every member. "All see all" is the time until every agent knows every member. "CPU per agent" is the mean CPU time that an agent uses until then. The "floor" is the least that a join can cost a new Folkmoot agent: each agent makes one push/pull with a stand-in for the seed, which answers at once with the whole member list. These agents receive no gossip and open no tethers.',
+  kinds: ['go', 'ours', 'mixed', 'floor'],
+  figures: {
+    answered: time,
+    'half see all': time,
+    'all see all': time,
+    'CPU per agent': { unit: 'ms', better: 'lower' },
+  },
   cases: [sized(10, 'lan'), sized(30, 'lan'), sized(60, 'lan'), sized(30, 'local')],
   quickCases: [sized(3, 'local')],
-  run: (context) =>
-    withCluster({ ...context, ...context.case }, async (cluster) => {
+  run: (context) => {
+    const isFloor = context.kind === 'floor';
+    const config = { disable_tethers: isFloor };
+    return withCluster({ ...context, ...context.case, config }, async (cluster) => {
       for (const watcher of cluster.watchers) watcher.watch();
       // An agent takes requests in order, so its monitor runs once this one is answered.
       await cluster.allList(1);
-      return joinAtOnce(cluster);
-    }),
+      const { watchers, agents, first } = cluster;
+      if (!isFloor) return joinAtOnce(cluster, first.agent.address, watchers);
+      const names = agents.map(({ name }) => name);
+      return withInstantSeed(names, (seed) => joinAtOnce(cluster, seed, watchers.slice(1)));
+    });
+  },
 };
 
-async function joinAtOnce(cluster: Cluster): Promise<Samples> {
-  const { watchers, first } = cluster;
-  const seeds = [first.agent.address];
+/** Makes all agents but the first join `seed`, and waits until each of `watchers` knows them all. */
+async function joinAtOnce(
+  cluster: Cluster,
+  seed: string,
+  watchers: readonly Watcher[],
+): Promise<Samples> {
+  const usedMs = (): number =>
+    sum(watchers.map(({ agent }) => cpuMs(agent.child.process.pid ?? 0)));
+  const usedBeforeMs = usedMs();
   const startedAtMs = performance.now();
-  const joins = watchers.slice(1).map(async ({ client }) => {
+  const joins = cluster.watchers.slice(1).map(async ({ client }) => {
     // A join that did not come through is answered too; who is missing then shows in the other figures.
-    await client.join(seeds).catch(() => undefined);
+    await client.join([seed]).catch(() => undefined);
     return performance.now() - startedAtMs;
   });
   const names = cluster.agents.map(({ name }) => name);
@@ -46,6 +66,7 @@ async function joinAtOnce(cluster: Cluster): Promise<Samples> {
   await until(() => completeAtMs().every((at) => at !== undefined), deadlineMs, 20);
   const delaysMs = completeAtMs().map((at) => (at ?? startedAtMs + deadlineMs) - startedAtMs);
   return {
+    'CPU per agent': (usedMs() - usedBeforeMs) / watchers.length,
     answered: median(await Promise.all(joins)),
     'half see all': percentile(delaysMs, 0.5),
     'all see all': Math.max(...delaysMs),

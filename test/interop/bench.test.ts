@@ -20,6 +20,12 @@ describeWithPeers(
         /\| N = 3, local \| all see all, ms \|( [\d.,]+ \|){2} \*\*[\d.]+\*\* \|/,
       );
     });
+
+    it('measures the floor of a join', async () => {
+      const args = [program, 'join', '--quick', '--kinds', 'floor'];
+      const { stdout } = await promisify(execFile)(process.execPath, args);
+      expect(stdout).toMatch(/\| N = 3, local \| all see all, ms \| [\d.,]+ \|/);
+    });
   },
   ['debian'],
 );

@@ -42,6 +42,7 @@ function scenarioLike(order: Kind[]): Scenario {
         embedded: 0,
         plain: 0,
         hedged: 0,
+        floor: 0,
         bare: 0,
       }[kind];
       return { delay };
