@@ -26,6 +26,8 @@ import type { KeyringAccess } from './messaging/keyring.ts';
 import type { EngineOptions } from './options.ts';
 import type { Output } from './output.ts';
 import { EarlySync } from './joining/early-sync.ts';
+import { JoinBurst } from './joining/join-burst.ts';
+import { EventCopies } from './messaging/event-copies.ts';
 import { EventWindow } from './messaging/event-window.ts';
 import { RecentIntents } from './membership/recent-intents.ts';
 import { Roster } from './membership/roster.ts';
@@ -70,6 +72,7 @@ export class Context implements StepScope {
   readonly #ring = new Ring();
   readonly earlySync = new EarlySync();
   readonly finalSync = new FinalSync();
+  readonly joinBurst = new JoinBurst();
   readonly heldEvents = new HeldEvents();
   readonly suspicions = new Suspicions();
   readonly flapDamping = new FlapDamping();
@@ -111,14 +114,13 @@ export class Context implements StepScope {
   isNameDisputed = false;
   /** Whether this node has ever merged another node's state in a push/pull. */
   hasMerged = false;
-  /** The time until which a burst of joins is assumed to continue ({@link ./joining/join-batch.ts}). */
-  burstEndsAt = -Infinity;
 
   readonly memberClock: LamportClock;
   readonly eventClock: LamportClock;
   readonly queryClock: LamportClock;
 
   readonly events: EventWindow;
+  readonly eventCopies = new EventCopies();
 
   /** This node's keyring; `undefined` without encryption. */
   readonly keyring: KeyringAccess | undefined;
@@ -216,6 +218,7 @@ export class Context implements StepScope {
       }
     }
     if (fact.kind === 'member-reaped') this.coordinates?.forget(fact.name);
+    this.joinBurst.fact(fact);
     this.tally.fact(fact);
     this.outputs.push({ kind: 'fact', fact });
     this.onFact?.(fact);

@@ -21,6 +21,11 @@ export class DeadlineQueue<T> {
     return this.#deadlines[0] ?? Infinity;
   }
 
+  /** The second earliest deadline, `Infinity` if there is none. */
+  get afterNext(): number {
+    return Math.min(this.#deadlines[1] ?? Infinity, this.#deadlines[2] ?? Infinity);
+  }
+
   /** The timer with the earliest deadline. */
   get first(): T | undefined {
     return this.#timers[0];

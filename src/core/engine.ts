@@ -19,8 +19,7 @@ import { DemandProbes } from './detection/demand-probes.ts';
 import { engineStats, queueSizes } from './engine-stats.ts';
 import type { EngineStats, QueueSizes } from './engine-stats.ts';
 import { FailedMembers } from './membership/failed-members.ts';
-import { FirstGossip } from './gossip/first-gossip.ts';
-import { gossip, hasBroadcasts } from './gossip/gossip.ts';
+import { GossipRounds } from './gossip/gossip-rounds.ts';
 import type { ExchangeFailure, Input } from './input.ts';
 import { JoinBatch } from './joining/join-batch.ts';
 import { Joins, unexpectedReply } from './joining/joins.ts';
@@ -52,7 +51,6 @@ import { resume } from './resume.ts';
 import { SelfCheck } from './detection/self-check.ts';
 import { ignoredBefore } from './start-times.ts';
 import { Tethers } from './detection/tethers.ts';
-import { Ticker } from './ticker.ts';
 import type { Timer } from './timer.ts';
 import { UserPings } from './detection/user-pings.ts';
 import { Verifications } from './detection/verifications.ts';
@@ -78,8 +76,7 @@ export class Engine {
   readonly #joins = new Joins(this.#addressChecks);
   readonly #failedMembers = new FailedMembers();
   readonly #joinBatch = new JoinBatch();
-  readonly #gossipRounds = new Ticker({ kind: 'gossip' });
-  readonly #firstGossip = new FirstGossip();
+  readonly #gossipRounds = new GossipRounds(this.#failedMembers);
   readonly #ownEvents = new OwnEvents();
   readonly #leaving = new Leaving();
   readonly #announcements = new Announcements();
@@ -123,32 +120,41 @@ export class Engine {
     const ctx = this.#ctx;
     ctx.now = Math.max(ctx.now, now);
     ctx.outputs = [];
+    const { liveChanges } = ctx;
     this.#take(input);
     if (ctx.isNameDisputed) {
       ctx.isNameDisputed = false;
       this.#conflict.dispute(ctx, this.#queries);
     }
     this.#nameContests.consider(ctx);
-    ctx.earlySync.consider(ctx);
-    ctx.finalSync.consider(ctx);
+    // Most packets are probes or repeated broadcasts, which change no member.
+    if (input.kind !== 'packet' || ctx.liveChanges > liveChanges) {
+      ctx.earlySync.consider(ctx);
+      ctx.finalSync.consider(ctx);
+    }
     this.#leaving.consider(ctx);
     this.#announcements.consider(ctx);
     this.#catalogue.consider();
     this.#tethers.consider(ctx);
-    this.#firstGossip.consider(ctx);
-    // The gossip round above may have made room in the queue, so user events that had to wait can be sent.
-    if (this.#ownEvents.consider(ctx, () => wrongState(ctx, 'user-event'))) {
-      this.#firstGossip.consider(ctx);
-    }
-    if (ctx.roster.size > 1 && hasBroadcasts(ctx)) this.#gossipRounds.arm(ctx);
     // Removes the timers of a finished probe, so that they do not wake the process.
     while (this.#prober.isStale(ctx.deadlines.first)) ctx.deadlines.takeDue(Infinity);
+    this.#gossipRounds.consider(ctx);
+    // The gossip round above may have made room in the queue, so user events that had to wait can be sent.
+    if (this.#ownEvents.consider(ctx, () => wrongState(ctx, 'user-event'))) {
+      this.#gossipRounds.consider(ctx);
+    }
     return ctx.outputs;
   }
 
   /** The time by which the driver must call `step({ kind: 'timer' }, …)`. `Infinity` if no timer is set. */
   get deadline(): number {
     return this.#ctx.deadlines.next;
+  }
+
+  /** Like `deadline`, but ignores the start of a probe, which depends on no answer that might still be unread. */
+  get timeoutAt(): number {
+    const { deadlines } = this.#ctx;
+    return this.#prober.isStart(deadlines.first) ? deadlines.afterNext : deadlines.next;
   }
 
   /** All known nodes, including this node. A node whose `memberState` is `none` is not in Serf's member list. */
@@ -281,12 +287,8 @@ export class Engine {
       case 'stay':
         return stay(ctx);
       case 'gossip':
-        this.#gossipRounds.fired();
-        return gossip(ctx, this.#firstGossip.isStreaming(ctx), (member) =>
-          this.#failedMembers.greet(ctx, member),
-        );
       case 'first-gossip':
-        return this.#firstGossip.due();
+        return this.#gossipRounds.fire(ctx, timer.kind);
       case 'push-pull':
         return pushPullTick(ctx);
       case 'early-sync':
@@ -418,7 +420,10 @@ export class Engine {
     if (purpose?.kind === 'catalogue-pull' || purpose?.kind === 'fetch-outputs') {
       return this.#catalogue.failed(purpose, failure);
     }
-    if (purpose?.kind === 'tether') return this.#tethers.failed(ctx, purpose.name);
+    if (purpose?.kind === 'tether') {
+      if (failure.reason === 'refused') this.#deathChecks.tetherRefused(ctx, purpose.name);
+      return this.#tethers.failed(ctx, purpose.name);
+    }
     if (purpose?.kind === 'address-check')
       return this.#addressChecks.failed(ctx, purpose.sequence, failure);
     if (purpose?.kind === 'verification')

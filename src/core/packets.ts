@@ -102,6 +102,8 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
     case 'dead':
       return receiveAccusation(ctx, receivers, message, origin);
     case 'user':
+      ctx.tally.messageBytesReceived.add(message.payload.length);
+      if (ctx.eventCopies.has(message.payload)) return;
       return receiveSerf(ctx, receivers, message.payload, origin);
     default:
       return message satisfies never;
@@ -131,7 +133,6 @@ function receiveSerf(
   payload: Uint8Array,
   origin: Origin,
 ): void {
-  ctx.tally.messageBytesReceived.add(payload.length);
   const decoded = ctx.codec.decodeSerf(payload);
   if (!decoded.ok) return ctx.drop(decoded.reason);
   takeSerf(ctx, receivers, { message: decoded.value, payload, origin });
@@ -195,6 +196,7 @@ function takeSerf(
       if (payload.length > broadcastBytesMax(ctx)) return ctx.drop('too-large');
       return receiveUserEvent(ctx, message, (isNew) => {
         if (!isNew) return;
+        ctx.eventCopies.remember(payload);
         ctx.hasEventsToForward = true;
         rebroadcast(ctx, ctx.eventBroadcasts, payload);
       });

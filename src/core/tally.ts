@@ -67,6 +67,15 @@ export class Tally {
     if (kind === 'node-refuted') this.#suspicionsRefuted += 1;
   }
 
+  /** Records the Serf messages of a packet that goes to `copies` members. They are the parts from `first` on. */
+  gossiped(parts: readonly Uint8Array[], first: number, copies: number): void {
+    for (let index = first; index < parts.length; index += 1) {
+      // Serf does not count memberlist's type byte in the size of a message.
+      const bytes = (parts[index] as Uint8Array).length - 1;
+      for (let copy = 0; copy < copies; copy += 1) this.messageBytesSent.add(bytes);
+    }
+  }
+
   /** Records how long a probe took, answered or not. */
   probed(ms: number): void {
     this.#probeMs.add(ms);

@@ -21,19 +21,24 @@ export class Ticker {
   /** Arms the next tick, unless it is armed already. */
   arm(ctx: Context): void {
     if (this.#isArmed) return;
-    const { gossipIntervalMs } = ctx.options;
-    if (this.#nextAt <= ctx.now) {
-      const missed = Math.floor((ctx.now - this.#nextAt) / gossipIntervalMs);
-      this.#nextAt += missed * gossipIntervalMs;
-      // Advances to the first tick in the future. A rounding error can make a second iteration necessary.
-      while (this.#nextAt <= ctx.now) this.#nextAt += gossipIntervalMs;
-    }
+    this.takeDue(ctx);
     this.#isArmed = true;
     ctx.deadlines.arm(this.#nextAt, this.#timer);
   }
 
   /** Called when the timer fires. */
-  fired(): void {
+  fired(ctx: Context): void {
     this.#isArmed = false;
+    this.takeDue(ctx);
+  }
+
+  /** Returns whether a tick has passed while no timer was armed, and moves on to the first tick in the future. */
+  takeDue(ctx: Context): boolean {
+    if (this.#isArmed || ctx.now < this.#nextAt) return false;
+    const { gossipIntervalMs } = ctx.options;
+    this.#nextAt += Math.floor((ctx.now - this.#nextAt) / gossipIntervalMs) * gossipIntervalMs;
+    // A rounding error can make a second iteration necessary.
+    while (this.#nextAt <= ctx.now) this.#nextAt += gossipIntervalMs;
+    return true;
   }
 }

@@ -6,3 +6,10 @@
 export function processNow(): number {
   return performance.timeOrigin + performance.now();
 }
+
+/** Returns a cheaper {@link processNow} for a caller that stays in one process, even in the simulator. */
+export function processClock(): () => number {
+  const clock = performance;
+  const { timeOrigin } = clock;
+  return () => timeOrigin + clock.now();
+}

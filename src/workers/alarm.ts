@@ -25,6 +25,8 @@ export interface AlarmOptions {
   now(): number;
   /** Returns the number of network events so far, such as received packets and stream chunks. */
   reads(): number;
+  /** Returns the earliest deadline that might be the timeout for an answer. */
+  timeoutAt(): number;
   /** Handles all due deadlines, and returns the next deadline. `pausedMs` is how long the process was paused, or 0. */
   judge(pausedMs: number): number;
 }
@@ -58,6 +60,7 @@ export class Alarm {
   set(deadline: number): void {
     if (this.#isStopped || this.#isDraining) return;
     this.#deadline = deadline;
+    if (this.#timer !== undefined && deadline >= this.#wakeAt) return;
     const now = this.#options.now();
     // Treat a past deadline as due now. Otherwise the timer would seem late, and the alarm would report a false pause.
     const wakeAt = Math.max(now, Math.min(deadline, now + heartbeatMs));
@@ -99,7 +102,9 @@ export class Alarm {
     }
     this.#isDraining = true;
     this.#heldMs = 0;
-    this.#drain(pausedMs, 1);
+    // Only timeouts need the sockets to be drained. The margin covers the time until `judge` reads the clock.
+    if (pausedMs === 0 && now + pauseThresholdMs < this.#options.timeoutAt()) this.#judge(0, now);
+    else this.#drain(pausedMs, 1);
   };
 
   /** Returns the delay since `expectedAt`, or 0 if the delay is too short to count as a pause. */
@@ -119,15 +124,15 @@ export class Alarm {
       const heldMs = this.#pauseSince(tickAt);
       const longestMs = Math.max(pausedMs, heldMs);
       const isDry = heldMs === 0 && this.#options.reads() === readsBefore;
-      if (!isDry && tick < drainTicksMax) {
-        this.#drain(longestMs, tick + 1);
-        return;
-      }
-      const judgedAt = this.#options.now();
-      const deadline = this.#options.judge(longestMs);
-      this.#heldMs = this.#pauseSince(judgedAt);
-      this.#isDraining = false;
-      this.set(deadline);
+      if (!isDry && tick < drainTicksMax) this.#drain(longestMs, tick + 1);
+      else this.#judge(longestMs, this.#options.now());
     });
+  }
+
+  #judge(pausedMs: number, judgedAt: number): void {
+    const deadline = this.#options.judge(pausedMs);
+    this.#heldMs = this.#pauseSince(judgedAt);
+    this.#isDraining = false;
+    this.set(deadline);
   }
 }

@@ -33,6 +33,7 @@ export type DrivenEngine = Pick<
   Engine,
   | 'step'
   | 'deadline'
+  | 'timeoutAt'
   | 'clocks'
   | 'checkpoint'
   | 'members'
@@ -126,6 +127,7 @@ export class Driver {
     this.#alarm = new Alarm({
       now,
       reads: () => transport.counters.reads,
+      timeoutAt: () => this.#earliest(this.#engine?.timeoutAt),
       judge: (pausedMs) => this.#judge(pausedMs),
     });
     const report = (input: Input): void => this.#step(input);
@@ -315,7 +317,7 @@ export class Driver {
     this.#server.expire(now);
     this.#options.snapshot?.expire(now);
     if ((this.#engine?.deadline ?? Infinity) <= now) this.#step({ kind: 'timer' });
-    return this.#deadline;
+    return this.#earliest(this.#engine?.deadline);
   }
 
   /** Logs that the process was paused. Logs at most once a minute, because a CPU quota can cause frequent pauses. */
@@ -329,14 +331,14 @@ export class Driver {
     });
   }
 
-  get #deadline(): number {
-    const deadline = this.#engine?.deadline ?? Infinity;
+  /** The earliest of an engine's deadline and the driver's own deadlines. */
+  #earliest(deadline = Infinity): number {
     const snapshot = this.#options.snapshot?.deadline ?? Infinity;
     return Math.min(deadline, this.#dialler.deadline, this.#server.deadline, snapshot);
   }
 
   #arm(): void {
-    if (this.#engine !== undefined) this.#alarm.set(this.#deadline);
+    if (this.#engine !== undefined) this.#alarm.set(this.#earliest(this.#engine.deadline));
   }
 
   /** Passes an input to the engine, and acts on the engine's outputs. Any input that arrives meanwhile is queued. */

@@ -1,6 +1,6 @@
 /** Runs one engine: creates the driver, and connects it to the main thread. */
 
-import { processNow } from '../system/process-now.ts';
+import { processClock, processNow } from '../system/process-now.ts';
 import { Engine } from '../core/engine.ts';
 import { isInternalQuery } from '../core/messaging/internal-query-names.ts';
 import type { KeyringAccess } from '../core/messaging/keyring.ts';
@@ -97,7 +97,7 @@ export class EngineSession {
       receiveBufferBytes: options.receiveBufferBytes,
       streamTimeoutMs: options.engine.streamTimeoutMs,
       bind: options.bind,
-      now: processNow,
+      now: processClock(),
       snapshot: this.#snapshot,
       createEngine: (bound, now) => {
         this.#advertised = advertisedAt(options.advertise, bound);

@@ -52,6 +52,20 @@ describe('the death of a process', () => {
     },
   );
 
+  it('is known within 1.2 s if it comes during a slow burst of joins, before any tether', () => {
+    const simulation = createSimulation({ seed: 1, checks: 'sampled' });
+    simulation.startSettled(1);
+    simulation.faults.pause('n1', 400);
+    const joins = Array.from({ length: 20 }, () => simulation.join(simulation.start().id, ['n1']));
+    const waiting = (): number[] => joins.flatMap(({ result }, index) => (result ? [] : [index]));
+    simulation.runUntil(() => waiting().length <= 16, { everyMs: 1 });
+    const batched = `n${(waiting()[5] ?? NaN) + 2}`;
+    simulation.runUntil(() => waiting().length === 0, { everyMs: 1 });
+    const delays = delaysOf(simulation, batched, () => simulation.crash(batched));
+    expect(delays).toHaveLength(20);
+    expect(delays.at(-1)).toBeLessThan(1_200);
+  });
+
   it('is known sooner than by suspicion where 30 of 100 packets are lost', () => {
     const simulation = settled({ nodes: 30, seed: 4 });
     simulation.faults.network({ lossRate: 0.3 });

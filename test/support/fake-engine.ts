@@ -24,6 +24,10 @@ export class FakeEngine implements DrivenEngine, SimulatedEngine {
   /** Returns the outputs of each step. */
   react: (input: Input, now: number) => readonly Output[] = () => [];
 
+  get timeoutAt(): number {
+    return this.deadline;
+  }
+
   step(input: Input, now: number): readonly Output[] {
     this.steps.push({ input, now });
     if (input.kind === 'timer' && this.deadline <= now) this.deadline = Infinity;

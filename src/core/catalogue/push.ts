@@ -52,7 +52,7 @@ export class CataloguePush {
   /** Sends one round of the queued catalogue changes. Called at each gossip interval while the queue is not empty. */
   tick(): void {
     const state = this.#state;
-    this.#rounds.fired();
+    this.#rounds.fired(state.ctx);
     if (state.pendingPushes.size > bulkMax) {
       const bulk = state.pendingPushes.inOrder((push) => this.#isBulk(push));
       for (const { owner } of bulk.slice(bulkMax)) state.pendingPushes.drop(owner);

@@ -69,6 +69,7 @@ export class Prober {
     const probe = this.#probe;
     if (probe?.sequence !== sequence) return;
     probe.isLate = true;
+    ctx.deadlines.arm(probe.deadlineAt, { kind: 'probe-deadline', sequence });
     probeIndirectly(ctx, probe);
   }
 
@@ -129,6 +130,11 @@ export class Prober {
     if (this.#probe !== undefined) this.#finish(ctx);
   }
 
+  /** Whether a timer does nothing but start the next probe. */
+  isStart(timer: Timer | undefined): boolean {
+    return timer?.kind === 'probe' && this.#probe === undefined;
+  }
+
   /** Whether a timer belongs to a probe that has ended. */
   isStale(timer: Timer | undefined): boolean {
     const isOfProbe = timer?.kind === 'probe-timeout' || timer?.kind === 'probe-deadline';
@@ -141,10 +147,10 @@ export class Prober {
     ctx.probes += 1;
     if (ctx.awareness.score > 0) ctx.tally.probesDegraded += 1;
     this.#probe = newProbe(ctx, target);
-    const { sequence, deadlineAt } = this.#probe;
+    const { sequence } = this.#probe;
     sendPing(ctx, target, sequence);
+    // Most probes end before their timeout, so the timer for the deadline is set only after the timeout.
     ctx.arm(ctx.options.probeTimeoutMs, { kind: 'probe-timeout', sequence });
-    ctx.deadlines.arm(deadlineAt, { kind: 'probe-deadline', sequence });
   }
 
   #finish(ctx: Context): void {

@@ -27,13 +27,6 @@ export const tethersDialled = 2;
 /** Maximum number of incoming tethers. The usual number is {@link tethersDialled}. */
 export const tethersAcceptedMax = 16;
 
-/**
- * Delay before a new node opens its first tethers. The delay applies only during a burst of joins, because tethers
- * would slow down the other joins. A node that joins alone opens its tethers immediately. Processes often die during
- * startup, and a tether reveals such a death at once.
- */
-const burstDelayMs = 25;
-
 /** Delay before a node opens missing tethers. The delay starts at a membership change. */
 const firstDelayMs = 200;
 
@@ -254,7 +247,9 @@ export class Tethers {
   }
 
   #reviewSoon(ctx: Context): void {
-    if (this.#isNewcomer) return this.#reviewIn(ctx, ctx.now < ctx.burstEndsAt ? burstDelayMs : 0);
+    // Processes often die while they start, so a new node waits only if it is part of a burst of joins.
+    if (this.#isNewcomer)
+      return this.#reviewIn(ctx, Math.max(0, ctx.joinBurst.tethersAt - ctx.now));
     this.#reviewIn(ctx, this.#lacking > 0 ? firstDelayMs : reviewDelayMs);
   }
 

@@ -165,9 +165,11 @@ export class BroadcastQueue {
       const broadcast = taken[index] as Broadcast;
       broadcast.transmits += copies;
       if (broadcast.transmits < transmitsMax) this.#insert(broadcast);
-      else finished.push(broadcast);
+      else {
+        this.#forgetKey(broadcast);
+        if (broadcast.onFinished !== undefined) finished.push(broadcast);
+      }
     }
-    for (const broadcast of finished) this.#forgetKey(broadcast);
     for (const broadcast of finished) broadcast.onFinished?.();
   }
 

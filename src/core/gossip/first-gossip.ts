@@ -36,6 +36,9 @@ const batchesPerInterval = { own: 1.25, forwarded: 3 } as const;
 /** Rounds of user events belong to one stream if they are at most this many gossip intervals apart. */
 const streamGapIntervals = 1.5;
 
+/** A stream is steady after this many rounds. */
+const steadyRounds = 12;
+
 /**
  * Cluster size at which the rate limit falls to its minimum: one gossip round per gossip interval. A smaller cluster
  * allows more rounds, because each node has fewer broadcasts to forward.
@@ -54,10 +57,10 @@ export class FirstGossip {
   /** The time until which sending is paused. The pause starts if a gossip round could not send any broadcast. */
   #quietUntil = -Infinity;
 
-  /** Called after each engine step. Sends new broadcasts, or sets a timer to send them later. */
-  consider(ctx: Context): void {
-    if (!hasFirstRounds(ctx) || unsentBroadcasts(ctx) === 0) return;
-    if (!ctx.hasPeers || ctx.now < this.#quietUntil) return;
+  /** Sends new broadcasts, or sets a timer to send them later. Returns whether it has sent any. */
+  consider(ctx: Context): boolean {
+    if (!hasFirstRounds(ctx) || unsentBroadcasts(ctx) === 0) return false;
+    if (!ctx.hasPeers || ctx.now < this.#quietUntil) return false;
     const everyMs = roundEveryMs(ctx);
     const burstMs = ((burstRoundsMax - 1) * ctx.options.gossipIntervalMs) / batchesPerInterval.own;
     const nextAt = Math.max(
@@ -65,10 +68,8 @@ export class FirstGossip {
       isPartialBatch(ctx) ? this.#eventsRestedAt - burstMs : -Infinity,
     );
     if (ctx.now < nextAt) {
-      if (nextAt >= this.#armedFor) return;
-      this.#armedFor = nextAt;
-      ctx.deadlines.arm(nextAt, { kind: 'first-gossip' });
-      return;
+      this.wakeBy(ctx, nextAt);
+      return false;
     }
     this.#restedAt = Math.max(this.#restedAt, ctx.now) + everyMs;
     if (ctx.eventBroadcasts.unsent > 0) {
@@ -80,9 +81,16 @@ export class FirstGossip {
       this.#streamRounds = ctx.now < this.#streamEndsAt ? this.#streamRounds + 1 : 1;
       this.#streamEndsAt = ctx.now + streamGapIntervals * ctx.options.gossipIntervalMs;
     }
-    if (!sendUnsentBroadcasts(ctx, targets(ctx))) {
-      this.#quietUntil = ctx.now + ctx.options.gossipIntervalMs;
-    }
+    if (sendUnsentBroadcasts(ctx, targets(ctx))) return true;
+    this.#quietUntil = ctx.now + ctx.options.gossipIntervalMs;
+    return false;
+  }
+
+  /** Makes sure that the engine takes a step no later than `at`. */
+  wakeBy(ctx: Context, at: number): void {
+    if (at >= this.#armedFor) return;
+    this.#armedFor = at;
+    ctx.deadlines.arm(at, { kind: 'first-gossip' });
   }
 
   /** Whether user events keep arriving, so that a packet that waits will soon be fuller. */
@@ -90,7 +98,12 @@ export class FirstGossip {
     return this.#streamRounds > burstRoundsMax && ctx.now < this.#streamEndsAt;
   }
 
-  /** Called when the rate-limit timer fires. The next call of {@link consider} then sends the delayed broadcasts. */
+  /** Whether the stream has lasted so long that another first round will probably follow soon. */
+  isSteady(ctx: Context): boolean {
+    return this.#streamRounds > steadyRounds && ctx.now < this.#streamEndsAt;
+  }
+
+  /** Called when the timer fires. The next call of {@link consider} then sends the delayed broadcasts. */
   due(): void {
     this.#armedFor = Infinity;
   }

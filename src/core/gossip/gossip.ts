@@ -159,10 +159,15 @@ function queuedBroadcasts(ctx: Context): number {
   );
 }
 
+/** Whether all queued broadcasts are user events. */
+export function hasOnlyEvents(ctx: Context): boolean {
+  return ctx.eventBroadcasts.size === queuedBroadcasts(ctx);
+}
+
 /** Whether only user events are queued, and those that wait for a retransmission do not fill a packet. */
 function hasOnlyFewEvents(ctx: Context): boolean {
   const { size, unsent, bytes, unsentBytes } = ctx.eventBroadcasts;
-  return size === queuedBroadcasts(ctx) && hasRoomForMore(ctx, size - unsent, bytes - unsentBytes);
+  return hasOnlyEvents(ctx) && hasRoomForMore(ctx, size - unsent, bytes - unsentBytes);
 }
 
 function isTarget(ctx: Context): (name: string) => boolean {
@@ -216,10 +221,7 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   const intents = parts.length - firstIntent;
   take(ctx.queryBroadcasts, ctx.knownMembers);
   take(ctx.eventBroadcasts, ctx.knownMembers);
-  for (const { length } of parts.slice(firstIntent)) {
-    // Subtracts 1 for memberlist's type byte. Serf does not count that byte in the size of a message.
-    for (let copy = 0; copy < (copies ?? 1); copy += 1) ctx.tally.messageBytesSent.add(length - 1);
-  }
+  ctx.tally.gossiped(parts, firstIntent, copies ?? 1);
   if (intents > 0 && firstIntent > firstBroadcast) {
     parts.splice(firstBroadcast, 0, ...parts.splice(firstIntent, intents));
   }

@@ -31,9 +31,6 @@ const batchJoinsMax = 128;
 /** Maximum size of the Serf state in a batched join request. A request with a larger state is answered at once. */
 const stateBytesMax = 4_096;
 
-/** How long a new node delays its join intent if the node was part of a burst of joins. */
-export const burstMs = 1_000;
-
 interface JoinRequest {
   readonly stream: number;
   readonly message: PushPull;

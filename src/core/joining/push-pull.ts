@@ -152,7 +152,7 @@ export function mergeState(
  * of joins. The seed node then informs the other members directly ({@link ./join-batch.ts}).
  */
 function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
-  if (nodes.length <= smallClusterNodes) return !ctx.hasMerged && ctx.now < ctx.burstEndsAt;
+  if (nodes.length <= smallClusterNodes) return !ctx.hasMerged && ctx.now < ctx.joinBurst.endsAt;
   return !ctx.hasMerged || (!join && ctx.earlySync.isGrowing(ctx));
 }
 

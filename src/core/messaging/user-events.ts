@@ -69,6 +69,7 @@ export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRec
   if (encoded.length > bytesMax) return eventTooLarge(ctx, encoded.length, bytesMax);
   ctx.eventClock.increment();
   handleUserEvent(ctx, event);
+  ctx.eventCopies.remember(encoded);
   ctx.eventBroadcasts.add(encoded);
   return time;
 }

@@ -60,6 +60,7 @@ export class Dialler {
 
   /** The earliest deadline of all running exchanges. Call {@link Dialler.expire} at that time. */
   get deadline(): number {
+    if (this.#exchanges.size === 0) return Infinity;
     let earliest = Infinity;
     for (const { deadline } of this.#exchanges.values()) earliest = Math.min(earliest, deadline);
     return earliest;

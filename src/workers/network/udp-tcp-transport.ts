@@ -148,7 +148,9 @@ export class UdpTcpTransport implements Transport {
       this.#counters.reads += 1;
       this.#counters.packetsReceived += 1;
       this.#counters.bytesReceived += bytes.length;
-      listener.packet(bytes, { ip: socketIp(from.address), port: from.port });
+      // A plain array is cheaper to slice than a `Buffer`, and lets V8 optimise the decoders for a single type.
+      const packet = new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+      listener.packet(packet, { ip: socketIp(from.address), port: from.port });
     });
     // Sending to a closed port can cause an `error` event on this socket. The socket stays usable.
     udp.on('error', () => {

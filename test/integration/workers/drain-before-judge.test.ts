@@ -41,6 +41,7 @@ const drainFirst: ArmDeadline = (transport, judge) => {
   const alarm = new Alarm({
     now,
     reads: () => transport.counters.reads,
+    timeoutAt: () => deadline,
     judge: () => {
       if (now() < deadline) return deadline;
       alarm.stop();

@@ -82,8 +82,9 @@ export class Harness {
     return this.input({ kind: 'packet', from: addressOf(from), messages });
   }
 
-  hearSerf(from: string, message: SerfMessage): readonly Output[] {
-    return this.hear(from, { kind: 'user', payload: codec.encodeSerf(message) });
+  hearSerf(from: string, ...messages: SerfMessage[]): readonly Output[] {
+    const payloads = messages.map((message) => codec.encodeSerf(message));
+    return this.hear(from, ...payloads.map((payload) => ({ kind: 'user', payload }) as const));
   }
 
   /** Moves the clock, firing every deadline on the way, until `ms` later or `until` holds. */

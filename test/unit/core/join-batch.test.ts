@@ -119,8 +119,15 @@ it.each([
 describe('a newcomer', () => {
   /** Node `a` joins `b`, whose reply lists `b`, `c` and these entries. */
   function newcomer(...listed: ReturnType<typeof alive>[]): Harness {
-    const node = new Harness();
+    return joinedAfter(0, new Harness(), listed);
+  }
+
+  const slowNewcomer = (tookMs: number): Harness =>
+    joinedAfter(tookMs, new Harness({ tethers: true, probeIntervalMs: 1e9 }), [alive('a')]);
+
+  function joinedAfter(tookMs: number, node: Harness, listed: ReturnType<typeof alive>[]): Harness {
     node.command({ kind: 'join', targets: [addressOf('b')], ignoreOld: false });
+    node.advance(tookMs);
     const nodes = [alive('b'), alive('c'), ...listed].map((one) => ({
       ...one,
       name: one.node,
@@ -152,6 +159,42 @@ describe('a newcomer', () => {
     const node = newcomer(...listed);
     node.advance(200);
     expect(doings(node)).toEqual({ gossips: true, announces: true });
+  });
+
+  it.each([
+    { tookMs: 100, gossipMs: 0, tethersMs: 25 },
+    { tookMs: 200, gossipMs: 400, tethersMs: 400 },
+    { tookMs: 5_000, gossipMs: 750, tethersMs: 750 },
+  ])(
+    'whose join took $tookMs ms gossips after $gossipMs ms, and dials tethers after $tethersMs ms',
+    ({ tookMs, gossipMs, tethersMs }) => {
+      const node = slowNewcomer(tookMs);
+      const joinedAt = node.now;
+      node.advance(1_000, () => node.sent.length > 0);
+      expect(node.now - joinedAt).toBe(gossipMs);
+      node.advance(1_000, () => node.exchanges().length > 1);
+      expect(node.now - joinedAt).toBe(tethersMs);
+    },
+  );
+
+  it.each<[string, (node: Harness) => unknown]>([
+    ['its leave', (node) => node.command({ kind: 'leave' })],
+    ['a refutation', (node) => node.hear('b', alive('c', 2))],
+    [
+      'a suspicion',
+      (node) => node.hear('b', { kind: 'suspect', node: 'c', incarnation: 1, from: 'b' }),
+    ],
+    [
+      'an event',
+      (node) =>
+        node.command({ kind: 'user-event', name: 'e', payload: new Uint8Array(), coalesce: false }),
+    ],
+  ])('whose join was slow holds back further joins, but not %s', (_, happen) => {
+    const node = slowNewcomer(200);
+    node.hear('b', alive('d'));
+    expect(node.sent).toEqual([]);
+    happen(node);
+    expect(node.sentOf('alive').map((message) => message.node)).toContain('d');
   });
 
   it('of a batch that leaves at once sends no join intent after that', () => {

@@ -1,6 +1,6 @@
 /** When deadlines are judged, if this process stands still at whatever point. */
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
 import { Alarm } from '../../../src/workers/alarm.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -27,6 +27,7 @@ async function judgedAfterPause(pauseAt: number): Promise<Judged> {
       return state.now;
     },
     reads: () => state.reads,
+    timeoutAt: () => 0,
     judge: (pausedMs) => {
       judged.push({ pausedMs, reads: state.reads });
       return Infinity;
@@ -46,3 +47,23 @@ it.each([
 ])('a pause %s is noticed, and what came meanwhile is read first', async (_, pauseAt) => {
   expect(await judgedAfterPause(pauseAt)).toEqual({ pausedMs: pauseMs, reads: 1 });
 });
+
+it.each([
+  { timeoutAt: 0, lateMs: 0, drains: true },
+  { timeoutAt: 100, lateMs: 0, drains: true },
+  { timeoutAt: Infinity, lateMs: pauseMs, drains: true },
+  { timeoutAt: 1_000, lateMs: 0, drains: false },
+])(
+  'with a timeout at $timeoutAt ms and a timer that is $lateMs ms late, draining is $drains',
+  async ({ timeoutAt, lateMs, drains }) => {
+    let now = 0;
+    const reads = vi.fn<() => number>(() => 0);
+    const judge = vi.fn<(pausedMs: number) => number>(() => Infinity);
+    const alarm = new Alarm({ now: () => now, reads, timeoutAt: () => timeoutAt, judge });
+    alarm.set(0);
+    now = lateMs;
+    await vi.waitFor(() => expect(judge).toHaveBeenCalledWith(lateMs));
+    alarm.stop();
+    expect(reads.mock.calls.length > 0).toBe(drains);
+  },
+);

@@ -1,0 +1,57 @@
+/**
+ * Decides when broadcasts are sent. First rounds go out at once, and retransmissions once per gossip interval.
+ *
+ * During a steady stream of user events, the retransmissions have no timer, and follow the next first round instead.
+ * All nodes send that round at about the same time. So a node wakes up once for several packets, and waking up costs
+ * more CPU time than reading a packet.
+ */
+
+import type { Context } from '../context.ts';
+import type { FailedMembers } from '../membership/failed-members.ts';
+import { Ticker } from '../ticker.ts';
+import { FirstGossip } from './first-gossip.ts';
+import { gossip, hasBroadcasts, hasOnlyEvents } from './gossip.ts';
+
+/** Maximum number of gossip intervals until a node notices that a stream has ended. In `lan`, probes are that frequent. */
+const sleepIntervalsMax = 5;
+
+export class GossipRounds {
+  readonly #first = new FirstGossip();
+  readonly #ticker = new Ticker({ kind: 'gossip' });
+  readonly #failedMembers: FailedMembers;
+
+  constructor(failedMembers: FailedMembers) {
+    this.#failedMembers = failedMembers;
+  }
+
+  start(ctx: Context): void {
+    this.#ticker.start(ctx);
+  }
+
+  /** Called after each engine step. Sends the broadcasts that are due, and sets a timer for the others. */
+  consider(ctx: Context): void {
+    if (!hasBroadcasts(ctx) || ctx.roster.size <= 1) return;
+    const { gossipAt } = ctx.joinBurst;
+    if (ctx.now < gossipAt && ctx.eventBroadcasts.size + ctx.queryBroadcasts.size === 0) {
+      return this.#first.wakeBy(ctx, gossipAt);
+    }
+    const hasSent = this.#first.consider(ctx);
+    if (!this.#first.isSteady(ctx) || !hasOnlyEvents(ctx)) {
+      if (hasBroadcasts(ctx)) this.#ticker.arm(ctx);
+      return;
+    }
+    if (hasSent && this.#ticker.takeDue(ctx)) this.#retransmit(ctx);
+    const wakeAt = ctx.now + sleepIntervalsMax * ctx.options.gossipIntervalMs;
+    if (ctx.deadlines.next > wakeAt) this.#first.wakeBy(ctx, wakeAt);
+  }
+
+  fire(ctx: Context, timer: 'gossip' | 'first-gossip'): void {
+    if (timer === 'first-gossip') return this.#first.due();
+    this.#ticker.fired(ctx);
+    this.#retransmit(ctx);
+  }
+
+  #retransmit(ctx: Context): void {
+    gossip(ctx, this.#first.isStreaming(ctx), (member) => this.#failedMembers.greet(ctx, member));
+  }
+}

@@ -1,0 +1,37 @@
+/** A node delivers each user event once, however its copies are encoded, and decodes few of them. */
+
+import { expect, it, vi } from 'vitest';
+
+import { codec } from '../../../src/wire/codec.ts';
+import { Harness } from './harness.ts';
+
+function eventAt(time: number, lastByte = 0) {
+  const payload = new Uint8Array(64).fill(lastByte, 63);
+  return { kind: 'user-event', time, name: 'deploy', payload, coalesce: false } as const;
+}
+
+const delivered = ({ outputs }: Harness) => outputs.filter(({ kind }) => kind === 'user-event');
+
+it('decodes only the first copy of each recent event, and counts all copies', () => {
+  const decodeSerf = vi.fn<typeof codec.decodeSerf>((bytes) => codec.decodeSerf(bytes));
+  const node = new Harness({}, { codec: { ...codec, decodeSerf } });
+  for (const from of ['b', 'c', 'd']) {
+    for (let time = 1_000; time < 1_100; time += 1) node.hearSerf(from, eventAt(time));
+  }
+  expect(delivered(node)).toHaveLength(100);
+  expect(decodeSerf).toHaveBeenCalledTimes(100);
+  expect(node.engine.stats().measures.messageBytesReceived.count).toBe(300);
+});
+
+it('tells events apart that differ only in their last byte', () => {
+  const node = new Harness();
+  for (const lastByte of [1, 2, 1, 2]) node.hearSerf('b', eventAt(5, lastByte));
+  expect(delivered(node)).toHaveLength(2);
+});
+
+it('recognises a copy with another encoding', () => {
+  const node = new Harness();
+  node.hearSerf('b', eventAt(5));
+  node.hearSerf('c', { ...eventAt(5), coalesce: true });
+  expect(delivered(node)).toHaveLength(1);
+});
