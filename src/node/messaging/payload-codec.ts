@@ -48,8 +48,15 @@ const toUtf8 = new TextEncoder();
 /** A raw payload, for use without `defineEvent` or `defineQuery`: bytes, a UTF-8 string, or `undefined` (empty). */
 export type PayloadInput = Uint8Array | string | undefined;
 
-/** Converts a {@link PayloadInput} to bytes. Throws `ERR_OPTION` for any other value. */
+/**
+ * Converts a {@link PayloadInput} to bytes. Throws `ERR_OPTION` for any other value. Bytes are copied, because the
+ * caller may reuse them, and because a view would take its whole buffer along to the worker thread.
+ */
 export function payloadBytes(payload: unknown): Uint8Array {
+  return payload instanceof Uint8Array ? new Uint8Array(payload) : asBytes(payload);
+}
+
+function asBytes(payload: unknown): Uint8Array {
   if (payload === undefined) return new Uint8Array(0);
   if (typeof payload === 'string') return toUtf8.encode(payload);
   if (payload instanceof Uint8Array) return payload;
@@ -71,7 +78,7 @@ export function resolveCodec<In, Out>(payloads: Payloads<In, Out>): ResolvedCode
   return {
     encode: (value) => {
       const encoded = payloads.encode === undefined ? encodeJson(value) : payloads.encode(value);
-      return payloadBytes(encoded);
+      return asBytes(encoded);
     },
     decode: (payload) => payloads.decode(payload),
   };
@@ -91,7 +98,7 @@ export function encodeFor<In>(
   try {
     const payload = codec.encode(value);
     codec.decode(payload);
-    return payload;
+    return payloadBytes(payload);
   } catch (cause) {
     const reason = errorMessage(cause);
     throw unwritable(`The payload of ${what} does not fit its definition: ${reason}`, value, cause);

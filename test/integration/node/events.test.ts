@@ -50,6 +50,27 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     }
   }); // TestSerf_eventsUser
 
+  it('a payload is copied at the call, so the caller can reuse its buffer', async () => {
+    await using crew = new Crew();
+    const [a, b] = await cluster(crew, ['a', 'b'], runtime);
+    const heard = [a, b].map(heardEvents);
+    const sizes: number[] = [];
+    a.event$.subscribe(({ payload }) => sizes.push(payload.buffer.byteLength));
+    const view = Buffer.alloc(1_000_000).subarray(10, 12);
+    const typed = defineEvent('typed', {
+      encode: (text: string) => view.fill(text),
+      decode: String,
+    });
+    const sent = [a.emit('plain', view.fill('x')), a.emit(typed, 'y')];
+    view.fill('z');
+    await Promise.all(sent);
+    expect(sizes).toEqual([2, 2]);
+    for (const lines of heard) {
+      await waitFor(() => lines.length === 2, { describe: 'both events are heard' });
+      expect(lines.toSorted()).toEqual(['plain xx', 'typed yy']);
+    }
+  });
+
   it('two hundred events from each side are heard once each, everywhere', async () => {
     await using crew = new Crew();
     const [a, b, c] = await cluster(crew, ['a', 'b', 'c'], runtime);
