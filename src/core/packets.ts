@@ -75,7 +75,8 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
   const { from } = origin;
   switch (message.kind) {
     case 'ping':
-      return answerPing(ctx, message, from);
+      answerPing(ctx, message, from);
+      return receivers.prober.startEarly(ctx);
     case 'indirect-ping':
       return receivers.relays.start(ctx, message, from);
     case 'ack':

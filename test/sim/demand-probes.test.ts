@@ -83,7 +83,9 @@ describe('the pings of probes on demand', () => {
         for (const name of targets) simulation.command('n1', { kind: 'probe', name });
         simulation.run(everyMs);
       }
-      return simulation.traffic.packets;
+      // A ping can bring a regular probe forward, so the two runs differ in their number of regular probes.
+      const probes = simulation.liveNodes.reduce((sum, node) => sum + node.stats().probes, 0);
+      return simulation.traffic.packets - 2 * probes;
     });
     return asked - quiet;
   }

@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: ae5d4563ed5f3c88",
-        "seed 20260801: 30a9bc70c1764ee4",
-        "seed 4294967295: d9477ec75880dfa0",
+        "seed 1: 2cdb85930760047d",
+        "seed 20260801: 29d8552bc3d2785b",
+        "seed 4294967295: 0067dd7007fa86f5",
       ]
     `);
   });
