@@ -65,6 +65,7 @@ function coalesce<T>(
       const coalescer = create();
       let period: Subscription | undefined;
       let quiet: Subscription | undefined;
+      let quietSince = 0;
       const stop = (): void => {
         period?.unsubscribe();
         quiet?.unsubscribe();
@@ -82,6 +83,10 @@ function coalesce<T>(
             if (!coalescer.hold(event)) return subscriber.next(event);
             if (coalescer.size >= heldEventsMax) return flush();
             period ??= scheduler.schedule(flush, periodMs);
+            // The events of a burst mostly arrive within the same millisecond, and can then share one timer.
+            const now = scheduler.now();
+            if (quiet !== undefined && now === quietSince) return;
+            quietSince = now;
             quiet?.unsubscribe();
             quiet = scheduler.schedule(flush, quiescentMs);
           },

@@ -11,6 +11,7 @@ import { FolkmootError } from '../model/error.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { EngineSession } from './engine-session.ts';
 import type { SessionDependencies } from './engine-session.ts';
+import { packEvents } from './channel/packed-events.ts';
 import { isCloned, PortCodec } from './channel/port-codec.ts';
 import type { StartResult, ToEngine } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
@@ -48,6 +49,8 @@ export async function startSession(
       createAudience: await audienceOf(options),
       transport: new UdpTcpTransport({ receiveBufferBytes }),
       post: (message) => {
+        const events = packEvents(message);
+        if (events !== undefined) return port.postMessage(events);
         if (isCloned(message)) return port.postMessage(message);
         const bytes = codec.encode(message);
         port.postMessage(bytes, [bytes.buffer]);

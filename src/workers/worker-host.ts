@@ -9,6 +9,8 @@ import { FolkmootError } from '../model/error.ts';
 import { secondAttemptMs } from '../model/refusal-report.ts';
 import { lossOf } from './engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from './engine-instance.ts';
+import { unpackEvents } from './channel/packed-events.ts';
+import type { PackedEvents } from './channel/packed-events.ts';
 import { PortCodec } from './channel/port-codec.ts';
 import type { StartResult, ToEngine, ToHost } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
@@ -143,9 +145,10 @@ class ThreadInstance implements EngineInstance {
     this.#listener = listener;
     this.#cause = cause;
     const codec = new PortCodec();
-    port.on('message', (data: Uint8Array | ToHost) => {
+    port.on('message', (data: PackedEvents | Uint8Array | ToHost) => {
       if (this.#isOver) return;
-      if (!(data instanceof Uint8Array)) listener.message(data);
+      if (Array.isArray(data)) listener.message(unpackEvents(data));
+      else if (!(data instanceof Uint8Array)) listener.message(data);
       else if (listener.encodedMessage === undefined) listener.message(codec.decode(data));
       else listener.encodedMessage(() => codec.decode(data));
     });

@@ -86,13 +86,15 @@ let lastTime = { second: NaN, text: '' };
 
 function localTime(at: number): string {
   const second = Math.floor(at / 1_000);
-  if (second === lastTime.second) return lastTime.text;
-  const date = new Date(at);
+  if (second !== lastTime.second) lastTime = { second, text: timeText(new Date(at)) };
+  return lastTime.text;
+}
+
+function timeText(date: Date): string {
   const two = (value: number): string => String(value).padStart(2, '0');
   const day = [date.getFullYear(), two(date.getMonth() + 1), two(date.getDate())].join('/');
   const time = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(':');
-  lastTime = { second, text: `${day} ${time}` };
-  return lastTime.text;
+  return `${day} ${time}`;
 }
 
 function fieldText(value: unknown): string {

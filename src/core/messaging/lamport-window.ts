@@ -61,18 +61,21 @@ export class LamportWindow<T> {
    * @returns whether the item is new
    */
   add(time: LamportTime, item: T, clock: LamportTime): boolean {
-    const { isSame, bytesOf } = this.#options;
+    const { bytesOf } = this.#options;
     const size = this.#slots.length;
     if (time < this.#timeMin || (clock > size && time < clock - size)) return false;
     const index = time % size;
     const slot = this.#slots[index];
-    const { items, bytes } = slot?.time === time ? slot : { items: [], bytes: 0 };
-    const grown = bytes + bytesOf(item);
-    if (items.length >= itemsMax || grown > slotBytesMax) return false;
-    if (items.some((other) => isSame(other, item))) return false;
-    this.#put(index, { time, items: [...items, item], bytes: grown });
+    const known = slot?.time === time ? slot : undefined;
+    const bytes = (known?.bytes ?? 0) + bytesOf(item);
+    if (bytes > slotBytesMax || (known !== undefined && !this.#fits(known, item))) return false;
+    this.#put(index, { time, items: known === undefined ? [item] : [...known.items, item], bytes });
     while (this.#bytes > windowBytesMax) this.#forgetOldest();
     return true;
+  }
+
+  #fits({ items }: Slot<T>, item: T): boolean {
+    return items.length < itemsMax && !items.some((other) => this.#options.isSame(other, item));
   }
 
   #put(index: number, slot: Slot<T> | null): void {

@@ -6,7 +6,7 @@
 // Import `msgpackr/pack`, because this entry point loads no native code.
 import { Packr } from 'msgpackr/pack';
 
-import type { PositionedMessage, ToHost } from './port-protocol.ts';
+import type { ToHost } from './port-protocol.ts';
 
 /**
  * An encoder or decoder for one end of the message port. Each message is encoded independently, so either end may be
@@ -34,7 +34,7 @@ export class PortCodec<Message = ToHost> {
 const clonedFactsMax = 128;
 
 /**
- * Whether a message is sent as a structured clone instead. For statistics and small batches, V8 would spend more time
+ * Whether a message is sent as a structured clone instead. For statistics and a few facts, V8 would spend more time
  * on compiling msgpackr and its record readers than the clones take.
  */
 export function isCloned(message: ToHost): boolean {
@@ -43,16 +43,11 @@ export function isCloned(message: ToHost): boolean {
   return (
     checkpoint === undefined &&
     registry === undefined &&
-    notes.length === 0 &&
-    facts.length + messages.length > 0 &&
+    notes.length + messages.length === 0 &&
+    facts.length > 0 &&
     facts.length <= clonedFactsMax &&
-    facts.every((fact) => !('meta' in fact) || isWhole(fact.meta)) &&
-    messages.every(isWholeEvent)
+    facts.every((fact) => !('meta' in fact) || isWhole(fact.meta))
   );
-}
-
-function isWholeEvent({ message }: PositionedMessage): boolean {
-  return message.kind === 'user-event' && isWhole(message.event.payload);
 }
 
 /** A clone of a view would carry its whole buffer along, and a clone of shared memory would stay shared. */

@@ -2,6 +2,8 @@ import { describe, expect, it } from 'vitest';
 
 import type { Member } from '../../../src/model/member.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
+import { packEvents, unpackEvents } from '../../../src/workers/channel/packed-events.ts';
+import type { PackedEvents } from '../../../src/workers/channel/packed-events.ts';
 import { isCloned, PortCodec } from '../../../src/workers/channel/port-codec.ts';
 import type { ToHost, Batch } from '../../../src/workers/channel/port-protocol.ts';
 
@@ -87,28 +89,62 @@ describe('the codec of the port', () => {
   });
 });
 
-describe('a batch of user events', () => {
-  const batchWith = (payload: Uint8Array): Batch => {
-    const event = { time: 1, name: 'deploy', payload, coalesce: false, at: 0 };
-    const messages = [{ facts: 0, message: { kind: 'user-event', event } }] as const;
-    return { ...batch, checkpoint: undefined, facts: [], notes: [], messages };
-  };
+describe('a batch of a few facts', () => {
+  const few: Batch = { ...batch, checkpoint: undefined, notes: [], messages: [] };
 
-  it('is cloned unless it also has many facts or other outputs', () => {
-    const events = batchWith(new Uint8Array(64));
-    expect(isCloned(events)).toBe(true);
-    expect(isCloned({ ...events, facts: batch.facts })).toBe(true);
+  it('is cloned unless it has more facts or other outputs', () => {
+    expect(isCloned(few)).toBe(true);
     const { checkpoint, notes, messages } = batch;
     const facts = Array.from({ length: 65 }, () => batch.facts).flat();
     for (const other of [{ checkpoint }, { facts }, { notes }, { messages }]) {
-      expect(isCloned({ ...events, ...other })).toBe(false);
+      expect(isCloned({ ...few, ...other })).toBe(false);
     }
   });
 
-  it('is encoded if a clone would expose more memory than the payload', () => {
-    expect(isCloned(batchWith(new Uint8Array(64).subarray(8)))).toBe(false);
-    expect(isCloned(batchWith(new Uint8Array(new SharedArrayBuffer(64))))).toBe(false);
-    const facts = batch.facts.map((fact) => ({ ...fact, meta: new Uint8Array(64).subarray(8) }));
-    expect(isCloned({ ...batchWith(new Uint8Array(64)), facts })).toBe(false);
+  it('is encoded if a clone would expose more memory than the bytes of a member', () => {
+    const shared = new Uint8Array(new SharedArrayBuffer(64));
+    for (const meta of [new Uint8Array(64).subarray(8), shared]) {
+      const facts = batch.facts.map((fact) => ({ ...fact, meta }));
+      expect(isCloned({ ...few, facts })).toBe(false);
+    }
+  });
+});
+
+describe('a batch of user events', () => {
+  const payloads = [
+    Uint8Array.of(1, 2, 3).subarray(1),
+    new Uint8Array(0),
+    new Uint8Array(300).fill(7),
+  ];
+  const events: Batch = {
+    ...batch,
+    checkpoint: undefined,
+    facts: [],
+    notes: [],
+    nameLost: undefined,
+    messages: payloads.map((payload, time) => {
+      const event = { time, name: `☃ ${time}`, payload, coalesce: time === 1, at: 0.5 + time };
+      return { facts: 0, message: { kind: 'user-event', event } };
+    }),
+  };
+
+  it('arrives unchanged, and each payload has its own memory', () => {
+    const carried = unpackEvents(structuredClone(packEvents(events)) as PackedEvents);
+    expect(carried).toEqual(events);
+    const sizes = carried.messages.map(
+      ({ message }) => message.kind === 'user-event' && message.event.payload.buffer.byteLength,
+    );
+    expect(sizes).toEqual([2, 0, 300]);
+  });
+
+  it.each<Partial<Batch>>([
+    { checkpoint: batch.checkpoint },
+    { facts: batch.facts },
+    { notes: batch.notes },
+    { registry: { catalogue: [], expiries: [], runs: [], replies: [] } },
+    { nameLost: { matching: 1, responses: 3 } },
+    { messages: [...events.messages, { facts: 0, message: { kind: 'paused', forMs: 1, at: 1 } }] },
+  ])('is not packed if it has other outputs (%#)', (other) => {
+    expect(packEvents({ ...events, ...other })).toBeUndefined();
   });
 });
