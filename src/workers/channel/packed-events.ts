@@ -16,7 +16,7 @@ export type PackedEvents = [
   payloads: Uint8Array,
 ];
 
-/** Returns `undefined` unless `batch` has user events, and nothing else but the results of commands. */
+/** Packs a batch that holds only user events and command results. Returns `undefined` for any other message. */
 export function packEvents(batch: ToHost): PackedEvents | undefined {
   if (batch.kind !== 'batch' || !hasOnlyMessages(batch)) return undefined;
   const rows: EventRow[] = [];
@@ -63,6 +63,7 @@ function hasOnlyMessages(batch: Batch): boolean {
   );
 }
 
+/** `Buffer.concat` can return a view of Node's shared pool, and a clone would copy that whole pool. */
 function joined(parts: readonly Uint8Array[], length: number): Uint8Array {
   const bytes = new Uint8Array(length);
   let at = 0;
