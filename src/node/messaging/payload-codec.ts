@@ -53,7 +53,9 @@ export type PayloadInput = Uint8Array | string | undefined;
  * caller may reuse them, and because a view would take its whole buffer along to the worker thread.
  */
 export function payloadBytes(payload: unknown): Uint8Array {
-  return payload instanceof Uint8Array ? new Uint8Array(payload) : asBytes(payload);
+  if (!(payload instanceof Uint8Array)) return asBytes(payload);
+  // The copy of a `Buffer` stays a `Buffer`. Its own `slice` method would not copy.
+  return Uint8Array.prototype.slice.call(payload);
 }
 
 function asBytes(payload: unknown): Uint8Array {

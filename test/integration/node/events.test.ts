@@ -35,6 +35,15 @@ async function cluster(crew: Crew, names: readonly string[], runtime: (typeof ru
   return nodes as [FolkmootNode, FolkmootNode, FolkmootNode];
 }
 
+it('the inline runtime gives the sender of a Buffer a Buffer, as in 0.3.0', async () => {
+  await using crew = new Crew();
+  const node = crew.add(await embed('a', { runtime: 'inline' }));
+  const texts: string[] = [];
+  node.event$.subscribe(({ payload }) => texts.push(payload.toString()));
+  await node.emit('first', Buffer.from('text'));
+  expect(texts).toEqual(['text']);
+});
+
 describe.each(runtimes)('with the %s runtime', (runtime) => {
   it('an event is heard by everybody, its sender first, with its payload intact', async () => {
     await using crew = new Crew();
