@@ -5,7 +5,6 @@
  */
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
-import type { Address } from '../model/address.ts';
 import type { Member } from '../model/member.ts';
 import type { StreamMessage } from '../model/message.ts';
 import type { CatalogueView } from '../catalogue/view.ts';
@@ -37,7 +36,6 @@ import { OwnEvents } from './messaging/own-events.ts';
 import { Prober } from './detection/prober.ts';
 import {
   armFirstPushPull,
-  localState,
   mergeQuietly,
   pushPullTick,
   earlyPushPull,
@@ -215,7 +213,7 @@ export class Engine {
       case 'packet':
         return receivePacket(ctx, this.#receivers, input.messages, input.from);
       case 'stream-request':
-        return this.#streamRequest(input.stream, input.message, input.from);
+        return this.#streamRequest(input);
       case 'exchange-replied':
         return this.#exchangeReplied(input.exchange, input.message);
       case 'exchange-failed':
@@ -329,8 +327,9 @@ export class Engine {
     }
   }
 
-  #streamRequest(stream: number, message: StreamMessage, from: Address): void {
+  #streamRequest(request: Extract<Input, { kind: 'stream-request' }>): void {
     const ctx = this.#ctx;
+    const { stream, message, from } = request;
     const reply = (answer: StreamMessage | null): void => {
       ctx.outputs.push({ kind: 'stream-reply', stream, message: answer });
     };
@@ -343,12 +342,8 @@ export class Engine {
         ctx.outputs.push({ kind: 'stream-reply', stream, message: ack, tether });
         return;
       }
-      case 'push-pull': {
-        if (this.#joinBatch.add(ctx, { stream, message, from })) return;
-        // Sends the reply before the merge, as memberlist does. So the reply cannot report a refused merge.
-        reply(localState(ctx, message.join));
-        return mergeQuietly(ctx, message, from);
-      }
+      case 'push-pull':
+        return this.#joinBatch.take(ctx, { ...request, message });
       case 'user': {
         const { payload } = message;
         if (receiveSerfStream(ctx, this.#receivers, { stream, payload, from })) return;

@@ -137,6 +137,8 @@ export type Input =
       readonly stream: number;
       readonly from: Address;
       readonly message: StreamMessage;
+      /** Whether a newer stream is open whose request has not been read yet. */
+      readonly isMoreComing?: boolean;
     }
   /** The reply to a TCP request. The field `exchange` has the id from the output that started the request. */
   | {

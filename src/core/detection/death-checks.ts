@@ -75,7 +75,7 @@ export class DeathChecks {
 
   /** Called when a member's port refuses a new tether. The member may have died while a slow join delayed the tether. */
   tetherRefused(ctx: Context, name: string): void {
-    if (ctx.joinBurst.isSlow && ctx.now < ctx.joinBurst.endsAt) this.begin(ctx, name);
+    if (ctx.joinBurst.isSlowAt(ctx.now)) this.begin(ctx, name);
   }
 
   /** Called when another node reports that a process refuses connections. This node then checks that process too. */

@@ -62,6 +62,7 @@ export class Prober {
   /** Starts the next probe, or postpones it until the running one has ended. */
   tick(ctx: Context): void {
     ctx.arm(ctx.options.probeIntervalMs, { kind: 'probe' });
+    if (ctx.now < ctx.joinBurst.quietUntil) return;
     const probe = this.#probe;
     if (probe === undefined) return this.#start(ctx);
     this.#isOverdue = true;

@@ -248,9 +248,9 @@ export class Tethers {
 
   #reviewSoon(ctx: Context): void {
     // Processes often die while they start, so a new node waits only if it is part of a burst of joins.
-    if (this.#isNewcomer)
-      return this.#reviewIn(ctx, Math.max(0, ctx.joinBurst.tethersAt - ctx.now));
-    this.#reviewIn(ctx, this.#lacking > 0 ? firstDelayMs : reviewDelayMs);
+    const usualMs = this.#lacking > 0 ? firstDelayMs : reviewDelayMs;
+    const delayMs = this.#isNewcomer ? 0 : usualMs;
+    this.#reviewIn(ctx, Math.max(delayMs, ctx.joinBurst.tethersAt - ctx.now));
   }
 
   #reviewIn(ctx: Context, delayMs: number): void {

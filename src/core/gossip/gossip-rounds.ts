@@ -31,9 +31,9 @@ export class GossipRounds {
   /** Called after each engine step. Sends the broadcasts that are due, and sets a timer for the others. */
   consider(ctx: Context): void {
     if (!hasBroadcasts(ctx) || ctx.roster.size <= 1) return;
-    const { gossipAt } = ctx.joinBurst;
-    if (ctx.now < gossipAt && ctx.eventBroadcasts.size + ctx.queryBroadcasts.size === 0) {
-      return this.#first.wakeBy(ctx, gossipAt);
+    const { quietUntil } = ctx.joinBurst;
+    if (ctx.now < quietUntil && ctx.eventBroadcasts.size + ctx.queryBroadcasts.size === 0) {
+      return this.#first.wakeBy(ctx, quietUntil);
     }
     const hasSent = this.#first.consider(ctx);
     if (!this.#first.isSteady(ctx) || !hasOnlyEvents(ctx)) {

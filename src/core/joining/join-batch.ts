@@ -3,7 +3,6 @@
  * batching, the first nodes would have to learn of the later nodes by gossip, which takes nearly twice as long.
  */
 
-import type { Address } from '../../model/address.ts';
 import { nodeStateNumbers } from '../../model/member.ts';
 import type { PushPull } from '../../model/message.ts';
 import type { Context } from '../context.ts';
@@ -11,7 +10,8 @@ import { isLive } from '../context.ts';
 import { smallClusterNodes } from './final-sync.ts';
 import { sendInPackets } from '../gossip/gossip.ts';
 import { aliveOf } from '../membership/nodes.ts';
-import { localState, mergeQuietly } from './push-pull.ts';
+import { answerPushPull, localState, mergeQuietly } from './push-pull.ts';
+import type { PushPullRequest } from './push-pull.ts';
 
 /** Maximum time between two consecutive joins of the same burst. */
 const gapMs = 50;
@@ -19,7 +19,7 @@ const gapMs = 50;
 /** How long a batch waits for one more join in a small cluster. A large cluster uses `gapMs`. */
 const smallGapMs = 20;
 
-/** How many joins are answered immediately at the start of a burst. Only the later joins are batched. */
+/** Up to this many consecutive joins are no burst, and are answered one by one. */
 const promptJoins = 4;
 
 /** Maximum time that a join request waits for a batched reply: a quarter of Serf's shortest TCP timeout. */
@@ -31,39 +31,36 @@ const batchJoinsMax = 128;
 /** Maximum size of the Serf state in a batched join request. A request with a larger state is answered at once. */
 const stateBytesMax = 4_096;
 
-interface JoinRequest {
-  readonly stream: number;
-  readonly message: PushPull;
-  readonly from: Address;
-}
-
 export class JoinBatch {
-  readonly #waiting: JoinRequest[] = [];
-  /** The new nodes whose joins were answered immediately. The next batch announces these nodes to the cluster. */
+  readonly #waiting: PushPullRequest[] = [];
+  /** The new nodes whose joins were answered one by one. The next batch announces these nodes to the cluster. */
   #prompt: string[] = [];
   #joinsInBurst = 0;
   #lastJoinAt = -Infinity;
   #answerBy = Infinity;
   #isArmed = false;
 
-  /** Tries to add a join request to the batch. If this returns false, the caller must answer the request itself. */
-  add(ctx: Context, { stream, message, from }: JoinRequest): boolean {
-    if (ctx.localState !== 'alive' || !isFromNewcomer(ctx, message)) return false;
-    this.#joinsInBurst = ctx.now - this.#lastJoinAt < gapMs ? this.#joinsInBurst + 1 : 1;
-    this.#lastJoinAt = ctx.now;
-    if (this.#joinsInBurst === 1) this.#prompt = [];
-    if (this.#waiting.length === 0) {
-      if (this.#joinsInBurst <= promptJoins) {
-        this.#prompt.push(...namesIn(message));
-        return false;
-      }
-      this.#answerBy = ctx.now + Math.min(waitMsMax, ctx.options.streamTimeoutMs / 4);
+  /** Answers a push/pull, either at once or with the next batch. */
+  take(ctx: Context, request: PushPullRequest & { readonly isMoreComing?: boolean }): void {
+    const { stream, message, from, isMoreComing = false } = request;
+    if (ctx.localState !== 'alive' || !isFromNewcomer(ctx, message)) {
+      return answerPushPull(ctx, request);
     }
+    if (this.#waiting.length === 0) {
+      this.#answerBy = ctx.now + Math.min(waitMsMax, ctx.options.streamTimeoutMs / 4);
+      if (ctx.now - this.#lastJoinAt >= gapMs) {
+        this.#joinsInBurst = 0;
+        this.#prompt = [];
+      }
+    }
+    this.#joinsInBurst += 1;
+    this.#lastJoinAt = ctx.now;
     // The state is copied, because the receive buffer is reused.
     const userState = new Uint8Array(message.userState);
     this.#waiting.push({ stream, message: { ...message, userState }, from });
-    this.#proceed(ctx);
-    return true;
+    // The first joins wait for requests that are on their way, because those may turn out to be a burst.
+    if (isMoreComing || this.#isBurst(ctx)) this.#proceed(ctx);
+    else this.#answerEach(ctx);
   }
 
   due(ctx: Context): void {
@@ -71,21 +68,37 @@ export class JoinBatch {
     if (this.#waiting.length > 0) this.#proceed(ctx);
   }
 
+  /** A latecomer counts as part of a slow burst, because the other new nodes would not gossip its join yet. */
+  #isBurst({ joinBurst, now }: Context): boolean {
+    return this.#joinsInBurst > promptJoins || joinBurst.isSlowAt(now);
+  }
+
   #proceed(ctx: Context): void {
     const isSmall = ctx.roster.size + this.#waiting.length <= smallClusterNodes;
     const dueAt = Math.min(this.#lastJoinAt + (isSmall ? smallGapMs : gapMs), this.#answerBy);
-    if (ctx.now >= dueAt || this.#waiting.length === batchJoinsMax) return this.#answer(ctx);
+    if (ctx.now >= dueAt || this.#waiting.length === batchJoinsMax) {
+      return this.#isBurst(ctx) ? this.#answerTogether(ctx) : this.#answerEach(ctx);
+    }
     if (!this.#isArmed) ctx.deadlines.arm(dueAt, { kind: 'join-batch' });
     this.#isArmed = true;
   }
 
-  #answer(ctx: Context): void {
+  #answerEach(ctx: Context): void {
+    for (const request of this.#waiting.splice(0)) {
+      this.#prompt.push(...namesIn(request.message));
+      answerPushPull(ctx, request);
+    }
+  }
+
+  #answerTogether(ctx: Context): void {
     const requests = this.#waiting.splice(0);
+    const wasAlone = ctx.roster.size === 1;
     for (const { message, from } of requests) mergeQuietly(ctx, message, from);
     const message = localState(ctx, true);
     for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
     const batch = requests.flatMap((request) => namesIn(request.message));
     const prompt = this.#prompt.splice(0);
+    if (wasAlone && ctx.roster.size <= smallClusterNodes) ctx.joinBurst.enterAsSeed(ctx.now);
     // A large cluster gets no direct announcements, because they would take too many packets. Its members learn of the
     // new nodes through extra push/pulls.
     if (ctx.roster.size - batch.length > smallClusterNodes) return;

@@ -86,6 +86,19 @@ export function startPushPullByName(
   });
 }
 
+/** A push/pull that another node has started. */
+export interface PushPullRequest {
+  readonly stream: number;
+  readonly message: PushPull;
+  readonly from: Address;
+}
+
+/** Sends the reply before the merge, as memberlist does. So the reply cannot report a refused merge. */
+export function answerPushPull(ctx: Context, { stream, message, from }: PushPullRequest): void {
+  ctx.outputs.push({ kind: 'stream-reply', stream, message: localState(ctx, message.join) });
+  mergeQuietly(ctx, message, from);
+}
+
 /** The state of all known nodes, including the local node. */
 export function localState(ctx: Context, join: boolean): PushPull {
   const nodes: NodeEntry[] = [];

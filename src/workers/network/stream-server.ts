@@ -172,6 +172,7 @@ export class StreamServer {
           stream: stream.id,
           from: stream.connection.peer,
           message: read.message,
+          isMoreComing: this.#streams.get(this.served)?.isReading === true,
         });
         stream.reader.release();
         return;

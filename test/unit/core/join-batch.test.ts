@@ -4,10 +4,15 @@ import { codec } from '../../../src/wire/codec.ts';
 import { Harness, addressOf, alive } from './harness.ts';
 
 /** Node `n<stream>` joins by the stream of that number. */
-function join(seed: Harness, stream: number, userState: Uint8Array = new Uint8Array()): void {
+function join(
+  seed: Harness,
+  stream: number,
+  userState: Uint8Array = new Uint8Array(),
+  isMoreComing = false,
+): void {
   const nodes = [{ ...alive('n'), name: `n${stream}`, port: 8_000 + stream, state: 0 }];
   const message = { kind: 'push-pull', join: true, nodes, userState } as const;
-  seed.input({ kind: 'stream-request', stream, from: addressOf('n'), message });
+  seed.input({ kind: 'stream-request', stream, from: addressOf('n'), message, isMoreComing });
 }
 
 /** The number of nodes in each reply so far. */
@@ -116,6 +121,65 @@ it.each([
   expect(new Set(seed.sent.map(({ to }) => to.port)).size).toBe(receivers);
 });
 
+describe('joins whose connections are open at the same time', () => {
+  function joinedTogether(count: number, seed = new Harness({ tethers: true })): Harness {
+    for (let stream = 1; stream <= count; stream += 1)
+      join(seed, stream, undefined, stream < count);
+    return seed;
+  }
+
+  it('are answered one by one and without delay if they are few', () => {
+    expect(replies(joinedTogether(4))).toEqual([1, 2, 3, 4]);
+  });
+
+  it('wait 20 ms for a connection that sends nothing', () => {
+    const seed = new Harness();
+    join(seed, 1, undefined, true);
+    seed.advance(19);
+    expect(replies(seed)).toEqual([]);
+    seed.advance(1);
+    expect(replies(seed)).toEqual([1]);
+  });
+
+  it('all get one reply if they are many, and then hear nothing from the seed for 750 ms', () => {
+    const seed = joinedTogether(5);
+    seed.advance(20);
+    expect(replies(seed)).toEqual([6, 6, 6, 6, 6]);
+    seed.advance(749);
+    expect([...seed.sent, ...seed.exchanges()]).toEqual([]);
+    seed.advance(1);
+    expect(seed.sentOf('alive')).not.toEqual([]);
+    expect(seed.exchanges()).toHaveLength(2);
+  });
+
+  it('are all told about a latecomer', () => {
+    const seed = joinedTogether(9);
+    seed.advance(300);
+    join(seed, 10);
+    seed.advance(20);
+    const told = seed.sent.filter(
+      ({ message }) => message.kind === 'alive' && message.node === 'n10',
+    );
+    expect(new Set(told.map(({ to }) => to.port).filter((port) => port < 8_010)).size).toBe(9);
+  });
+
+  it('do not make the seed hold back a member that it learns of otherwise', () => {
+    const seed = joinedTogether(5);
+    seed.advance(20);
+    seed.hear('b', alive('b'));
+    expect(seed.sentOf('alive').map(({ node }) => node)).toContain('b');
+  });
+
+  it('do not silence a seed that already has other members', () => {
+    const seed = new Harness({ probeIntervalMs: 1e9 });
+    seed.hear('b', alive('b'));
+    joinedTogether(5, seed).advance(20);
+    seed.clear();
+    seed.advance(200);
+    expect(seed.sentOf('alive')).not.toEqual([]);
+  });
+});
+
 describe('a newcomer', () => {
   /** Node `a` joins `b`, whose reply lists `b`, `c` and these entries. */
   function newcomer(...listed: ReturnType<typeof alive>[]): Harness {
@@ -163,7 +227,7 @@ describe('a newcomer', () => {
 
   it.each([
     { tookMs: 100, gossipMs: 0, tethersMs: 25 },
-    { tookMs: 200, gossipMs: 400, tethersMs: 400 },
+    { tookMs: 150, gossipMs: 600, tethersMs: 600 },
     { tookMs: 5_000, gossipMs: 750, tethersMs: 750 },
   ])(
     'whose join took $tookMs ms gossips after $gossipMs ms, and dials tethers after $tethersMs ms',
@@ -195,6 +259,18 @@ describe('a newcomer', () => {
     expect(node.sent).toEqual([]);
     happen(node);
     expect(node.sentOf('alive').map((message) => message.node)).toContain('d');
+  });
+
+  it.each([
+    { tookMs: 100, heldMs: 0 },
+    { tookMs: 200, heldMs: 750 },
+  ])('whose join took $tookMs ms skips its probes for $heldMs ms', ({ tookMs, heldMs }) => {
+    const timing = { probeIntervalMs: 100, probeTimeoutMs: 50 };
+    const node = joinedAfter(tookMs, new Harness(timing), [alive('a')]);
+    node.advance(heldMs);
+    expect(node.sentOf('ping')).toEqual([]);
+    node.advance(100);
+    expect(node.sentOf('ping')).toHaveLength(1);
   });
 
   it('of a batch that leaves at once sends no join intent after that', () => {

@@ -29,6 +29,20 @@ describe('the driver', () => {
         ]
       : [];
 
+  it('tells the engine whether a newer stream has yet to send its request', async () => {
+    const b = await node();
+    const quiet = { data: () => undefined, ended: () => undefined, closed: () => undefined };
+    const connections = [1, 2].map(() => network().transport().dial(b.address, quiet));
+    await waitFor(() => b.driver.stats().streamsServed === 2);
+    const request = sealStream(ping(1), { security: plain, compression: false, isDialer: true });
+    for (const connection of connections) connection.write(request);
+    await waitFor(() => b.engine.inputs('stream-request').length === 2);
+    expect(b.engine.inputs('stream-request')).toMatchObject([
+      { isMoreComing: true },
+      { isMoreComing: false },
+    ]);
+  });
+
   it('starts the engine once the sockets are open', async () => {
     const a = await node();
     expect(a.engine.kinds()).toEqual(['start']);
