@@ -15,7 +15,6 @@ import type { Checkpoint, Clocks } from '../core/options.ts';
 import type { CommandResult, Note, Output } from '../core/output.ts';
 import type { Address } from '../model/address.ts';
 import type { Fact } from '../model/fact.ts';
-import { openPacket, sealPacket } from '../wire/packet.ts';
 import type { Security } from '../wire/security.ts';
 import { Alarm } from './alarm.ts';
 import { Dialler } from './network/dialler.ts';
@@ -23,6 +22,7 @@ import { DriverTally } from './driver-tally.ts';
 import type { EngineMessage } from './channel/port-protocol.ts';
 import type { DriverStats } from './runtime.ts';
 import type { SnapshotKeeper } from './storage/snapshot-keeper.ts';
+import { PacketCodec } from './network/packet-codec.ts';
 import { StreamServer } from './network/stream-server.ts';
 import { TetherKeeper } from './network/tether-keeper.ts';
 import type { Connection, ConnectionListener, Transport } from './network/transport.ts';
@@ -100,6 +100,7 @@ export class Driver {
   readonly #transport: Transport;
   readonly #listener: DriverListener;
   readonly #alarm: Alarm;
+  readonly #packets: PacketCodec;
   readonly #dialler: Dialler;
   readonly #server: StreamServer;
   readonly #tethers = new TetherKeeper((closed) => this.#step(closed));
@@ -109,8 +110,6 @@ export class Driver {
   /** Engine inputs that arrived while the driver was acting on the engine's outputs. The inputs are handled next. */
   readonly #inputs: Input[] = [];
   #engine: DrivenEngine | undefined;
-  /** The last packet of the current step. A first round sends the same packet to several members. */
-  #sealed: { message: Uint8Array; checksum: boolean; packet: Uint8Array } | undefined;
   #isStepping = false;
   #now = 0;
   #clocks: Clocks = { memberTime: 0, eventTime: 0, queryTime: 0 };
@@ -120,6 +119,7 @@ export class Driver {
     this.#options = options;
     this.#transport = transport;
     this.#listener = listener;
+    this.#packets = new PacketCodec(security, compressedBytesMin);
     const now = (): number => this.#tick();
     const drops = new WireDrops({ note: (note) => listener.note(note), now });
     this.#drops = drops;
@@ -274,7 +274,7 @@ export class Driver {
   #receive(bytes: Uint8Array, from: Address): void {
     if (this.#engine === undefined) return;
     try {
-      const { messages, drops } = openPacket(bytes, this.#options.security);
+      const { messages, drops } = this.#packets.open(bytes);
       for (const reason of drops) this.#drops.count(reason, from);
       if (messages.length > 0) this.#step({ kind: 'packet', from, messages });
     } catch (error) {
@@ -355,7 +355,7 @@ export class Driver {
         this.#clocks = this.#engine.clocks;
         const hasGossiped = this.#engine.gossipRounds > gossipRounds;
         for (const output of outputs) this.#carryOut(output);
-        this.#sealed = undefined;
+        this.#packets.forgetSealed();
         if (hasGossiped) this.#tally.gossipMs.add(this.#tick() - startedAt);
         this.#options.snapshot?.expire(this.#now);
       }
@@ -378,7 +378,7 @@ export class Driver {
   #carryOut(output: Output): void {
     switch (output.kind) {
       case 'send':
-        this.#send(output.to, output.message, output.checksum);
+        this.#transport.send(this.#packets.seal(output.message, output.checksum), output.to);
         return;
       case 'exchange':
         this.#dialler.start(output, this.#now);
@@ -421,16 +421,6 @@ export class Driver {
       default:
         output satisfies never;
     }
-  }
-
-  #send(to: Address, message: Uint8Array, checksum: boolean): void {
-    if (this.#sealed?.message !== message || this.#sealed.checksum !== checksum) {
-      const { security, compressedBytesMin } = this.#options;
-      const compression = message.length >= compressedBytesMin;
-      const packet = sealPacket(message, { security, compression, checksum });
-      this.#sealed = { message, checksum, packet };
-    }
-    this.#transport.send(this.#sealed.packet, to);
   }
 
   #noteReceiveBuffer(): void {
