@@ -13,6 +13,7 @@ import type { Member, Tags } from '../model/member.ts';
 import type { Random } from '../model/random.ts';
 import { Awareness } from './detection/awareness.ts';
 import { BroadcastQueue } from './gossip/broadcast-queue.ts';
+import { SentEvents } from './gossip/sent-events.ts';
 import { Ring } from './gossip/ring.ts';
 import type { ContestedAlive, HeldAlive, Origin } from './membership/held-alive.ts';
 import type { Codec, DropReason } from './codec.ts';
@@ -121,6 +122,7 @@ export class Context implements StepScope {
 
   readonly events: EventWindow;
   readonly eventCopies = new EventCopies();
+  readonly sentEvents = new SentEvents();
 
   /** This node's keyring; `undefined` without encryption. */
   readonly keyring: KeyringAccess | undefined;

@@ -78,7 +78,7 @@ export function queueSizes(ctx: Context): QueueSizes {
   return {
     nodeQueue: ctx.nodeBroadcasts.size,
     intentQueue: ctx.intentBroadcasts.size,
-    eventQueue: ctx.eventBroadcasts.size,
+    eventQueue: ctx.eventBroadcasts.size + ctx.sentEvents.size,
     queryQueue: ctx.queryBroadcasts.size,
   };
 }

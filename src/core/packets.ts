@@ -18,6 +18,7 @@ import {
   sendWithBroadcasts,
   wrapUserMessage,
 } from './gossip/gossip.ts';
+import { broadcastEvent } from './gossip/passive-acks.ts';
 import type { AddressChecks } from './detection/address-checks.ts';
 import type { DemandProbes } from './detection/demand-probes.ts';
 import type { FailedMembers } from './membership/failed-members.ts';
@@ -104,7 +105,7 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
       return receiveAccusation(ctx, receivers, message, origin);
     case 'user':
       ctx.tally.messageBytesReceived.add(message.payload.length);
-      if (ctx.eventCopies.has(message.payload)) return;
+      if (ctx.eventCopies.recognise(message.payload, from)) return;
       return receiveSerf(ctx, receivers, message.payload, origin);
     default:
       return message satisfies never;
@@ -197,9 +198,10 @@ function takeSerf(
       if (payload.length > broadcastBytesMax(ctx)) return ctx.drop('too-large');
       return receiveUserEvent(ctx, message, (isNew) => {
         if (!isNew) return;
-        ctx.eventCopies.remember(payload);
+        const senders = ctx.eventCopies.remember(payload, origin.from);
         ctx.hasEventsToForward = true;
-        rebroadcast(ctx, ctx.eventBroadcasts, payload);
+        if (payload.length > gossipBytesMax(ctx)) ctx.drop('too-large');
+        else broadcastEvent(ctx, payload, senders);
       });
     case 'query':
       if (payload.length > broadcastBytesMax(ctx)) return ctx.drop('too-large');

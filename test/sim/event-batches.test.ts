@@ -36,8 +36,8 @@ function load({ nodes, perSecond, senders }: Load) {
 }
 
 it.each([
-  { nodes: 10, perSecond: 100, senders: 1, packetsMax: 42, medianMsMax: 105 },
-  { nodes: 30, perSecond: 20, senders: 1, packetsMax: 30, medianMsMax: 105 },
+  { nodes: 10, perSecond: 100, senders: 1, packetsMax: 36, medianMsMax: 105 },
+  { nodes: 30, perSecond: 20, senders: 1, packetsMax: 24, medianMsMax: 105 },
   { nodes: 30, perSecond: 20, senders: 30, packetsMax: 55, medianMsMax: 150 },
 ])(
   '$nodes nodes send at most $packetsMax packets a second each for $perSecond events a second from $senders of them',

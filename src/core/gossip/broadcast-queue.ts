@@ -11,8 +11,13 @@ interface Broadcast {
   readonly bytes: number;
   readonly order: number;
   readonly onFinished: (() => void) | undefined;
+  /** If set, the message leaves the queue after its first round. */
+  readonly onSent: OnSent | undefined;
   transmits: number;
 }
+
+/** Receives a message in the form that packets carry, and the number of its transmissions. */
+type OnSent = (message: Uint8Array, transmits: number) => void;
 
 /** A group of queued messages that have the same length, sorted oldest first. */
 interface Shelf {
@@ -76,12 +81,25 @@ export class BroadcastQueue {
    * after the last transmission of the message, or when the message is replaced or dropped.
    */
   add(added: Uint8Array, key?: string, onFinished?: () => void): void {
-    const message = this.#wrap?.(added) ?? added;
+    this.#add(this.#wrap?.(added) ?? added, { key, onFinished });
+  }
+
+  /** Like {@link add}, but the message is passed to `onSent` after its first round, and is not retransmitted. */
+  addForOneRound(added: Uint8Array, onSent: OnSent): void {
+    this.#add(this.#wrap?.(added) ?? added, { onSent });
+  }
+
+  /** Queues a message of {@link addForOneRound} again, for its remaining transmissions. */
+  putBack(message: Uint8Array, transmits: number): void {
+    this.#add(message, { transmits });
+  }
+
+  #add(message: Uint8Array, { key, onFinished, onSent, transmits = 0 }: Partial<Broadcast>): void {
     const replaced = key === undefined ? undefined : this.#byKey.get(key);
     if (replaced !== undefined) this.#remove(replaced);
     const { length: bytes } = message;
     this.#bytesMin = this.#size === 0 ? bytes : Math.min(this.#bytesMin, bytes);
-    const broadcast = { key, message, bytes, order: this.#queued, onFinished, transmits: 0 };
+    const broadcast = { key, message, bytes, order: this.#queued, onFinished, onSent, transmits };
     this.#insert(broadcast);
     if (key !== undefined) this.#byKey.set(key, broadcast);
     this.#queued += 1;
@@ -121,7 +139,9 @@ export class BroadcastQueue {
       }
       if (free < this.#bytesMin + space.overhead) break;
     }
-    if (space.transmitsMax !== undefined) this.#sent(taken, space.transmitsMax, 1);
+    if (space.transmitsMax === undefined) return free;
+    for (const broadcast of taken) this.#remove(broadcast);
+    this.#sent(taken.toReversed(), space.transmitsMax, 1);
     return free;
   }
 
@@ -133,38 +153,29 @@ export class BroadcastQueue {
     let free = space.bytesFree;
     if (this.#unsent === 0) return free;
     const taken: Broadcast[] = [];
-    // There is one list per message length, sorted oldest first. The loop below merges these lists by age, using `next`
-    // as the cursor into each list.
-    const rows = (this.#tiers[0] ?? []).map(({ bytes, broadcasts }) => ({
-      bytes,
-      broadcasts,
-      next: 0,
-    }));
     while (parts.length < space.partsMax) {
-      const row = oldestOf(rows, free - space.overhead);
-      if (row === undefined) break;
-      const broadcast = row.broadcasts[row.next] as Broadcast;
-      row.next += 1;
+      const broadcast = oldestOf(this.#tiers[0] as Tier, free - space.overhead);
+      if (broadcast === undefined) break;
+      this.#remove(broadcast);
       taken.push(broadcast);
       parts.push(broadcast.message);
       free -= broadcast.bytes + space.overhead;
     }
-    this.#sent(taken.toReversed(), space.transmitsMax ?? Infinity, copies);
+    this.#sent(taken, space.transmitsMax ?? Infinity, copies);
     return free;
   }
 
   /**
-   * Counts a transmission for each message, and removes the messages that have reached `transmitsMax`. Runs the
+   * Counts a transmission for each removed message, and reinserts those that have not reached `transmitsMax`. Runs the
    * `onFinished` callbacks at the end, when the queue is consistent again.
    */
   #sent(taken: readonly Broadcast[], transmitsMax: number, copies: number): void {
-    for (const broadcast of taken) this.#remove(broadcast);
     const finished: Broadcast[] = [];
-    // Reinserts the messages oldest first. The lists are sorted by age, so each insertion is then a cheap append.
-    for (let index = taken.length - 1; index >= 0; index -= 1) {
-      const broadcast = taken[index] as Broadcast;
+    // The messages come oldest first. The lists are sorted by age, so each insertion is a cheap append.
+    for (const broadcast of taken) {
       broadcast.transmits += copies;
-      if (broadcast.transmits < transmitsMax) this.#insert(broadcast);
+      if (broadcast.onSent !== undefined) broadcast.onSent(broadcast.message, broadcast.transmits);
+      else if (broadcast.transmits < transmitsMax) this.#insert(broadcast);
       else {
         this.#forgetKey(broadcast);
         if (broadcast.onFinished !== undefined) finished.push(broadcast);
@@ -188,6 +199,7 @@ export class BroadcastQueue {
     const index = shelfIndex(tier, broadcast.bytes);
     const { broadcasts } = tier[index] as Shelf;
     if (broadcasts.at(-1) === broadcast) broadcasts.pop();
+    else if (broadcasts[0] === broadcast) broadcasts.shift();
     else broadcasts.splice(position(broadcasts, broadcast.order), 1);
     if (broadcasts.length === 0) tier.splice(index, 1);
     this.#count(broadcast, -1);
@@ -220,18 +232,12 @@ export class BroadcastQueue {
   }
 }
 
-interface Row extends Shelf {
-  readonly next: number;
-}
-
-/** Looks at the next message of each row. Returns the row with the oldest message that fits into `bytesFree`. */
-function oldestOf<R extends Row>(rows: readonly R[], bytesFree: number): R | undefined {
-  let oldest: R | undefined;
-  for (const row of rows) {
-    const broadcast = row.broadcasts[row.next];
-    if (broadcast === undefined || row.bytes > bytesFree) continue;
-    const first = oldest?.broadcasts[oldest.next];
-    if (first === undefined || broadcast.order < first.order) oldest = row;
+/** Returns the oldest message that fits into `bytesFree`. */
+function oldestOf(tier: Tier, bytesFree: number): Broadcast | undefined {
+  let oldest: Broadcast | undefined;
+  for (const { bytes, broadcasts } of tier) {
+    const first = broadcasts[0] as Broadcast;
+    if (bytes <= bytesFree && (oldest === undefined || first.order < oldest.order)) oldest = first;
   }
   return oldest;
 }

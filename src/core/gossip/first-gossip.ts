@@ -80,6 +80,7 @@ export class FirstGossip {
       ctx.hasEventsToForward = false;
       this.#streamRounds = ctx.now < this.#streamEndsAt ? this.#streamRounds + 1 : 1;
       this.#streamEndsAt = ctx.now + streamGapIntervals * ctx.options.gossipIntervalMs;
+      ctx.sentEvents.roundSent(ctx.now, ctx.options.gossipIntervalMs);
     }
     if (sendUnsentBroadcasts(ctx, targets(ctx))) return true;
     this.#quietUntil = ctx.now + ctx.options.gossipIntervalMs;

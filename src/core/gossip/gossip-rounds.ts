@@ -11,9 +11,11 @@ import type { FailedMembers } from '../membership/failed-members.ts';
 import { Ticker } from '../ticker.ts';
 import { FirstGossip } from './first-gossip.ts';
 import { gossip, hasBroadcasts, hasOnlyEvents } from './gossip.ts';
+import { retransmitUnacknowledged } from './passive-acks.ts';
 
 /** Maximum number of gossip intervals until a node notices that a stream has ended. In `lan`, probes are that frequent. */
 const sleepIntervalsMax = 5;
+const repairingSleepIntervals = 2;
 
 export class GossipRounds {
   readonly #first = new FirstGossip();
@@ -30,18 +32,18 @@ export class GossipRounds {
 
   /** Called after each engine step. Sends the broadcasts that are due, and sets a timer for the others. */
   consider(ctx: Context): void {
-    if (!hasBroadcasts(ctx) || ctx.roster.size <= 1) return;
+    if (!hasWork(ctx) || ctx.roster.size <= 1) return;
     const { quietUntil } = ctx.joinBurst;
     if (ctx.now < quietUntil && ctx.eventBroadcasts.size + ctx.queryBroadcasts.size === 0) {
       return this.#first.wakeBy(ctx, quietUntil);
     }
     const hasSent = this.#first.consider(ctx);
     if (!this.#first.isSteady(ctx) || !hasOnlyEvents(ctx)) {
-      if (hasBroadcasts(ctx)) this.#ticker.arm(ctx);
+      if (hasWork(ctx)) this.#ticker.arm(ctx);
       return;
     }
     if (hasSent && this.#ticker.takeDue(ctx)) this.#retransmit(ctx);
-    const wakeAt = ctx.now + sleepIntervalsMax * ctx.options.gossipIntervalMs;
+    const wakeAt = ctx.now + sleepIntervals(ctx) * ctx.options.gossipIntervalMs;
     if (ctx.deadlines.next > wakeAt) this.#first.wakeBy(ctx, wakeAt);
   }
 
@@ -52,6 +54,22 @@ export class GossipRounds {
   }
 
   #retransmit(ctx: Context): void {
-    gossip(ctx, this.#first.isStreaming(ctx), (member) => this.#failedMembers.greet(ctx, member));
+    const packets = retransmitUnacknowledged(ctx, this.#first.isSteady(ctx));
+    // Those packets replace all but one of the round's packets, unless that would delay more urgent broadcasts.
+    const { gossipNodes } = ctx.options;
+    const isShortened = packets > 0 && hasOnlyEvents(ctx);
+    const receivers = isShortened ? Math.max(1, gossipNodes - packets) : gossipNodes;
+    const round = { receivers, isStreaming: this.#first.isStreaming(ctx) };
+    gossip(ctx, round, (member) => this.#failedMembers.greet(ctx, member));
   }
+}
+
+/** A node that is retransmitting unacknowledged events wakes sooner, because the last events may be missing too. */
+function sleepIntervals({ sentEvents, eventBroadcasts }: Context): number {
+  const isRepairing = sentEvents.size > 0 && eventBroadcasts.size > eventBroadcasts.unsent;
+  return isRepairing ? repairingSleepIntervals : sleepIntervalsMax;
+}
+
+function hasWork(ctx: Context): boolean {
+  return ctx.sentEvents.size > 0 || hasBroadcasts(ctx);
 }

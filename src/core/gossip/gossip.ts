@@ -31,9 +31,13 @@ export function wrapUserMessage(message: Uint8Array): Uint8Array {
  * Sends one round of gossip to random members. For a recently failed member, calls `greet` to send a ping instead.
  * During a stream of user events, the retransmissions of events wait until they fill a packet.
  */
-export function gossip(ctx: Context, isStreaming: boolean, greet: (member: Member) => void): void {
+export function gossip(
+  ctx: Context,
+  { receivers, isStreaming }: { readonly receivers: number; readonly isStreaming: boolean },
+  greet: (member: Member) => void,
+): void {
   ctx.tally.gossipRounds += 1;
-  for (const name of sample(ctx.roster.names, ctx.options.gossipNodes, ctx.random, isTarget(ctx))) {
+  for (const name of sample(ctx.roster.names, receivers, ctx.random, isTarget(ctx))) {
     const member = ctx.members.get(name);
     if (member === undefined) continue;
     if (isLive(member)) {
@@ -110,6 +114,11 @@ function joinParts(ctx: Context, parts: readonly Uint8Array[]): Uint8Array {
 
 /** Sends messages in the given order. Uses as many packets as needed. */
 export function sendInPackets(ctx: Context, to: Address, messages: readonly Uint8Array[]): void {
+  for (const parts of intoPackets(ctx, messages)) sendParts(ctx, to, parts, false);
+}
+
+/** Splits messages into groups that each fit into a packet, and keeps their order. */
+export function intoPackets(ctx: Context, messages: readonly Uint8Array[]): Uint8Array[][] {
   const packets: Uint8Array[][] = [];
   let free = 0;
   for (const message of messages) {
@@ -121,7 +130,7 @@ export function sendInPackets(ctx: Context, to: Address, messages: readonly Uint
     packets.at(-1)?.push(message);
     free -= bytes;
   }
-  for (const parts of packets) sendParts(ctx, to, parts, false);
+  return packets;
 }
 
 /** Maximum size of a Serf message in a gossip packet. */

@@ -90,6 +90,16 @@ export function relayIndex(
   return (size - ((degree * index + step) % size)) % size;
 }
 
+/** The ring indices that forward their broadcasts to the node at `index`: the inverse of {@link relayIndexes}. */
+export function predecessorIndexes(index: number, size: number, degree: number): number[] {
+  const indexes = new Set<number>();
+  for (let lap = 1; lap <= degree; lap += 1) {
+    indexes.add(Math.floor((lap * size - index - 1) / degree));
+  }
+  indexes.delete(index);
+  return [...indexes];
+}
+
 /** Compares by code units and not by locale, because every node must get the same order. */
 function compareCodeUnits(one: string, other: string): number {
   if (one === other) return 0;

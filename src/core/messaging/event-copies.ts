@@ -1,8 +1,9 @@
 /**
- * Recognises further copies of a user event without decoding them. Gossip delivers each event about eight times, and
+ * Recognises further copies of a user event without decoding them. Gossip delivers each event several times, and
  * all nodes forward it byte for byte. This is only a shortcut: the event window catches the copies that it misses.
  */
 
+import type { Address } from '../../model/address.ts';
 import { sameBytes } from '../../model/bytes.ts';
 
 /** Maximum number of remembered events. It is a prime, so that consecutive Lamport times get different hashes. */
@@ -11,17 +12,30 @@ const eventsMax = 127;
 /** The hash covers the start of a message, where Serf and Folkmoot write the Lamport time. */
 const hashedBytes = 21;
 
-export class EventCopies {
-  readonly #byHash = new Map<number, Uint8Array>();
+/** Maximum number of copies of one event whose senders are remembered. */
+const sendersMax = 32;
 
-  /** Remembers the encoding of an event that has been delivered. */
-  remember(encoded: Uint8Array): void {
-    this.#byHash.set(hashOf(encoded), encoded);
+interface KnownEvent {
+  readonly encoded: Uint8Array;
+  readonly senders: Address[];
+}
+
+export class EventCopies {
+  readonly #byHash = new Map<number, KnownEvent>();
+
+  /** Remembers the encoding of an event that has been delivered. Returns its senders, which further copies add to. */
+  remember(encoded: Uint8Array, from?: Address): readonly Address[] {
+    const senders = from === undefined ? [] : [from];
+    this.#byHash.set(hashOf(encoded), { encoded, senders });
+    return senders;
   }
 
-  has(encoded: Uint8Array): boolean {
+  /** Returns whether a message is a copy of a remembered event. If so, notes its sender. */
+  recognise(encoded: Uint8Array, from: Address): boolean {
     const known = this.#byHash.get(hashOf(encoded));
-    return known !== undefined && sameBytes(known, encoded);
+    if (known === undefined || !sameBytes(known.encoded, encoded)) return false;
+    if (known.senders.length < sendersMax) known.senders.push(from);
+    return true;
   }
 }
 

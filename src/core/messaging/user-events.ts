@@ -6,6 +6,7 @@ import { userEventBytesHardMax } from '../../model/message-bounds.ts';
 import { broadcastBytesMax } from '../bounds.ts';
 import type { Context } from '../context.ts';
 import { gossipBytesMax } from '../gossip/gossip.ts';
+import { broadcastEvent } from '../gossip/passive-acks.ts';
 
 /**
  * Handles a user event.
@@ -69,8 +70,7 @@ export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRec
   if (encoded.length > bytesMax) return eventTooLarge(ctx, encoded.length, bytesMax);
   ctx.eventClock.increment();
   handleUserEvent(ctx, event);
-  ctx.eventCopies.remember(encoded);
-  ctx.eventBroadcasts.add(encoded);
+  broadcastEvent(ctx, encoded, ctx.eventCopies.remember(encoded));
   return time;
 }
 

@@ -3,6 +3,7 @@ import {
   Ring,
   rebuiltAtOnceMax,
   indexOnRing,
+  predecessorIndexes,
   relayIndex,
   relayIndexes,
 } from '../../../src/core/gossip/ring.ts';
@@ -76,6 +77,17 @@ describe('the nodes that forward a broadcast', () => {
         for (let origin = 0; origin < size; origin += 1) {
           expect(hops(origin, size, degree), `${origin} of ${size}`).toBeLessThanOrEqual(most);
         }
+      }
+    }
+  });
+
+  it('come from the predecessors of a node, and from no other node', () => {
+    for (let size = 1; size <= rebuiltAtOnceMax; size += 1) {
+      const all = Array.from({ length: size }, (_, index) => index);
+      for (const degree of [2, 3, 4]) {
+        expect(all.map((to) => predecessorIndexes(to, size, degree))).toEqual(
+          all.map((to) => all.filter((from) => relayIndexes(from, size, degree).includes(to))),
+        );
       }
     }
   });
