@@ -31,7 +31,7 @@ export function broadcastEvent(
 
 /**
  * Sends each event to the predecessors that have not acknowledged it within a gossip interval. The events then
- * return to the gossip queue for their remaining transmissions. Only in a steady stream are acknowledged events dropped.
+ * return to the gossip queue for their remaining transmissions. In a steady stream, acknowledged events do not.
  * @returns the number of packets that were sent, at most `gossipNodes`
  */
 export function retransmitUnacknowledged(ctx: Context, isSteady: boolean): number {

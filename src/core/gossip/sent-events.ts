@@ -13,7 +13,7 @@ export interface SentEvent {
 }
 
 /**
- * A node watches for acknowledgements after this many first rounds that were at most this many gossip intervals apart.
+ * A node watches for acknowledgements after more than `rounds` first rounds, each within `gapIntervals` of the last.
  * That is much less than a steady stream needs. Others rely on the node even if the stream reaches it unevenly.
  */
 const watchAfter = { rounds: 4, gapIntervals: 5 } as const;
