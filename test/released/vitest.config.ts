@@ -8,7 +8,7 @@ import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync } fro
 import { dirname, join, relative, resolve } from 'node:path';
 import { defineConfig } from 'vitest/config';
 
-const commit = '52b66def';
+const commit = '28549116';
 const present = resolve(import.meta.dirname, '../..');
 const root = join(present, '.cache', 'released-tests');
 const folder = join(root, 'test', 'integration');
@@ -20,9 +20,6 @@ const aboutTheRepository = new Set(['package/dockerfile.test.ts', 'node/start-co
 const leftOut = [
   // It fails on any version if the machine needs more than the 5 s of the grace period to restart an agent.
   'never lets another member see a healthy service vanish',
-  // It fails on any version if the connection of its first join closes after the test has taken all descriptors.
-  // The current version of the test, in test/integration/node/descriptors.test.ts, waits for that connection to close.
-  'stays a member when there are none at all',
 ];
 
 checkOut();

@@ -25,8 +25,13 @@ export type Server =
   | 'coredns'
   | 'docker-compose';
 
-/** The builds of 0.1.0, 0.2.0 and 0.3.0. */
-export const releases = ['released', 'released-917c1fb', 'released-52b66def'] as const;
+/** The builds of 0.1.0 to 0.4.0. */
+export const releases = [
+  'released',
+  'released-917c1fb',
+  'released-52b66def',
+  'released-28549116',
+] as const;
 
 export type Release = (typeof releases)[number];
 
