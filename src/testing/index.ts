@@ -32,6 +32,8 @@ export type { CheckMode, DriverStyle, EngineFactory, SimulatedEngine } from './w
 export { startCluster } from './servers/test-cluster.ts';
 export type { TestCluster } from './servers/test-cluster.ts';
 export type {
+  AddressOptions,
+  CrashOptions,
   SettleOptions,
   TestClusterOptions,
   UntilOptions,

@@ -9,6 +9,7 @@ import type { Address } from '../model/address.ts';
 import { seededRandom } from '../model/random.ts';
 import type { RecorderBounds } from '../recorder/bounds.ts';
 import { RecordedEngine } from '../recorder/recorded-engine.ts';
+import type { Disk } from '../snapshot/disk.ts';
 import { codec } from '../wire/codec.ts';
 import { Keyring } from '../wire/keyring.ts';
 import { packetOverhead } from '../wire/security.ts';
@@ -44,6 +45,8 @@ export interface SessionDependencies {
   readonly createRegistrar?: CreateRegistrar;
   /** Creates the driver; the simulator passes its own. */
   readonly createDriver?: (options: DriverOptions) => SessionDriver;
+  /** The disk of the snapshot file; the simulator passes its own. */
+  readonly disk?: Disk | undefined;
   /** Creates the receiver of the engine's outputs. Set only if several processes share the node. */
   readonly createAudience?:
     ((own: EngineClientOptions, keyring: KeyringAccess | undefined) => EngineAudience) | undefined;
@@ -89,7 +92,7 @@ export class EngineSession {
     this.#post = post;
     this.#closed = closed;
     this.#advertised = options.advertise ?? options.bind;
-    this.#snapshot = this.#keeper(options);
+    this.#snapshot = this.#keeper(options, dependencies.disk);
     this.#driver = createDriver({
       transport,
       security,
@@ -212,10 +215,14 @@ export class EngineSession {
     });
   }
 
-  #keeper({ snapshot, engine }: RuntimeOptions): SnapshotKeeper | undefined {
+  #keeper(
+    { snapshot, engine }: RuntimeOptions,
+    disk: Disk | undefined,
+  ): SnapshotKeeper | undefined {
     if (snapshot === undefined) return undefined;
     return new SnapshotKeeper({
       ...snapshot,
+      ...(disk !== undefined && { disk }),
       self: engine.name,
       nodesMax: engine.membersMax,
       resume: engine.resume,

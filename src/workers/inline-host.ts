@@ -20,7 +20,7 @@ import { UdpTcpTransport } from './network/udp-tcp-transport.ts';
 /** Options for an engine that runs in the caller's thread. All of them have defaults. */
 export interface InlineOptions extends Pick<
   SessionDependencies,
-  'createEngine' | 'createRegistrar' | 'createDriver'
+  'createEngine' | 'createRegistrar' | 'createDriver' | 'disk'
 > {
   /** Creates the transport of each engine instance; by default UDP and TCP. */
   readonly transport?: () => Transport;
@@ -73,6 +73,7 @@ class InlineInstance implements EngineInstance {
         receipts: this.#receipts,
         crashed: (error) => this.#lose(error),
         closed: () => undefined,
+        disk: parts.disk,
         ...(createEngine !== undefined && { createEngine }),
         ...(createRegistrar !== undefined && { createRegistrar }),
         ...(createDriver !== undefined && { createDriver }),

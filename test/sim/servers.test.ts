@@ -250,7 +250,7 @@ describe('a test of simulated servers', () => {
 
   it('gets an error that names an option which a simulated node does not support', async () => {
     const start = (node: object) => startCluster({ nodes: 2, node }, () => null);
-    await expect(start({ snapshot: 'here' })).rejects.toThrow(/snapshot[^]*no files/);
+    await expect(start({ keyringFile: 'here' })).rejects.toThrow(/keyringFile[^]*give keys/);
     await expect(start({ bind: '127.0.0.1:1' })).rejects.toThrow(/address of its own/);
     await expect(startCluster({ nodes: 0 }, () => null)).rejects.toThrow(/nodes/);
     await expect(startCluster({ nodes: ['a', 'a'] }, () => null)).rejects.toThrow(/unique names/);

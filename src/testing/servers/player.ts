@@ -45,7 +45,7 @@ export class Player<App> {
         return faults.network(stage.network);
       case 'crash': {
         const server = stage.server(fault.node);
-        return fault.isGraceful === true ? server.stop({}) : server.crash(false);
+        return fault.isGraceful === true ? server.stop({}) : server.crash('crashed');
       }
       case 'restart':
         return fault.isNew === true ? this.#add(fault.node) : stage.server(fault.node).start();

@@ -10,6 +10,7 @@ import { forkRandom } from '../fork-random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { resolveServerOptions } from './server-options.ts';
 import type { ServerNodeOptions } from './server-options.ts';
+import { SimulatedDisk } from './simulated-disk.ts';
 import { simulatedRuntime } from './simulated-runtime.ts';
 import { currentProcess, VirtualProcess } from './virtual-process.ts';
 import type { ProcessWorld } from './virtual-process.ts';
@@ -34,7 +35,7 @@ export type ServerAction<App> = (app: App, node: FolkmootNode) => unknown;
 export interface ServerParts<App> {
   readonly cluster: Cluster;
   readonly machine: SimulatedNode;
-  readonly address: Address;
+  readonly address: () => Address;
   readonly options: ServerNodeOptions;
   readonly code: ServerCode<App>;
   /** The parts of `ProcessWorld` that come from the cluster. */
@@ -57,6 +58,7 @@ interface ServerProcess<App> {
 
 export class Server<App> {
   readonly #parts: ServerParts<App>;
+  readonly #disk = new SimulatedDisk();
   #current: ServerProcess<App> | undefined;
   #starts = 0;
   /** Whether the other servers may not look for this server, because it is new or has left the cluster. */
@@ -119,7 +121,7 @@ export class Server<App> {
     if (!this.canStart) throw stateError(this.name, 'runs');
     if (this.isRunning) {
       this.#isUnexpected = true;
-      this.crash(false);
+      this.crash('crashed');
     }
     const { cluster, machine, crashed } = this.#parts;
     this.#starts += 1;
@@ -136,12 +138,12 @@ export class Server<App> {
     });
   }
 
-  /** Kills the process without a graceful leave. With `isThreadOnly`, kills only the node's worker thread. */
-  crash(isThreadOnly: boolean): void {
+  /** Kills the process, its machine, or only the node's worker thread. The node does not leave the cluster. */
+  crash(reason: 'crashed' | 'host-down' | 'thread-lost'): void {
     const { process } = this.#running();
     const { cluster, machine } = this.#parts;
-    if (machine.isUp) cluster.stopped(machine, isThreadOnly ? 'thread-lost' : 'crashed');
-    if (isThreadOnly) return;
+    if (machine.isUp) cluster.stopped(machine, reason);
+    if (reason === 'thread-lost') return;
     process.end();
     this.#current = undefined;
   }
@@ -150,11 +152,11 @@ export class Server<App> {
   stop(options: StopOptions): void {
     const current = this.#running();
     const { process, node } = current;
-    if (node === undefined) return this.crash(false);
+    if (node === undefined) return this.crash('crashed');
     stopTimeoutOf(options);
     current.isStopping = true;
     this.#isUnexpected = true;
-    const exit = (): void => void process.setImmediate(() => this.crash(false));
+    const exit = (): void => void process.setImmediate(() => this.crash('crashed'));
     process.tick(() => void node.stop(options).then(exit, this.#parts.crashed));
   }
 
@@ -172,8 +174,9 @@ export class Server<App> {
   async #boot(current: ServerProcess<App>): Promise<void> {
     const { cluster, machine, address, options, code, others, seeds } = this.#parts;
     const { process } = current;
-    const resolved = resolveServerOptions(options, machine.id, address);
-    const running = await startNode(resolved, simulatedRuntime({ cluster, machine, process }));
+    const resolved = resolveServerOptions(options, machine.id, address());
+    const runtime = simulatedRuntime({ cluster, machine, process, disk: this.#disk });
+    const running = await startNode(resolved, runtime);
     const node = nodeInProcess(running, process);
     current.node = node;
     if (seeds !== undefined) void join(running, seeds, process, this.#isUnexpected); // Never rejects.

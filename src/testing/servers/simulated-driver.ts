@@ -37,6 +37,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   readonly #tally = new DriverTally();
   #engine: DrivenEngine | undefined;
   #epoch = 0;
+  #isSnapshotDue = false;
 
   constructor(options: DriverOptions, { world, machine, process }: SimulatedDriverParts) {
     this.#options = options;
@@ -59,7 +60,9 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
   }
 
   command(id: number, command: Command): void {
-    if (this.#isRunning) this.#machine.command(command, undefined, id);
+    if (!this.#isRunning) return;
+    if (command.kind === 'leave') this.#options.snapshot?.leave();
+    this.#machine.command(command, undefined, id);
   }
 
   verdict(call: number, verdict: Verdict): void {
@@ -90,6 +93,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
     const { tally } = this.#machine;
     const { counters, streamsDialled, streamsServed, pausedMsMax, drops } = tally;
     const { packetsReceived, packetsSent, bytesReceived, bytesSent } = counters;
+    const { snapshot } = this.#options;
     const engine = this.#opened().stats();
     return {
       ...engine,
@@ -105,6 +109,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
       receiveBufferBytes: this.#options.receiveBufferBytes,
       pausedMsMax,
       wireDrops: Object.fromEntries(drops),
+      ...(snapshot !== undefined && { snapshot: snapshot.stats }),
     };
   }
 
@@ -156,14 +161,31 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
     return this.#engine;
   }
 
+  /** Called after each change of a member or a Lamport clock. An idle node sets no timer, which would slow the run. */
+  #writeSnapshotSoon(): void {
+    const { snapshot } = this.#options;
+    if (snapshot === undefined || this.#isSnapshotDue) return;
+    const write = (): void => {
+      this.#isSnapshotDue = false;
+      if (this.#isRunning) snapshot.expire(this.#options.now());
+    };
+    this.#isSnapshotDue = true;
+    this.#process.setTimer(write, snapshot.flushIntervalMs);
+  }
+
   #emit(output: Exclude<Output, Carried>): boolean {
     const { listener } = this.#options;
     switch (output.kind) {
       case 'fact':
+        this.#options.snapshot?.fact(output.fact);
+        this.#writeSnapshotSoon();
         listener.fact(output.fact);
         return false;
       case 'user-event':
       case 'query':
+        this.#writeSnapshotSoon();
+        listener.message(output);
+        return false;
       case 'query-progress':
         listener.message(output);
         return false;

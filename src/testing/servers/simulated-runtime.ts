@@ -2,6 +2,7 @@
 
 import { Engine } from '../../core/engine.ts';
 import type { StartRuntime } from '../../node/start-runtime.ts';
+import type { Disk } from '../../snapshot/disk.ts';
 import { startInline } from '../../workers/inline-host.ts';
 import { transportCounters } from '../../workers/network/transport.ts';
 import type { Transport } from '../../workers/network/transport.ts';
@@ -15,6 +16,7 @@ export interface SimulatedRuntimeParts {
   readonly cluster: Cluster;
   readonly machine: SimulatedNode;
   readonly process: VirtualProcess;
+  readonly disk: Disk;
 }
 
 /** Creates the runtime for a node on a simulated machine. Call it from inside the simulated `process`. */
@@ -22,6 +24,7 @@ export function simulatedRuntime({
   cluster,
   machine,
   process,
+  disk,
 }: SimulatedRuntimeParts): StartRuntime {
   return (options, listener) =>
     startInline(options, listener, {
@@ -35,6 +38,7 @@ export function simulatedRuntime({
         return engine;
       },
       createRegistrar: simulatedRegistrar,
+      disk,
     });
 }
 

@@ -1,5 +1,7 @@
 /** The TCP connections that the servers' own code opens. They use the same links as Folkmoot's traffic. */
 
+import { isIP } from 'node:net';
+
 import { formatAddress } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
 import type { Random } from '../../model/random.ts';
@@ -19,6 +21,7 @@ const ephemeralPorts = { min: 32_768, count: 28_000 } as const;
 export interface TcpMachine {
   readonly name: string;
   readonly index: number;
+  /** The current address. It changes if the server restarts at another one. */
   readonly ip: string;
 }
 
@@ -58,6 +61,7 @@ export class TcpNetwork {
     this.#random = forkRandom(cluster.seed, 'sockets');
   }
 
+  /** Adds a machine, or its new address. An old address stays known, so that no connection to it becomes real. */
   add(machine: TcpMachine): void {
     // A URL turns a host name into lower case.
     this.#machines.set(machine.name.toLowerCase(), machine).set(machine.ip, machine);
@@ -70,7 +74,7 @@ export class TcpNetwork {
   find(from: TcpMachine, host: string, port: number): Destination | undefined {
     if (!isLoopbackHost(host)) {
       const machine = this.#machines.get(host.toLowerCase());
-      return machine && { machine, address: { ip: machine.ip, port } };
+      return machine && { machine, address: { ip: isIP(host) === 0 ? machine.ip : host, port } };
     }
     const users = [...(this.#ports.get(port)?.keys() ?? [])];
     const machine = users.includes(from) ? from : users[0];
@@ -96,11 +100,12 @@ export class TcpNetwork {
       ip: isLoopbackHost(to.address.ip) ? to.address.ip : from.ip,
       port: this.#freePort(),
     };
-    const client = this.#end(process, { machine: from, address: local }, to);
+    const here = { machine: from, address: local };
+    const client = this.#end(process, here, to);
     const attempt = (count: number): void => {
       if (client.isClosed) return;
       if (count === connecting.attemptsMax) return client.arrive(['ETIMEDOUT']);
-      const [thereMs, backMs] = [this.#flight(from, to.machine), this.#flight(to.machine, from)];
+      const [thereMs, backMs] = [this.#flight(here, to), this.#flight(to, here)];
       const isCut = thereMs === undefined || backMs === undefined;
       this.#trace(from, to, isCut ? 'lost' : 'socket', isCut ? '(cut)' : 'connect');
       if (isCut) this.#plan(connecting.firstMs * 2 ** count, () => attempt(count + 1));
@@ -138,7 +143,7 @@ export class TcpNetwork {
     const path: TcpPath = {
       now: () => this.#cluster.now,
       plan: (afterMs, run) => this.#plan(afterMs, run),
-      flight: () => this.#flight(here.machine, there.machine),
+      flight: () => this.#flight(here, there),
       flushSoon: (end) => this.#flushSoon(end),
       closed: (end) => this.#open.delete(end),
       trace: (action, detail) => this.#trace(here.machine, there, action, detail),
@@ -165,9 +170,17 @@ export class TcpNetwork {
     this.#toFlush.add(end);
   }
 
-  #flight(from: TcpMachine, to: TcpMachine): number | undefined {
-    if (from === to) return loopbackMs;
-    return this.#cluster.network.flight({ from: from.index, to: to.index }, this.#random);
+  #flight(from: Destination, to: Destination): number | undefined {
+    if (!this.#isPresent(from) || !this.#isPresent(to)) return undefined;
+    if (from.machine === to.machine) return loopbackMs;
+    const route = { from: from.machine.index, to: to.machine.index };
+    return this.#cluster.network.flight(route, this.#random);
+  }
+
+  /** Whether the machine has power, and still has this address. */
+  #isPresent({ machine, address }: Destination): boolean {
+    if (this.#cluster.nodes.get(machine.name)?.downReason === 'host-down') return false;
+    return isLoopbackHost(address.ip) || address.ip === machine.ip;
   }
 
   #freePort(): number {

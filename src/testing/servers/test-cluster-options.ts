@@ -21,6 +21,18 @@ export interface TestClusterOptions {
   readonly trace?: TraceMode;
 }
 
+export interface CrashOptions {
+  /** Whether the whole machine loses power. Connections to it then time out, instead of being refused. */
+  readonly host?: boolean;
+  /** Whether only the node's worker thread ends. The node restarts that thread. */
+  readonly thread?: boolean;
+}
+
+export interface AddressOptions {
+  /** The server's IP address. No running server may have it. Default: its previous address, or else a free one. */
+  readonly ip?: string | undefined;
+}
+
 export interface UntilOptions {
   /** Maximum time to wait, in virtual ms. After that time, the wait fails. Default 60,000. */
   readonly withinMs?: number;

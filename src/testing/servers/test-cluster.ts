@@ -10,6 +10,7 @@ import { ConvergenceCheck } from '../convergence.ts';
 import { Faults } from '../faults.ts';
 import { defaultConditions } from '../link.ts';
 import type { LinkConditions } from '../link.ts';
+import { Addresses } from './addresses.ts';
 import { isPossible } from './fault.ts';
 import type { Fault } from './fault.ts';
 import { describeFault } from './fault-words.ts';
@@ -20,7 +21,13 @@ import type { Schedule } from './schedule.ts';
 import { Server } from './server.ts';
 import type { ServerAction, ServerCode } from './server.ts';
 import { TcpNetwork } from './tcp-network.ts';
-import type { SettleOptions, TestClusterOptions, UntilOptions } from './test-cluster-options.ts';
+import type {
+  AddressOptions,
+  CrashOptions,
+  SettleOptions,
+  TestClusterOptions,
+  UntilOptions,
+} from './test-cluster-options.ts';
 
 const startWithinMs = 60_000;
 const waitWithinMsDefault = 60_000;
@@ -53,8 +60,7 @@ export class TestCluster<App> {
   readonly #servers = new Map<string, Server<App>>();
   readonly #convergence = new ConvergenceCheck();
   readonly #checks = new Set<() => void>();
-  /** Maps each server's name to its IP address. */
-  readonly #addresses = new Map<string, string>();
+  readonly #addresses = new Addresses((name) => this.isRunning(name));
   readonly #pump: Pump;
   readonly #player: Player<App>;
   readonly #tcp: TcpNetwork | undefined;
@@ -106,7 +112,7 @@ export class TestCluster<App> {
       isCut: () => this.#isCut(),
       run: (forMs) => this.run(forMs),
     });
-    for (const name of namesOf(options.nodes)) this.#add(name, false);
+    for (const name of namesOf(options.nodes)) this.#add(name, { isLate: false });
   }
 
   get seed(): number {
@@ -145,12 +151,10 @@ export class TestCluster<App> {
     return this.#server(name).machine.isPaused;
   }
 
-  /**
-   * Ends the process of a server, like `kill -9`. With `thread: true`, only the node's worker thread ends, and the node
-   * restarts that thread. Throws `ERR_STATE` if the server is not running.
-   */
-  crash(name: string, options: { readonly thread?: boolean } = {}): void {
-    this.#server(name).crash(options.thread === true);
+  /** Ends the process of a server, like `kill -9`. Throws `ERR_STATE` if the server is not running. */
+  crash(name: string, { host, thread }: CrashOptions = {}): void {
+    const reason = thread === true ? 'thread-lost' : 'crashed';
+    this.#server(name).crash(host === true ? 'host-down' : reason);
   }
 
   /**
@@ -168,20 +172,25 @@ export class TestCluster<App> {
 
   /**
    * Starts one more server, and returns its name. By default, the server after `n3` is named `n4`. Throws `ERR_OPTION`
-   * if the name is taken.
+   * if the name or the address is taken.
    */
-  add(name: string = nextName(this.names)): string {
+  add(name: string = nextName(this.names), { ip }: AddressOptions = {}): string {
     if (this.#servers.has(name)) throw optionError('name', name, 'Give a name that no server has.');
-    this.#add(name, true).start();
+    this.#add(name, { isLate: true, ip }).start();
     return name;
   }
 
   /**
    * Starts a server that is down, or whose code has shut its node down. A new process runs the server's code again.
-   * Throws `ERR_STATE` for any other server.
+   * Throws `ERR_STATE` for any other server, and `ERR_OPTION` if a running server has the address.
    */
-  restart(name: string): void {
-    this.#server(name).start();
+  restart(name: string, { ip }: AddressOptions = {}): void {
+    const server = this.#server(name);
+    if (server.canStart) {
+      this.#addresses.assign(name, ip);
+      this.#tcp?.add(this.#addresses.machineOf(server.machine));
+    }
+    server.start();
   }
 
   /**
@@ -357,10 +366,9 @@ export class TestCluster<App> {
     throw optionError('name', name, `Give one of ${this.names.join(', ')}.`);
   }
 
-  #add(name: string, isLate: boolean): Server<App> {
+  #add(name: string, { isLate, ip }: AddressOptions & { readonly isLate: boolean }): Server<App> {
     const { node = {}, join = true } = this.#options;
-    const index = this.#servers.size + 1;
-    const ip = `10.0.${index >> 8}.${index & 0xff}`;
+    this.#addresses.assign(name, ip);
     const machine = this.#cluster.add({
       id: name,
       security: { keyring: undefined, label: '' },
@@ -368,18 +376,19 @@ export class TestCluster<App> {
       receiveBufferBytes: receiveBufferBytesDefault,
       eventsKept: 0,
     });
-    const tcp = this.#tcp && { network: this.#tcp, machine: { name, ip, index: machine.index } };
+    const host = this.#addresses.machineOf(machine);
+    const tcp = this.#tcp && { network: this.#tcp, machine: host };
     tcp?.network.add(tcp.machine);
     const others = (): readonly string[] => this.names.filter((other) => other !== name);
     const server = new Server<App>({
       cluster: this.#cluster,
       machine,
-      address: { ip, port: gossipPort },
+      address: () => ({ ip: host.ip, port: gossipPort }),
       options: typeof node === 'function' ? node(name) : node,
       code: this.#code,
       world: {
         tcp,
-        lookUp: (host) => this.#addresses.get(host),
+        lookUp: (other) => this.#addresses.of(other),
         running: () => this.#pump.running(),
       },
       others,
@@ -389,7 +398,6 @@ export class TestCluster<App> {
         this.#crash ??= { name, error };
       },
     });
-    this.#addresses.set(name, ip);
     this.#servers.set(name, server);
     return server;
   }

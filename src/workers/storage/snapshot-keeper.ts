@@ -102,6 +102,10 @@ export class SnapshotKeeper {
     this.#file?.leave();
   }
 
+  get flushIntervalMs(): number {
+    return this.#options.flushIntervalMs;
+  }
+
   /** The time by which {@link expire} must next be called. */
   get deadline(): number {
     return this.#file?.deadline ?? this.#openAt;
