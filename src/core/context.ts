@@ -5,6 +5,7 @@
 
 import { Coordinates } from '../coordinates/coordinates.ts';
 import { formatAddress, ipToBytes } from '../model/address.ts';
+import type { Address } from '../model/address.ts';
 import { evolve } from '../model/evolve.ts';
 import type { Members } from '../model/evolve.ts';
 import type { Cause, Fact } from '../model/fact.ts';
@@ -27,11 +28,11 @@ import type { KeyringAccess } from './messaging/keyring.ts';
 import type { EngineOptions } from './options.ts';
 import type { Output } from './output.ts';
 import { EarlySync } from './joining/early-sync.ts';
-import { JoinBurst } from './joining/join-burst.ts';
 import { EventCopies } from './messaging/event-copies.ts';
 import { EventWindow } from './messaging/event-window.ts';
 import { RecentIntents } from './membership/recent-intents.ts';
 import { Roster } from './membership/roster.ts';
+import { Tombstones } from './membership/tombstones.ts';
 import { ignoredBefore, startTimes } from './start-times.ts';
 import { LogThrottle } from './log-throttle.ts';
 import type { StepScope } from './step-scope.ts';
@@ -45,9 +46,8 @@ export type LocalState = 'idle' | 'alive' | 'leaving' | 'left';
 /**
  * Which members answer this node's own pings ({@link ./detection/self-check.ts}). With any value but `most`, the node
  * is cut off.
- * `relayed` means that the silent members do answer another member.
  */
-export type Reach = 'most' | 'few' | 'relayed' | 'none';
+export type Reach = 'most' | 'few' | 'none';
 
 /** What an engine needs in addition to its options. */
 export interface EngineDependencies {
@@ -73,7 +73,6 @@ export class Context implements StepScope {
   readonly #ring = new Ring();
   readonly earlySync = new EarlySync();
   readonly finalSync = new FinalSync();
-  readonly joinBurst = new JoinBurst();
   readonly heldEvents = new HeldEvents();
   readonly suspicions = new Suspicions();
   readonly flapDamping = new FlapDamping();
@@ -86,6 +85,7 @@ export class Context implements StepScope {
   /** The alive messages that give a different address for a known node name. Collected during one engine step. */
   readonly contested: ContestedAlive[] = [];
   readonly recentIntents = new RecentIntents();
+  readonly tombstones = new Tombstones();
   /** The members whose removal was requested. The removal waits until SWIM reports the member as failed or left. */
   readonly pendingPrunes = new Set<string>();
   /** How long a failed or left member stays listed, in ms, keyed by member name. Overrides the general timeouts. */
@@ -111,8 +111,12 @@ export class Context implements StepScope {
   onFact: ((fact: Fact) => void) | undefined;
   /** Whether the unsent user events include events of other nodes ({@link ./gossip/first-gossip.ts}). */
   hasEventsToForward = false;
-  /** Whether another node claimed this node's name in the current step. */
-  isNameDisputed = false;
+  /** The other address at which a message of the current step has placed this node's name. */
+  rival: Address | undefined;
+  /** The last node that pinged this node by name while this node knew nobody. The next push/pull clears the field. */
+  pinger: { readonly name: string; readonly to: Address } | undefined;
+  /** The end of the burst of joins in which this node has joined ({@link ./joining/join-batch.ts}). */
+  burstEndsAt = -Infinity;
   /** Whether this node has ever merged another node's state in a push/pull. */
   hasMerged = false;
 
@@ -220,7 +224,7 @@ export class Context implements StepScope {
       }
     }
     if (fact.kind === 'member-reaped') this.coordinates?.forget(fact.name);
-    this.joinBurst.fact(fact);
+    this.tombstones.fact(fact, before);
     this.tally.fact(fact);
     this.outputs.push({ kind: 'fact', fact });
     this.onFact?.(fact);

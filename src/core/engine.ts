@@ -60,7 +60,7 @@ const noCoordinates: CoordinateView = new Map();
 export class Engine {
   readonly #ctx: Context;
   readonly #verifications = new Verifications();
-  readonly #selfCheck = new SelfCheck(this.#verifications);
+  readonly #selfCheck = new SelfCheck();
   readonly #prober = new Prober((ctx) => this.#selfCheck.start(ctx));
   readonly #demandProbes = new DemandProbes();
   readonly #relays = new Relays();
@@ -70,7 +70,7 @@ export class Engine {
   readonly #addressChecks = new AddressChecks();
   readonly #nameContests = new NameContests(this.#addressChecks, this.#deathChecks);
   readonly #queries: Queries;
-  readonly #conflict = new NameVote();
+  readonly #conflict = new NameVote(this.#addressChecks);
   readonly #joins = new Joins(this.#addressChecks);
   readonly #failedMembers = new FailedMembers();
   readonly #joinBatch = new JoinBatch();
@@ -120,10 +120,7 @@ export class Engine {
     ctx.outputs = [];
     const { liveChanges } = ctx;
     this.#take(input);
-    if (ctx.isNameDisputed) {
-      ctx.isNameDisputed = false;
-      this.#conflict.dispute(ctx, this.#queries);
-    }
+    this.#conflict.consider(ctx, this.#queries);
     this.#nameContests.consider(ctx);
     // Most packets are probes or repeated broadcasts, which change no member.
     if (input.kind !== 'packet' || ctx.liveChanges > liveChanges) {
@@ -276,7 +273,6 @@ export class Engine {
       case 'ping-timeout':
         return this.#userPings.timeout(ctx, timer.sequence);
       case 'suspicion':
-      case 'accusation':
       case 'verify-suspect':
       case 'verification':
         return this.#verifications.fire(ctx, timer);
@@ -382,9 +378,7 @@ export class Engine {
         if (message.kind !== 'push-pull') return ctx.drop('unknown-type');
         // Every node lists itself in its reply. If the expected name is missing, a different node has answered.
         if (!message.nodes.some(({ name }) => name === purpose.name)) return ctx.drop('bad-name');
-        const member = ctx.members.get(purpose.name);
-        const from = { ip: member?.ip ?? '', port: member?.port ?? 0 };
-        return mergeQuietly(ctx, message, from);
+        return mergeQuietly(ctx, message, purpose.to);
       }
       case 'catalogue-pull':
       case 'fetch-outputs':
@@ -415,10 +409,7 @@ export class Engine {
     if (purpose?.kind === 'catalogue-pull' || purpose?.kind === 'fetch-outputs') {
       return this.#catalogue.failed(purpose, failure);
     }
-    if (purpose?.kind === 'tether') {
-      if (failure.reason === 'refused') this.#deathChecks.tetherRefused(ctx, purpose.name);
-      return this.#tethers.failed(ctx, purpose.name);
-    }
+    if (purpose?.kind === 'tether') return this.#tethers.failed(ctx, purpose.name);
     if (purpose?.kind === 'address-check')
       return this.#addressChecks.failed(ctx, purpose.sequence, failure);
     if (purpose?.kind === 'verification')

@@ -9,7 +9,7 @@ import type { BroadcastQueue } from './gossip/broadcast-queue.ts';
 import type { CatalogueSync } from './catalogue/sync.ts';
 import type { Context } from './context.ts';
 import type { Origin } from './membership/held-alive.ts';
-import { causeOf } from './context.ts';
+import { causeOf, isLive } from './context.ts';
 import type { DeathChecks } from './detection/death-checks.ts';
 import {
   gossipBytesMax,
@@ -76,8 +76,7 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
   const { from } = origin;
   switch (message.kind) {
     case 'ping':
-      answerPing(ctx, message, from);
-      return receivers.prober.startEarly(ctx);
+      return answerPing(ctx, message, from);
     case 'indirect-ping':
       return receivers.relays.start(ctx, message, from);
     case 'ack':
@@ -121,8 +120,6 @@ function receiveAccusation(
   const { refutations } = ctx;
   if (accusation.kind === 'suspect') applySuspect(ctx, accusation, causeOf(origin));
   else receivers.verifications.heard(ctx, accusation, causeOf(origin));
-  // After a restart without seeds, this node knows nobody. The sender reconnects only if it gets no refutation.
-  if (ctx.knownMembers <= 1) return;
   // The sender gets a refutation directly, because it might be the only member that this node can reach.
   if (ctx.refutations > refutations)
     ctx.staleAnswers.push(ctx.codec.encode(aliveOf(ctx, ctx.self)));
@@ -241,7 +238,9 @@ function answerPing(ctx: Context, ping: Ping, from: Address): void {
   // other node seem alive.
   if (!isPingForUs(ctx, ping)) return ctx.drop('bad-name');
   const ack = { kind: 'ack', sequence: ping.sequence, payload: ackPayload(ctx) } as const;
-  sendWithBroadcasts(ctx, replyAddress(ping, from), ctx.codec.encode(ack));
+  const to = replyAddress(ping, from);
+  sendWithBroadcasts(ctx, to, ctx.codec.encode(ack));
+  if (ctx.knownMembers <= 1 && ping.node !== '') ctx.pinger = { name: ping.sourceNode, to };
   answerGone(ctx, ping, from);
 }
 
@@ -251,8 +250,9 @@ function answerPing(ctx: Context, ping: Ping, from: Address): void {
  */
 export function answerGone(ctx: Context, ping: Ping, from: Address): void {
   const member = ctx.members.get(ping.sourceNode);
-  if (member?.nodeState !== 'failed' && member?.nodeState !== 'left') return;
-  const { name: node, incarnation } = member;
+  if (member === undefined || isLive(member)) return;
+  if (member.nodeState === 'unknown' && member.memberState !== 'left') return;
+  const [node, incarnation] = [member.name, ctx.tombstones.incarnationOf(member)];
   const dead = { kind: 'dead', incarnation, node, from: ctx.options.name } as const;
   sendParts(ctx, replyAddress(ping, from), [ctx.codec.encode(dead)], false);
 }

@@ -21,7 +21,7 @@ export class Ticker {
   /** Arms the next tick, unless it is armed already. */
   arm(ctx: Context): void {
     if (this.#isArmed) return;
-    this.takeDue(ctx);
+    this.#advance(ctx);
     this.#isArmed = true;
     ctx.deadlines.arm(this.#nextAt, this.#timer);
   }
@@ -29,16 +29,15 @@ export class Ticker {
   /** Called when the timer fires. */
   fired(ctx: Context): void {
     this.#isArmed = false;
-    this.takeDue(ctx);
+    this.#advance(ctx);
   }
 
-  /** Returns whether a tick has passed while no timer was armed, and moves on to the first tick in the future. */
-  takeDue(ctx: Context): boolean {
-    if (this.#isArmed || ctx.now < this.#nextAt) return false;
+  /** Moves on to the first tick in the future. */
+  #advance(ctx: Context): void {
+    if (ctx.now < this.#nextAt) return;
     const { gossipIntervalMs } = ctx.options;
     this.#nextAt += Math.floor((ctx.now - this.#nextAt) / gossipIntervalMs) * gossipIntervalMs;
     // A rounding error can make a second iteration necessary.
     while (this.#nextAt <= ctx.now) this.#nextAt += gossipIntervalMs;
-    return true;
   }
 }

@@ -34,8 +34,6 @@ export type Timer =
   | { readonly kind: 'ping-timeout'; readonly sequence: number }
   /** A suspicion has timed out. The timer is stale if `token` does not match the current suspicion. */
   | { readonly kind: 'suspicion'; readonly name: string; readonly token: number }
-  /** Time to send the suspect message directly to the suspected member. Ignored if the suspicion has ended. */
-  | { readonly kind: 'accusation'; readonly name: string; readonly incarnation: number }
   /** Time to verify that a suspected member is silent. Ignored if the suspicion has ended. */
   | { readonly kind: 'verify-suspect'; readonly name: string; readonly incarnation: number }
   /** Time for the next step of a verification. The timer is stale if the verification has ended. */

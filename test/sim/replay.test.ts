@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 2cdb85930760047d",
-        "seed 20260801: 29d8552bc3d2785b",
-        "seed 4294967295: 0067dd7007fa86f5",
+        "seed 1: f9285359f9f92ecd",
+        "seed 20260801: 8cbcfcaf29e2d2af",
+        "seed 4294967295: ed06caf812dc3249",
       ]
     `);
   });

@@ -58,27 +58,23 @@ describe('a machine that reaches only one other', () => {
     return staged;
   }
 
-  it.each([1, 2, 3])('fails once, stays failed, and gets nobody else failed (seed %i)', (seed) => {
+  it.each([1, 2, 3])('stays a member, and gets nobody failed (seed %i)', (seed) => {
     const staged = halfConnected(seed);
     staged.simulation.run(180_000);
-    expect(new Set(staged.statusesOf('n1').slice(1))).toEqual(new Set(['failed']));
     staged.simulation.faults.heal();
     expect(untilAlive(staged, 'n1')).toBeLessThan(3_000);
     repair(staged);
     expect(staged.failuresOf(staged.healthy)).toBe(0);
-    expect(staged.failuresOf(staged.sick)).toBe(1);
+    expect(staged.failuresOf(staged.sick)).toBe(0);
   });
 
-  it('knows that it is cut off, is the only one to think so, and stops accusing', () => {
+  it('knows that it is cut off, and is the only one to think so', () => {
     const staged = halfConnected(4);
     const { simulation } = staged;
     const cutOff = (): string[] =>
       simulation.liveNodes.filter((node) => node.stats().isCutOff).map(({ id }) => id);
-    simulation.run(15_000);
-    const suspicions = simulation.node('n1').eventCount('member-suspect');
-    simulation.run(60_000);
+    simulation.run(75_000);
     expect(cutOff()).toEqual(['n1']);
-    expect(simulation.node('n1').eventCount('member-suspect')).toBe(suspicions);
     repair(staged);
     expect(cutOff()).toEqual([]);
   });

@@ -73,11 +73,6 @@ export class DeathChecks {
     if (check !== undefined) check.hadTether = true;
   }
 
-  /** Called when a member's port refuses a new tether. The member may have died while a slow join delayed the tether. */
-  tetherRefused(ctx: Context, name: string): void {
-    if (ctx.joinBurst.isSlowAt(ctx.now)) this.begin(ctx, name);
-  }
-
   /** Called when another node reports that a process refuses connections. This node then checks that process too. */
   reported(ctx: Context, { from, node, refusals }: RefusalReport): void {
     // Only a node that has a tether to this node may request a check.

@@ -1,6 +1,6 @@
 /**
  * Keeps a badly connected node from failing and returning over and over (docs/internals/adr/0018), because each such
- * change makes every member move work. The node withholds its refutation until its connection has been stable for a
+ * change makes every member move work. The node withholds its refutation until some member has answered it for a
  * time that grows with each failure. The count lives in the flapping process, so a restart ends the delay.
  */
 
@@ -30,19 +30,14 @@ export class FlapDamping {
     return this.#held !== undefined;
   }
 
-  /** Called when this node is cut off and learns that it was declared failed. */
+  /** Called when nobody has answered this node, and it learns that it was declared failed. */
   declaredFailed(ctx: StepScope, accusation: Accusation): void {
     if (accusation.incarnation <= this.#failedIncarnation) return;
     if (ctx.now - this.#changedAt > memoryMs(ctx)) this.#failures = 0;
     this.#failures += 1;
     this.#failedIncarnation = accusation.incarnation;
     this.#changedAt = ctx.now;
-    if (this.#stableMs(ctx) > 0) this.hold(ctx, accusation);
-  }
-
-  /** Stops refuting accusations until {@link dueToRefute} ends the delay. */
-  hold(ctx: StepScope, accusation: Accusation): void {
-    if (this.isHolding) return;
+    if (this.#stableMs(ctx) === 0 || this.isHolding) return;
     this.#held = { since: ctx.now, accusation };
     const text = 'this node lets the others list it as failed until its connection is stable';
     ctx.noteThrottled('warn', text, { failures: this.#failures, stableMs: this.#stableMs(ctx) });
@@ -56,10 +51,10 @@ export class FlapDamping {
     return true;
   }
 
-  /** Returns the accusation to refute if the delay is over. `connectedAt` is when the last cut ended. */
-  dueToRefute(ctx: StepScope, connectedAt: number, isConnected: boolean): Accusation | undefined {
+  /** Returns the accusation to refute if the delay is over. `isolatedAt` is when nobody last answered this node. */
+  dueToRefute(ctx: StepScope, isolatedAt: number): Accusation | undefined {
     if (this.#held === undefined) return undefined;
-    const isStable = isConnected && ctx.now - connectedAt >= this.#stableMs(ctx);
+    const isStable = ctx.now - isolatedAt >= this.#stableMs(ctx);
     const isOverdue = ctx.now - this.#held.since >= memoryMs(ctx);
     return isStable || isOverdue ? this.#held.accusation : undefined;
   }

@@ -11,7 +11,7 @@ import type { Ack, IndirectPing, Ping } from '../../model/message.ts';
 import { sample } from '../../model/random.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
-import { hasBroadcasts, sendMessages, sendWithBroadcasts } from '../gossip/gossip.ts';
+import { sendMessages, sendWithBroadcasts } from '../gossip/gossip.ts';
 import { applySuspect, forgetNode } from '../membership/nodes.ts';
 import { takeAckPayload } from './ping-payload.ts';
 import type { Timer } from '../timer.ts';
@@ -19,12 +19,6 @@ import type { Timer } from '../timer.ts';
 /** The minimum memberlist protocol versions for pings over TCP, and for nacks. */
 const streamPingProtocol = 3;
 const nackProtocol = 4;
-
-/** The share of the probe interval by which a probe may start early. */
-const earlyShareMax = 0.9;
-
-/** Minimum cluster size for early probes. With fewer probers, uneven gaps would delay the detection of a failure. */
-const earlyNodesMin = 5;
 
 interface Relay {
   readonly name: string;
@@ -62,30 +56,12 @@ export class Prober {
   /** Starts the next probe, or postpones it until the running one has ended. */
   tick(ctx: Context): void {
     ctx.arm(ctx.options.probeIntervalMs, { kind: 'probe' });
-    if (ctx.now < ctx.joinBurst.quietUntil) return;
     const probe = this.#probe;
     if (probe === undefined) return this.#start(ctx);
     this.#isOverdue = true;
     // An unhealthy node extends its probes by several intervals. The check of its connection does not wait that long.
     const isLong = ctx.now >= probe.startedAt + ctx.options.probeIntervalMs;
     if (isLong && missesMostNacks(probe)) this.#onSilence(ctx);
-  }
-
-  /**
-   * Starts the next probe ahead of its time, because a ping has woken this idle node anyway. Waking up costs more CPU
-   * time than the probe itself. The later probes keep their times, so the rate of probes stays the same.
-   */
-  startEarly(ctx: Context): void {
-    const { deadlines } = ctx;
-    const { probeIntervalMs } = ctx.options;
-    if (ctx.liveNodes < earlyNodesMin || hasBroadcasts(ctx)) return;
-    if (!this.isStart(deadlines.first)) return;
-    const dueAt = deadlines.next;
-    // An overdue probe is left to its timer, so that a node does not catch up on the probes that it missed in a pause.
-    if (dueAt <= ctx.now || dueAt > ctx.now + earlyShareMax * probeIntervalMs) return;
-    deadlines.takeDue(dueAt);
-    deadlines.arm(dueAt + probeIntervalMs, { kind: 'probe' });
-    this.#start(ctx);
   }
 
   /** Pings the target through other members and over TCP, because the direct ack is overdue. */
@@ -140,8 +116,6 @@ export class Prober {
     const from = ctx.options.name;
     this.#finish(ctx);
     if (missesMostNacks(probe)) this.#onSilence(ctx);
-    // Others reach the members that this node cannot reach, so its failed probe says nothing about the target.
-    if (ctx.reach === 'relayed') return;
     applySuspect(
       ctx,
       { kind: 'suspect', incarnation, node: name, from },
@@ -243,7 +217,7 @@ export function pingFor(ctx: Context, target: { readonly name: string }, sequenc
 }
 
 /** Builds the request that a relay node pings `target` on behalf of this node. */
-export function indirectPingFor(
+function indirectPingFor(
   ctx: Context,
   target: Member,
   { sequence, nack }: Pick<IndirectPing, 'sequence' | 'nack'>,

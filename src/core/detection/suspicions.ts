@@ -3,7 +3,6 @@
 import type { Suspect } from '../../model/message.ts';
 import type { StepScope } from '../step-scope.ts';
 import { suspicionLengthMs, suspicionTimeoutMs } from '../scaling.ts';
-import type { Timer } from '../timer.ts';
 
 type Accusation = Omit<Suspect, 'kind'>;
 
@@ -19,8 +18,8 @@ export interface Suspicion {
   maxMs: number;
   /** The nodes that suspect the member. The first entry started the suspicion; the others have confirmed it. */
   accusers: readonly string[];
-  /** Whether the member has ignored this node's own pings during the suspicion ({@link ./verifications.ts}). */
-  isVerified: boolean;
+  /** When the member last ignored this node's own pings ({@link ./verifications.ts}). */
+  verifiedAt: number;
   startedAt: number;
   token: number;
 }
@@ -49,7 +48,7 @@ export class Suspicions {
       minMs,
       maxMs: minMs * suspicionMaxTimeoutMult,
       accusers: [from],
-      isVerified: false,
+      verifiedAt: -Infinity,
       startedAt: ctx.now,
       token: 0,
     });
@@ -58,22 +57,6 @@ export class Suspicions {
     if (ctx.options.actsAtOnce !== true) {
       ctx.arm(minMs / 2, { kind: 'verify-suspect', name, incarnation });
     }
-    if (wanted > 0) ctx.arm(minMs, { kind: 'accusation', name, incarnation });
-  }
-
-  /**
-   * Called after the minimum timeout. Returns the suspicion if confirmations are still missing. The caller then sends
-   * the suspect message directly to the member, because the member might have missed the gossip during a partition.
-   */
-  dueToAccuse(
-    ctx: StepScope,
-    timer: Extract<Timer, { kind: 'accusation' }>,
-  ): Suspicion | undefined {
-    const suspicion = this.#running.get(timer.name);
-    if (suspicion?.incarnation !== timer.incarnation) return undefined;
-    if (suspicion.accusers.length > suspicion.wanted) return undefined;
-    ctx.deadlines.arm(ctx.now + suspicion.minMs, timer);
-    return suspicion;
   }
 
   /** Whether a suspect message would start a new suspicion, or add a confirmation to the running suspicion. */
@@ -114,11 +97,6 @@ export class Suspicions {
     this.#arm(ctx, suspicion);
   }
 
-  /** Discards the results of all verifications. Each suspect is then verified again before it fails. */
-  unverify(): void {
-    for (const suspicion of this.#running.values()) suspicion.isVerified = false;
-  }
-
   /** Ends the suspicion of `name`, if there is one. */
   clear(name: string): void {
     this.#running.delete(name);
@@ -133,7 +111,8 @@ export class Suspicions {
   /** Extends each suspicion by `byMs`, the length of a process pause. No refutation could arrive during the pause. */
   postpone(ctx: StepScope, byMs: number): void {
     for (const suspicion of this.#running.values()) {
-      suspicion.startedAt += byMs;
+      // The packets that waited during the pause are read first, and can start a suspicion that has missed nothing.
+      suspicion.startedAt = Math.min(suspicion.startedAt + byMs, ctx.now);
       this.#arm(ctx, suspicion);
     }
   }

@@ -247,10 +247,9 @@ export class Tethers {
   }
 
   #reviewSoon(ctx: Context): void {
-    // Processes often die while they start, so a new node waits only if it is part of a burst of joins.
+    // Processes often die while they start, so a new node does not wait.
     const usualMs = this.#lacking > 0 ? firstDelayMs : reviewDelayMs;
-    const delayMs = this.#isNewcomer ? 0 : usualMs;
-    this.#reviewIn(ctx, Math.max(delayMs, ctx.joinBurst.tethersAt - ctx.now));
+    this.#reviewIn(ctx, this.#isNewcomer ? 0 : usualMs);
   }
 
   #reviewIn(ctx: Context, delayMs: number): void {

@@ -17,7 +17,7 @@ import { isLive } from '../context.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import type { ExchangeFailure } from '../input.ts';
 import { applyDead, expireSuspicion } from '../membership/nodes.ts';
-import { accuse, addressOf, pingFor } from './prober.ts';
+import { addressOf, pingFor } from './prober.ts';
 import type { Suspicion } from './suspicions.ts';
 import type { Timer } from '../timer.ts';
 
@@ -30,10 +30,7 @@ const suspectPings = 2;
 /** Number of pings to a member that another node has already declared failed. */
 const verdictPings = 4;
 
-type SuspicionTimer = Extract<
-  Timer,
-  { kind: 'suspicion' | 'accusation' | 'verify-suspect' | 'verification' }
->;
+type SuspicionTimer = Extract<Timer, { kind: 'suspicion' | 'verify-suspect' | 'verification' }>;
 
 interface Verification {
   readonly target: Member;
@@ -74,11 +71,6 @@ export class Verifications {
         return this.#suspected(ctx, timer.name, timer.incarnation);
       case 'verification':
         return this.#due(ctx, timer.sequence);
-      case 'accusation': {
-        const suspicion = ctx.suspicions.dueToAccuse(ctx, timer);
-        if (suspicion !== undefined) accuse(ctx, suspicion);
-        return;
-      }
       case 'suspicion': {
         const suspicion = ctx.suspicions.due(timer.name, timer.token);
         if (suspicion !== undefined) this.#expired(ctx, suspicion);
@@ -105,25 +97,18 @@ export class Verifications {
     if (verification !== undefined && reason === 'refused') this.#confirm(ctx, verification);
   }
 
-  /** Starts the running verifications again, because this node was cut off and might have missed acks. */
-  restart(ctx: Context): void {
-    const running = [...this.#running.values()];
-    this.#running.clear();
-    for (const verification of running) this.#start(ctx, verification);
-  }
-
   /** Called halfway through the shortest timeout of a suspicion. */
   #suspected(ctx: Context, name: string, incarnation: number): void {
-    const suspicion = ctx.suspicions.get(name);
-    if (suspicion?.incarnation !== incarnation || suspicion.isVerified) return;
+    if (ctx.suspicions.get(name)?.incarnation !== incarnation) return;
     this.#of(ctx, ctx.members.get(name) as Member, incarnation);
     this.#startWaiting(ctx);
   }
 
   /** Called when a suspicion has timed out. */
   #expired(ctx: Context, suspicion: Suspicion): void {
-    const { name, incarnation, isVerified } = suspicion;
-    if (isVerified || ctx.options.actsAtOnce === true) return expireSuspicion(ctx, suspicion);
+    const { name, incarnation } = suspicion;
+    if (isVerified(ctx, suspicion) || ctx.options.actsAtOnce === true)
+      return expireSuspicion(ctx, suspicion);
     this.#of(ctx, ctx.members.get(name) as Member, incarnation).expired = suspicion;
     this.#startWaiting(ctx);
   }
@@ -169,7 +154,6 @@ export class Verifications {
   #start(ctx: Context, verification: Verification): void {
     const sequence = ctx.nextSequence();
     verification.sequence = sequence;
-    verification.progress = 0;
     this.#running.set(sequence, verification);
     ping(ctx, verification, sequence);
     if (verification.verdict !== undefined) dial(ctx, verification.target, sequence);
@@ -181,7 +165,7 @@ export class Verifications {
     const { target, verdict, expired } = verification;
     if (isCurrent(ctx, verification)) {
       const suspicion = ctx.suspicions.get(target.name);
-      if (suspicion !== undefined) suspicion.isVerified = true;
+      if (suspicion !== undefined) suspicion.verifiedAt = ctx.now;
       if (verdict !== undefined) applyDead(ctx, verdict.dead, verdict.cause);
       else if (suspicion !== undefined && suspicion === expired) expireSuspicion(ctx, suspicion);
     }
@@ -201,7 +185,12 @@ function needsVerification(ctx: Context, dead: Dead, member: Member): boolean {
   if (ctx.options.actsAtOnce === true || from.length > nodeNameLengthMax) return false;
   if (from === node || ctx.isSelf(node)) return false;
   if (!isLive(member) || incarnation < member.incarnation) return false;
-  return ctx.suspicions.get(node)?.isVerified !== true;
+  return !isVerified(ctx, ctx.suspicions.get(node));
+}
+
+/** Only a recent silence counts. A suspicion that nobody confirms lasts so long that the cut might have ended. */
+function isVerified(ctx: Context, suspicion: Suspicion | undefined): boolean {
+  return suspicion !== undefined && ctx.now - suspicion.verifiedAt <= suspicion.minMs;
 }
 
 /** Whether the accusation still applies: the member has not refuted it, moved, failed or left. */

@@ -111,6 +111,12 @@ export class BroadcastQueue {
     return this.#byKey.has(key);
   }
 
+  /** Removes a message, whether it was sent or not. */
+  cancel(key: string): void {
+    const broadcast = this.#byKey.get(key);
+    if (broadcast !== undefined) this.#drop(broadcast);
+  }
+
   /** Stops retransmitting a message. A message that was never sent stays in the queue. */
   retire(key: string): void {
     const broadcast = this.#byKey.get(key);

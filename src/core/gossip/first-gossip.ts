@@ -57,20 +57,18 @@ export class FirstGossip {
   /** The time until which sending is paused. The pause starts if a gossip round could not send any broadcast. */
   #quietUntil = -Infinity;
 
-  /** Sends new broadcasts, or sets a timer to send them later. Returns whether it has sent any. */
-  consider(ctx: Context): boolean {
-    if (!hasFirstRounds(ctx) || unsentBroadcasts(ctx) === 0) return false;
-    if (!ctx.hasPeers || ctx.now < this.#quietUntil) return false;
+  /** Sends new broadcasts, or sets a timer to send them later. */
+  consider(ctx: Context): void {
+    if (ctx.localState === 'leaving') flushEvents(ctx);
+    if (!hasFirstRounds(ctx) || unsentBroadcasts(ctx) === 0) return;
+    if (!ctx.hasPeers || ctx.now < this.#quietUntil) return;
     const everyMs = roundEveryMs(ctx);
     const burstMs = ((burstRoundsMax - 1) * ctx.options.gossipIntervalMs) / batchesPerInterval.own;
     const nextAt = Math.max(
       this.#restedAt - (burstRoundsMax - 1) * everyMs,
       isPartialBatch(ctx) ? this.#eventsRestedAt - burstMs : -Infinity,
     );
-    if (ctx.now < nextAt) {
-      this.wakeBy(ctx, nextAt);
-      return false;
-    }
+    if (ctx.now < nextAt) return this.#wakeBy(ctx, nextAt);
     this.#restedAt = Math.max(this.#restedAt, ctx.now) + everyMs;
     if (ctx.eventBroadcasts.unsent > 0) {
       const batches = batchesPerInterval[ctx.hasEventsToForward ? 'forwarded' : 'own'];
@@ -82,13 +80,12 @@ export class FirstGossip {
       this.#streamEndsAt = ctx.now + streamGapIntervals * ctx.options.gossipIntervalMs;
       ctx.sentEvents.roundSent(ctx.now, ctx.options.gossipIntervalMs);
     }
-    if (sendUnsentBroadcasts(ctx, targets(ctx))) return true;
+    if (sendUnsentBroadcasts(ctx, targets(ctx))) return;
     this.#quietUntil = ctx.now + ctx.options.gossipIntervalMs;
-    return false;
   }
 
   /** Makes sure that the engine takes a step no later than `at`. */
-  wakeBy(ctx: Context, at: number): void {
+  #wakeBy(ctx: Context, at: number): void {
     if (at >= this.#armedFor) return;
     this.#armedFor = at;
     ctx.deadlines.arm(at, { kind: 'first-gossip' });
@@ -99,7 +96,7 @@ export class FirstGossip {
     return this.#streamRounds > burstRoundsMax && ctx.now < this.#streamEndsAt;
   }
 
-  /** Whether the stream has lasted so long that another first round will probably follow soon. */
+  /** Whether the stream has lasted so long that the other nodes watch for acknowledgements too. */
   isSteady(ctx: Context): boolean {
     return this.#streamRounds > steadyRounds && ctx.now < this.#streamEndsAt;
   }
@@ -108,6 +105,13 @@ export class FirstGossip {
   due(): void {
     this.#armedFor = Infinity;
   }
+}
+
+/** Ignores the rate limits, because the process is about to end. No push/pull can repair an event that was never sent. */
+function flushEvents(ctx: Context): void {
+  let hasSent = true;
+  while (hasSent && ctx.eventBroadcasts.unsent > 0)
+    hasSent = sendUnsentBroadcasts(ctx, targets(ctx));
 }
 
 /** Whether all new broadcasts are user events, and their packet has room for more. */

@@ -5,8 +5,8 @@ import type { JoinTarget } from '../input.ts';
 
 /** The reason for a push/pull. */
 export type PushPullPurpose =
-  | { readonly kind: 'push-pull'; readonly name: string }
-  | { readonly kind: 'reconnect'; readonly name: string }
+  /** The node at `to` must list the member `name`. Otherwise it belongs to another cluster. */
+  | { readonly kind: 'push-pull' | 'reconnect'; readonly name: string; readonly to: Address }
   | { readonly kind: 'join'; readonly command: number; readonly target: JoinTarget };
 
 /** Why a TCP stream was opened. The purpose decides how the result is handled. */

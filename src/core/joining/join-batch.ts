@@ -31,6 +31,12 @@ const batchJoinsMax = 128;
 /** Maximum size of the Serf state in a batched join request. A request with a larger state is answered at once. */
 const stateBytesMax = 4_096;
 
+/**
+ * How long a burst is assumed to continue after a batched reply. The seed has told every member about the new nodes, so
+ * gossip about them in this time would only take CPU time from the nodes that are still joining.
+ */
+export const burstMs = 1_000;
+
 export class JoinBatch {
   readonly #waiting: PushPullRequest[] = [];
   /** The new nodes whose joins were answered one by one. The next batch announces these nodes to the cluster. */
@@ -59,7 +65,7 @@ export class JoinBatch {
     const userState = new Uint8Array(message.userState);
     this.#waiting.push({ stream, message: { ...message, userState }, from });
     // The first joins wait for requests that are on their way, because those may turn out to be a burst.
-    if (isMoreComing || this.#isBurst(ctx)) this.#proceed(ctx);
+    if (isMoreComing || this.#isBurst) this.#proceed(ctx);
     else this.#answerEach(ctx);
   }
 
@@ -68,16 +74,15 @@ export class JoinBatch {
     if (this.#waiting.length > 0) this.#proceed(ctx);
   }
 
-  /** A latecomer counts as part of a slow burst, because the other new nodes would not gossip its join yet. */
-  #isBurst({ joinBurst, now }: Context): boolean {
-    return this.#joinsInBurst > promptJoins || joinBurst.isSlowAt(now);
+  get #isBurst(): boolean {
+    return this.#joinsInBurst > promptJoins;
   }
 
   #proceed(ctx: Context): void {
     const isSmall = ctx.roster.size + this.#waiting.length <= smallClusterNodes;
     const dueAt = Math.min(this.#lastJoinAt + (isSmall ? smallGapMs : gapMs), this.#answerBy);
     if (ctx.now >= dueAt || this.#waiting.length === batchJoinsMax) {
-      return this.#isBurst(ctx) ? this.#answerTogether(ctx) : this.#answerEach(ctx);
+      return this.#isBurst ? this.#answerTogether(ctx) : this.#answerEach(ctx);
     }
     if (!this.#isArmed) ctx.deadlines.arm(dueAt, { kind: 'join-batch' });
     this.#isArmed = true;
@@ -92,13 +97,11 @@ export class JoinBatch {
 
   #answerTogether(ctx: Context): void {
     const requests = this.#waiting.splice(0);
-    const wasAlone = ctx.roster.size === 1;
     for (const { message, from } of requests) mergeQuietly(ctx, message, from);
     const message = localState(ctx, true);
     for (const { stream } of requests) ctx.outputs.push({ kind: 'stream-reply', stream, message });
     const batch = requests.flatMap((request) => namesIn(request.message));
     const prompt = this.#prompt.splice(0);
-    if (wasAlone && ctx.roster.size <= smallClusterNodes) ctx.joinBurst.enterAsSeed(ctx.now);
     // A large cluster gets no direct announcements, because they would take too many packets. Its members learn of the
     // new nodes through extra push/pulls.
     if (ctx.roster.size - batch.length > smallClusterNodes) return;

@@ -6,7 +6,7 @@ import { nodeStateNumbers } from '../../model/member.ts';
 import type { NodeEntry, PushPull, StreamMessage } from '../../model/message.ts';
 import type { Context } from '../context.ts';
 import type { Command, ExchangeFailure, JoinTarget } from '../input.ts';
-import { isBatchReply } from './join-batch.ts';
+import { burstMs, isBatchReply } from './join-batch.ts';
 import { broadcastJoinIntent } from '../membership/members.ts';
 import type { AddressChecks } from '../detection/address-checks.ts';
 import { joinConcurrencyMax, widenAfterMs } from './join-pace.ts';
@@ -88,7 +88,11 @@ export class Joins {
       return this.#handleNameHolder(ctx, join, holder, message.nodes.length);
     const failure = emptyStateFailure(ctx, message, join.target);
     if (failure !== undefined) return this.failed(ctx, join, failure);
-    if (isBatchReply(ctx, message)) ctx.joinBurst.enter(ctx.now, ctx.now - running.startedAt);
+    if (isBatchReply(ctx, message)) {
+      ctx.burstEndsAt = ctx.now + burstMs;
+      // The seed has announced this node already.
+      ctx.nodeBroadcasts.cancel(ctx.options.name);
+    }
     const options = { ignoreOldEvents: running.ignoreOld, isEntering: true };
     mergeState(ctx, message, join.target, options, (refusal) => {
       if (refusal !== undefined) return this.failed(ctx, join, refusal);
@@ -113,8 +117,7 @@ export class Joins {
    */
   announce(ctx: Context): void {
     if (ctx.localState !== 'alive') return;
-    if (ctx.now < ctx.joinBurst.endsAt)
-      ctx.deadlines.arm(ctx.joinBurst.endsAt, { kind: 'join-intent' });
+    if (ctx.now < ctx.burstEndsAt) ctx.deadlines.arm(ctx.burstEndsAt, { kind: 'join-intent' });
     else broadcastJoinIntent(ctx);
   }
 

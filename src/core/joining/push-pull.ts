@@ -10,7 +10,7 @@ import { versionsToBytes } from '../../model/versions.ts';
 import { retireKnownAlives } from '../gossip/backlog.ts';
 import type { Context } from '../context.ts';
 import type { Origin } from '../membership/held-alive.ts';
-import { causeOf } from '../context.ts';
+import { causeOf, isLive } from '../context.ts';
 import type { PushPullPurpose } from './exchanges.ts';
 import { smallClusterNodes } from './final-sync.ts';
 import { applyAlive, applyDead, applySuspect, isStaleAlive } from '../membership/nodes.ts';
@@ -46,12 +46,15 @@ export function finalPushPull(ctx: Context): void {
 }
 
 function pushPullWithAnyone(ctx: Context): void {
+  // Unlike in memberlist, a suspect can be chosen. One that answers pings but never refutes would stay suspect for ever.
   const [name] = sample(ctx.roster.names, 1, ctx.random, (candidate) => {
-    return !ctx.isSelf(candidate) && ctx.members.get(candidate)?.nodeState === 'alive';
+    return !ctx.isSelf(candidate) && isLive(ctx.members.get(candidate));
   });
-  const member = name === undefined ? undefined : ctx.members.get(name);
-  if (member === undefined) return;
-  startPushPull(ctx, addressOf(member), { kind: 'push-pull', name: member.name });
+  // A node that has restarted without seeds knows nobody, but its cluster still pings it.
+  const partner =
+    name === undefined ? ctx.pinger : { name, to: addressOf(ctx.members.get(name) as Member) };
+  ctx.pinger = undefined;
+  if (partner !== undefined) startPushPull(ctx, partner.to, { kind: 'push-pull', ...partner });
 }
 
 /** Opens a stream and sends this node's state. The reply arrives as an `exchange-replied` input. */
@@ -95,8 +98,27 @@ export interface PushPullRequest {
 
 /** Sends the reply before the merge, as memberlist does. So the reply cannot report a refused merge. */
 export function answerPushPull(ctx: Context, { stream, message, from }: PushPullRequest): void {
-  ctx.outputs.push({ kind: 'stream-reply', stream, message: localState(ctx, message.join) });
+  const state = localState(ctx, message.join);
+  const nodes = state.nodes.concat(tombstonesFor(ctx, message));
+  ctx.outputs.push({ kind: 'stream-reply', stream, message: { ...state, nodes } });
   mergeQuietly(ctx, message, from);
+}
+
+/**
+ * The members that left long ago, but that `remote` lists as alive. A member that has really returned refutes its entry
+ * with a higher incarnation. The entry says `failed`, because any other receiver then only suspects the member.
+ */
+function tombstonesFor(ctx: Context, remote: PushPull): readonly NodeEntry[] {
+  if (ctx.leftMembers === 0) return [];
+  const entries = new Map<string, NodeEntry>();
+  for (const { name, state, incarnation } of remote.nodes) {
+    const member = ctx.members.get(name);
+    if (member?.nodeState !== 'unknown' || state !== nodeStateNumbers.alive) continue;
+    if (!ctx.tombstones.covers(member, incarnation)) continue;
+    const entry = entryOf(ctx, member, 'failed');
+    entries.set(name, { ...entry, incarnation: ctx.tombstones.incarnationOf(member) });
+  }
+  return [...entries.values()];
 }
 
 /** The state of all known nodes, including the local node. */
@@ -165,7 +187,7 @@ export function mergeState(
  * of joins. The seed node then informs the other members directly ({@link ./join-batch.ts}).
  */
 function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
-  if (nodes.length <= smallClusterNodes) return !ctx.hasMerged && ctx.now < ctx.joinBurst.endsAt;
+  if (nodes.length <= smallClusterNodes) return !ctx.hasMerged && ctx.now < ctx.burstEndsAt;
   return !ctx.hasMerged || (!join && ctx.earlySync.isGrowing(ctx));
 }
 
@@ -196,7 +218,7 @@ function mergeEntry(ctx: Context, entry: NodeEntry, origin: Origin): void {
       // The sender might be cut off from the cluster, so its "failed" entry can be wrong. This node therefore marks the
       // member as suspect, not as failed. The member can then refute the suspicion.
       const from = ctx.options.name;
-      if (ctx.isSelf(node) && entry.state === nodeStateNumbers.failed && ctx.reach !== 'most') {
+      if (ctx.isSelf(node) && entry.state === nodeStateNumbers.failed && ctx.reach === 'none') {
         ctx.flapDamping.declaredFailed(ctx, { incarnation, from: formatAddress(origin.from) });
       }
       return applySuspect(ctx, { kind: 'suspect', incarnation, node, from }, causeOf(origin));

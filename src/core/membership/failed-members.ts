@@ -12,9 +12,6 @@ import { startPushPullByName } from '../joining/push-pull.ts';
 /** Maximum number of pending pings to failed members. Above this limit, the oldest ping is forgotten. */
 const greetingsMax = 64;
 
-/** Minimum size of the group of recently failed members. `reconnect` gives that group its own attempt. */
-const recentMin = 3;
-
 export class FailedMembers {
   /** The names of the failed members that were pinged, keyed by the ping's sequence number. */
   readonly #greeted = new Map<number, string>();
@@ -38,31 +35,21 @@ export class FailedMembers {
   }
 
   /**
-   * Tries to reconnect to failed members by a push/pull. Recently failed members are the most likely to be alive, so
-   * their group gets its own attempt. Otherwise most attempts would go to the dead members of earlier deployments.
+   * Tries to reconnect to a random failed member by a push/pull. Every live node does so, and skips some attempts at
+   * random. The whole cluster then makes about one attempt per failed member in each interval.
    */
   reconnect(ctx: Context): void {
     ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
-    if (ctx.failedMembers === 0) return;
+    const alive = Math.max(1, ctx.knownMembers - ctx.failedMembers - ctx.leftMembers);
+    if (ctx.failedMembers === 0 || ctx.random() > ctx.failedMembers / alive) return;
     const failed = [...ctx.members.values()]
       .filter(({ memberState }) => memberState === 'failed')
       .sort((a, b) => (b.goneSince ?? 0) - (a.goneSince ?? 0));
-    const alive = Math.max(1, ctx.knownMembers - failed.length - ctx.leftMembers);
-    const recent = Math.max(recentMin, alive);
-    for (const group of [failed.slice(0, recent), failed.slice(recent)]) tryOne(ctx, group, alive);
+    // Recent failures are preferred. Otherwise most attempts would go to the dead members of earlier deployments.
+    const member = failed[Math.floor((failed.length + 1) ** ctx.random()) - 1];
+    if (member === undefined) return;
+    const [{ name }, to] = [member, addressOf(member)];
+    ctx.note('info', 'trying to reconnect to a failed member', { member: name });
+    startPushPullByName(ctx, { name, ...to }, { kind: 'reconnect', name, to });
   }
-}
-
-/**
- * Tries to reconnect to a random member of `failed`. Members near the start of the list are more likely to be chosen.
- * Every live node runs this function, so each node skips some attempts at random. The whole cluster then makes about
- * one attempt per failed member in each interval.
- */
-function tryOne(ctx: Context, failed: readonly Member[], alive: number): void {
-  if (failed.length === 0 || ctx.random() > failed.length / alive) return;
-  const member = failed[Math.floor((failed.length + 1) ** ctx.random()) - 1];
-  if (member === undefined) return;
-  const { name } = member;
-  ctx.note('info', 'trying to reconnect to a failed member', { member: name });
-  startPushPullByName(ctx, { name, ...addressOf(member) }, { kind: 'reconnect', name });
 }

@@ -1,22 +1,42 @@
 /**
  * Resolves a name conflict by Serf's majority vote. Each member votes for the address that it has stored for the name.
- * A node that gets no majority shuts down.
+ * A node that gets no majority shuts down. Unlike Serf, Folkmoot starts a vote only if the other node answers. Otherwise
+ * a node that has moved could lose its name to its own dead process.
  */
 
 import { ipFromBytes } from '../../model/address.ts';
 import type { Context } from '../context.ts';
+import type { AddressChecks } from '../detection/address-checks.ts';
 import { internalQueries } from '../messaging/internal-query-names.ts';
 import type { Queries } from '../messaging/queries.ts';
 
 export class NameVote {
+  readonly #addressChecks: AddressChecks;
+  #isChecking = false;
   #isVoting = false;
 
-  /** Called when another node claims this node's name. Starts a vote, unless a vote is already running. */
-  dispute(ctx: Context, queries: Queries): void {
+  constructor(addressChecks: AddressChecks) {
+    this.#addressChecks = addressChecks;
+  }
+
+  /** Called after each engine step. Checks whether a node answers at another address that is said to have this name. */
+  consider(ctx: Context, queries: Queries): void {
+    const { rival } = ctx;
+    ctx.rival = undefined;
+    if (rival === undefined || this.#isChecking || this.#isVoting) return;
+    if (ctx.options.actsAtOnce === true) return this.#dispute(ctx, queries);
+    const target = { name: ctx.options.name, ...rival };
+    this.#isChecking = this.#addressChecks.start(ctx, target, (outcome) => {
+      this.#isChecking = false;
+      if (outcome === 'answers' && ctx.localState === 'alive') this.#dispute(ctx, queries);
+    });
+  }
+
+  #dispute(ctx: Context, queries: Queries): void {
     ctx.noteThrottled('error', 'another node uses the name of this node', {
       member: ctx.options.name,
     });
-    if (!ctx.options.nameConflictResolution || this.#isVoting) return;
+    if (!ctx.options.nameConflictResolution) return;
     this.#isVoting = true;
     let matching = 0;
     const request = {

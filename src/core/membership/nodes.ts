@@ -31,9 +31,6 @@ import { vetAlive } from './vetting.ts';
 /** Highest incarnation (an unsigned 32-bit number). A node with this incarnation cannot refute accusations. */
 export const incarnationMax = 0xffff_ffff;
 
-/** Number of gossip intervals after which all nodes are assumed to know of a death. */
-const spreadIntervals = 10;
-
 /** Length in bytes of the list of protocol versions in an alive message. */
 const versionBytes = 6;
 
@@ -65,15 +62,17 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   vetAlive(ctx, { alive, origin }, { member, address }, (held) => takeAlive(ctx, held, address));
 }
 
-/** Whether an alive message says nothing new: the address is unchanged, and the incarnation has not increased. */
+/** Whether an alive message says nothing new: its incarnation is old, and the member has left or has not moved. */
 export function isStaleAlive(
   ctx: Context,
   name: string,
   alive: Pick<Alive, 'incarnation' | 'port' | 'address'>,
 ): boolean {
   const member = ctx.members.get(name);
+  if (member === undefined) return false;
+  if (ctx.tombstones.covers(member, alive.incarnation) && ctx.options.actsAtOnce !== true)
+    return true;
   return (
-    member !== undefined &&
     !isNewerIncarnation(alive, member) &&
     member.nodeState !== 'unknown' &&
     portOf(ctx, alive) === member.port &&
@@ -108,15 +107,7 @@ export function disputeName(ctx: Context, contested: ContestedAlive): void {
 
 /** Accepts the new address of a node whose earlier process has died. */
 export function moveNode(ctx: Context, contested: ContestedAlive): void {
-  const { name, incarnation, nodeStateSince } = ctx.members.get(contested.alive.node) as Member;
-  const from = ctx.options.name;
-  const dead = ctx.codec.encode({ kind: 'dead', incarnation, node: name, from });
   stepAlive(ctx, contested, { addressChanged: true, mayMove: true });
-  if (ctx.now - nodeStateSince > spreadIntervals * ctx.options.gossipIntervalMs) return;
-  // Other nodes accept the new address only after they have received the dead message about the old process. But the
-  // gossip queue keeps one message per key, and the alive message has just replaced that dead message. So the dead
-  // message is queued again under a different key.
-  ctx.nodeBroadcasts.add(dead, `\0${name}`);
 }
 
 function stepAlive(
@@ -130,7 +121,7 @@ function stepAlive(
     description: descriptionOf(ctx, alive, address),
     address,
   });
-  if (taken.includes('name-conflicted') && ctx.isSelf(alive.node)) ctx.isNameDisputed = true;
+  if (taken.includes('name-conflicted') && ctx.isSelf(alive.node)) ctx.rival = address;
   if (!changesState(taken)) return;
   if (origin.isCommonKnowledge === true && taken.includes('node-joined')) return;
   broadcastMessage(ctx, alive.port === address.port ? alive : { ...alive, port: address.port });
@@ -151,13 +142,7 @@ export function applySuspect(ctx: Context, suspect: Suspect, cause: Cause): void
   if (taken.includes('node-suspected')) ctx.suspicions.start(ctx, suspect);
   else if (taken.includes('suspicion-confirmed')) ctx.suspicions.confirm(ctx, suspect);
   else return;
-  broadcastSuspect(ctx, suspect);
-}
-
-/** Gossips a suspect message. A node keeps its own suspicions to itself if they say more about it than about others. */
-function broadcastSuspect(ctx: Context, suspect: Suspect): void {
-  const isUnreliable = ctx.reach === 'none' || ctx.reach === 'relayed';
-  if (!isUnreliable || !ctx.isSelf(suspect.from)) broadcastMessage(ctx, suspect);
+  broadcastMessage(ctx, suspect);
 }
 
 /** Handles a dead message. Such a message says that a node was declared failed, or that the node is leaving. */
@@ -188,8 +173,8 @@ export function expireSuspicion(ctx: Context, suspicion: Suspicion): void {
   if (accusers.length - 1 < wanted) ctx.tally.suspicionsUnconfirmed += 1;
   // The verdict of a node that is cut off could outlast the cut, and Serf agents would believe it. So it is gossiped
   // only as a suspicion, which the member can refute.
-  if (ctx.reach === 'most') broadcastMessage(ctx, { kind: 'dead', incarnation, node: name, from });
-  else broadcastSuspect(ctx, { kind: 'suspect', incarnation, node: name, from });
+  const kind = ctx.reach === 'most' ? 'dead' : 'suspect';
+  broadcastMessage(ctx, { kind, incarnation, node: name, from });
 }
 
 /** Removes a node from SWIM's list, because the node has been gone for a long time. Serf might still list the node. */
@@ -268,10 +253,8 @@ function applyAliveAboutSelf(ctx: Context, alive: Alive, origin: Origin): void {
 
 function refuteAccusation(ctx: Context, accusation: Suspect | Dead, state: NodeState): void {
   if (ctx.localState !== 'alive') return;
-  if (state === 'failed' && ctx.reach !== 'most') ctx.flapDamping.declaredFailed(ctx, accusation);
+  if (state === 'failed' && ctx.reach === 'none') ctx.flapDamping.declaredFailed(ctx, accusation);
   if (accusation.incarnation < ctx.self.incarnation) return;
-  // A refutation through a relay would keep this node listed as alive, although most members cannot reach it.
-  if (ctx.reach === 'relayed') ctx.flapDamping.hold(ctx, accusation);
   if (ctx.flapDamping.withholds(accusation)) return;
   refute(ctx, accusation.incarnation, state, accusation.from);
 }

@@ -8,25 +8,22 @@ const batches = 40;
 const eventsPerBatch = 3;
 
 /** One of ten nodes, which has forwarded a batch of events every 160 ms. It never probes, so only gossip wakes it. */
-function afterStream(): { node: Harness; packetsByTimers: number[] } {
+function afterStream(): Harness {
   const node = new Harness({ probeIntervalMs: 1e9 });
   node.hear('b', ...Array.from('bcdefghij', (name) => alive(name)));
   node.advance(2_000);
-  const packetsByTimers = Array.from({ length: batches }, (_, batch) => {
-    const before = node.outputs.length;
+  for (let batch = 0; batch < batches; batch += 1) {
     node.advance(160);
-    const packets = node.outputs.length - before;
     node.hearSerf(
       'b',
-      ...Array.from({ length: eventsPerBatch }, (__, index) => {
+      ...Array.from({ length: eventsPerBatch }, (_, index) => {
         const time = 1 + batch * eventsPerBatch + index;
         const payload = new Uint8Array(64);
         return { kind: 'user-event', time, name: 'e', payload, coalesce: false } as const;
       }),
     );
-    return packets;
-  });
-  return { node, packetsByTimers };
+  }
+  return node;
 }
 
 function transmissions(node: Harness): number[] {
@@ -37,20 +34,14 @@ function transmissions(node: Harness): number[] {
   return counts;
 }
 
-it('retransmits together with the first rounds, and never between them', () => {
-  const { node, packetsByTimers } = afterStream();
-  expect(new Set(packetsByTimers.slice(16))).toEqual(new Set([0]));
-  expect(Math.min(...transmissions(node).slice(0, -15))).toBeGreaterThan(5);
-});
-
 it('has sent each event eight times soon after the stream has ended', () => {
-  const { node } = afterStream();
+  const node = afterStream();
   node.advance(1_600);
   expect(new Set(transmissions(node))).toEqual(new Set([8]));
 });
 
 it('retransmits a membership change at the usual pace', () => {
-  const { node } = afterStream();
+  const node = afterStream();
   node.clear();
   node.hear('b', alive('k'));
   node.advance(400);

@@ -141,42 +141,17 @@ describe('joins whose connections are open at the same time', () => {
     expect(replies(seed)).toEqual([1]);
   });
 
-  it('all get one reply if they are many, and then hear nothing from the seed for 750 ms', () => {
+  it('all get one reply if they are many', () => {
     const seed = joinedTogether(5);
     seed.advance(20);
     expect(replies(seed)).toEqual([6, 6, 6, 6, 6]);
-    seed.advance(749);
-    expect([...seed.sent, ...seed.exchanges()]).toEqual([]);
-    seed.advance(1);
-    expect(seed.sentOf('alive')).not.toEqual([]);
-    expect(seed.exchanges()).toHaveLength(2);
   });
 
-  it('are all told about a latecomer', () => {
+  it('do not delay the gossip about a latecomer', () => {
     const seed = joinedTogether(9);
     seed.advance(300);
     join(seed, 10);
-    seed.advance(20);
-    const told = seed.sent.filter(
-      ({ message }) => message.kind === 'alive' && message.node === 'n10',
-    );
-    expect(new Set(told.map(({ to }) => to.port).filter((port) => port < 8_010)).size).toBe(9);
-  });
-
-  it('do not make the seed hold back a member that it learns of otherwise', () => {
-    const seed = joinedTogether(5);
-    seed.advance(20);
-    seed.hear('b', alive('b'));
-    expect(seed.sentOf('alive').map(({ node }) => node)).toContain('b');
-  });
-
-  it('do not silence a seed that already has other members', () => {
-    const seed = new Harness({ probeIntervalMs: 1e9 });
-    seed.hear('b', alive('b'));
-    joinedTogether(5, seed).advance(20);
-    seed.clear();
-    seed.advance(200);
-    expect(seed.sentOf('alive')).not.toEqual([]);
+    expect(seed.sentOf('alive').map(({ node }) => node)).toContain('n10');
   });
 });
 
@@ -185,9 +160,6 @@ describe('a newcomer', () => {
   function newcomer(...listed: ReturnType<typeof alive>[]): Harness {
     return joinedAfter(0, new Harness(), listed);
   }
-
-  const slowNewcomer = (tookMs: number): Harness =>
-    joinedAfter(tookMs, new Harness({ tethers: true, probeIntervalMs: 1e9 }), [alive('a')]);
 
   function joinedAfter(tookMs: number, node: Harness, listed: ReturnType<typeof alive>[]): Harness {
     node.command({ kind: 'join', targets: [addressOf('b')], ignoreOld: false });
@@ -203,11 +175,11 @@ describe('a newcomer', () => {
   }
 
   const doings = (node: Harness) => ({
-    gossips: node.sentOf('alive').some((message) => message.node === 'c'),
+    gossips: node.sentOf('alive').some((message) => message.node !== 'b'),
     announces: node.sentSerf('join-intent').length > 0,
   });
 
-  it('of a batch gossips nobody else, and puts off its intent for a second', () => {
+  it('of a batch gossips about no join, and delays its intent for a second', () => {
     const node = newcomer(alive('a'));
     expect(node.result(1)?.ok).toBe(true);
     node.advance(999);
@@ -225,53 +197,18 @@ describe('a newcomer', () => {
     expect(doings(node)).toEqual({ gossips: true, announces: true });
   });
 
-  it.each([
-    { tookMs: 100, gossipMs: 0, tethersMs: 25 },
-    { tookMs: 150, gossipMs: 600, tethersMs: 600 },
-    { tookMs: 5_000, gossipMs: 750, tethersMs: 750 },
-  ])(
-    'whose join took $tookMs ms gossips after $gossipMs ms, and dials tethers after $tethersMs ms',
-    ({ tookMs, gossipMs, tethersMs }) => {
-      const node = slowNewcomer(tookMs);
-      const joinedAt = node.now;
-      node.advance(1_000, () => node.sent.length > 0);
-      expect(node.now - joinedAt).toBe(gossipMs);
-      node.advance(1_000, () => node.exchanges().length > 1);
-      expect(node.now - joinedAt).toBe(tethersMs);
+  it.each([100, 5_000])(
+    'whose join took %i ms dials its tethers and probes without delay',
+    (tookMs) => {
+      const options = { tethers: true, probeIntervalMs: 100, probeTimeoutMs: 50 };
+      const node = joinedAfter(tookMs, new Harness(options), [alive('a')]);
+      node.clear();
+      node.advance(1);
+      expect(node.exchanges()).toHaveLength(2);
+      node.advance(99);
+      expect(node.sentOf('ping')).toHaveLength(1);
     },
   );
-
-  it.each<[string, (node: Harness) => unknown]>([
-    ['its leave', (node) => node.command({ kind: 'leave' })],
-    ['a refutation', (node) => node.hear('b', alive('c', 2))],
-    [
-      'a suspicion',
-      (node) => node.hear('b', { kind: 'suspect', node: 'c', incarnation: 1, from: 'b' }),
-    ],
-    [
-      'an event',
-      (node) =>
-        node.command({ kind: 'user-event', name: 'e', payload: new Uint8Array(), coalesce: false }),
-    ],
-  ])('whose join was slow holds back further joins, but not %s', (_, happen) => {
-    const node = slowNewcomer(200);
-    node.hear('b', alive('d'));
-    expect(node.sent).toEqual([]);
-    happen(node);
-    expect(node.sentOf('alive').map((message) => message.node)).toContain('d');
-  });
-
-  it.each([
-    { tookMs: 100, heldMs: 0 },
-    { tookMs: 200, heldMs: 750 },
-  ])('whose join took $tookMs ms skips its probes for $heldMs ms', ({ tookMs, heldMs }) => {
-    const timing = { probeIntervalMs: 100, probeTimeoutMs: 50 };
-    const node = joinedAfter(tookMs, new Harness(timing), [alive('a')]);
-    node.advance(heldMs);
-    expect(node.sentOf('ping')).toEqual([]);
-    node.advance(100);
-    expect(node.sentOf('ping')).toHaveLength(1);
-  });
 
   it('of a batch that leaves at once sends no join intent after that', () => {
     const node = newcomer(alive('a'));

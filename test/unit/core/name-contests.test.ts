@@ -44,9 +44,6 @@ describe('a claim from another address', () => {
     node.advance(graceMs);
     expect(node.member('b')).toMatchObject({ status: 'alive', ip: newIp, incarnation: 4 });
     expect(node.facts('name-conflicted')).toEqual([]);
-    // Who has not heard of the death hears of it with the new address.
-    node.advance(1_000);
-    expect(node.sentOf('dead')).toContainEqual({ ...dead(3), from: 'a' });
   });
 
   it('is accepted after silence too', () => {

@@ -208,12 +208,10 @@ describe('a suspicion', () => {
     ]);
   });
 
-  it('of this node is not answered after a restart without seeds, so that the sender reconnects', () => {
+  it('of this node is refuted directly after a restart without seeds', () => {
     const node = new Harness();
-    node.hear('b', suspect('a', 5), dead('a', 5));
-    node.advance(1000);
-    node.hear('b', dead('a', 5));
-    expect(node.sent).toEqual([]);
+    node.hear('b', suspect('a', 5));
+    expect(node.sentOf('alive')).toMatchObject([{ node: 'a', incarnation: 6 }]);
   });
 
   it('of this node is refuted with a higher incarnation, and worsens local health', () => {

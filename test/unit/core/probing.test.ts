@@ -163,45 +163,6 @@ describe('a probe', () => {
   });
 });
 
-describe('a suspicion', () => {
-  /** When a confirmed one ends in a cluster of five. */
-  const shortestMs = 4_000;
-  const suspicion = { kind: 'suspect', node: 'b', incarnation: 1 } as const;
-
-  /** The packets to the suspect when the suspicion has lasted `ms`, give or take a tenth of a second. */
-  function sentAfter(node: Harness, ms: number): string[] {
-    node.advance(ms - 100);
-    node.clear();
-    node.advance(200);
-    return node.outputs.flatMap((output) =>
-      output.kind === 'send' && output.to.ip === addressOf('b').ip
-        ? [kindsOf(output.message).join(' and ')]
-        : [],
-    );
-  }
-
-  function suspecting(...accusers: readonly string[]): Harness {
-    const node = new Harness({ probeIntervalMs: 1_000 });
-    node.hear('c', ...others.map((name) => alive(name)));
-    for (const from of accusers) node.hear('c', { ...suspicion, from });
-    return node;
-  }
-
-  it('that nobody confirms is sent to the suspect repeatedly, so that it can refute', () => {
-    const node = suspecting('c');
-    expect(sentAfter(node, shortestMs)).toContain('suspect');
-    expect(sentAfter(node, shortestMs - 100)).toContain('suspect');
-    node.hear('b', alive('b', 2));
-    expect(sentAfter(node, shortestMs - 100)).not.toContain('suspect');
-  });
-
-  it('that is confirmed ends instead', () => {
-    const node = suspecting('c', 'd', 'e');
-    expect(sentAfter(node, shortestMs)).not.toContain('suspect');
-    expect(node.member('b')?.status).toBe('failed');
-  });
-});
-
 describe('a pause of this process', () => {
   it('gives those under suspicion as much time more', () => {
     const node = new Harness();
@@ -210,6 +171,16 @@ describe('a pause of this process', () => {
     node.input({ kind: 'paused', forMs: 30_000 });
     node.input({ kind: 'timer' });
     expect(node.member('b')?.status).toBe('suspect');
+  });
+
+  it('does not extend a suspicion that a waiting packet starts after the pause', () => {
+    const node = new Harness();
+    node.hear('b', alive('b'));
+    node.now += 600_000;
+    node.hear('c', { kind: 'suspect', node: 'b', incarnation: 1, from: 'c' });
+    node.input({ kind: 'paused', forMs: 600_000 });
+    node.advance(5_000);
+    expect(node.member('b')?.status).toBe('failed');
   });
 });
 

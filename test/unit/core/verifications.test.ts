@@ -123,6 +123,14 @@ describe('a confirmed suspicion', () => {
   });
 });
 
+it('a member that was silent early in an unconfirmed suspicion does not fail if it answers at the end', () => {
+  const node = knowing();
+  node.hear('c', suspect('c'));
+  answering(node, ['c', 'd', 'e'], shortestMs);
+  answering(node, ['b', 'c', 'd', 'e'], 7 * shortestMs);
+  expect(node.member('b')?.status).toBe('suspect');
+});
+
 it('a node sends its refutation to the sender of the accusation before anything else', () => {
   const node = knowing();
   node.hear('e', { ...suspect('c'), node: 'a' });
