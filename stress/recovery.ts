@@ -1,0 +1,33 @@
+/** The property of test/property/recovery, with many more stories. */
+
+import fc from 'fast-check';
+
+import { errorMessage } from '../src/model/error-message.ts';
+import { stories } from '../test/property/recovery/stories.ts';
+import { tellStory } from '../test/property/recovery/tell.ts';
+import { stressScenario } from './support/scenario.ts';
+
+export default stressScenario({
+  about: 'simulated clusters become whole again after drawn faults',
+  options: { stories: 1_000, seed: 1 },
+  async run({ stories: numRuns, seed }) {
+    const times = new Map<string, number[]>();
+    const failures: string[] = [];
+    for (const story of fc.sample(stories, { seed, numRuns, unbiased: true })) {
+      try {
+        const { tookMs, hasSeed } = await tellStory(story);
+        const group = `${story.profile}, ${hasSeed ? 'with' : 'without'} a running seed`;
+        times.set(group, [...(times.get(group) ?? []), tookMs]);
+      } catch (error) {
+        failures.push(`${errorMessage(error).split('\n')[0]}: ${JSON.stringify(story)}`);
+      }
+    }
+    const rows = [...times].map(([group, all]) => {
+      const sorted = all.toSorted((a, b) => a - b);
+      const at = (share: number): number =>
+        Math.round((sorted[Math.ceil(share * all.length) - 1] ?? 0) / 1_000);
+      return `${group}: ${all.length} stories, whole after ${at(0.9)} s (p90), ${at(0.99)} s (p99), ${at(1)} s (longest)`;
+    });
+    return { ok: failures.length === 0, lines: [...rows.toSorted(), ...failures] };
+  },
+});

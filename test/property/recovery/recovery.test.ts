@@ -1,0 +1,34 @@
+/** When the cause ends, the harm ends: after any drawn faults, the servers that can find each other are one cluster. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+
+import { expectOverall } from '../../support/counterexample.ts';
+import { stories } from './stories.ts';
+import type { Story } from './stories.ts';
+import { tellStory } from './tell.ts';
+
+/** Large clusters and long outages take seconds each. */
+const isQuick = ({ nodes, steps }: Story): boolean =>
+  nodes <= 8 && steps.every(({ forMs }) => forMs <= 120_000);
+
+async function check(drawn: fc.Arbitrary<Story>, numRuns: number): Promise<void> {
+  const seen = { events: 0, firewalls: 0, slowestMs: 0 };
+  const property = fc.asyncProperty(drawn, async (story) => {
+    const { events, hadFirewall, tookMs } = await tellStory(story);
+    seen.events += events;
+    seen.firewalls += Number(hadFirewall);
+    seen.slowestMs = Math.max(seen.slowestMs, tookMs);
+  });
+  await fc.assert(property, { numRuns, unbiased: true });
+  expectOverall(() => expect(Math.min(...Object.values(seen))).toBeGreaterThan(0));
+}
+
+it('a cluster becomes whole again after restarts, moves, pauses and cuts', () =>
+  check(stories.filter(isQuick), 100));
+
+it(
+  'a cluster of up to 30 becomes whole again after outages of up to an hour',
+  { tags: 'long' },
+  () => check(stories, 300),
+);
