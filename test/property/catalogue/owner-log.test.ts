@@ -159,7 +159,7 @@ class Story {
   }
 }
 
-it('turns any deltas into states that the owner really had, and finally into its current state', () => {
+it('a copy of a member’s services shows only states that the member had, and ends at its current one', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
       const story = new Story();

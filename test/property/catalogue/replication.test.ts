@@ -17,20 +17,20 @@ const replicates = (stories: typeof anything, options: SimulationOptions = {}) =
     settle(cluster);
   });
 
-it('knows what everybody offers after any faults, and never what nobody offered', () => {
+it('after any faults, every node knows the services of all others, and none that nobody offered', () => {
   fc.assert(replicates(anything), { numRuns: 120 });
 });
 
-it('tolerates any restart, with or without saved state, and with a clock that was set back', () => {
+it('services replicate after any restart, with or without saved state, and with a clock that was set back', () => {
   fc.assert(replicates(restarts), { numRuns: 120 });
 });
 
-it('tolerates members that are reaped and come back', () => {
+it('services replicate when members are reaped and come back', () => {
   const limits = { reconnectTimeoutMs: 20_000, tombstoneTimeoutMs: 20_000, reapIntervalMs: 5_000 };
   fc.assert(replicates(anything, { limits }), { numRuns: 80 });
 });
 
-it('tolerates tombstones that expire at once, and tiny budgets', () => {
+it('services replicate with tombstones that expire at once, and with tiny budgets', () => {
   const registry = {
     tombstonesMax: 1,
     tombstoneTimeoutMs: 2_000,
@@ -42,10 +42,10 @@ it('tolerates tombstones that expire at once, and tiny budgets', () => {
   fc.assert(replicates(anything, { registry }), { numRuns: 80 });
 });
 
-it('tolerates registries that are opened one by one during all these faults', () => {
+it('services replicate when registries open one by one during faults', () => {
   fc.assert(replicates(openings, { registry: false }), { numRuns: 80 });
 });
 
-it('tolerates drivers that act on timeouts before they read their sockets', () => {
+it('services replicate when nodes act on timeouts before they read their sockets', () => {
   fc.assert(replicates(anything, { driver: 'naive' }), { numRuns: 40 });
 });

@@ -57,7 +57,7 @@ class Engine {
   }
 }
 
-describe('the registrar, whatever happens,', () => {
+describe('after any requests and check results, the registrar', () => {
   it('has sent its services to the engine, and leaks nothing', async () => {
     await fc.assert(
       fc.asyncProperty(

@@ -12,23 +12,23 @@ const converges = (stories: typeof anything, options: SimulationOptions = {}) =>
     settle(cluster);
   });
 
-it('converges after any faults, with invariants checked after every step', () => {
+it('all nodes agree on the members after any faults, and no step breaks an invariant', () => {
   fc.assert(converges(anything), { numRuns: 60 });
 });
 
-it('converges after any faults with the local profile', () => {
+it('all nodes agree on the members after any faults, with the profile local', () => {
   fc.assert(converges(anything, { profile: 'local' }), { numRuns: 30 });
 });
 
-it('converges after any faults when drivers act on timeouts before they read their sockets', () => {
+it('all nodes agree on the members, even if they act on timeouts before they read their sockets', () => {
   fc.assert(converges(anything, { driver: 'naive' }), { numRuns: 30 });
 });
 
-it('converges after any conflict of joins, leaves, forced leaves, restarts and tags', () => {
+it('all nodes agree after any conflict of joins, leaves, forced leaves, restarts and tags', () => {
   fc.assert(converges(conflicts), { numRuns: 60 });
 });
 
-it('keeps every queue within its bound, and converges all the same', () => {
+it('every queue stays within its limit, and the nodes still agree', () => {
   const limits = { broadcastQueueMax: 4, eventSlots: 8, querySlots: 8 };
   fc.assert(converges(anything, { limits }), { numRuns: 30 });
 });

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { it } from 'vitest';
 import { seedStories, tellSeedStory } from './seed-stories.ts';
 
-it('ends in one cluster whose members are all ready', async () => {
+it('servers with an unreliable source of seeds end in one cluster, and are all ready', async () => {
   const property = fc.asyncProperty(seedStories({ min: 2, max: 7 }), async (story) => {
     await tellSeedStory(story);
   });

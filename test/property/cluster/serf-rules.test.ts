@@ -94,7 +94,7 @@ function referred({ nodes, members }: ReferenceSerf) {
     .sort();
 }
 
-it('ends as Serf ends it, after every step, whatever comes in whatever order', () => {
+it('a node reaches the same state as Serf’s rules, for any messages in any order', () => {
   fc.assert(
     fc.property(steps, ({ list }) => {
       const engine = newEngine();
@@ -117,7 +117,7 @@ it('ends as Serf ends it, after every step, whatever comes in whatever order', (
   );
 });
 
-it('has a view that follows from its facts, after every step', () => {
+it('a node’s member list follows from its facts after every step', () => {
   fc.assert(
     fc.property(steps, ({ list }) => {
       const engine = newEngine();

@@ -7,7 +7,7 @@ import { tellSickStory } from './sick-stories.ts';
 
 const link = { peers: 1, direction: 'both', protocol: 'all', isAlone: false } as const;
 
-it('holds with cut, one-way, partial and lossy links and with pauses, and all converge', () => {
+it('99 sick machines among 300 get no healthy member failed', () => {
   const faults = [
     { kind: 'cut', victims: 0.5, ...link },
     { kind: 'cut', victims: 0.2, ...link, direction: 'in' },

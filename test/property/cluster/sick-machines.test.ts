@@ -9,7 +9,7 @@ it.each([
   { profile: 'lan', numRuns: 30 },
   { profile: 'local', numRuns: 10 },
 ] as const)(
-  'holds during and after the faults, and all converge, with the profile $profile',
+  'sick machines get no healthy member failed, with the profile $profile',
   ({ profile, numRuns }) => {
     let sickFailures = 0;
     fc.assert(

@@ -110,7 +110,7 @@ describe('after any sequence of pings, whatever they claim and however long they
     );
   });
 
-  it('honest pings bring it back to where it belongs', () => {
+  it('honest pings correct the coordinate again', () => {
     const peers = [0, 1, 2].map((axis) => ({
       ...originCoordinate(defaultCoordinateConfig),
       vec: Array.from({ length: dimensions }, (_, at) => (at === axis ? 0.05 : 0)),

@@ -54,7 +54,7 @@ const near = fc
 
 const input = fc.oneof({ arbitrary: near, weight: 3 }, fc.uint8Array({ maxLength: 80 }));
 
-it('answers no more than was asked for, in a form that others read', () => {
+it('the DNS port answers any bytes with a valid message of the allowed size, or not at all', () => {
   let answered = 0;
   fc.assert(
     fc.property(input, (bytes) => {

@@ -40,7 +40,7 @@ describe('the facts between what was known and a checkpoint', () => {
     );
   });
 
-  it('make member$ lead a subscriber to the members that are there, with their tags', () => {
+  it('give a subscriber of member$ the current members and their tags', () => {
     fc.assert(
       fc.property(gaps, ({ known, now, at }) => {
         const view = new MemberView();

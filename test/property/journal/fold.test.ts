@@ -50,7 +50,7 @@ describe('folding the facts', () => {
     );
   });
 
-  it('gives the same in two parts as in one, through a checkpoint of the middle', () => {
+  it('gives the same view with and without a checkpoint in the middle', () => {
     fc.assert(
       fc.property(histories, fc.nat(), (history, cut) => {
         const journal = new Journal();
@@ -63,7 +63,7 @@ describe('folding the facts', () => {
     );
   });
 
-  it('stays the view over gaps that checkpoints bridge', () => {
+  it('gives the live view when checkpoints replace missed facts', () => {
     fc.assert(
       fc.property(histories, histories, histories, (before, missed, after) => {
         const journal = new Journal({ journalEntriesMax: 10 });

@@ -13,7 +13,7 @@ import { Walk, histories } from '../machines/walk.ts';
 const bounds = fc.integer({ min: 1, max: 60 });
 
 describe('the members at a time', () => {
-  it('are the fold of all that had happened by then, or the journal says that it does not know', () => {
+  it('follow from all facts until then, or the journal says that it does not know', () => {
     fc.assert(
       fc.property(histories, bounds, fc.nat(), (history, journalEntriesMax, offset) => {
         const walk = new Walk(history);
@@ -74,7 +74,7 @@ describe('the history', () => {
 });
 
 describe('the reasons for a status', () => {
-  it('are about the status that the member has, of facts that are kept, in order, and few', () => {
+  it('are a few stored facts, in order, that explain the current status', () => {
     fc.assert(
       fc.property(histories, bounds, (history, journalEntriesMax) => {
         const walk = new Walk(history);

@@ -7,7 +7,7 @@ import { MemberView } from '../../../src/streams/member-view.ts';
 import { Walk, histories } from '../machines/walk.ts';
 
 describe('the streams of members', () => {
-  it('lead to the members that are there, status by status', () => {
+  it('give a subscriber the current status of every member', () => {
     fc.assert(
       fc.property(histories, histories, (heard, missed) => {
         const view = new MemberView();

@@ -49,7 +49,7 @@ describe('on every state, event type and combination of guard inputs', () => {
 });
 
 describe('over random sequences', () => {
-  it('the node table stays with a live actor and with transition()', () => {
+  it('the node table agrees with an XState actor and with transition()', () => {
     fc.assert(
       fc.property(fc.array(nodeEvents, { maxLength: 30, size: 'max' }), (events) => {
         const actor = createActor(nodeMachine).start();
@@ -71,7 +71,7 @@ describe('over random sequences', () => {
     );
   });
 
-  it('the member table stays with a live actor and with transition()', () => {
+  it('the member table agrees with an XState actor and with transition()', () => {
     fc.assert(
       fc.property(fc.array(memberEvents, { maxLength: 30, size: 'max' }), (events) => {
         const actor = createActor(memberMachine).start();

@@ -8,7 +8,7 @@ import { nodeMachine } from '../../../src/machines/node-machine.ts';
 import { memberStatus } from '../../../src/model/member.ts';
 import { Walk, histories } from './walk.ts';
 
-it('folds the facts of any history to the states and orders of live actors of both machines', () => {
+it('the facts of any history give the same states and clocks as actors of both machines', () => {
   fc.assert(
     fc.property(histories, (history) => {
       const walk = new Walk();
@@ -39,7 +39,7 @@ it('folds the facts of any history to the states and orders of live actors of bo
   );
 });
 
-it('keeps of each record the status that its two states make, and no record of the unknown', () => {
+it('each record has the status that its two states imply, and an unknown node has no record', () => {
   fc.assert(
     fc.property(histories, (history) => {
       for (const { name, status, nodeState, memberState } of new Walk(history).members.values()) {

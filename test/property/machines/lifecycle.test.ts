@@ -150,7 +150,7 @@ function take(twins: Twins, each: Step): void {
 }
 
 it(
-  'is where the engine is after every step, by every way that the diagram shows',
+  'lifecycleMachine agrees with the engine after every step, on every transition of its diagram',
   () => {
     const taken = new Set<string>();
     const arrow = (from: string, to: string, event: string): string => `${from} > ${to} : ${event}`;

@@ -67,12 +67,12 @@ function explore(): ReadonlySet<string> {
   return new Set([...seen.values()].map(({ node, member }) => `${node}/${member}`));
 }
 
-it('reaches exactly the pairs that are listed', () => {
+it('the two machines reach exactly the listed pairs of states', () => {
   const listed = reachablePairs.map(({ node, member }) => `${node}/${member}`);
   expect([...explore()].toSorted()).toEqual(listed.toSorted());
 });
 
-it('says of each pair whether it is reachable, and what users see of it', () => {
+it('each pair of states is either unreachable or has a public status', () => {
   expect(isReachable({ node: 'suspect', member: 'leaving' })).toBe(true);
   expect(isReachable({ node: 'failed', member: 'alive' })).toBe(false);
   expect(statusOf({ node: 'suspect', member: 'leaving' })).toBe('leaving');

@@ -135,7 +135,7 @@ function queued(sim: Simulation): string | undefined {
   return undefined;
 }
 
-it('delivers each event once per run, with its time, within the window, and to every node', () => {
+it('each recent event reaches every process once, with its Lamport time', () => {
   let events = 0;
   fc.assert(
     fc.property(story, ({ seed, nodes, eventSlots, steps }: Story) => {
@@ -163,7 +163,7 @@ const sequence = fc.record({
   reorderRate: fc.constantFrom(0, 0.4),
 });
 
-it('keeps the order of one sender who waits until each event has spread', () => {
+it('events arrive in order if their sender waits until each has spread', () => {
   let told = 0;
   let late = 0;
   fc.assert(

@@ -57,7 +57,7 @@ const careful = fc
     return { ...rest, turns, [fc.toStringMethod]: print };
   });
 
-it('loses no event and fails no live node when each step waits for a good report', () => {
+it('a key rotation loses no event and fails no live node, if each step waits for success', () => {
   fc.assert(
     fc.property(careful, ({ seed, nodes, lossRate, turns }) => {
       const first = keyOf(0);
@@ -85,7 +85,7 @@ it('loses no event and fails no live node when each step waits for a good report
   );
 });
 
-it('never reports success when a member refused or was silent, or a list was cut', () => {
+it('a key operation never reports success if a member refused or was silent, or a list was truncated', () => {
   const outcomes = { successes: 0, silent: 0, refused: 0, truncated: 0 };
   fc.assert(
     fc.property(chaos, (story) => live(story, outcomes)),
@@ -102,7 +102,7 @@ const wrongOrder = fc.record({
   bytes: fc.constantFrom(16 as const, 24 as const, 32 as const),
 });
 
-it('refuses a key that is not installed, or to remove the one in use, and changes nothing', () => {
+it('a node refuses to use a missing key or to remove the primary one, and changes nothing', () => {
   fc.assert(
     fc.property(wrongOrder, ({ seed, nodes, asker, relayFactor, bytes }) => {
       const [first, second] = [keyOf(0, bytes), keyOf(1, bytes)];

@@ -25,7 +25,7 @@ function sampleOf(line: string) {
   return { labels: [meant(a), meant(b)], value: Number(value.replace('Inf', 'Infinity')) };
 }
 
-it('writes samples that are read as what they were', () => {
+it('metrics are read back unchanged, whatever their labels contain', () => {
   fc.assert(
     fc.property(samples, fc.constantFrom('prometheus', 'openmetrics'), (given, format) => {
       const metric = { name: 'm', type: 'gauge', help: 'M', labels: ['a', 'b'] } as const;

@@ -46,7 +46,7 @@ function seenBy(node: Harness): ReadonlyMap<string, End> {
   );
 }
 
-it('ends with the final state of each member', () => {
+it('the same messages give the same members, in any order and with any repeats', () => {
   fc.assert(
     fc.property(cases, ({ told, heard }) => {
       for (const order of heard) {

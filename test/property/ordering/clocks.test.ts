@@ -117,7 +117,7 @@ function take(node: Harness, step: Step): readonly [Harness, Partial<Record<Cloc
   }
 }
 
-it('holds for all three clocks, whatever times are heard, and through restarts', () => {
+it('Lamport clocks never fall, and a node’s next message is later than all that it has heard', () => {
   fc.assert(
     fc.property(steps, (story) => {
       let node = new Harness();

@@ -8,7 +8,7 @@ import { claimOf, isStronger, pairs } from './claims.ts';
 /** Some rounds of gossip, and less than any suspicion takes. */
 const soonMs = 500;
 
-it('holds for messages about a node, whatever its earlier state', () => {
+it('a node forwards a message about a member only if the message is news, so gossip ends', () => {
   fc.assert(
     fc.property(pairs, (pair) => {
       const { known, knownAt, said, saidAt } = pair;

@@ -28,7 +28,7 @@ function newlyFailed(one: Harness, other: Harness): readonly string[] {
     .map(({ name }) => name);
 }
 
-it('holds for any two nodes, whatever each has heard', () => {
+it('a push/pull makes a member at most suspect, and never failed', () => {
   fc.assert(
     fc.property(lives, some, some, (told, first, second) => {
       const [one, other] = [new Harness(), new Harness({ name: 'b', advertise: addressOf('b') })];

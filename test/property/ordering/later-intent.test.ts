@@ -53,7 +53,7 @@ function isNews(heard: readonly Intent[], index: number): boolean {
   return (heard[index]?.time ?? 0) > Math.max(0, ...before);
 }
 
-it('holds for what a node knows of a member', () => {
+it('of two intents about a member, the one with the later Lamport time wins', () => {
   fc.assert(
     fc.property(intents, (heard) => {
       const node = new Harness();
@@ -69,7 +69,7 @@ it('holds for what a node knows of a member', () => {
   );
 });
 
-it('holds for intents that are heard before their member', () => {
+it('the later intent also wins if both arrive before their member', () => {
   fc.assert(
     fc.property(intents, (heard) => {
       const node = new Harness();
@@ -84,7 +84,7 @@ it('holds for intents that are heard before their member', () => {
   );
 });
 
-it('holds when some intents arrive in the state of another node', () => {
+it('the later intent also wins if some arrive by push/pull', () => {
   // Of two at one time the first would win, and that need not be the same one on both nodes.
   const distinct = intents.map((drawn) => [
     ...new Map(drawn.map((each) => [each.time, each])).values(),
@@ -103,7 +103,7 @@ it('holds when some intents arrive in the state of another node', () => {
   );
 });
 
-it('holds for the machine that users embed', () => {
+it('the later intent also wins in the exported machine', () => {
   fc.assert(
     fc.property(intents, (heard) => {
       const joined = { type: 'node-joined', intent: undefined, intentTime: 0 } as const;
@@ -121,7 +121,7 @@ it('holds for the machine that users embed', () => {
   );
 });
 
-it('makes a failed member one that has left by a later leave, and by no other', () => {
+it('only a later leave intent turns a failed member into one that has left', () => {
   fc.assert(
     fc.property(intents, intents, (before, after) => {
       const node = new Harness();

@@ -69,7 +69,7 @@ class Cluster {
   }
 }
 
-it('delivers each event once, and omits none that is still within all windows', () => {
+it('gossip and push/pull together deliver each recent event exactly once', () => {
   fc.assert(
     fc.property(steps, (story) => {
       const cluster = new Cluster();
@@ -113,7 +113,7 @@ it('delivers each event once, and omits none that is still within all windows', 
   );
 });
 
-it('changes nothing when it merges the same state again', () => {
+it('merging the same state again changes nothing', () => {
   fc.assert(
     fc.property(lives, fc.array(fc.nat(), { maxLength: 20 }), ({ said }, order) => {
       const [one, other] = [new Harness(), new Harness({ name: 'b', advertise: addressOf('b') })];

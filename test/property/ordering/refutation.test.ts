@@ -35,7 +35,7 @@ describe('of a node’s known state and a message about it', () => {
     );
   });
 
-  it('the machine that users embed decides alike', () => {
+  it('the exported machine decides alike', () => {
     fc.assert(
       fc.property(pairs, (pair) => {
         const state = nodeMachine.resolveState({
@@ -84,10 +84,10 @@ function isAnswered(said: Accusation, own: Member | undefined): boolean {
   return own.incarnation > said.incarnation;
 }
 
-describe('a node that is there, whatever it is accused of', () => {
+describe('a running node, whatever it is accused of,', () => {
   const self = { name: 'x', advertise: addressOf('x') };
 
-  it('is alive again for all who hear its answer, above every accusation', () => {
+  it('is alive again for all who hear its refutation', () => {
     fc.assert(
       fc.property(fc.array(accusation, { maxLength: 8 }), fc.nat(8), (accusations, first) => {
         const [accused, other] = [new Harness(self), new Harness()];

@@ -49,7 +49,7 @@ const scenarios = fc.record({
 });
 
 describe('a recording', () => {
-  it('replays to the same facts, outputs and members, of every node and life', () => {
+  it('replays to the same facts, outputs and members, for every process', () => {
     fc.assert(
       fc.property(scenarios, ({ seed, operations: script }) => {
         const cluster = recordedCluster({ seed, nodes: 4, trace: 'off' });
@@ -67,7 +67,7 @@ describe('a recording', () => {
     );
   });
 
-  it('that lost its beginning replays to the same members, by the same last facts', () => {
+  it('that lost its beginning replays to the same last facts and members', () => {
     fc.assert(
       fc.property(
         scenarios,

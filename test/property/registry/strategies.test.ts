@@ -199,7 +199,7 @@ describe('rendezvous', () => {
     for (const count of counts.values()) expect(Math.abs(count - 1_000)).toBeLessThan(125);
   });
 
-  it('has the same hash for ever: nodes of two versions must agree', () => {
+  it('uses the same hash in every release', () => {
     const hashes = [[], [''], ['a'], ['a', 'b'], ['ab'], ['käse', '\u{1f9c0}']].map(rendezvousHash);
     expect(new Set(hashes).size).toBe(hashes.length);
     expect(hashes).toMatchInlineSnapshot(`

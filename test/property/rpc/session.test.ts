@@ -76,7 +76,7 @@ async function saidTo(pieces: readonly Uint8Array[], authKey: string): Promise<S
 }
 
 describe('the RPC server', () => {
-  it('answers the same however the bytes of a client are cut', async () => {
+  it('answers the same however a client’s bytes are split', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(request, { maxLength: 8 }),
@@ -101,7 +101,7 @@ describe('the RPC server', () => {
     );
   });
 
-  it('takes junk, deep nesting and announced sizes without a throw, and hangs up or waits', async () => {
+  it('never throws on junk, deep nesting or huge announced sizes', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(hostile, { maxLength: 6 }),
@@ -118,7 +118,7 @@ describe('the RPC server', () => {
 });
 
 describe('the reader of values', () => {
-  it('holds no more than twice what may come and one piece, whatever comes', () => {
+  it('buffers at most twice its limit and one chunk, for any input', () => {
     fc.assert(
       fc.property(
         fc.array(fc.oneof(hostile, fc.constant(new Uint8Array(65_536).fill(0xc0)))),

@@ -94,7 +94,7 @@ describe('a node that is killed', () => {
     );
   });
 
-  it('at every single byte and operation of a life with a compaction does so too', async () => {
+  it('at any byte or operation of a compaction also leaves a state that it really had', async () => {
     const name = 'x'.repeat(70);
     const actions = [1, 2, 3, 4, 5, 6].flatMap((port): Action[] => [
       { kind: 'joined', name, port },
@@ -169,7 +169,7 @@ describe('a disk that fails for a while', () => {
 });
 
 describe('the writer', () => {
-  it('holds those members that are alive or leaving, wherever it is compacted', () => {
+  it('keeps the members that are alive or leaving, whenever it compacts the file', () => {
     const compactAt = fc.array(fc.nat({ max: 60 }), { maxLength: 10 });
     fc.assert(
       fc.property(histories, compactAt, fc.boolean(), (history, cuts, comesToNothing) => {

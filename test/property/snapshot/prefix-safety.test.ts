@@ -71,7 +71,7 @@ describe('a file that ends at any byte', () => {
 });
 
 describe('a file', () => {
-  it('says the same in whatever chunks it is read', () => {
+  it('gives the same state in whatever chunks it is read', () => {
     fc.assert(
       fc.property(histories, fc.array(fc.integer({ min: 1, max: 50 })), (history, sizes) => {
         const file = fileOf(history);

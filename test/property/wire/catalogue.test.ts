@@ -101,7 +101,7 @@ describe('the bytes of the catalogue', () => {
     expect(wereRead).toBeGreaterThan(mutations / 100);
   });
 
-  it('carry service records there and back', () => {
+  it('keep service records unchanged in a round trip', () => {
     fc.assert(
       fc.property(serviceRecord, (record) => {
         expect(decodeServiceRecord(record.id, encodeServiceRecord(record))).toEqual(record);
@@ -110,7 +110,7 @@ describe('the bytes of the catalogue', () => {
     );
   });
 
-  it('carry the outputs of checks there and back', () => {
+  it('keep the outputs of checks unchanged in a round trip', () => {
     fc.assert(
       fc.property(fc.array(checkOutput, { maxLength: 10 }), (outputs) => {
         expect(decodeCheckOutputs(encodeCheckOutputs(outputs))).toEqual(outputs);

@@ -96,9 +96,12 @@ describe.each(targets)('the decoders of $name', (target, count) => {
   });
 });
 
-it.each(found)('what was found is mended: $target $what', async ({ target: name, base64 }) => {
-  const [target] = targets.find(([one]) => one.name === name) ?? [];
-  if (target === undefined) throw new Error(`there is no target ${name}`);
-  const input = Uint8Array.from(Buffer.from(base64, 'base64'));
-  expect(await readAll(target, [input])).toBeLessThan(50);
-});
+it.each(found)(
+  'an input that once broke a decoder is handled: $target $what',
+  async ({ target: name, base64 }) => {
+    const [target] = targets.find(([one]) => one.name === name) ?? [];
+    if (target === undefined) throw new Error(`there is no target ${name}`);
+    const input = Uint8Array.from(Buffer.from(base64, 'base64'));
+    expect(await readAll(target, [input])).toBeLessThan(50);
+  },
+);

@@ -147,7 +147,7 @@ function shareRead(
   return found / numRuns;
 }
 
-describe('untrusted bytes', () => {
+describe('no decoder throws on untrusted bytes', () => {
   it('in packets: random ones', () => {
     expect(shareRead(junk, readPacket, 5000)).toBeLessThan(0.1);
   });

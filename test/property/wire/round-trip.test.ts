@@ -21,7 +21,7 @@ const plain = { keyring: undefined, label: '' };
 const encryptionVersion = fc.constantFrom(0 as const, 1 as const);
 const dialect = fc.constantFrom('old' as const, 'new' as const);
 
-describe('what is written is what is read', () => {
+describe('decoding gives back what was encoded', () => {
   it('for every packet message, in both dialects', () => {
     fc.assert(
       fc.property(packetMessage, dialect, (message, asked) => {
