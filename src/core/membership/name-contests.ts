@@ -1,7 +1,7 @@
 /**
  * Handles a _contest_: an alive message that claims a known node name for a different address. Usually the node has
  * restarted on another machine. This node checks the old address, and accepts the new address if the old process is
- * dead. An old process that still answers keeps the name.
+ * dead. An old process that still answers keeps the name. {@link massMoveNames} describes when the check is skipped.
  */
 
 import { sameAddress } from '../../model/address.ts';
@@ -15,8 +15,8 @@ import { applySuspect, disputeName, moveNode } from './nodes.ts';
 import type { ContestedAlive } from './held-alive.ts';
 
 /**
- * Maximum number of contests that run at the same time. At this limit, the old address is not checked: an alive member
- * keeps its name, and a failed member may move.
+ * Maximum number of contests that run at the same time. At this limit, a new conflict with an alive member is reported
+ * without a check of the old address.
  */
 export const contestsMax = 64;
 
@@ -34,6 +34,15 @@ const answeredMs = 5_000;
  * timeout, the node discards the new address.
  */
 const contestMsMax = 60_000;
+
+/**
+ * Number of consecutive address changes after which this node assumes that all members are changing their addresses.
+ * Two changes are consecutive if they are at most {@link contestMsMax} apart.
+ *
+ * During such a mass move, this node accepts the new address of a failed member without checking the old address. The
+ * checks would be too expensive, because every node would dial every old address.
+ */
+const massMoveNames = 16;
 
 interface Contest {
   latest: ContestedAlive;
@@ -53,6 +62,8 @@ export class NameContests {
   readonly #contests = new Map<string, Contest>();
   readonly #answeredAt = new Map<string, number>();
   #tokens = 0;
+  #movesInRow = 0;
+  #movedAt = -Infinity;
 
   constructor(addressChecks: AddressChecks, deathChecks: DeathChecks) {
     this.#addressChecks = addressChecks;
@@ -87,10 +98,8 @@ export class NameContests {
     // Another message in the same engine step might have changed the member's address already.
     if (member === undefined || sameAddress(member, contested.address)) return;
     const hasAnswered = ctx.now - (this.#answeredAt.get(name) ?? -Infinity) < answeredMs;
-    if (!hasAnswered && !isLive(member) && this.#contests.size >= contestsMax) {
-      if (contested.alive.incarnation <= member.incarnation) return;
-      this.#contests.delete(name);
-      moveNode(ctx, contested);
+    if (!hasAnswered && !isLive(member) && this.#isMassMove(ctx)) {
+      if (contested.alive.incarnation > member.incarnation) this.#move(ctx, contested);
       return;
     }
     const running = this.#contests.get(name);
@@ -135,8 +144,19 @@ export class NameContests {
     // The new process needs a higher incarnation than the old process had. If the incarnation is too low, this node
     // waits. The new process will learn the old incarnation and then raise its own incarnation.
     if (!contest.isOver || latest.alive.incarnation <= member.incarnation) return;
-    this.#contests.delete(name);
-    moveNode(ctx, latest);
+    this.#move(ctx, latest);
+  }
+
+  #move(ctx: Context, contested: ContestedAlive): void {
+    this.#contests.delete(contested.alive.node);
+    this.#movesInRow = ctx.now - this.#movedAt > contestMsMax ? 1 : this.#movesInRow + 1;
+    this.#movedAt = ctx.now;
+    moveNode(ctx, contested);
+  }
+
+  #isMassMove(ctx: Context): boolean {
+    if (this.#contests.size >= contestsMax) return true;
+    return this.#movesInRow >= massMoveNames && ctx.now - this.#movedAt <= contestMsMax;
   }
 
   #checked(
@@ -156,6 +176,7 @@ export class NameContests {
       this.#contests.delete(name);
       if (this.#answeredAt.size >= contestsMax) this.#answeredAt.clear();
       this.#answeredAt.set(name, ctx.now);
+      this.#movesInRow = 0;
       return disputeName(ctx, contest.latest);
     }
     if (!isLive(member)) {
