@@ -1,5 +1,5 @@
 /**
- * Downloads programs that Debian does not have from conda-forge into `.cache`. Without `micromamba`, the tests that
+ * Downloads programs that the system's archive does not have from conda-forge into `.cache`. Without `micromamba`, the tests that
  * need them are skipped.
  */
 
@@ -12,8 +12,8 @@ import { capture, find } from './run.mjs';
  */
 export function installFromCondaForge(packageName, directory, flags = ['--no-deps']) {
   const micromamba = find('micromamba');
-  if (micromamba === undefined) return 'it comes from conda-forge, and micromamba is not installed';
-  console.log(`Downloading ${packageName} …`);
+  if (micromamba === undefined) return 'conda-forge needs micromamba, which is not installed';
+  console.log(`Downloading ${packageName} from conda-forge into .cache …`);
   rmSync(directory, { recursive: true, force: true });
   const options = ['--yes', '--quiet', '--override-channels', '--channel=conda-forge', ...flags];
   const { ok, text } = capture(micromamba, ['create', ...options, '-p', directory, packageName]);

@@ -5,7 +5,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { debianArchive, noArchive, unpack } from './debian-archive.mjs';
+import { unpack } from './debian-archive.mjs';
 import { releasedPeers } from './released.mjs';
 import { capture, find, isRoot, readIfThere, root } from './run.mjs';
 import { servers } from './servers.mjs';
@@ -74,7 +74,7 @@ function missingSystemPackages(isLong) {
     .map(({ packageName }) => ({ ...unavailable(packageName, reason), isOptional: true }));
 }
 
-/** The `serf` on the path, or else the one of this distribution. */
+/** The `serf` on the path, or else the one of this distribution. The `serf` of conda-forge is an HTTP library. */
 function debianPeer() {
   const installed = find('serf');
   if (installed !== undefined) {
@@ -84,22 +84,19 @@ function debianPeer() {
   }
   const present = downloadedPeer('debian');
   if (present !== undefined) return present;
-  const archive = debianArchive();
-  if (archive === undefined)
-    return unavailable('debian', `no serf is on the path, and ${noArchive}`);
-  return fetchFrom('debian', archive.codename, archive);
+  const fetched = fetchFrom('debian');
+  if (fetched.status === 'ready') return fetched;
+  return unavailable('debian', `no serf is on the path; ${fetched.reason}`);
 }
 
 function newerPeer(debian) {
   const present = downloadedPeer('newer');
   const isSame = debian.status === 'ready' && present?.status === 'same';
   if (present?.status === 'ready' || isSame) return present;
-  const archive = debianArchive();
-  if (archive === undefined) return unavailable('newer', noArchive);
   console.log('Looking for a newer serf in a later Debian …');
   const reasons = [];
-  for (const suite of laterSuites.filter((name) => name !== archive.codename)) {
-    const result = fetchFrom('newer', suite, archive, debian.version);
+  for (const suite of laterSuites) {
+    const result = fetchFrom('newer', suite, debian.version);
     if (result.status === 'ready') return result;
     reasons.push(result);
   }
@@ -108,11 +105,11 @@ function newerPeer(debian) {
   return same ?? unavailable('newer', reasons.map((r) => r.reason).join('; '));
 }
 
-/** Unpacks the `serf` of a suite, unless its version is no newer than `known`. */
-function fetchFrom(id, suite, archive, known) {
-  const directory = join(cache, 'peers', suite);
+/** Unpacks the `serf` of a suite, or of this distribution, unless its version is no newer than `known`. */
+function fetchFrom(id, suite, known) {
+  const directory = join(cache, 'peers', suite ?? 'serf');
   const isWanted = (version) => known === undefined || isNewer(version, known);
-  const { version, reason } = unpack({ packageName: 'serf', suite, archive, directory, isWanted });
+  const { version, reason } = unpack({ packageName: 'serf', suite, directory, isWanted });
   if (version === undefined) return unavailable(id, reason);
   if (!isWanted(version))
     return { id, status: 'same', reason: `${suite} has ${version}, no newer one` };

@@ -10,7 +10,8 @@ ensurePackages();
 const peers = ensurePeers({ isLong: !process.argv.includes('--quick') });
 const missing = peers.filter(({ status }) => status === 'unavailable');
 for (const { id, reason } of missing) {
-  console.error(`Not available for the tests: ${id} (${reason}). Its tests will be skipped.`);
+  const name = id === 'debian' ? 'serf' : id;
+  console.error(`Not available for the tests: ${name} (${reason}). Its tests will be skipped.`);
 }
 const required = missing.filter(({ isOptional }) => isOptional !== true).map(({ id }) => id);
 if (required.length > 0 && process.env['CI'] === 'true') {
