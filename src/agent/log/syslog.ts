@@ -3,7 +3,7 @@
  * write to `/dev/log` directly.
  */
 
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import type { ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';
 import { stat } from 'node:fs/promises';
@@ -27,13 +27,17 @@ export interface SyslogSystem {
   readonly command: readonly [file: string, ...args: string[]];
 }
 
+/** The same syslog tag (program name) as Serf's, so that existing syslog rules still match. */
+const tag = 'serf';
+
+const priorityFlag = '--prio-prefix';
+
 export const syslogSystem: SyslogSystem = {
   sockets: ['/dev/log', '/var/run/syslog', '/var/run/log'],
-  // Use the same syslog tag (program name) as Serf, so that existing syslog rules still match.
   command: [
     'logger',
-    '--prio-prefix',
-    '--tag=serf',
+    priorityFlag,
+    `--tag=${tag}`,
     `--id=${process.pid}`,
     '--size=8KiB',
     '--socket-errors=on',
@@ -85,7 +89,7 @@ export async function openSyslog(
       { option: 'enable_syslog', value: true },
     );
   }
-  const command = [...system.command, `--socket=${socket}`] as const;
+  const command = commandOf(system, socket, options.facility);
   const syslog = new Syslog(facility, options.complain, command);
   try {
     await syslog.start();
@@ -99,6 +103,21 @@ export async function openSyslog(
     );
   }
   return syslog;
+}
+
+/** The `logger` of macOS and BusyBox has only the flags of POSIX. It sends all lines with the same priority. */
+function commandOf(
+  { command }: SyslogSystem,
+  socket: string,
+  facility: string,
+): SyslogSystem['command'] {
+  const [file, first] = command;
+  const isPlain =
+    first === priorityFlag &&
+    spawnSync(file, [priorityFlag, '--version'], { stdio: 'ignore' }).status !== 0;
+  return isPlain
+    ? [file, '-t', tag, '-p', `${facility.toLowerCase()}.notice`]
+    : [...command, `--socket=${socket}`];
 }
 
 export class Syslog {
