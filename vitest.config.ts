@@ -1,4 +1,5 @@
-import { dirname, resolve } from 'node:path';
+import { accessSync, constants } from 'node:fs';
+import { delimiter, dirname, resolve } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import type { Plugin } from 'vitest/config';
 import { LongestFirst } from './test/support/longest-first.ts';
@@ -45,6 +46,21 @@ const compiledSource: Plugin = {
 };
 const isCompiled = process.env['FOLKMOOT_TEST_COMPILED'] === 'true';
 
+/** If `PATH` has a folder that this user may not search, a missing program fails with `EACCES` instead of `ENOENT`. */
+const searchPath = (process.env['PATH'] ?? '')
+  .split(delimiter)
+  .filter(isSearchable)
+  .join(delimiter);
+
+function isSearchable(folder: string): boolean {
+  try {
+    accessSync(folder, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
   plugins: isCompiled ? [compiledSource] : [],
   test: {
@@ -55,7 +71,7 @@ const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     // Projects run beside each other, and each has ports of its own.
-    env: { FOLKMOOT_TEST_PROJECT: `${names.indexOf(name)}` },
+    env: { FOLKMOOT_TEST_PROJECT: `${names.indexOf(name)}`, PATH: searchPath },
     ...rest,
   },
 });

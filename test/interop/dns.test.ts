@@ -12,6 +12,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Child } from '../support/child.ts';
 import { consulPeer, ConsulServer } from '../support/consul-server.ts';
 import { Crew } from '../support/crew.ts';
+import { hasLoopbackRange } from '../support/host.ts';
 import { startOurAgent } from '../support/our-agent.ts';
 import { linesOf } from '../support/page-lines.ts';
 import { serverProgram } from '../support/peer-records.ts';
@@ -122,7 +123,7 @@ async function dig(...args: readonly string[]): Promise<readonly string[]> {
 }
 
 for (const agent of agents) {
-  describe.skipIf(agent.skip)(`the DNS of ${agent.name}`, () => {
+  describe.skipIf(agent.skip || !hasLoopbackRange)(`the DNS of ${agent.name}`, () => {
     testClients(agent);
   });
 }

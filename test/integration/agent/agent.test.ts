@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { Child } from '../../support/child.ts';
 import { Crew } from '../../support/crew.ts';
+import { hasProc } from '../../support/host.ts';
 import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
 import { startMuteServer } from '../../support/mute-server.ts';
 import { freePort } from '../../support/ports.ts';
@@ -42,7 +43,7 @@ describe.concurrent('an agent', () => {
     expect(await agent.exitCode()).toBe(0);
   });
 
-  it('is known to the system by its name, and with its arguments', async () => {
+  it.runIf(hasProc)('is known to the system by its name, and with its arguments', async () => {
     await using agent = await startOurAgent({ name: 'a' });
     const [name, line] = await Promise.all(
       ['comm', 'cmdline'].map((file) => readFile(`/proc/${agent.pid}/${file}`, 'utf8')),
@@ -53,7 +54,7 @@ describe.concurrent('an agent', () => {
     expect(line).toContain('\0-node=a\0');
   });
 
-  it('is found as serf where a link of that name starts it', async () => {
+  it.runIf(hasProc)('is found as serf where a link of that name starts it', async () => {
     await using crew = new Crew();
     const link = join(folder, 'serf');
     await symlink(fileURLToPath(new URL('../../../dist/agent/main.js', import.meta.url)), link);

@@ -6,12 +6,14 @@ import { promisify } from 'node:util';
 
 import { expect, it } from 'vitest';
 
+import { hasProc } from '../../support/host.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 
 const program = fileURLToPath(new URL('../../../dist/agent/main.js', import.meta.url));
 const run = promisify(execFile);
 
-it('a payload that is not text arrives byte for byte', async () => {
+// Only `/proc` has the bytes of an argument that is not UTF-8.
+it.runIf(hasProc)('a payload that is not text arrives byte for byte', async () => {
   const flags = ['-event-handler=query:bytes=od -An -tx1'];
   await using agent = await startOurAgent({ name: 'a', flags });
   const payload = String.raw`"$(printf 'x\377\342')"`;

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
+import { hasProc } from '../../support/host.ts';
 import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
 import { freePort } from '../../support/ports.ts';
 
@@ -39,8 +40,10 @@ afterAll(async () => {
 const asNobody =
   process.getuid?.() === 0 ? ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups'] : [];
 
-/** From which on everybody may listen. */
-const portMin = Number(readFileSync('/proc/sys/net/ipv4/ip_unprivileged_port_start', 'utf8'));
+/** The lowest port on which every user may listen, or 0 if the system does not tell. */
+const portMin = hasProc
+  ? Number(readFileSync('/proc/sys/net/ipv4/ip_unprivileged_port_start', 'utf8'))
+  : 0;
 
 describe.concurrent('an agent that cannot start', () => {
   it.each<[string, readonly string[], RegExp]>([

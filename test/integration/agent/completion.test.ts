@@ -58,7 +58,9 @@ afterAll(async () => {
 const asking: Readonly<Record<Shell, () => readonly string[]>> = {
   bash: () => [
     '-c',
-    `source ./bash
+    // The bash 3.2 of macOS lacks these builtins.
+    `enable -n mapfile readarray compopt 2>/dev/null
+    source ./bash
     for line in "$@"; do
       echo "## $line"
       read -ra COMP_WORDS <<<"$line"

@@ -12,6 +12,7 @@ import { connectRpc } from 'folkmoot/rpc';
 import { expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
+import { hasProc, loopbackName } from '../../support/host.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -52,7 +53,11 @@ async function poorAgent(
   readonly emit: (name: string) => Promise<void>;
   readonly webIs: (status: string) => Promise<boolean>;
 }> {
-  const flags = [`-event-handler=user=${handler}`, '-handler-concurrency=64', '-iface=lo'];
+  const flags = [
+    `-event-handler=user=${handler}`,
+    '-handler-concurrency=64',
+    `-iface=${loopbackName}`,
+  ];
   const agent = crew.add(
     await startOurAgent({ name: 'poor', prefix, flags, config: { services } }),
   );
@@ -65,19 +70,23 @@ async function poorAgent(
   return { agent, emit: (name) => client.emit(name, undefined, { coalesce: false }), webIs };
 }
 
-it('clients cannot use up the file descriptors that scripts and checks need', async () => {
-  await using crew = new Crew();
-  const { agent, emit, webIs } = await poorAgent(crew, 'echo handled $SERF_USER_EVENT');
-  const crowd = crowdAt(agent.rpcAddress);
-  await waitFor(() => crowd.every(({ connecting }) => !connecting) && !crowd.every(isHeld), {
-    describe: 'some are hung up on',
-  });
-  await emit('crowded');
-  await agent.says('handled crowded');
-  expect(await webIs('passing')).toBe(true);
-  expect(agent.text).not.toContain('EMFILE');
-  for (const socket of crowd) socket.destroy();
-});
+// The agent reads its limit on descriptors from `/proc`.
+it.runIf(hasProc)(
+  'clients cannot use up the file descriptors that scripts and checks need',
+  async () => {
+    await using crew = new Crew();
+    const { agent, emit, webIs } = await poorAgent(crew, 'echo handled $SERF_USER_EVENT');
+    const crowd = crowdAt(agent.rpcAddress);
+    await waitFor(() => crowd.every(({ connecting }) => !connecting) && !crowd.every(isHeld), {
+      describe: 'some are hung up on',
+    });
+    await emit('crowded');
+    await agent.says('handled crowded');
+    expect(await webIs('passing')).toBe(true);
+    expect(agent.text).not.toContain('EMFILE');
+    for (const socket of crowd) socket.destroy();
+  },
+);
 
 it('scripts and checks fail while there are no descriptors, the agent does not', async () => {
   await using crew = new Crew();

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 
+import { hasExited } from '../../support/processes.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { memberOf, queryOf, userEventOf } from '../../unit/agent/handlers/events.ts';
-import { isGone } from '../checks/script-place.ts';
 import { stage } from './handler-stage.ts';
 import type { Stage } from './handler-stage.ts';
 
@@ -308,7 +308,7 @@ describe.concurrent('a timeout', () => {
       ),
     );
     const pid = Number(await on.out('out.pid'));
-    await waitFor(() => isGone(pid), { describe: 'what it started is gone', everyMs: 10 });
+    await waitFor(() => hasExited(pid), { describe: 'what it started is gone', everyMs: 10 });
   });
 
   it('kills a script that does not heed SIGTERM', async () => {
@@ -321,7 +321,7 @@ describe.concurrent('a timeout', () => {
     on.handlers.handle(userEventOf({ name: 'b', payload: 'b' }));
     await expectWritten(on, 'b\n');
     const pid = Number(await on.out('out.pid'));
-    await waitFor(() => isGone(pid), { describe: 'the script is gone', everyMs: 10 });
+    await waitFor(() => hasExited(pid), { describe: 'the script is gone', everyMs: 10 });
   });
 });
 
@@ -400,6 +400,6 @@ describe('the shutdown', () => {
     on.handlers.handle(userEventOf({ name: 'a' }));
     const pid = Number(await waitFor(() => on.out(), { describe: 'it runs', everyMs: 10 }));
     await on.handlers.close();
-    await waitFor(() => isGone(pid), { describe: 'it is gone', everyMs: 10 });
+    await waitFor(() => hasExited(pid), { describe: 'it is gone', everyMs: 10 });
   });
 });

@@ -2,7 +2,7 @@
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +14,7 @@ import { openAgentLog } from '../../../src/agent/log/agent-log.ts';
 import { syslogSystem } from '../../../src/agent/log/syslog.ts';
 import type { SyslogSystem } from '../../../src/agent/log/syslog.ts';
 import { Child } from '../../support/child.ts';
+import { hasPriorityLogger } from '../../support/host.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 const options: AgentLogOptions = {
@@ -67,64 +68,88 @@ async function machine(): Promise<Machine> {
 const listener = fileURLToPath(new URL('../../support/syslog-socket.pl', import.meta.url));
 
 describe('syslog', () => {
-  it('gets lines at the socket that syslog listens at, with the facility that is wanted', async () => {
-    await using at = await machine();
-    const path = join(at.path, 'dev-log');
-    await using daemon = new Child({ command: 'perl', args: [listener, path] });
-    await waitFor(() => daemon.lines.includes('listening'), { describe: 'it listens' });
-    // Of those that are looked for, only the second is there.
-    const sockets = [join(at.path, 'nobody'), path];
-    const { command } = syslogSystem;
-    for (const [facility, code] of [
-      ['DAEMON', 3],
-      ['local7', 23],
-    ] as const) {
-      const log = await openAgentLog(
-        { ...options, syslogFacility: facility },
-        { sockets, command },
-      );
-      log.logger.info({ component: 'agent' }, `to ${facility}`);
-      log.logger.error({}, 'two\nlines');
-      await log.close();
-      const says = (text: string) => daemon.lines.some((line) => line.includes(text));
-      const start = String.raw`<PRIORITY>\w{3} [ \d]\d \d\d:\d\d:\d\d serf\[${process.pid}\]: `;
-      const line = (severity: number, text: string) =>
-        new RegExp(`^${start.replace('PRIORITY', String(code * 8 + severity))}${text}$`);
-      await waitFor(() => says(`to ${facility}`), { describe: 'the line is there' });
-      expect(daemon.lines).toContainEqual(expect.stringMatching(line(5, `agent: to ${facility}`)));
-      await waitFor(() => daemon.lines.some((text) => line(3, 'serf: two\\\\nlines').test(text)), {
-        describe: 'the error is there',
-      });
-    }
-  });
+  it.runIf(hasPriorityLogger)(
+    'gets lines at the socket that syslog listens at, with the facility that is wanted',
+    async () => {
+      await using at = await machine();
+      const path = join(at.path, 'dev-log');
+      await using daemon = new Child({ command: 'perl', args: [listener, path] });
+      await waitFor(() => daemon.lines.includes('listening'), { describe: 'it listens' });
+      // Of those that are looked for, only the second is there.
+      const sockets = [join(at.path, 'nobody'), path];
+      const { command } = syslogSystem;
+      for (const [facility, code] of [
+        ['DAEMON', 3],
+        ['local7', 23],
+      ] as const) {
+        const log = await openAgentLog(
+          { ...options, syslogFacility: facility },
+          { sockets, command },
+        );
+        log.logger.info({ component: 'agent' }, `to ${facility}`);
+        log.logger.error({}, 'two\nlines');
+        await log.close();
+        const says = (text: string) => daemon.lines.some((line) => line.includes(text));
+        const start = String.raw`<PRIORITY>\w{3} [ \d]\d \d\d:\d\d:\d\d serf\[${process.pid}\]: `;
+        const line = (severity: number, text: string) =>
+          new RegExp(`^${start.replace('PRIORITY', String(code * 8 + severity))}${text}$`);
+        await waitFor(() => says(`to ${facility}`), { describe: 'the line is there' });
+        expect(daemon.lines).toContainEqual(
+          expect.stringMatching(line(5, `agent: to ${facility}`)),
+        );
+        await waitFor(
+          () => daemon.lines.some((text) => line(3, 'serf: two\\\\nlines').test(text)),
+          {
+            describe: 'the error is there',
+          },
+        );
+      }
+    },
+  );
 
-  it('gets lines from the level on, with Serf’s priorities and tag, through the real logger', async () => {
+  it.runIf(hasPriorityLogger)(
+    'gets lines from the level on, with Serf’s priorities and tag, through the real logger',
+    async () => {
+      await using at = await machine();
+      const packets: string[] = [];
+      const udp = createSocket('udp4');
+      udp.on('message', (packet) => packets.push(packet.toString()));
+      udp.bind(0, '127.0.0.1');
+      await once(udp, 'listening');
+      const { port } = udp.address();
+      const [file, ...args] = syslogSystem.command;
+      const network = ['--server=127.0.0.1', `--port=${port}`, '--udp', '--rfc3164'];
+      const log = await openAgentLog(options, {
+        sockets: [at.socket],
+        command: [file, ...args, ...network],
+      });
+      log.logger.debug({ component: 'agent' }, 'not shown');
+      log.logger.info({ component: 'agent' }, 'test');
+      log.logger.warn({}, `long ${'x'.repeat(2000)}`);
+      log.logger.error({ component: 'agent' }, 'two\nlines');
+      await log.close();
+      await waitFor(() => packets.length >= 3, { describe: 'three packets', everyMs: 10 });
+      udp.close();
+      const local0 = 16 * 8;
+      expect(packets).toEqual([
+        expect.stringMatching(`^<${local0 + 5}>.* serf\\[${process.pid}\\]: agent: test$`),
+        expect.stringMatching(`^<${local0 + 4}>.*: serf: long x{2000}$`),
+        expect.stringMatching(`^<${local0 + 3}>.*: agent: two\\\\nlines$`),
+      ]);
+    },
+  );
+
+  it('gets lines through a logger that has only the flags of POSIX, as on macOS', async () => {
     await using at = await machine();
-    const packets: string[] = [];
-    const udp = createSocket('udp4');
-    udp.on('message', (packet) => packets.push(packet.toString()));
-    udp.bind(0, '127.0.0.1');
-    await once(udp, 'listening');
-    const { port } = udp.address();
-    const [file, ...args] = syslogSystem.command;
-    const network = ['--server=127.0.0.1', `--port=${port}`, '--udp', '--rfc3164'];
-    const log = await openAgentLog(options, {
-      sockets: [at.socket],
-      command: [file, ...args, ...network],
-    });
-    log.logger.debug({ component: 'agent' }, 'not shown');
+    const logger = join(at.path, 'logger');
+    const script = `case "$1" in --*) exit 1 ;; esac; { echo "$*"; cat; } >'${at.path}/out'`;
+    await writeFile(logger, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    const [, ...flags] = syslogSystem.command;
+    const log = await openAgentLog(options, { sockets: [at.socket], command: [logger, ...flags] });
     log.logger.info({ component: 'agent' }, 'test');
-    log.logger.warn({}, `long ${'x'.repeat(2000)}`);
-    log.logger.error({ component: 'agent' }, 'two\nlines');
+    await waitFor(async () => (await at.lines()).length === 2);
     await log.close();
-    await waitFor(() => packets.length >= 3, { describe: 'three packets', everyMs: 10 });
-    udp.close();
-    const local0 = 16 * 8;
-    expect(packets).toEqual([
-      expect.stringMatching(`^<${local0 + 5}>.* serf\\[${process.pid}\\]: agent: test$`),
-      expect.stringMatching(`^<${local0 + 4}>.*: serf: long x{2000}$`),
-      expect.stringMatching(`^<${local0 + 3}>.*: agent: two\\\\nlines$`),
-    ]);
+    expect(await at.lines()).toEqual(['-t serf -p local0.notice', '<133>agent: test']);
   });
 
   // Go: TestSyslogFilter

@@ -11,6 +11,7 @@ import type { MdnsOptions } from '../../../src/seeds/mdns/mdns.ts';
 import { mdnsLimits } from '../../../src/seeds/mdns/mdns-limits.ts';
 import type { MdnsLimits } from '../../../src/seeds/mdns/mdns-limits.ts';
 import { Crew } from '../../support/crew.ts';
+import { loopbackName } from '../../support/host.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
@@ -30,7 +31,7 @@ async function seeker(
     {
       nodeName: `n${options.address?.port}`,
       address: { ip: '127.0.0.1', port: 7946 },
-      interface: 'lo',
+      interface: loopbackName,
       ipv4: true,
       ipv6: false,
       ...options,
@@ -69,13 +70,16 @@ describe('members of a cluster', () => {
   it('may be a program and an agent', async () => {
     await using crew = new Crew();
     const cluster = newCluster();
-    const seeds = [`provider=mdns cluster=${cluster} interface=lo`];
+    const seeds = [`provider=mdns cluster=${cluster} interface=${loopbackName}`];
     const node = crew.add(
       await createNode({ name: 'program', bind: '127.0.0.1:0', seeds, logger: false }),
     );
     await node.ready();
     crew.add(
-      await startOurAgent({ name: 'agent', flags: [`-discover=${cluster}`, '-mdns-iface=lo'] }),
+      await startOurAgent({
+        name: 'agent',
+        flags: [`-discover=${cluster}`, `-mdns-iface=${loopbackName}`],
+      }),
     );
     await waitFor(() => node.members.has('agent'), { describe: 'they meet' });
   });
@@ -83,7 +87,7 @@ describe('members of a cluster', () => {
   it('are whole agents: two meet that know nothing but the name of their cluster', async () => {
     await using crew = new Crew();
     const cluster = newCluster();
-    const flags = [`-discover=${cluster}`, '-mdns-iface=lo'];
+    const flags = [`-discover=${cluster}`, `-mdns-iface=${loopbackName}`];
     const first = crew.add(await startOurAgent({ name: 'first', flags }));
     expect(first.text).toContain(`mDNS cluster: ${cluster}`);
     const second = crew.add(await startOurAgent({ name: 'second', flags }));

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
+import { hasTerminals } from '../../support/host.ts';
 import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -48,25 +49,28 @@ it.skipIf(!isRoot)('a full disk under the log costs lines, and none that come la
   expect(lines.find((line) => line.includes('kept'))).toMatch(new RegExp(`^ {4}${time} \\[`));
 });
 
-it('a terminal that is closed leaves the agent running, and it ends as it should', async () => {
-  await using crew = new Crew();
-  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-terminal-'));
-  crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
-  const exitCode = join(folder, 'exit-code');
-  // The shell on the terminal is told of its end as well, and has to outlive the agent.
-  const line = `trap : HUP; \${*@Q}; echo \\$? >'${exitCode}'`;
-  const prefix = shell(`exec script --quiet --command "${line}" /dev/null`);
-  const environment = { SHELL: '/bin/sh' };
-  const agent = crew.add(await startOurAgent({ name: 'on-terminal', prefix, environment }));
+it.runIf(hasTerminals)(
+  'an agent outlives its terminal, and still ends with exit code 0',
+  async () => {
+    await using crew = new Crew();
+    const folder = await mkdtemp(join(tmpdir(), 'folkmoot-terminal-'));
+    crew.add({ [Symbol.asyncDispose]: () => rm(folder, { recursive: true, force: true }) });
+    const exitCode = join(folder, 'exit-code');
+    // The shell on the terminal is told of its end as well, and has to outlive the agent.
+    const line = `trap : HUP; \${*@Q}; echo \\$? >'${exitCode}'`;
+    const prefix = shell(`exec script --quiet --command "${line}" /dev/null`);
+    const environment = { SHELL: '/bin/sh' };
+    const agent = crew.add(await startOurAgent({ name: 'on-terminal', prefix, environment }));
 
-  // With `script` the terminal goes.
-  agent.signal('SIGKILL');
-  await waitFor(() => agent.hasEnded, { describe: 'the terminal is gone' });
-  await emit(agent, 'unheard');
-  expect((await agent.view())['on-terminal']).toMatchObject({ status: 'alive' });
-  await agent.rpc((client) => client.leave());
-  const code = await waitFor(() => readFile(exitCode, 'utf8').catch(() => ''), {
-    describe: 'the agent has ended',
-  });
-  expect(code).toBe('0\n');
-});
+    // With `script` the terminal goes.
+    agent.signal('SIGKILL');
+    await waitFor(() => agent.hasEnded, { describe: 'the terminal is gone' });
+    await emit(agent, 'unheard');
+    expect((await agent.view())['on-terminal']).toMatchObject({ status: 'alive' });
+    await agent.rpc((client) => client.leave());
+    const code = await waitFor(() => readFile(exitCode, 'utf8').catch(() => ''), {
+      describe: 'the agent has ended',
+    });
+    expect(code).toBe('0\n');
+  },
+);

@@ -8,6 +8,7 @@ import { lastValueFrom } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
+import { loopbackName } from '../../support/host.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
 import { RunningSubcommand } from '../../support/running-subcommand.ts';
@@ -101,7 +102,10 @@ describe.concurrent('the registry on the command line', () => {
 });
 
 it('an agent reports what it refused by reason, beside the statistics of Serf’s agent', async () => {
-  await using a = await startOurAgent({ name: 'a', flags: ['-discover=x', '-mdns-iface=lo'] });
+  await using a = await startOurAgent({
+    name: 'a',
+    flags: ['-discover=x', `-mdns-iface=${loopbackName}`],
+  });
   const socket = createSocket('udp4').bind(0);
   await once(socket, 'listening');
   socket.setMulticastInterface('127.0.0.1');

@@ -105,7 +105,7 @@ describe.concurrent('a reload', () => {
     const config = {
       zone: 'z1',
       tags: { role: 'web' },
-      services: [{ service: 'web', port: 80, checks: [{ script: ['/bin/true'] }] }],
+      services: [{ service: 'web', port: 80, checks: [{ script: ['true'] }] }],
     };
     await using agent = await startOurAgent({ config });
     await agent.configureText('{ "tags": { "role": "db" }, ');

@@ -165,7 +165,7 @@ describe.concurrent('an agent that restarts', () => {
 
   it('drops scripts that are no longer allowed, and keeps a copy of what a limit refuses', async () => {
     await using app = await start((folder) => ({ data_dir: folder, enable_script_checks: true }));
-    const Check = { Args: ['/bin/true'], Interval: '1h' };
+    const Check = { Args: ['true'], Interval: '1h' };
     await app.put('service/register', { Name: 'scripted', Check });
     await app.put('service/register', { Name: 'tagged', Tags: ['a', 'b'] });
     await app.configure({ enable_script_checks: false, registry_tags_max: 1 });

@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { constants, existsSync } from 'node:fs';
+import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -16,6 +16,7 @@ import { describe, expect, it } from 'vitest';
 
 import type { Examination } from '../../../src/diagnostics/doctor/examination.ts';
 import { Crew } from '../../support/crew.ts';
+import { hasProc } from '../../support/host.ts';
 import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
 import { freePort } from '../../support/ports.ts';
@@ -94,44 +95,49 @@ describe.concurrent('an agent', () => {
     await using crew = new Crew();
     const pipe = join(await folderOf(crew), 'log');
     execFileSync('mkfifo', [pipe]);
-    // The agent itself holds the other end of the pipe, which is full from the start.
-    const fill = `dd if=/dev/zero of='${pipe}' bs=4096 oflag=nonblock 2>/dev/null`;
-    const prefix = shell(`exec 9<>'${pipe}'; ${fill}; exec "$@" >'${pipe}'`);
+    // The test holds the other end of the pipe, which is full from the start.
+    const held = crew.add(await open(pipe, constants.O_RDWR | constants.O_NONBLOCK));
+    await expect(held.writeFile(Buffer.alloc(2 ** 22))).rejects.toThrow('EAGAIN');
+    const prefix = shell(`exec "$@" >'${pipe}'`);
     const agent = crew.add(await launchOurAgent({ prefix }));
     await waitFor(() => agent.view().catch(() => undefined));
     agent.signal('SIGTERM');
     expect(await agent.exitCode()).toBe(1);
   });
 
-  it('keeps descriptors for its clients while checks hang, and says once what it refuses', async () => {
-    await using crew = new Crew();
-    const silent = createServer((socket) => socket.on('error', () => undefined).resume());
-    await once(silent.listen(0, '127.0.0.1').unref(), 'listening');
-    crew.add({ [Symbol.asyncDispose]: async () => void silent.close() });
-    const { port } = silent.address() as AddressInfo;
-    const checks = Array.from({ length: 5 }, () => ({
-      http: '/',
-      intervalMs: 60_000,
-      timeoutMs: 60_000,
-    }));
-    const services = Array.from({ length: 30 }, (_, at) => ({ service: `s${at}`, port, checks }));
-    const prefix = shell('ulimit -n 128; exec "$@"');
-    const agent = crew.add(await startOurAgent({ prefix, config: { services } }));
-    await agent.says('health checks run late');
-    expect(await warnings(agent, 'resources')).toContain('health checks run late');
+  // The agent reads its limit on descriptors from `/proc`.
+  it.runIf(hasProc)(
+    'keeps descriptors for its clients while checks hang, and says once what it refuses',
+    async () => {
+      await using crew = new Crew();
+      const silent = createServer((socket) => socket.on('error', () => undefined).resume());
+      await once(silent.listen(0, '127.0.0.1').unref(), 'listening');
+      crew.add({ [Symbol.asyncDispose]: async () => void silent.close() });
+      const { port } = silent.address() as AddressInfo;
+      const checks = Array.from({ length: 5 }, () => ({
+        http: '/',
+        intervalMs: 60_000,
+        timeoutMs: 60_000,
+      }));
+      const services = Array.from({ length: 30 }, (_, at) => ({ service: `s${at}`, port, checks }));
+      const prefix = shell('ulimit -n 128; exec "$@"');
+      const agent = crew.add(await startOurAgent({ prefix, config: { services } }));
+      await agent.says('health checks run late');
+      expect(await warnings(agent, 'resources')).toContain('health checks run late');
 
-    const rpcPort = Number(agent.rpcAddress.split(':')[1]);
-    const crowd = Array.from({ length: 128 }, () =>
-      connect(rpcPort, '127.0.0.1')
-        .on('error', () => undefined)
-        .resume(),
-    );
-    await waitFor(() => crowd.filter(({ destroyed }) => destroyed).length > 16);
-    for (const socket of crowd) socket.destroy();
-    const text = 'the RPC port refuses connections, because it has run out of descriptors';
-    expect(await waitFor(() => warnings(agent, 'resources').catch(() => ''))).toContain(text);
-    await agent.says(text);
-    expect(agent.text.split(text)).toHaveLength(2);
-    expect(agent.text).not.toContain('EMFILE');
-  });
+      const rpcPort = Number(agent.rpcAddress.split(':')[1]);
+      const crowd = Array.from({ length: 128 }, () =>
+        connect(rpcPort, '127.0.0.1')
+          .on('error', () => undefined)
+          .resume(),
+      );
+      await waitFor(() => crowd.filter(({ destroyed }) => destroyed).length > 16);
+      for (const socket of crowd) socket.destroy();
+      const text = 'the RPC port refuses connections, because it has run out of descriptors';
+      expect(await waitFor(() => warnings(agent, 'resources').catch(() => ''))).toContain(text);
+      await agent.says(text);
+      expect(agent.text.split(text)).toHaveLength(2);
+      expect(agent.text).not.toContain('EMFILE');
+    },
+  );
 });

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
+import { hasProc } from '../../support/host.ts';
 import { launchOurAgent, startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -25,7 +26,7 @@ function named({ pid }: OurAgent): Promise<unknown> {
 }
 
 describe.concurrent('an agent that is starting', () => {
-  it.skipIf(process.platform !== 'linux')('reloads after an early SIGHUP', async () => {
+  it.runIf(hasProc)('reloads after an early SIGHUP', async () => {
     await using agent = await launchOurAgent({});
     await named(agent);
     agent.signal('SIGHUP');
@@ -34,7 +35,7 @@ describe.concurrent('an agent that is starting', () => {
     expect(agent.hasEnded).toBe(false);
   });
 
-  it.skipIf(process.platform !== 'linux')('ends on an early SIGTERM, by itself', async () => {
+  it.runIf(hasProc)('ends on an early SIGTERM, by itself', async () => {
     await using agent = await launchOurAgent({});
     await named(agent);
     agent.signal('SIGTERM');

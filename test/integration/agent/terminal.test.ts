@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
+import { hasTerminals } from '../../support/host.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
 import { folkmoot, Session } from '../../support/session.ts';
@@ -36,7 +37,7 @@ async function textOf(session: Session): Promise<string> {
   return session.text.replaceAll('\r\n', '\n');
 }
 
-describe.concurrent('a terminal', () => {
+describe.runIf(hasTerminals).concurrent('a terminal', () => {
   it('gets a table with a header and colours, without them if so wished; a pipe gets lines alone', async () => {
     const line = `a  ${agent.address}  alive  role=web\n`;
     expect(await textOf(open('members', { isOnTerminal: false }))).toBe(line);

@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
 import { Crew } from '../../support/crew.ts';
+import { hasTerminals } from '../../support/host.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import type { OurAgent } from '../../support/our-agent.ts';
 import { folkmoot, Session } from '../../support/session.ts';
@@ -24,24 +25,27 @@ afterAll(() => crew[Symbol.asyncDispose]());
 const open = (line: string, isOnTerminal = true): Session =>
   new Session(line, { FOLKMOOT_RPC_ADDR: agent.rpcAddress }, isOnTerminal);
 
-it('follows the cluster within the window until q, and leaves the terminal as it was', async () => {
-  const size = 'stty rows 12 columns 60';
-  const session = open(`${size}; stty -g; ${folkmoot} top; echo "ended with $?"; stty -g`);
-  await session.shows('a sees 2 members: 2 alive');
-  await session.shows('a: ttl critical');
-  await other.kill();
-  await session.shows('1 failed');
-  expect(session.text).not.toContain('ended');
-  session.type('xq');
-  expect(await session.exitCode).toBe(0);
-  expect(session.text).toContain('ended with 0');
-  const settings = session.text.match(/^[\da-f]+(?::[\da-f]+){10,}/gm);
-  expect(settings).toHaveLength(2);
-  expect(settings?.[1]).toBe(settings?.[0]);
-  expect(session.text).toMatch(/\?1049l\s*ended/);
-});
+it.runIf(hasTerminals)(
+  'follows the cluster within the window until q, and leaves the terminal as it was',
+  async () => {
+    const size = 'stty rows 12 columns 60';
+    const session = open(`${size}; stty -g; ${folkmoot} top; echo "ended with $?"; stty -g`);
+    await session.shows('a sees 2 members: 2 alive');
+    await session.shows('a: ttl critical');
+    await other.kill();
+    await session.shows('1 failed');
+    expect(session.text).not.toContain('ended');
+    session.type('xq');
+    expect(await session.exitCode).toBe(0);
+    expect(session.text).toContain('ended with 0');
+    const settings = session.text.match(/^[\da-f]+(?::[\da-f]+){10,}/gm);
+    expect(settings).toHaveLength(2);
+    expect(settings?.[1]).toBe(settings?.[0]);
+    expect(session.text).toMatch(/\?1049l\s*ended/);
+  },
+);
 
-it('ends by Ctrl-C, and by a signal, as by q', async () => {
+it.runIf(hasTerminals)('ends by Ctrl-C, and by a signal, as by q', async () => {
   const byKey = open(`${folkmoot} top; echo "ended with $?"`);
   await byKey.shows('a sees');
   byKey.type('\u0003');
@@ -62,7 +66,7 @@ it('shows it once in a pipe, as plain lines', async () => {
   expect(piped.text).not.toContain('\u001B');
 });
 
-it('says on the usual screen that the agent has ended', async () => {
+it.runIf(hasTerminals)('says on the usual screen that the agent has ended', async () => {
   const session = open(`${folkmoot} top; echo "ended with $?"`);
   await session.shows('a sees');
   await agent.kill();

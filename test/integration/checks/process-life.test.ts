@@ -2,8 +2,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { Child } from '../../support/child.ts';
+import { hasExited } from '../../support/processes.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { isGone, pidIn, place } from './script-place.ts';
+import { pidIn, place } from './script-place.ts';
 
 /** A process in which a check of every kind hangs; its script writes its pid into `pidFile`. */
 function registrarProcess(how: 'leave' | 'close', pidFile: string): Child {
@@ -31,6 +32,6 @@ describe('a process in which a check of every kind hangs', () => {
     expect(child.lines).toEqual(['closed']);
     expect(child.process.exitCode).toBe(0);
     const pid = await pidIn(pidFile);
-    await waitFor(() => isGone(pid), { describe: 'the script is gone', everyMs: 10 });
+    await waitFor(() => hasExited(pid), { describe: 'the script is gone', everyMs: 10 });
   });
 });

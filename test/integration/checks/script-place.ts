@@ -15,14 +15,3 @@ export async function pidIn(file: string): Promise<number> {
   const text = await waitFor(() => readFile(file, 'utf8'), { describe: file, everyMs: 10 });
   return Number(text);
 }
-
-/** A process that was killed may be a zombie for a while: gone all the same. */
-export async function isGone(pid: number): Promise<boolean> {
-  try {
-    process.kill(pid, 0);
-    const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
-    return stat.includes(') Z ');
-  } catch {
-    return true;
-  }
-}

@@ -2,8 +2,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runScriptProbe } from '../../../src/checks/script-probe.ts';
+import { hasExited } from '../../support/processes.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { isGone, pidIn, place } from './script-place.ts';
+import { pidIn, place } from './script-place.ts';
 
 const never = new AbortController().signal;
 
@@ -85,10 +86,10 @@ describe('a script check', () => {
     const text = `sh -c 'sleep 1000 & echo $! > ${grandchild}.new; mv ${grandchild}.new ${grandchild}; wait' & wait`;
     const running = runScriptProbe(shell(text), controller.signal);
     const pid = await pidIn(grandchild);
-    expect(await isGone(pid)).toBe(false);
+    expect(hasExited(pid)).toBe(false);
     controller.abort();
     expect((await running).output).toContain('killed by SIGTERM');
-    await waitFor(() => isGone(pid), { describe: 'the grandchild is gone', everyMs: 10 });
+    await waitFor(() => hasExited(pid), { describe: 'the grandchild is gone', everyMs: 10 });
   });
 
   it('ends by SIGKILL a second later if it ignores that', async () => {
@@ -102,7 +103,7 @@ describe('a script check', () => {
     controller.abort();
     expect((await running).output).toContain('killed by SIGKILL');
     expect(performance.now() - abortedAt).toBeGreaterThan(990);
-    expect(await isGone(pid)).toBe(true);
+    expect(hasExited(pid)).toBe(true);
   });
 
   it('does not begin when it is aborted already', async () => {
@@ -120,13 +121,14 @@ describe('a script check', () => {
     const outcome = await runScriptProbe(shell(`sleep 1000 & echo $! > ${file}; echo ok`), never);
     expect(outcome).toEqual({ status: 'passing', output: 'ok\n' });
     const pid = await pidIn(file);
-    await waitFor(() => isGone(pid), { describe: 'what it left is gone', everyMs: 10 });
+    await waitFor(() => hasExited(pid), { describe: 'what it left is gone', everyMs: 10 });
   });
 
   it('is not held up by a process that left its group with the pipes in hand', async () => {
     await using at = await place();
     const file = join(at.path, 'pid');
-    const text = `setsid sh -c 'echo $$ > ${file}.new; mv ${file}.new ${file}; exec sleep 1000' & while [ ! -e ${file} ]; do :; done; echo ok`;
+    // macOS has no `setsid`.
+    const text = `perl -MPOSIX -e 'setsid; exec @ARGV' sh -c 'echo $$ > ${file}.new; mv ${file}.new ${file}; exec sleep 1000' & while [ ! -e ${file} ]; do :; done; echo ok`;
     const outcome = await runScriptProbe(shell(text), never);
     expect(outcome).toEqual({ status: 'passing', output: 'ok\n' });
     process.kill(await pidIn(file), 'SIGKILL');

@@ -13,6 +13,7 @@ import { Crew } from '../../support/crew.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import { hasNamespaces } from '../../support/peers.ts';
 import { freePort } from '../../support/ports.ts';
+import { hasExited } from '../../support/processes.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { at, embed } from './embedded.ts';
 
@@ -107,8 +108,7 @@ describe.concurrent('a command', () => {
     const node = await embed('a', { seeds: [`exec=sleep 600 & echo $! > ${file}; wait`] });
     const pid = await waitFor(async () => Number(await readFile(file, 'utf8')));
     await node.stop();
-    const state = () => readFile(`/proc/${pid}/stat`, 'utf8').catch(() => 'gone');
-    await waitFor(async () => /^gone|\) Z /.test(await state()));
+    await waitFor(() => hasExited(pid));
   });
 });
 

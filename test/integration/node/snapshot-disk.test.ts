@@ -20,7 +20,7 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     ['is a folder', (place: Place) => place.folder],
     ['is in a folder that is not there', (place: Place) => join(place.folder, 'no', 'where')],
     ['is below a file', (place: Place) => join(place.path, 'below')],
-    ['is a device', () => '/dev/full'],
+    ['is a device', () => '/dev/zero'],
   ])(
     'a snapshot file that %s is refused at the start, and nothing is left running',
     async (_, of) => {

@@ -2,7 +2,6 @@
 // @module-tag long
 
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
@@ -15,6 +14,7 @@ import { expect, it } from 'vitest';
 import { Child } from '../../support/child.ts';
 import { Crew } from '../../support/crew.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
+import { residentBytes } from '../../support/processes.ts';
 import { UdpPinger } from '../../support/udp-pinger.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { embed } from '../node/embedded.ts';
@@ -147,12 +147,6 @@ async function startFollowers(crew: Crew, port: number): Promise<void> {
     else socket.resume();
     crew.add({ [Symbol.asyncDispose]: async () => void socket.destroy() });
   }
-}
-
-/** What a process has in memory, of which all that it keeps for clients is a part. */
-function residentBytes(pid: number | undefined): number {
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  return Number(/^VmRSS:\s+(?<kib>\d+) kB/m.exec(status)?.groups?.['kib']) * 1024;
 }
 
 /** Clients that behave, in batches that a backlog takes. */

@@ -222,7 +222,7 @@ describe('the RPC port', () => {
       code: 'ERR_BIND',
       details: { reason: 'EADDRINUSE' },
     });
-    const mapped = { ip: '::ffff:127.0.0.2', port: 0 };
+    const mapped = { ip: '::ffff:127.0.0.1', port: 0 };
     expect(crew.add(await serveRpc(node, { listen: mapped })).address.port).toBeGreaterThan(0);
     const guarded = crew.add(await serveRpc(node, { listen: everywhere, authKey: 'sekret' }));
     const open = crew.add(await serveRpc(node, { listen: everywhere, allowUnauthenticated: true }));

@@ -17,6 +17,7 @@ import { createNode } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 
 import { Child } from '../../support/child.ts';
+import { hasLoopbackRange } from '../../support/host.ts';
 import { freePort } from '../../support/ports.ts';
 import { findProgram } from '../../support/programs.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -90,7 +91,7 @@ function instancesOf(items: string): string {
   return `<reservationSet><item><instancesSet>${items}</instancesSet></item></reservationSet>`;
 }
 
-describe.concurrent('the recipe for a cloud', () => {
+describe.runIf(hasLoopbackRange).concurrent('the recipe for a cloud', () => {
   it("joins a program's node to an instance that the SDK lists", async () => {
     await using cloud = await startCloud();
     // Tests share a machine, so the node gets a name and a port.

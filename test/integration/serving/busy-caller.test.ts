@@ -1,7 +1,6 @@
 /** A caller is busy while a server stops and exits. Afterwards its pool still holds connections to that server. */
 // @module-tag long
 
-import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -14,6 +13,7 @@ import { registryDispatcher } from 'folkmoot/undici';
 import { expect, it } from 'vitest';
 
 import { Child } from '../../support/child.ts';
+import { hasExited } from '../../support/processes.ts';
 import { at, embed } from '../node/embedded.ts';
 
 const program = fileURLToPath(new URL('worker-program.mjs', import.meta.url));
@@ -22,13 +22,13 @@ const origin = 'http://web.service.folkmoot';
 /** Blocks the event loop until the process has exited. It stays a zombie, because the loop cannot reap it. */
 function blockUntilExit({ process: { pid } }: Child): void {
   const endsAt = performance.now() + 60_000;
-  while (!readFileSync(`/proc/${pid}/stat`, 'utf8').includes(') Z ')) {
+  while (!hasExited(pid)) {
     if (performance.now() > endsAt) throw new Error('The server does not exit.');
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
   }
 }
 
-it.skipIf(process.platform !== 'linux')('a stop loses no POST of a busy caller', async () => {
+it('a stop loses no POST of a busy caller', async () => {
   await using caller = await embed('caller', { profile: { ...profiles.lan, suspicionMult: 30 } });
   const registry = await createRegistry(caller);
   const start = (name: string): Child => {
