@@ -6,6 +6,9 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
+
+import { tcpHost } from '../system/listen.ts';
 
 const attemptsMax = 10;
 
@@ -15,24 +18,25 @@ const attemptsMax = 10;
  */
 export async function freePort(ip: string): Promise<number> {
   for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
-    const port = await freeTcpPort(ip);
-    if (port === 0 || (await isUdpPortFree(ip, port))) return port;
+    const bound = await freeTcpAddress(ip);
+    if (bound === undefined) return 0;
+    if (await isUdpPortFree(bound.address, bound.port)) return bound.port;
   }
   return 0;
 }
 
-async function freeTcpPort(ip: string): Promise<number> {
+async function freeTcpAddress(ip: string): Promise<AddressInfo | undefined> {
   const server = createServer();
-  server.listen(0, ip);
+  server.listen({ port: 0, host: tcpHost(ip) });
   try {
     await once(server, 'listening');
   } catch {
-    return 0;
+    return undefined;
   }
-  const address = server.address();
+  const address = server.address() as AddressInfo;
   server.close();
   await once(server, 'close');
-  return typeof address === 'object' && address !== null ? address.port : 0;
+  return address;
 }
 
 async function isUdpPortFree(ip: string, port: number): Promise<boolean> {

@@ -1,7 +1,11 @@
-/** Opens the listening sockets of the RPC, HTTP and DNS ports. */
+/**
+ * Opens listening sockets. As in Go, `0.0.0.0` and `::` both stand for all addresses of the machine, whether it has
+ * IPv4, IPv6 or both.
+ */
 
 import { once } from 'node:events';
 import type { EventEmitter } from 'node:events';
+import { readFileSync } from 'node:fs';
 
 import { formatAddress } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
@@ -12,7 +16,22 @@ const remedies: Readonly<Record<string, string>> = {
   EADDRINUSE: 'another process listens there; choose another port, or stop it',
   EADDRNOTAVAIL: 'this machine does not have that address',
   EACCES: 'not permitted; choose a port above 1023',
+  EAFNOSUPPORT: 'this machine does not have that IP version',
 };
+
+/** The `host` for `server.listen`. Without a host, Node.js listens on both IP versions, or on IPv4 if it lacks IPv6. */
+export function tcpHost(ip: string): string | undefined {
+  return ip === '0.0.0.0' || ip === '::' ? undefined : ip;
+}
+
+/** Whether a UDP socket on `::` also receives IPv4. With Linux's `net.ipv6.bindv6only` it does not, whatever it asks for. */
+export function hasDualStackUdp(): boolean {
+  try {
+    return readFileSync('/proc/sys/net/ipv6/bindv6only', 'utf8').trim() === '0';
+  } catch {
+    return true;
+  }
+}
 
 /**
  * Calls `start`, and waits until the socket is listening.

@@ -43,11 +43,10 @@ export async function startSession(
   const codec = new PortCodec();
   let session: EngineSession | undefined;
   try {
-    const { receiveBufferBytes } = options;
     session = new EngineSession(options, {
       ...parts,
       createAudience: await audienceOf(options),
-      transport: new UdpTcpTransport({ receiveBufferBytes }),
+      transport: new UdpTcpTransport(options),
       post: (message) => {
         const events = packEvents(message);
         if (events !== undefined) return port.postMessage(events);

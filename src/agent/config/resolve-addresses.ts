@@ -106,11 +106,6 @@ async function addressOf({
     const reason = `'${host}' is a link-local IPv6 address. It works only together with the name of an interface, which cannot be passed to members and clients.`;
     throw configError(where, `${reason} ${remedy}`);
   }
-  // `[::]` stands for both families. It must also work without IPv6, so that one manifest serves all clusters.
-  const isClientPort = name === 'dnsAddr' || name === 'httpAddr';
-  if (isClientPort && literal === '::' && !hasIpv6(interfacesOf(network, where))) {
-    return { ip: anyIp, port };
-  }
   if (literal !== undefined) return { ip: literal, port };
   const ips = await lookedUp(host, where, network);
   // Prefer an address of this machine. `advertise` is exempt, because it can be an external (NAT) address.
@@ -199,10 +194,6 @@ function interfacesOf({ interfaces }: HostNetwork, where: string): Interfaces {
     const reason = errorMessage(error);
     throw configError(where, `the network interfaces cannot be listed (${reason}).`, error);
   }
-}
-
-function hasIpv6(interfaces: Interfaces): boolean {
-  return Object.values(interfaces).some((list) => list?.some(({ family }) => family === 'IPv6'));
 }
 
 function isLinkLocal(ip: string): boolean {

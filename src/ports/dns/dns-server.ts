@@ -5,9 +5,10 @@ import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 
 import type { Address } from '../../model/address.ts';
+import { isWildcard } from '../../node/options/option-values.ts';
 import { lackFor } from '../../system/descriptors.ts';
 import type { Lack } from '../../system/descriptors.ts';
-import { listen } from '../../system/listen.ts';
+import { hasDualStackUdp, listen, tcpHost } from '../../system/listen.ts';
 import { dnsLimits, queryBytesMax } from './dns-limits.ts';
 import type { DnsLimits } from './dns-limits.ts';
 import { refusal } from './message.ts';
@@ -76,8 +77,16 @@ export class DnsServer implements AsyncDisposable {
     for (let tries = 1; ; tries += 1) {
       // TCP comes first. UDP sockets can share a port, so only TCP finds out that another server has it.
       this.#tcp = await this.#listenTcp({ ip, port });
-      const address = { ip, port: (this.#tcp.address() as AddressInfo).port };
-      this.#udp = new UdpListener(address, (bytes, from, reply) => this.#hear(bytes, from, reply));
+      const bound = this.#tcp.address() as AddressInfo;
+      const address = { ip, port: bound.port };
+      // For a wildcard, the TCP socket has found out whether the kernel has IPv6.
+      const udpAddress = {
+        ...address,
+        ip: isWildcard(ip) && hasDualStackUdp() ? bound.address : ip,
+      };
+      this.#udp = new UdpListener(udpAddress, (bytes, from, reply) =>
+        this.#hear(bytes, from, reply),
+      );
       try {
         await this.#udp.open();
         this.#address = address;
@@ -108,7 +117,7 @@ export class DnsServer implements AsyncDisposable {
   async #listenTcp(address: Address): Promise<Server> {
     const server = createServer((socket) => this.#accept(socket));
     await listen('DNS', address, server, () =>
-      server.listen({ host: address.ip, port: address.port }),
+      server.listen({ host: tcpHost(address.ip), port: address.port }),
     );
     server.on('error', () => undefined);
     return server;

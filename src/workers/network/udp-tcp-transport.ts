@@ -9,6 +9,7 @@ import type { Server, Socket as TcpSocket } from 'node:net';
 import { lackFor } from '../../system/descriptors.ts';
 import { unmapIp } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
+import { hasDualStackUdp } from '../../system/listen.ts';
 import { bindError, systemCode } from './bind-error.ts';
 import { TcpConnection, peerOf, socketIp } from './tcp-connection.ts';
 import { transportCounters } from './transport.ts';
@@ -35,10 +36,12 @@ const listenBacklog = 511;
 export interface UdpTcpOptions {
   /** The requested size of the UDP receive buffer. */
   readonly receiveBufferBytes: number;
+  readonly advertise?: Address | undefined;
 }
 
 export class UdpTcpTransport implements Transport {
   readonly #wantedBufferBytes: number;
+  readonly #isKnownByIpv4: boolean;
   readonly #counters = transportCounters();
   readonly #connections = new Set<TcpSocket>();
   #udp: UdpSocket | undefined;
@@ -51,6 +54,7 @@ export class UdpTcpTransport implements Transport {
 
   constructor(options: UdpTcpOptions) {
     this.#wantedBufferBytes = options.receiveBufferBytes;
+    this.#isKnownByIpv4 = options.advertise?.ip.includes(':') === false;
   }
 
   get counters(): Readonly<TransportCounters> {
@@ -63,11 +67,14 @@ export class UdpTcpTransport implements Transport {
 
   async open(bind: Address, listener: TransportListener): Promise<Address> {
     // As in Go, `::` and `0.0.0.0` both listen on IPv4 and IPv6. A specific address listens only on its own family.
-    this.#isDualStack = bind.ip === '::' || bind.ip === '0.0.0.0';
-    this.#isIpv6 = this.#isDualStack || bind.ip.includes(':');
+    let { ip } = bind;
+    // If one socket cannot have both, it takes the IP version of the address that other members send to.
+    if (ip === '::' || ip === '0.0.0.0')
+      ip = this.#isKnownByIpv4 && !hasDualStackUdp() ? '0.0.0.0' : '::';
+    this.#isDualStack = ip === '::';
+    this.#isIpv6 = ip.includes(':');
     for (let attempt = 1; ; attempt += 1) {
       const udp = this.#createUdp();
-      const ip = this.#isDualStack ? '::' : bind.ip;
       try {
         const port = await bindUdp(udp, { ip, port: bind.port });
         const server = createServer({ allowHalfOpen: true });
@@ -76,7 +83,8 @@ export class UdpTcpTransport implements Transport {
         return { ip: bind.ip, port };
       } catch (error) {
         udp.close();
-        if (this.#isDualStack && bind.ip === '0.0.0.0' && lacksIpv6(error)) {
+        if (this.#isDualStack && lacksIpv6(error)) {
+          ip = '0.0.0.0';
           this.#isDualStack = false;
           this.#isIpv6 = false;
           continue;

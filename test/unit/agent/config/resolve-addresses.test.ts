@@ -3,7 +3,6 @@
 import { describe, expect, it } from 'vitest';
 
 import { mergeSources } from '../../../../src/agent/config/config-source.ts';
-import { resolveAddresses } from '../../../../src/agent/config/resolve-addresses.ts';
 import { resolveConfig } from '../../../../src/agent/config/resolve-config.ts';
 import { FolkmootError } from '../../../../src/model/error.ts';
 import { network, resolve } from './resolve-stage.ts';
@@ -29,18 +28,6 @@ describe('the address to listen on', () => {
     await expect(resolve({ bind: '{{ GetPrivateIP }}' })).rejects.toThrow(
       "'{{ GetPrivateIP }}' is a go-sockaddr template",
     );
-  });
-
-  it('of DNS and HTTP is 0.0.0.0 for [::] only on a machine without IPv6', async () => {
-    const config = { dnsAddr: '[::]:53', httpAddr: '[::]:80' };
-    const merged = mergeSources([{ where: 'a.json', config }], [], []);
-    const interfaces = () => ({ lo: network.interfaces()['lo'] });
-    const [dual, plain] = [
-      await resolveAddresses(merged, network),
-      await resolveAddresses(merged, { ...network, interfaces }),
-    ];
-    expect([dual.dns?.ip, dual.http?.ip]).toEqual(['::', '::']);
-    expect([plain.dns?.ip, plain.http?.ip]).toEqual(['0.0.0.0', '0.0.0.0']);
   });
 
   it('is the first of an interface that is of use beyond one wire', async () => {
