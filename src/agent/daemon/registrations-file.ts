@@ -1,41 +1,47 @@
-/** Reads, validates and writes the file in which an agent stores what clients have registered. */
+/**
+ * Stores what clients have registered. A save appends its changes to a log beside the file. When the log would outgrow
+ * the file, the file is written anew. So the bytes written grow only with the changes.
+ */
 
+import { randomBytes } from 'node:crypto';
 import {
   accessSync,
   chmodSync,
   constants,
   copyFileSync,
+  existsSync,
   mkdirSync,
   renameSync,
   statSync,
 } from 'node:fs';
+import { open, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { errorMessage } from '../../model/error-message.ts';
-import { isObject } from '../../model/is-object.ts';
 import type { NodeLogger } from '../../node/logger.ts';
-import { checkStatuses } from '../../registry/options/check-options.ts';
-import { isText } from '../../registry/options/service-values.ts';
-import { parseJson } from '../../system/parse-json.ts';
-import { readTextFile, TextFault } from '../../system/read-text.ts';
+import { readBytes, readTextFile, TextFault } from '../../system/read-text.ts';
 import { replaceFile } from '../../system/replace-file.ts';
 import { configError } from '../config/config-error.ts';
 import type { StatePlace } from '../config/resolve-registry.ts';
 import type { KeptService } from './kept-services.ts';
-
-/** A marker that distinguishes the registrations file from other JSON files. */
-const format = 'folkmoot-registrations';
-
-/** The version of the file format. Version 1 was introduced in release 0.3.0. */
-const version = 1;
+import { changeLine, fileText, parseKept } from './registrations-format.ts';
+import type { Kept } from './registrations-format.ts';
 
 export const registrationsFileBytesMax = 128 * 1024 * 1024;
 
-export interface Kept {
-  /** When the file was written, in milliseconds since the Unix epoch. */
-  readonly savedAt: number;
-  readonly services: readonly KeptService[];
+/** A file that fits into one block of the disk needs no log, because an append writes a block too. */
+const blockBytes = 4_096;
+
+/** What is on the disk. */
+interface Written {
+  readonly generation: string;
+  /** The JSON of each service, by its id. */
+  readonly services: ReadonlyMap<string, string>;
+  readonly fileBytes: number;
+  readonly logBytes: number;
 }
+
+const logOf = (path: string): string => `${path}.changes`;
 
 const nothing: Kept = { savedAt: 0, services: [] };
 
@@ -47,8 +53,9 @@ export class RegistrationsFile {
   /** Caches each service's JSON. Encoding is the slowest part of a save, and most services do not change. */
   readonly #lines = new WeakMap<KeptService, string>();
   #kept: Kept;
-  /** The services as they were last written. */
-  #written: string | undefined;
+  /** `undefined` before the first save, and after a failed one. The next save then writes the whole file. */
+  #written: Written | undefined;
+  #usesLog = false;
 
   /**
    * Opens the file. If the file is damaged or has a newer format version, renames the file and logs an error.
@@ -93,24 +100,58 @@ export class RegistrationsFile {
   }
 
   /**
-   * Replaces the file, unless the services are unchanged. Resolves once the data is on disk, and rejects if the file
-   * system reports an error. Calls must not overlap.
+   * Stores the services, unless they are unchanged. With `isLast`, leaves no log behind, because releases before 0.5.0
+   * read only the file. Resolves once the data is on disk, and rejects if the file system reports an error. Calls must
+   * not overlap.
    */
-  async save(services: readonly KeptService[]): Promise<void> {
-    const lines = services.map((service) => {
-      const line = this.#lines.get(service) ?? JSON.stringify(service);
-      this.#lines.set(service, line);
-      return line;
-    });
-    const body = lines.join(',\n');
-    if (body === this.#written) return;
-    const head = `"format":"${format}","version":${version},"savedAt":${Date.now()}`;
-    const text = `{${head},"services":[\n${body}\n]}\n`;
-    if (Buffer.byteLength(text) > registrationsFileBytesMax) {
+  async save(kept: readonly KeptService[], { isLast = false } = {}): Promise<void> {
+    const services = new Map(kept.map((service) => [service.input.id, this.#lineOf(service)]));
+    const before = this.#written;
+    this.#written = undefined;
+    const appended = before && !isLast ? await this.#append(before, services) : undefined;
+    this.#written = appended ?? (await this.#replace(services));
+  }
+
+  /** Whether the file has ever been too large to do without a log. */
+  get usesLog(): boolean {
+    return this.#usesLog;
+  }
+
+  #lineOf(service: KeptService): string {
+    const line = this.#lines.get(service) ?? JSON.stringify(service);
+    this.#lines.set(service, line);
+    return line;
+  }
+
+  /** Resolves to `undefined` if the whole file has to be written instead. */
+  async #append(before: Written, services: Written['services']): Promise<Written | undefined> {
+    const { generation, fileBytes } = before;
+    const changed = [...services].filter(([id, line]) => before.services.get(id) !== line);
+    const removed = [...before.services.keys()].filter((id) => !services.has(id));
+    if (changed.length + removed.length === 0) return before;
+    const lines = changed.map(([, line]) => line);
+    const text = changeLine({ generation, savedAt: Date.now() }, lines, removed);
+    const logBytes = before.logBytes + Buffer.byteLength(text);
+    const bytesMax = Math.min(fileBytes, registrationsFileBytesMax - fileBytes);
+    if (fileBytes <= blockBytes || logBytes > bytesMax) return undefined;
+    this.#usesLog = true;
+    // Someone may have removed or replaced one of the files.
+    const sizes = await Promise.all([this.path, logOf(this.path)].map(sizeOf));
+    if (sizes[0] !== fileBytes || sizes[1] !== before.logBytes) return undefined;
+    await (before.logBytes === 0 ? replaceFile : appendSynced)(logOf(this.path), text);
+    return { generation, services, fileBytes, logBytes };
+  }
+
+  async #replace(services: Written['services']): Promise<Written> {
+    const generation = randomBytes(6).toString('hex');
+    const text = fileText({ generation, savedAt: Date.now() }, services.values());
+    const fileBytes = Buffer.byteLength(text);
+    if (fileBytes > registrationsFileBytesMax) {
       throw new Error(`it would have more than ${registrationsFileBytesMax} bytes`);
     }
     await replaceFile(this.path, text);
-    this.#written = body;
+    await rm(logOf(this.path), { force: true });
+    return { generation, services, fileBytes, logBytes: 0 };
   }
 
   /** Backs up the file. Without a backup, the next save would lose the services that could not be restored. */
@@ -118,6 +159,7 @@ export class RegistrationsFile {
     const copy = `${this.path}.refused`;
     try {
       copyFileSync(this.path, copy);
+      if (existsSync(logOf(this.path))) copyFileSync(logOf(this.path), logOf(copy));
       this.#log.warn({}, `The services that are not restored are still in ${copy}`);
     } catch (error) {
       this.#log.warn({}, `${copy} cannot be written (${errorMessage(error)})`);
@@ -125,19 +167,57 @@ export class RegistrationsFile {
   }
 }
 
-function read(path: string, log: NodeLogger): Kept {
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) return nothing;
-  if (!stats.isFile()) throw new Error('it is not a regular file');
+async function sizeOf(path: string): Promise<number> {
+  return (await stat(path).catch(() => undefined))?.size ?? 0;
+}
+
+async function appendSynced(path: string, text: string): Promise<void> {
+  const file = await open(path, 'a', 0o600);
   try {
-    const kept = parseKept(readTextFile(path, registrationsFileBytesMax));
-    // The file may hold credentials. Make it private again if a tool such as Kubernetes has widened its permissions.
-    if ((stats.mode & 0o077) !== 0) closeToOthers(path, log);
+    await file.appendFile(text);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}
+
+/**
+ * Reads the file and its log, and changes neither. Returns `undefined` if there is no file.
+ *
+ * @throws TextFault if the file is damaged. Other errors mean that it cannot be accessed.
+ */
+export function readRegistrations(path: string): ReturnType<typeof parseKept> | undefined {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) return undefined;
+  if (!stats.isFile()) throw new Error('it is not a regular file');
+  // A crash can cut the log in the middle of a character, so its encoding is not checked.
+  const log = existsSync(logOf(path)) ? readBytes(logOf(path), registrationsFileBytesMax) : '';
+  return parseKept(readTextFile(path, registrationsFileBytesMax), log.toString());
+}
+
+function read(path: string, log: NodeLogger): Kept {
+  const suffix = `.damaged-${Date.now()}`;
+  try {
+    const found = readRegistrations(path);
+    if (found === undefined) return nothing;
+    const { damagedLine, ...kept } = found;
+    if (damagedLine !== undefined) {
+      const copy = logOf(path + suffix);
+      copyFileSync(logOf(path), copy);
+      const text = `${logOf(path)} is damaged in line ${damagedLine}. The changes from there on are not restored. A copy is in ${copy}.`;
+      log.error({}, text);
+    }
+    // The files may hold credentials. Make them private again if a tool such as Kubernetes has widened the permissions.
+    for (const file of [path, logOf(path)]) {
+      const mode = statSync(file, { throwIfNoEntry: false })?.mode ?? 0;
+      if ((mode & 0o077) !== 0) closeToOthers(file, log);
+    }
     return kept;
   } catch (error) {
     if (!(error instanceof TextFault)) throw error;
-    const aside = `${path}.damaged-${Date.now()}`;
+    const aside = path + suffix;
     renameSync(path, aside);
+    if (existsSync(logOf(path))) renameSync(logOf(path), logOf(aside));
     const text = `${path} cannot be used: ${error.message}. It is set aside as ${aside}, and the services in it have to be registered again.`;
     log.error({}, text);
     return nothing;
@@ -150,50 +230,4 @@ function closeToOthers(path: string, log: NodeLogger): void {
   } catch (error) {
     log.warn({}, `Other users can read ${path} (${errorMessage(error)}). Give it the mode 0600.`);
   }
-}
-
-/** @throws TextFault */
-function parseKept(text: string): Kept {
-  let value: unknown;
-  try {
-    value = parseJson(text);
-  } catch (fault) {
-    throw new TextFault(`it is damaged (${errorMessage(fault)})`);
-  }
-  if (!isObject(value) || value['format'] !== format) {
-    throw new TextFault('it is damaged, or not a file of registrations');
-  }
-  const { version: found, savedAt, services } = value;
-  if (typeof found === 'number' && found > version) {
-    throw new TextFault(`it has version ${found}, of a later release; this one reads ${version}`);
-  }
-  if (found !== version || typeof savedAt !== 'number' || !isListOf(services, isKeptService)) {
-    throw new TextFault('it is damaged (a field is missing, or has the wrong type)');
-  }
-  return { savedAt, services };
-}
-
-function isListOf<T>(value: unknown, is: (item: unknown) => item is T): value is readonly T[] {
-  return Array.isArray(value) && value.every(is);
-}
-
-/** Whether a value has the shape of a stored service. The registry validates the `input` field later. */
-function isKeptService(value: unknown): value is KeptService {
-  if (!isObject(value) || !isObject(value['input'])) return false;
-  const { id, checks = [] } = value['input'];
-  const { added, maintenance = '', reports, statuses = [] } = value;
-  return (
-    isText(id) &&
-    isListOf(checks, isObject) &&
-    isListOf(added, isText) &&
-    typeof maintenance === 'string' &&
-    isListOf(statuses, isStatus) &&
-    isListOf(reports, isStatus) &&
-    reports.every(({ output, at }) => typeof output === 'string' && Number.isFinite(at))
-  );
-}
-
-function isStatus(value: unknown): value is Readonly<Record<string, unknown>> {
-  if (!isObject(value)) return false;
-  return isText(value['check']) && checkStatuses.some((status) => status === value['status']);
 }

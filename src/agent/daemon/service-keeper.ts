@@ -32,12 +32,17 @@ export class ServiceKeeper {
   /** The new statuses that are not published yet. */
   #held: readonly HeldResult[] = [];
   #kept: readonly KeptService[] = [];
+  #isClosed = false;
 
   /** Create the keeper before the first check is registered, so that no result is published without being stored. */
   constructor(setting: KeeperSetting) {
     const { node, file, log } = setting;
     this.#setting = setting;
-    this.#saver = new Saver(file.path, () => file.save(this.#toKeep()), log);
+    this.#saver = new Saver(
+      file.path,
+      () => file.save(this.#toKeep(), { isLast: this.#isClosed }),
+      log,
+    );
     internalsOf(node).shortages.watchFile(file.path, () => this.#saver.fault);
     void this.#storeResults(); // Never rejects.
   }
@@ -57,8 +62,10 @@ export class ServiceKeeper {
     if (file.exists || this.#kept.length > 0) await saver.now();
   }
 
-  /** Writes any pending change. Never rejects. */
+  /** Writes any pending change, and moves the logged changes into the file. Never rejects. */
   close(): Promise<void> {
+    this.#isClosed = true;
+    if (this.#setting.file.usesLog) void this.#saver.now(); // Never rejects.
     return this.#saver.close();
   }
 

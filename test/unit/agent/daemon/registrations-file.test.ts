@@ -1,6 +1,7 @@
 /** The file of registrations, and what is done with one that cannot be used. */
 
 import {
+  appendFileSync,
   chmodSync,
   mkdirSync,
   mkdtempSync,
@@ -14,7 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import {
   RegistrationsFile,
@@ -94,4 +95,84 @@ it('stops the start if the data folder cannot have it, but only warns beside a s
   expect(() => open()).toThrow(/^-data-dir: registrations cannot be kept in .*not a regular file/);
   expect(RegistrationsFile.open({ path, dataDirOrigin: undefined }, log)).toBeUndefined();
   expect(log.warn).toHaveBeenCalledWith({}, expect.stringContaining('Give -data-dir'));
+});
+
+describe('the log of changes', () => {
+  const service = (id: number, output = '') => ({
+    input: { service: 'web', id: `web-${id}`, checks: [{ name: 'ttl', ttlMs: 9 }] },
+    added: [],
+    reports: [{ check: 'ttl', status: 'passing' as const, output, at: 4 }],
+  });
+  const many = (count: number) => Array.from({ length: count }, (_, id) => service(id));
+  const changes = () => `${path}.changes`;
+  const restored = () => open()?.take().services;
+
+  /** A file of 50 services, and a log in which the first has the note `one`, and then the second is removed. */
+  async function withLog() {
+    const file = open() as RegistrationsFile;
+    const first = many(50);
+    const second = first.with(0, service(0, 'one'));
+    const third = second.toSpliced(1, 1);
+    for (const state of [first, second, third]) await file.save(state);
+    return { file, first, second, third };
+  }
+
+  it('makes a round of reports write at most three times their size, however many services there are', async () => {
+    const file = open() as RegistrationsFile;
+    let all = many(100);
+    await file.save(all);
+    const sizeOf = (at: string) => statSync(at, { throwIfNoEntry: false })?.size ?? 0;
+    let written = 0;
+    for (const id of all.keys()) {
+      const before = sizeOf(changes());
+      all = all.with(id, service(id, 'fine'));
+      await file.save(all);
+      written += sizeOf(changes()) > before ? sizeOf(changes()) - before : sizeOf(path);
+    }
+    expect(written).toBeLessThan(3 * JSON.stringify(all).length);
+    expect(restored()).toEqual(all);
+  });
+
+  it('is private, and is gone after the last save', async () => {
+    const { file, third } = await withLog();
+    expect([restored(), modeOf(changes())]).toEqual([third, 0o600]);
+    await file.save(third, { isLast: true });
+    expect(readdirSync(folder)).toEqual(['registrations']);
+    expect(JSON.parse(readFileSync(path, 'utf8'))).toMatchObject({ version: 1, services: third });
+  });
+
+  it('loses only the unconfirmed save, wherever a crash cuts it', async () => {
+    const { first, second, third } = await withLog();
+    const bytes = readFileSync(changes());
+    for (let end = 0; end <= bytes.length; end += 1) {
+      writeFileSync(changes(), bytes.subarray(0, end));
+      const saves = [bytes.indexOf('\n'), bytes.length - 1].filter((at) => at <= end).length;
+      expect(restored()).toEqual([first, second, third][saves]);
+    }
+    expect(log.error).not.toHaveBeenCalled();
+  });
+
+  it('is ignored beside a file that an older release has written since', async () => {
+    await withLog();
+    writeFileSync(path, version1);
+    expect(restored()).toEqual(services);
+  });
+
+  it('is applied up to a damaged line, and copied with a message', async () => {
+    const { third } = await withLog();
+    appendFileSync(changes(), 'garbage\n');
+    expect(restored()).toEqual(third);
+    expect(log.error).toHaveBeenCalledWith({}, expect.stringContaining('is damaged in line 3'));
+    expect(readdirSync(folder)).toContainEqual(expect.stringMatching(/damaged-\d+\.changes$/));
+  });
+
+  it.each(['registrations', 'registrations.changes'])(
+    'loses nothing if %s is removed',
+    async (name) => {
+      const { file, third } = await withLog();
+      rmSync(join(folder, name));
+      await file.save([...third, service(50)]);
+      expect(restored()).toEqual([...third, service(50)]);
+    },
+  );
 });
