@@ -3,6 +3,7 @@
 import type { Option } from 'commander';
 
 import { FolkmootError } from '../model/error.ts';
+import { booleanOf, isHelpFlag, readFlags } from './read-flags.ts';
 
 /**
  * Reorders the arguments: the flags, then `--`, then the positional arguments. An unknown flag that follows a
@@ -13,37 +14,31 @@ import { FolkmootError } from '../model/error.ts';
 export function goFlags(args: readonly string[], options: readonly Option[]): string[] {
   const flags: string[] = [];
   const positionals: string[] = [];
-  const rest = [...args];
-  for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
-    if (arg === '--') {
-      positionals.push(...rest);
+  const optionOf = (name = '') => options.find(({ long }) => long === `--${name}`);
+  const needsValue = (name: string): boolean => {
+    const option = optionOf(name);
+    return option !== undefined && !isSwitch(option);
+  };
+  for (const { at, text, flag, value } of readFlags(args, needsValue)) {
+    if (text === '--') {
+      positionals.push(...args.slice(at + 1));
       break;
     }
-    const { name, value } = /^--?(?<name>[^-=][^=]*)(?:=(?<value>[^]*))?$/.exec(arg)?.groups ?? {};
-    const isHelp = name === 'h' || name === 'help';
-    const option = options.find(({ long }) => long === `--${name}`);
-    if (name === undefined || (option === undefined && positionals.length > 0 && !isHelp)) {
-      positionals.push(arg);
-    } else if (isHelp) flags.push('--help');
-    // Give an unknown flag two dashes, so that the `commander` library suggests similar flags in its error.
-    else if (option === undefined) flags.push(`--${name}`);
-    else if (isSwitch(option)) flags.push(switched(option, name, value));
-    else flags.push(...valued(name, value ?? rest.shift()));
+    const option = optionOf(flag);
+    if (isHelpFlag(flag)) flags.push('--help');
+    else if (flag === undefined || (option === undefined && positionals.length > 0)) {
+      positionals.push(text);
+    } else if (option !== undefined && isSwitch(option)) flags.push(switched(option, flag, value));
+    // Commander reports an unknown flag or a missing value. With two dashes, it also suggests similar flags.
+    else if (option === undefined || value === undefined) flags.push(`--${flag}`);
+    else flags.push(`--${flag}=${value}`);
   }
   return positionals.length === 0 ? flags : [...flags, '--', ...positionals];
 }
 
-/** Formats a flag with its value. If the value is missing, returns only the flag, and commander reports the error. */
-function valued(name: string, value: string | undefined): string[] {
-  return value === undefined ? [`--${name}`] : [`--${name}=${value}`];
-}
-
-const truths: ReadonlySet<string> = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);
-const falsehoods: ReadonlySet<string> = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
-
 function switched(option: Option, name: string, value = 'true'): string {
-  if (truths.has(value)) return `--${name}`;
-  if (falsehoods.has(value)) return opposite(option);
+  const isOn = booleanOf(value);
+  if (isOn !== undefined) return isOn ? `--${name}` : opposite(option);
   const text = `invalid boolean value "${value}" for -${name}: give true or false`;
   throw new FolkmootError('ERR_OPTION', text, { option: name, value });
 }

@@ -1,6 +1,7 @@
-/** Parses the flags of `folkmoot agent` as Go does: `-x=v`, `-x v`, `--x`. A boolean takes a value only after `=`. */
+/** Turns the flags of `folkmoot agent` and `folkmoot validate` into configuration. */
 
 import { shownAddress } from '../../system/secrets.ts';
+import { isHelpFlag, readFlags } from '../read-flags.ts';
 import { configError } from './config-error.ts';
 import { describeKey } from './config-key.ts';
 import type { ConfigKey } from './config-key.ts';
@@ -24,38 +25,41 @@ export interface AgentFlags {
   readonly ignored: readonly string[];
 }
 
-/** Parses the flags up to the first argument that is not a flag, as Serf does. Throws `ERR_OPTION`. */
-export function parseAgentFlags(args: readonly string[]): AgentFlags {
+/**
+ * Parses the flags up to the first argument that is not a flag, as Serf does. With `takesPaths`, such an argument names
+ * a configuration file or folder instead. Throws `ERR_OPTION`.
+ */
+export function parseAgentFlags(args: readonly string[], { takesPaths = false } = {}): AgentFlags {
   const files: string[] = [];
   const flags: ConfigSource[] = [];
-  const rest = [...args];
-  for (;;) {
-    const parts = /^--?(?<flag>[^-=][^=]*)(?:=(?<value>[^]*))?$/.exec(rest[0] ?? '')?.groups;
-    if (parts === undefined) {
+  for (const { at, text, flag, value } of readFlags(args, needsValue)) {
+    if (flag === undefined && !takesPaths) {
       // The first of them is logged. It is often the second word of a seed without quotes, such as `token=…`.
-      const ignored = rest.map((text, index) => (index === 0 ? shownAddress(text) : text));
-      return { files, flags, help: false, ignored };
+      return { files, flags, help: false, ignored: [shownAddress(text), ...args.slice(at + 1)] };
     }
-    rest.splice(0, 1);
-    const { flag = '', value } = parts;
-    if (flag === 'h' || flag === 'help') return { files, flags, help: true, ignored: [] };
+    if (isHelpFlag(flag)) return { files, flags, help: true, ignored: [] };
+    if (flag === undefined) {
+      files.push(text);
+      continue;
+    }
     const where = `-${flag}`;
+    if (value === undefined && needsValue(flag)) {
+      throw configError(where, `it needs a value: ${where}=…`);
+    }
     const name = flagNames.get(flag);
-    if (fileFlags.has(flag)) files.push(pathOf(value ?? next(rest, where), where));
+    if (fileFlags.has(flag)) files.push(pathOf(value ?? '', where));
     else if (name === undefined) throw configError(where, unknownFlag(flag));
     else {
-      const isSwitch = configKeys[name].kind === 'bool';
-      const text = value ?? (isSwitch ? 'true' : next(rest, where));
-      const parsed = parseFlag(name, text, where);
+      const parsed = parseFlag(name, value ?? 'true', where);
       if (parsed !== undefined) flags.push({ where, config: { [name]: parsed } });
     }
   }
+  return { files, flags, help: false, ignored: [] };
 }
 
-function next(rest: string[], where: string): string {
-  const [value] = rest.splice(0, 1);
-  if (value !== undefined) return value;
-  throw configError(where, `it needs a value: ${where}=…`);
+function needsValue(flag: string): boolean {
+  const name = flagNames.get(flag);
+  return name === undefined ? fileFlags.has(flag) : configKeys[name].kind !== 'bool';
 }
 
 /** Returns the path, or throws if it is empty. An empty path usually comes from `-flag=$VAR` with `VAR` unset. */

@@ -1,5 +1,6 @@
 /** Parses a single value from the text of an environment variable or a flag. */
 
+import { booleanOf } from '../read-flags.ts';
 import { configError } from './config-error.ts';
 import type { KeyKind } from './config-key.ts';
 import { decodeDuration } from './decode-config.ts';
@@ -28,9 +29,8 @@ export function parseScalar(
   }
 }
 
-/** Parses a boolean. Accepts the same spellings as Go's `flag` package. */
 function parseBoolean(text: string, where: string): boolean {
-  if (/^(?:1|t|true)$/i.test(text)) return true;
-  if (/^(?:0|f|false)$/i.test(text)) return false;
+  const value = booleanOf(text);
+  if (value !== undefined) return value;
   throw configError(where, `"${text}" is neither true nor false.`);
 }
