@@ -1,6 +1,6 @@
 /** The subcommands of `folkmoot`, with their flags. */
 
-import { agentSummary } from '../../src/agent/agent-help.ts';
+import { agentSummary, validateSummary } from '../../src/agent/agent-help.ts';
 import { loadSubcommands } from '../../src/agent/commands/subcommands.ts';
 import { completionSubcommand } from '../../src/agent/completion/completion.ts';
 import { startSubcommand } from '../../src/agent/start-flags.ts';
@@ -20,12 +20,15 @@ export function subcommandsTable(): string {
       failure,
     ];
   });
-  rows.unshift([
-    code('agent'),
-    withoutStop(agentSummary),
-    'see [Configuration](AGENT.md#configuration)',
-    '',
-  ]);
+  rows.unshift(
+    [code('agent'), withoutStop(agentSummary), 'see [Configuration](AGENT.md#configuration)', ''],
+    [
+      code('validate [path...]'),
+      withoutStop(validateSummary),
+      'those of `agent`',
+      'the agent would refuse the configuration',
+    ],
+  );
   return tableOf(['command', 'purpose', 'flags', 'exit code 1 if'], rows);
 }
 

@@ -20,3 +20,20 @@ Examples:
       configured by files, which may be those of a Serf agent; runs a script when a member fails
 `;
 }
+
+export const validateSummary = "Check an agent's flags, variables and files without starting it.";
+
+export function validateHelp(): string {
+  return `Usage: folkmoot validate [flags] [path...]
+
+${validateSummary}
+It takes the flags of folkmoot agent. A path is a configuration file or directory.
+Exit code 1 if the agent would refuse the configuration. Warnings go to standard error.
+
+Flags:
+${agentFlagsHelp()}
+Examples:
+  folkmoot validate /etc/folkmoot && systemctl reload folkmoot
+      reload only if the files are valid
+`;
+}

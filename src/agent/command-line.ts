@@ -58,9 +58,10 @@ export class CommandLine {
   }
 
   async #addAll(): Promise<void> {
-    const { agentSummary } = await import('./agent-help.ts');
+    const { agentSummary, validateSummary } = await import('./agent-help.ts');
     const { completionSubcommand } = await import('./completion/completion.ts');
     this.#root.addCommand(new Command('agent').description(agentSummary));
+    this.#root.addCommand(new Command('validate').description(validateSummary));
     const all = [
       startSubcommand(this.#host.start),
       ...(await loadSubcommands()),

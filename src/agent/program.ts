@@ -27,6 +27,7 @@ async function dispatch(args: readonly string[], host: ProgramHost): Promise<num
   const subcommand = name === 'help' ? rest[0] : name;
   const own = isHelp ? ['--help'] : rest;
   if (subcommand === 'agent') return runAgentCommand(own, host);
+  if (subcommand === 'validate') return runValidateCommand(own, host);
   const { CommandLine } = await import('./command-line.ts');
   const line = await CommandLine.load(host, subcommand);
   if (subcommand !== undefined) return line.run(subcommand, own);
@@ -37,6 +38,14 @@ async function runAgentCommand(args: readonly string[], host: ProgramHost): Prom
   if (!asks(args, helpFlags)) return host.agent(args);
   const { agentHelp } = await import('./agent-help.ts');
   host.out(agentHelp());
+  return 0;
+}
+
+async function runValidateCommand(args: readonly string[], host: ProgramHost): Promise<number> {
+  if (!args.some((arg) => helpFlags.has(arg))) {
+    return (await import('./validate.ts')).validate(args, host);
+  }
+  host.out((await import('./agent-help.ts')).validateHelp());
   return 0;
 }
 

@@ -14,7 +14,7 @@ import type { Agent } from './daemon/agent.ts';
 import { AgentConsole } from './daemon/agent-console.ts';
 import { componentLogger } from './daemon/component-logger.ts';
 import { joinUntilItWorks } from './daemon/joining.ts';
-import { loadConfig } from './daemon/load-config.ts';
+import { ConfigLoader } from './daemon/load-config.ts';
 import { notifyReady } from './daemon/notify-ready.ts';
 import { reload } from './daemon/reload.ts';
 import type { Reloaded } from './daemon/reload.ts';
@@ -45,7 +45,8 @@ export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promis
         `'${stray}' is not a flag. It and all later arguments are ignored, as in Serf.`,
       );
     }
-    const resolved = await abortable(loadConfig(flags, host), stop.signal);
+    const loader = new ConfigLoader(flags, host);
+    const resolved = await abortable(loader.load(), stop.signal);
     const reloadOnRequest = async (): Promise<void> => (await running.promise).reload();
     const setting = { resolved, host, console, signal: stop.signal, reload: reloadOnRequest };
     const agent = await startAgent(setting);
@@ -53,7 +54,7 @@ export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promis
       await agent.close();
       return 1;
     }
-    const started = new RunningAgent({ agent, flags, host, console, signals, stop, resolved });
+    const started = new RunningAgent({ agent, loader, host, console, signals, stop, resolved });
     running.resolve(started);
     return await started.run(starting.end());
   } catch (error) {
@@ -102,7 +103,7 @@ class Starting {
 
 interface RunningParts extends Stopping {
   readonly agent: Agent;
-  readonly flags: AgentCommandLine;
+  readonly loader: ConfigLoader;
   readonly host: AgentHost;
   readonly resolved: ResolvedAgent;
 }
@@ -129,9 +130,9 @@ class RunningAgent {
 
   /** `postponed` are the signals that arrived during the start. */
   async run(postponed: Iterable<AgentSignal>): Promise<number> {
-    const { agent, host, signals } = this.#parts;
+    const { agent, host, signals, resolved } = this.#parts;
     const others = merge(postponed, signals).subscribe((signal) => this.#hear(signal));
-    void notifyReady(agent, host.environment); // Never rejects.
+    void notifyReady(agent, host, resolved.join); // Never rejects.
     try {
       return await this.#exitCode(await firstValueFrom(this.#end$()));
     } finally {
@@ -273,10 +274,10 @@ class RunningAgent {
   }
 
   async #reload(): Promise<void> {
-    const { agent, flags, host, console } = this.#parts;
+    const { agent, loader, console } = this.#parts;
     console.announce('Reloading configuration...');
     try {
-      const resolved = await loadConfig(flags, host);
+      const resolved = await loader.load();
       for (const text of resolved.warnings)
         if (!this.#warnings.includes(text)) console.complain(text);
       this.#warnings = resolved.warnings;

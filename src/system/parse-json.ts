@@ -26,6 +26,42 @@ export function isEmptyJson(text: string): boolean {
   return !/^\s*[^\s/]/.test(text) && strictJson(text).trim() === '';
 }
 
+/** Describes what {@link parseJson} leaves out of a text that it accepts: repeated keys, and text after the value. */
+export function droppedFromJson(text: string): readonly string[] {
+  const plain = strictJson(text);
+  const dropped: string[] = [];
+  /** The keys of each open object or array. */
+  const open: Set<string>[] = [];
+  let isOver = false;
+  for (const { 0: token, 1: quoted = '', 2: colon, index } of plain.matchAll(tokens)) {
+    if (isOver || dropped.length === droppedMax) {
+      const line = lineAt(plain, index);
+      if (isOver)
+        dropped.push(`the text after the first JSON value, from line ${line} on, is ignored`);
+      break;
+    }
+    if (token === '{' || token === '[') open.push(new Set());
+    else if (token === '}' || token === ']') open.pop();
+    else if (colon !== undefined) {
+      const key = JSON.parse(quoted) as string;
+      if (open.at(-1)?.has(key) === true) {
+        dropped.push(
+          `the key ${quoted} is repeated in line ${lineAt(plain, index)}, and only its last value counts`,
+        );
+      }
+      open.at(-1)?.add(key);
+    }
+    isOver = open.length === 0;
+  }
+  return dropped;
+}
+
+/** Matches a string with the colon after it, if any, or a bracket, or a run of other characters. */
+const tokens = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|[{}[\]"]|[^\s"{}[\]]+/gs;
+
+/** Maximum number of repeated keys that are reported for one text. */
+const droppedMax = 10;
+
 /** Maximum length of a JSON text in which comments are allowed. Removing comments uses a lot of memory. */
 const lenientLengthMax = 4 * 1024 * 1024;
 

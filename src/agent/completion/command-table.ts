@@ -29,7 +29,7 @@ export const shells = ['bash', 'zsh', 'fish'] as const;
 export function completedSubcommands(commands: readonly Command[]): readonly CompletedSubcommand[] {
   return commands.map((command) => {
     const name = command.name();
-    const flags = name === 'agent' ? agentFlags() : flagsOf(command);
+    const flags = name === 'agent' || name === 'validate' ? agentFlags() : flagsOf(command);
     return {
       name,
       summary: command.description().split('\n', 1)[0] ?? '',

@@ -5,6 +5,9 @@ import { problemOf, problemText } from '../../model/option-error.ts';
 import type { ConfigName } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
 
+/** Takes a warning about a part of the configuration that has no effect. */
+export type Warn = (text: string) => void;
+
 /** Creates a configuration error. `where` names the file, variable or flag that is wrong. */
 export function configError(where: string, text: string, cause?: unknown): FolkmootError {
   return new FolkmootError('ERR_OPTION', `${where}: ${text}`, { option: where }, { cause });

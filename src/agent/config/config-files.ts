@@ -7,6 +7,7 @@ import { errorCode, errorMessage } from '../../model/error-message.ts';
 import { isEmptyJson } from '../../system/parse-json.ts';
 import { loadTextFile } from '../../system/read-text.ts';
 import { configError } from './config-error.ts';
+import type { Warn } from './config-error.ts';
 import type { ConfigSource } from './config-source.ts';
 import { decodeConfig } from './decode-config.ts';
 
@@ -21,13 +22,15 @@ export const configBytesMax = 32 * 1024 * 1024;
 
 /**
  * Reads the given files. For a directory, reads its `*.json` files in lexical order, but no subdirectories. As in
- * Consul, an empty file has no settings, because template tools write such files.
+ * Consul, an empty file has no settings, because template tools write such files. But a failed deploy leaves an empty
+ * file too, so a file that is among the sources `before` keeps its settings.
  *
  * @throws FolkmootError `ERR_OPTION`, naming the path.
  */
 export async function readConfigFiles(
   paths: readonly string[],
-  warn: (text: string) => void = () => undefined,
+  warn: Warn = () => undefined,
+  before: readonly ConfigSource[] = [],
 ): Promise<readonly ConfigSource[]> {
   const sources: ConfigSource[] = [];
   let bytes = 0;
@@ -41,14 +44,20 @@ export async function readConfigFiles(
       if (bytes > configBytesMax) {
         throw configError(path, `the configuration files have more than ${configBytesMax} bytes.`);
       }
-      if (isEmptyJson(text)) {
-        warn(`${file} is empty, and is skipped.`);
-        sources.push({ where: file, config: {} });
+      // `null` is what `jq` prints for a missing field.
+      if (isEmptyJson(text) || text.trim() === 'null') {
+        const { config = {} } = before.find(({ where }) => where === file) ?? {};
+        warn(
+          Object.keys(config).length === 0
+            ? `${file} is empty, and is skipped.`
+            : `${file} is empty, so its previous settings stay. To drop them, write {} into the file or remove it.`,
+        );
+        sources.push({ where: file, config, isEmpty: true });
         continue;
       }
       // The agent cannot parse HCL. It accepts a file with an HCL extension only if the content is JSON.
       if (isHcl(file) && !/^\{/m.test(text.trimStart())) throw configError(file, hclRemedy(file));
-      sources.push({ where: file, config: decodeConfig(text, file) });
+      sources.push({ where: file, config: decodeConfig(text, file, warn) });
     }
   }
   return sources;

@@ -10,12 +10,17 @@ export interface ConfigSource {
   /** The source's name for error messages: the file's path, or the name of the variable or flag. */
   readonly where: string;
   readonly config: AgentConfig;
+  /** Marks a file that was found empty. */
+  readonly isEmpty?: true;
 }
 
 export interface MergedConfig {
   readonly config: AgentConfig;
-  /** Returns the file, variable or flag that last set the key. For an unset key, returns the ways to set it. */
-  readonly origin: (name: ConfigName) => string;
+  /**
+   * Names the file, variable or flag that gave the key its value. For a list or tags, names all that added to it, or
+   * the one that has `item`. For an unset key, returns the ways to set it.
+   */
+  readonly origin: (name: ConfigName, item?: string) => string;
   /** Names the file, variable or flag that declared this service or check. */
   readonly originOf: (definition: object) => string;
 }
@@ -29,13 +34,13 @@ export function mergeSources(
   const base = mergeConfig(...files.map(({ config }) => config));
   const over = [...environment, ...flags];
   const config = over.reduce((below, source) => overlayConfig(below, source.config), base);
-  const origins = new Map<string, string>();
-  for (const { where, config: given } of files) {
-    for (const name of Object.keys(given)) origins.set(name, `${where}: ${fileName(name)}`);
-  }
-  for (const { where, config: given } of over) {
-    for (const name of Object.keys(given)) origins.set(name, where);
-  }
+  const origin: MergedConfig['origin'] = (name, item) => {
+    const setters = [...files, ...over].filter((source) => source.config[name] !== undefined);
+    const places = decisive(setters, name, item ?? config[name]).map((source) =>
+      files.includes(source) ? `${source.where}: ${configKeys[name].name}` : source.where,
+    );
+    return [...new Set(places)].join(', ') || waysOf(name);
+  };
   const declarers = new Map<object, string>();
   for (const { where, config: given } of [...files, ...over]) {
     for (const one of [...(given.services ?? []), ...(given.checks ?? [])])
@@ -43,13 +48,21 @@ export function mergeSources(
   }
   return {
     config,
-    origin: (name) => origins.get(name) ?? waysOf(name),
+    origin,
     originOf: (definition) => declarers.get(definition) ?? 'services',
   };
 }
 
-function fileName(name: string): string {
-  return configKeys[name as ConfigName].name; // The cast is safe: `name` is always a configuration key.
+/** Of the sources that set a key, returns those that `value` comes from. */
+function decisive(
+  setters: readonly ConfigSource[],
+  name: ConfigName,
+  value: unknown,
+): readonly ConfigSource[] {
+  const { kind } = configKeys[name];
+  if (typeof value === 'object' && (kind === 'texts' || kind === 'tags')) return setters;
+  const exact = setters.filter(({ config }) => [config[name]].flat().some((one) => one === value));
+  return (exact.length > 0 ? exact : setters).slice(-1);
 }
 
 function waysOf(name: ConfigName): string {

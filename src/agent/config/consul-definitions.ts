@@ -1,13 +1,17 @@
 /** Reads services and checks that are written in the format of Consul's configuration files. */
 
 import { isObject } from '../../model/is-object.ts';
+import { FieldError, fieldName } from '../../ports/consul-http/body-fields.ts';
 import { checkOfDefinition } from '../../ports/consul-http/check-body.ts';
-import { serviceOfDefinition } from '../../ports/consul-http/service-body.ts';
+import { isAnyAddress, serviceOfDefinition } from '../../ports/consul-http/service-body.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import type { ServiceInput } from '../../registry/api.ts';
 import { isText } from '../../registry/options/service-values.ts';
+import { shownValue } from '../../system/secrets.ts';
 import type { DeclaredCheck } from './agent-config.ts';
 import { configError } from './config-error.ts';
+import type { Warn } from './config-error.ts';
+import { leftoversOfCheck, leftoversOfService } from './consul-leftovers.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -15,34 +19,87 @@ type Fields = Readonly<Record<string, unknown>>;
 const rules = { scriptChecks: true };
 
 /** Parses a service. A definition with a `service` field is in Folkmoot's format. Any other is in Consul's format. */
-export function declaredService(fields: Fields, where: string): ServiceInput {
+export function declaredService(fields: Fields, where: string, warn: Warn): ServiceInput {
   // The service is validated later, when the whole configuration is known.
   if ('service' in fields) return fields as unknown as ServiceInput;
-  return converted(fields, where, (value) => serviceOfDefinition(value, rules));
+  const place = placeOf(fields, where);
+  const definition = withoutWildcard(withoutBlockLists(fields), (text) =>
+    warn(`${place}: ${text}`),
+  );
+  const service = converted(definition, place, () => serviceOfDefinition(definition, rules));
+  for (const text of leftoversOfService(definition, service.checks)) warn(`${place}: ${text}.`);
+  return service;
 }
 
-export function declaredCheck(fields: Fields, where: string): DeclaredCheck {
+export function declaredCheck(fields: Fields, where: string, warn: Warn): DeclaredCheck {
   // Use the id as the default name. Consul's files may omit the name, but `checkOfDefinition` requires a name.
   const hasName = Object.keys(fields).some((key) => key.toLowerCase() === 'name');
-  const named = hasName ? fields : { ...fields, name: fields['id'] ?? '' };
-  return converted(named, where, (value) => checkOfDefinition(value, rules));
+  const definition = withoutBlockLists(hasName ? fields : { ...fields, name: fields['id'] ?? '' });
+  const place = placeOf(definition, where);
+  const declared = converted(definition, place, () => checkOfDefinition(definition, rules));
+  for (const text of leftoversOfCheck(definition, declared.check)) warn(`${place}: ${text}.`);
+  return declared;
 }
 
-function converted<T>(fields: Fields, where: string, convert: (value: Fields) => T): T {
+function placeOf(fields: Fields, where: string): string {
+  const name = ['id', 'ID', 'name', 'Name']
+    .map((key) => fields[key])
+    .find((text) => isText(text) && text !== '');
+  return isText(name) ? `${where}: ${name}` : where;
+}
+
+/** Consul refuses a wildcard address over HTTP, but loads it from a file. No client could connect to it. */
+function withoutWildcard(fields: Fields, warn: Warn): Fields {
+  const entries = Object.entries(fields).filter(([key, value]) => {
+    if (fieldName(key) !== 'address' || !isText(value) || !isAnyAddress(value)) return true;
+    warn(`${key} is "${value}", which clients cannot connect to. The node's address is used.`);
+    return false;
+  });
+  return Object.fromEntries(entries);
+}
+
+function converted<T>(definition: Fields, place: string, convert: () => T): T {
   try {
-    return convert(withoutBlockLists(fields));
+    return convert();
   } catch (cause) {
     // The parser's error messages are written for Consul's HTTP API. Reword them to suit a configuration file.
     const reason = errorMessage(cause)
       .replace(/^Request decode failed: (?:json: )?/, '')
       .replace(
-        /^cannot unmarshal (\w+) into Go struct field \.(\w+) of type /,
+        /^cannot unmarshal (\w+) into Go struct field \.(\S+) of type /,
         '$2 has the type $1, and has to be ',
       )
       .replace(/\[\]string$/, 'a list');
-    const name = [fields['id'], fields['name']].find((text) => isText(text) && text !== '');
-    throw configError(isText(name) ? `${where}: ${name}` : where, reason, cause);
+    const culprit = cause instanceof FieldError ? ` (${culpritOf(cause, definition)})` : '';
+    throw configError(place, reason + culprit, cause);
   }
+}
+
+/** The fields whose values may hold credentials. */
+const secretFields = /^(?:token|header|body|(?:script)?args|proxy|connect)$/;
+
+/** Names the refused field as the file spells it, with its value. */
+function culpritOf({ field, value }: FieldError, definition: Fields): string {
+  const path = pathTo(definition, fieldName(field), value);
+  if (value === undefined || path === undefined) return `${field.toLowerCase()} is not set`;
+  if (path.some((key) => secretFields.test(fieldName(key)))) return `in ${path.join('.')}`;
+  // An object can contain any of those fields.
+  const shown = typeof value === 'object' ? shownValue(value) : value;
+  return `${path.join('.')}: ${JSON.stringify(shown)
+    .slice(0, 200)
+    .replace(/^([[{])/, '$1…')}`;
+}
+
+/** Finds the key `name` whose value is `wanted` or contains it. */
+function pathTo(within: unknown, name: string, wanted: unknown): readonly string[] | undefined {
+  if (typeof within !== 'object' || within === null) return undefined;
+  for (const [key, value] of Object.entries<unknown>({ ...within })) {
+    const parts = typeof value === 'object' && value !== null ? Object.values(value) : [];
+    if (fieldName(key) === name && [value, ...parts].includes(wanted)) return [key];
+    const rest = pathTo(value, name, wanted);
+    if (rest !== undefined) return [key, ...rest];
+  }
+  return undefined;
 }
 
 /** Replaces `[{…}]` with `{…}`. HCL-to-JSON converters wrap each block in an array, and Consul accepts both forms. */

@@ -2,9 +2,10 @@
 
 import { errorMessage } from '../../model/error-message.ts';
 import { isObject } from '../../model/is-object.ts';
-import { parseJson } from '../../system/parse-json.ts';
+import { droppedFromJson, parseJson } from '../../system/parse-json.ts';
 import type { AgentConfig, MdnsConfig } from './agent-config.ts';
 import { configError } from './config-error.ts';
+import type { Warn } from './config-error.ts';
 import type { ConfigKey, KeyKind } from './config-key.ts';
 import { configKeys, configNameOf } from './config-keys.ts';
 import type { ConfigName } from './config-keys.ts';
@@ -21,9 +22,12 @@ const lists: ReadonlyMap<string, ConfigName> = new Map([
   ['checks', 'checks'],
 ]);
 
-/** @throws FolkmootError `ERR_OPTION`, naming the file and the key. */
-export function decodeConfig(text: string, file: string): AgentConfig {
+const ignore: Warn = () => undefined;
+
+/** @throws FolkmootError `ERR_OPTION`, naming the file, the key and the value. */
+export function decodeConfig(text: string, file: string, warn = ignore): AgentConfig {
   const values = parseObject(text, file);
+  for (const part of droppedFromJson(text)) warn(`${file}: ${part}.`);
   const config: Record<string, unknown> = {};
   const unknown: string[] = [];
   for (const [fileName, value] of Object.entries(values)) {
@@ -32,9 +36,15 @@ export function decodeConfig(text: string, file: string): AgentConfig {
     if (name === undefined) unknown.push(fileName);
     // `null` counts as an absent key, as in Go.
     else if (value !== null) {
-      const decoded = decodeKey(name, value, `${file}: ${fileName}`);
+      const decoded = decodeKey(name, value, `${file}: ${fileName}`, warn);
       if (list !== undefined) config[list] = [config[list] ?? [], decoded].flat();
-      else if (decoded !== undefined) config[name] = decoded;
+      else if (decoded !== undefined) {
+        if (name in config)
+          warn(
+            `${file}: the key "${fileName}" is repeated in another spelling, and only its last value counts.`,
+          );
+        config[name] = decoded;
+      }
     }
   }
   if (unknown.length > 0) {
@@ -73,13 +83,13 @@ export function parseText(text: string, where: string, mayHaveMore = true): unkn
 }
 
 /** Decodes the value of one key. Returns `undefined` if the key counts as not set. Throws `ERR_OPTION`. */
-export function decodeKey(name: ConfigName, value: unknown, where: string): unknown {
+export function decodeKey(name: ConfigName, value: unknown, where: string, warn = ignore): unknown {
   const { kind, isSecret }: ConfigKey = configKeys[name];
   if (isSecret === true && !isText(value)) throw configError(where, 'this is not a string.');
-  return decodeValue(kind, value, where);
+  return decodeValue(kind, value, where, warn);
 }
 
-function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
+function decodeValue(kind: KeyKind, value: unknown, where: string, warn: Warn): unknown {
   switch (kind) {
     case 'text':
       return demand(where, 'a string', value, isText);
@@ -101,9 +111,13 @@ function decodeValue(kind: KeyKind, value: unknown, where: string): unknown {
     case 'mdns':
       return decodeMdns(value, where);
     case 'services':
-      return definitions(value, where, 'services').map((fields) => declaredService(fields, where));
+      return definitions(value, where, 'services').map((fields) =>
+        declaredService(fields, where, warn),
+      );
     case 'checks':
-      return definitions(value, where, 'checks').map((fields) => declaredCheck(fields, where));
+      return definitions(value, where, 'checks').map((fields) =>
+        declaredCheck(fields, where, warn),
+      );
     default:
       return kind satisfies never;
   }

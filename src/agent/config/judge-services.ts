@@ -36,6 +36,14 @@ export function judgeDeclarations(
   const checksOf = (id: string): readonly NamedCheck[] => checksById.get(id) ?? [];
   // Use a dummy node address, because the address does not affect the validation.
   const setting = { zone, limits, nodeAddress: '127.0.0.1' };
+  // Judge each check by itself first, because its service and the other checks may be in other files.
+  for (const one of checks) {
+    const where = `${originOf(one)}: checks: ${one.check.name}`;
+    if (one.serviceId === '')
+      judged(where, () => resolveNodeRecord({ checks: [one.check] }, setting));
+    else
+      judged(where, () => resolveService({ service: 'a', port: 1, checks: [one.check] }, setting));
+  }
   const services = given.map((own, index) =>
     judged(`${originOf(own)}: services: ${labelOf(own, index)}`, () => {
       resolveService(own, setting);

@@ -1,6 +1,7 @@
 /** Validates the merged configuration by Serf's rules, and derives the settings of the agent. */
 
 import { formatAddress, isLoopback, sameAddress } from '../../model/address.ts';
+import { errorMessage } from '../../model/error-message.ts';
 import { limitOptions } from '../../node/options/limits.ts';
 import type { LimitsInput } from '../../node/options/limits.ts';
 import { nodeOptions } from '../../node/options/node-options.ts';
@@ -12,7 +13,10 @@ import { logLevels, parseLogLevel } from '../../ports/rpc/log-level.ts';
 import type { LogLevel } from '../../ports/rpc/log-level.ts';
 import type { RpcServerOptions } from '../../ports/rpc/server/rpc-server.ts';
 import { logFormats } from '../agent-parts.ts';
-import type { LogFormat } from '../agent-parts.ts';
+import type { LogFormat, MetricsOptions } from '../agent-parts.ts';
+import { parseHandlerScripts } from '../handlers/handler-script.ts';
+import { facilityCode } from '../log/syslog.ts';
+import { metricAddress } from '../metrics/open-metrics.ts';
 import { configError, named } from './config-error.ts';
 import { configKeys } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
@@ -71,10 +75,12 @@ export async function resolveConfig(
     log: resolveLog(merged),
     handlers: {
       specs: config.eventHandlers ?? [],
+      /** The error for an invalid handler. It stops a start, but not the rest of a reload. */
+      fault: handlerFault(merged),
       timeoutMs: whole(merged, 'handlerTimeoutMs') ?? configKeys.handlerTimeoutMs.initial,
       concurrency: whole(merged, 'handlerConcurrency') ?? configKeys.handlerConcurrency.initial,
     },
-    metrics: { statsiteAddr: config.statsiteAddr, statsdAddr: config.statsdAddr },
+    metrics: resolveMetrics(merged),
     join,
     discovery: resolveDiscovery(merged, () => interfaceOf(addresses, network)),
     registry: resolveRegistry(merged, warnings),
@@ -179,6 +185,26 @@ function resolveRpc(merged: MergedConfig, { rpc: listen, bind }: AgentAddresses)
   return { listen, authKey: rpcAuth, allowUnauthenticated: allowUnauthenticatedRpc === true };
 }
 
+function handlerFault({ config, origin }: MergedConfig): Error | undefined {
+  for (const spec of config.eventHandlers ?? []) {
+    try {
+      parseHandlerScripts([spec]);
+    } catch (error) {
+      return configError(origin('eventHandlers', spec), errorMessage(error), error);
+    }
+  }
+  return undefined;
+}
+
+function resolveMetrics(merged: MergedConfig): Pick<MetricsOptions, 'statsiteAddr' | 'statsdAddr'> {
+  const { statsiteAddr, statsdAddr } = merged.config;
+  for (const name of ['statsiteAddr', 'statsdAddr'] as const) {
+    const text = merged.config[name];
+    if (text !== undefined) named(merged, name, () => metricAddress(configKeys[name].name, text));
+  }
+  return { statsiteAddr, statsdAddr };
+}
+
 interface LogPlan {
   readonly level: LogLevel;
   readonly format: LogFormat;
@@ -186,7 +212,8 @@ interface LogPlan {
   readonly syslogFacility: string | undefined;
 }
 
-function resolveLog({ config, origin }: MergedConfig): LogPlan {
+function resolveLog(merged: MergedConfig): LogPlan {
+  const { config, origin } = merged;
   const { logLevel = configKeys.logLevel.initial, logFormat = configKeys.logFormat.initial } =
     config;
   const level = parseLogLevel(logLevel);
@@ -200,6 +227,8 @@ function resolveLog({ config, origin }: MergedConfig): LogPlan {
     throw configError(origin('logFormat'), text);
   }
   const { syslogFacility = configKeys.syslogFacility.initial } = config;
+  if (config.enableSyslog === true)
+    named(merged, 'syslogFacility', () => facilityCode(syslogFacility));
   return {
     level,
     format,

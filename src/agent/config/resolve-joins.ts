@@ -43,7 +43,7 @@ export function resolveJoin(merged: MergedConfig, warnings: string[]): JoinPlan 
   for (const name of ['startJoin', 'retryJoin'] as const) {
     for (const text of merged.config[name]?.filter((each) => !isSeed(each)) ?? []) {
       warnings.push(
-        `${merged.origin(name)}: '${shownSeed(text)}' is not a valid address, and is skipped.`,
+        `${merged.origin(name, text)}: '${shownSeed(text)}' is not a valid address, and is skipped.`,
       );
     }
   }
@@ -51,8 +51,8 @@ export function resolveJoin(merged: MergedConfig, warnings: string[]): JoinPlan 
   return {
     start,
     retry: seeds.filter(({ fault }) => fault === undefined).map(({ text }) => text),
-    refused: seeds.flatMap(({ fault }) =>
-      fault === undefined ? [] : [`${merged.origin('retryJoin')}: ${fault}`],
+    refused: seeds.flatMap(({ text, fault }) =>
+      fault === undefined ? [] : [`${merged.origin('retryJoin', text)}: ${fault}`],
     ),
     hasRetry: retryJoin.length > 0,
     // 0 means no limit. As in Serf, a negative number is treated like 0.

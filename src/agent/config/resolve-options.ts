@@ -55,8 +55,10 @@ export function whole(
   if (value === undefined) return undefined;
   const rounded = Math.ceil(value);
   if (rounded >= min && rounded <= max) return rounded;
-  const show = (number: number): string =>
-    name.endsWith('Ms') ? formatGoDuration(number) : String(number);
+  const show = (number: number): string => {
+    if (!name.endsWith('Ms')) return String(number);
+    return `${number < 0 ? '-' : ''}${formatGoDuration(Math.abs(number))}`;
+  };
   throw configError(
     origin(name),
     `${show(value)} is not possible. Give ${show(min)} to ${show(max)}.`,

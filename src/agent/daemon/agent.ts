@@ -76,12 +76,12 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   console.setFormat(resolved.log.format);
   for (const text of resolved.warnings) console.complain(text);
   for (const text of resolved.notices) console.say(text);
+  if (resolved.handlers.fault !== undefined) throw resolved.handlers.fault;
   console.say('Starting Serf agent...');
   const log = await openLog(setting, closers);
   const own = componentLogger(log.logger, 'agent');
   const metrics = await openMetrics(setting, log, closers);
   const tags = startTags(resolved, own);
-  // Create the handlers before the node. An invalid handler then stops the agent before the agent joins the cluster.
   let node: FolkmootNode | undefined;
   const { handlers: plan } = resolved;
   const handlers = setting.host.parts.openHandlers({
@@ -169,7 +169,7 @@ function startTags(
   if (tagsFile === undefined) return tags;
   const warning = tagsFileWarning(tagsFile);
   if (warning !== undefined) log.warn({}, warning);
-  const restored = loadTagsFile(tagsFile);
+  const restored = loadTagsFile(tagsFile, (text) => log.warn({}, text));
   if (restored === undefined) return tags;
   log.info({}, `Restored ${restored.size} tag(s) from ${tagsFile}`);
   return restored;

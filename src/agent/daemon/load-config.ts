@@ -1,6 +1,7 @@
 /** Loads the configuration from files, environment and command line, at the start and at each reload. */
 
 import type { AgentHost } from '../agent-host.ts';
+import type { AgentConfig } from '../config/agent-config.ts';
 import {
   readEnvironment,
   unknownVariables,
@@ -8,25 +9,68 @@ import {
 } from '../config/config-environment.ts';
 import { overlookedFiles, readConfigFiles } from '../config/config-files.ts';
 import { mergeSources } from '../config/config-source.ts';
+import type { ConfigSource } from '../config/config-source.ts';
 import type { AgentFlags } from '../config/agent-flags.ts';
 import { resolveConfig } from '../config/resolve-config.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
+import {
+  incompleteSettings,
+  overruledSettings,
+  settingsForRestart,
+} from '../config/unused-settings.ts';
 
-/** @throws FolkmootError `ERR_OPTION`, which says where the invalid value was set and how to fix it. */
-export async function loadConfig(
-  { files, flags }: Pick<AgentFlags, 'files' | 'flags'>,
-  { environment, hostName, network }: Pick<AgentHost, 'environment' | 'hostName' | 'network'>,
-): Promise<ResolvedAgent> {
-  const empty: string[] = [];
-  const sources = await readConfigFiles(files, (text) => empty.push(text));
-  const merged = mergeSources(sources, readEnvironment(environment), flags);
-  const resolved = await resolveConfig(merged, { hostName, network });
-  const warnings = [
-    ...empty,
-    ...(await overlookedFiles(files)),
-    ...unknownVariables(environment),
-    ...wrappedVariables(environment),
-    ...resolved.warnings,
+type Flags = Pick<AgentFlags, 'files' | 'flags'>;
+type Host = Pick<AgentHost, 'environment' | 'hostName' | 'network'>;
+
+export class ConfigLoader {
+  readonly #flags: Flags;
+  readonly #host: Host;
+  #files: readonly ConfigSource[] = [];
+  #atStart: AgentConfig | undefined;
+
+  constructor(flags: Flags, host: Host) {
+    this.#flags = flags;
+    this.#host = host;
+  }
+
+  /** The number of configuration files in the last successful load. */
+  get fileCount(): number {
+    return this.#files.length;
+  }
+
+  /**
+   * The first call is for the start, and each later one for a reload. Calls must not overlap.
+   *
+   * @throws FolkmootError `ERR_OPTION`, which says where the invalid value was set and how to fix it.
+   */
+  async load(): Promise<ResolvedAgent> {
+    const { files: paths, flags } = this.#flags;
+    const { environment, hostName, network } = this.#host;
+    const warnings: string[] = [];
+    const files = await readConfigFiles(paths, (text) => warnings.push(text), this.#files);
+    const merged = mergeSources(files, readEnvironment(environment), flags);
+    const resolved = await resolveConfig(merged, { hostName, network });
+    warnings.push(
+      ...(this.#atStart === undefined
+        ? missingKey(files, merged.config)
+        : settingsForRestart(this.#atStart, merged.config)),
+      ...(await overlookedFiles(paths)),
+      ...overruledSettings(files, merged),
+      ...incompleteSettings(merged),
+      ...unknownVariables(environment),
+      ...wrappedVariables(environment),
+      ...resolved.warnings,
+    );
+    this.#files = files;
+    this.#atStart ??= merged.config;
+    return { ...resolved, warnings };
+  }
+}
+
+function missingKey(files: readonly ConfigSource[], config: AgentConfig): readonly string[] {
+  const empty = files.filter(({ isEmpty }) => isEmpty).map(({ where }) => where);
+  if (empty.length === 0 || (config.encryptKey ?? config.keyringFile) !== undefined) return [];
+  return [
+    `No key is set, so the agent runs unencrypted. If the key was in ${empty.join(' or ')}, restore that file and restart the agent.`,
   ];
-  return { ...resolved, warnings };
 }

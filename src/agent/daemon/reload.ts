@@ -30,6 +30,7 @@ export async function reload(
   };
   agent.log.setLevel(resolved.log.level);
   await attempt('The event handlers stay as they are', () => {
+    if (resolved.handlers.fault !== undefined) throw resolved.handlers.fault;
     agent.handlers.reload(resolved.handlers.specs);
   });
   await attempt('Failed to update tags', () => retag(agent, resolved));

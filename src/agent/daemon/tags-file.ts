@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 
 import { errorCode, errorMessage } from '../../model/error-message.ts';
 import { isObject } from '../../model/is-object.ts';
-import { parseJson } from '../../system/parse-json.ts';
+import { droppedFromJson, parseJson } from '../../system/parse-json.ts';
 import { readTextFile } from '../../system/read-text.ts';
 import { replaceFile } from '../../system/replace-file.ts';
 import type { Tags } from '../../model/member.ts';
@@ -20,9 +20,12 @@ export const tagsFileBytesMax = 64 * 1024;
  *
  * @throws FolkmootError `ERR_OPTION`, naming the file.
  */
-export function loadTagsFile(path: string): Tags | undefined {
+export function loadTagsFile(path: string, warn?: (text: string) => void): Tags | undefined {
   const text = read(path);
-  return text === undefined ? undefined : parseTagsFile(text, path);
+  if (text === undefined) return undefined;
+  const tags = parseTagsFile(text, path);
+  for (const part of droppedFromJson(text)) warn?.(`the tags file ${path}: ${part}.`);
+  return tags;
 }
 
 /**
@@ -39,7 +42,8 @@ export function parseTagsFile(text: string, path: string): Tags {
   const tags = new Map<string, string>();
   for (const [name, value] of Object.entries(values)) {
     const tag: unknown = value ?? '';
-    if (typeof tag !== 'string') throw bad(path, `the tag ${name} is not a string`);
+    if (typeof tag !== 'string')
+      throw bad(path, `the tag ${name} is not a string, but ${JSON.stringify(tag)}`);
     tags.set(name, tag);
   }
   return withoutRegistry(tags);

@@ -63,6 +63,18 @@ const facilities: ReadonlyMap<string, number> = new Map([
   ...Array.from({ length: 8 }, (_, index) => [`LOCAL${index}`, 16 + index] as const),
 ]);
 
+/** @throws FolkmootError `ERR_OPTION` for an unknown facility. */
+export function facilityCode(name: string): number {
+  const code = facilities.get(name.toUpperCase());
+  if (code !== undefined) return code;
+  throw new FolkmootError(
+    'ERR_OPTION',
+    `Syslog setup failed: there is no facility '${name}' (syslog_facility). ` +
+      `Use one of ${[...facilities.keys()].join(', ')}.`,
+    { option: 'syslog_facility', value: name },
+  );
+}
+
 type LoggerProcess = ChildProcessByStdio<Writable, null, null>;
 
 /** @throws FolkmootError `ERR_OPTION` for an unknown facility, or if there is no syslog on this machine. */
@@ -70,15 +82,7 @@ export async function openSyslog(
   options: SyslogOptions,
   system: SyslogSystem = syslogSystem,
 ): Promise<Syslog> {
-  const facility = facilities.get(options.facility.toUpperCase());
-  if (facility === undefined) {
-    throw new FolkmootError(
-      'ERR_OPTION',
-      `Syslog setup failed: there is no facility '${options.facility}' (syslog_facility). ` +
-        `Use one of ${[...facilities.keys()].join(', ')}.`,
-      { option: 'syslog_facility', value: options.facility },
-    );
-  }
+  const facility = facilityCode(options.facility);
   const found = await Promise.all(system.sockets.map(exists));
   const socket = system.sockets[found.indexOf(true)];
   if (socket === undefined) {

@@ -24,11 +24,11 @@ export async function openMetrics(options: MetricsOptions): Promise<Metrics> {
   const { statsiteAddr, statsdAddr } = options;
   const sinks: MetricSink[] = [];
   if (statsiteAddr !== undefined) {
-    const address = addressOf('statsite_addr', statsiteAddr);
+    const address = metricAddress('statsite_addr', statsiteAddr);
     sinks.push(sinkTo('statsite', address, openStatsite, options));
   }
   if (statsdAddr !== undefined) {
-    const address = addressOf('statsd_addr', statsdAddr);
+    const address = metricAddress('statsd_addr', statsdAddr);
     sinks.push(sinkTo('statsd', address, openStatsd, options));
   }
   return new RunningMetrics(options, sinks);
@@ -94,7 +94,8 @@ function sinkTo(
   return new MetricSink({ open, address, complain });
 }
 
-function addressOf(option: string, text: string): MetricAddress {
+/** @throws FolkmootError `ERR_OPTION` */
+export function metricAddress(option: string, text: string): MetricAddress {
   const { host, port } = parseHostPort(text) ?? {};
   if (host === undefined || port === undefined) {
     const message = `${option} is '${text}'. Write host:port, such as '127.0.0.1:8125'.`;

@@ -10,6 +10,22 @@ import { ConsulError } from './consul-request.ts';
 /** The fields of a JSON object, keyed by {@link fieldName}. Fields with Go's zero value are omitted. */
 export type Fields = ReadonlyMap<string, unknown>;
 
+/** A refusal because of one field. Its message is Consul's, which often names neither the field nor the value. */
+export class FieldError extends ConsulError {
+  readonly field: string;
+  readonly value: unknown;
+
+  constructor(text: string, field: string, value: unknown) {
+    super(400, text);
+    this.field = field;
+    this.value = value;
+  }
+}
+
+export function fieldError(fields: Fields, name: string, text: string): FieldError {
+  return new FieldError(text, name, fields.get(fieldName(name)));
+}
+
 /**
  * Parses a JSON body in any Unicode encoding. Users often send a file, as with `curl --data-binary @web.json`, and some
  * editors do not save files as UTF-8.
@@ -70,11 +86,15 @@ function isZero(value: unknown, depth: number): boolean {
  */
 export function refuseFields(fields: Fields, reasons: Readonly<Record<string, string>>): void {
   for (const [name, reason] of Object.entries(reasons)) {
-    if (fields.has(fieldName(name))) throw new ConsulError(400, `${reason} (${name})`);
+    if (fields.has(fieldName(name))) throw fieldError(fields, name, `${reason} (${name})`);
   }
   for (const name of ['Namespace', 'Partition']) {
     if (['', 'default'].includes(textAt(fields, name))) continue;
-    throw new ConsulError(400, `Folkmoot has no namespaces or partitions but "default" (${name})`);
+    throw fieldError(
+      fields,
+      name,
+      `Folkmoot has no namespaces or partitions but "default" (${name})`,
+    );
   }
 }
 
@@ -111,8 +131,9 @@ export function durationAt(fields: Fields, name: string): number | undefined {
   const fromText = typeof value === 'string' ? parseGoDuration(value) : undefined;
   const ms = typeof value === 'number' ? value / 1_000_000 : fromText;
   if (ms !== undefined) return ms > 0 ? ms : undefined;
-  throw new ConsulError(
-    400,
+  throw fieldError(
+    fields,
+    name,
     `Request decode failed: time: invalid duration ${JSON.stringify(value)}`,
   );
 }
@@ -133,5 +154,5 @@ export function mapAt(fields: Fields, name: string): ReadonlyMap<string, unknown
 function wrongType(value: unknown, name: string, wanted: string): ConsulError {
   const type = typeof value === 'boolean' ? 'bool' : typeof value;
   const text = `json: cannot unmarshal ${type} into Go struct field .${name} of type ${wanted}`;
-  return new ConsulError(400, `Request decode failed: ${text}`);
+  return new FieldError(`Request decode failed: ${text}`, name, value);
 }

@@ -8,6 +8,7 @@ import { limits } from '../../wire/limits.ts';
 import {
   booleanAt,
   durationAt,
+  fieldError,
   fieldsOf,
   listOf,
   mapAt,
@@ -112,7 +113,11 @@ export function checksOfService(
   const given = values.map((value) => fieldsOf(value, checkFields)).filter(saysAnything);
   const checks = given.map((fields, index) => {
     if (![service.id, ''].includes(textAt(fields, 'ServiceID'))) {
-      throw invalid('ServiceID must be the ID of the service that contains the check');
+      throw invalid(
+        fields,
+        'ServiceID',
+        'ServiceID must be the ID of the service that contains the check',
+      );
     }
     const id = given.length === 1 ? `service:${service.id}` : `service:${service.id}:${index + 1}`;
     return converted(fields, { id, title: `Service '${service.name}' check` }, rules);
@@ -138,13 +143,13 @@ function converted(
   const notes = textAt(fields, 'Notes');
   const afterMs = timeAt(fields, 'DeregisterCriticalServiceAfter');
   const outputBytes = numberAt(fields, 'OutputMaxSize');
-  if (outputBytes < 0) throw invalid('MaxOutputMaxSize must be positive');
+  if (outputBytes < 0) throw invalid(fields, 'OutputMaxSize', 'MaxOutputMaxSize must be positive');
   return {
     name: id,
     id,
     title: textAt(fields, 'Name') || defaults.title,
     ...(notes !== '' && { notes }),
-    initialStatus: statusOf(textAt(fields, 'Status')),
+    initialStatus: statusOf(fields),
     ...(afterMs !== undefined && {
       deregisterCriticalAfterMs: Math.max(consulMsMin.deregisterAfter, afterMs),
     }),
@@ -160,18 +165,19 @@ function behaviourOf(fields: Fields, rules: CheckRules): CheckInput {
   const isAlias = alias.node !== '' || alias.service !== '';
   const probe = probeOf(fields);
   if (intervalMs !== undefined && ttlMs !== undefined) {
-    throw invalid('Interval and TTL cannot both be specified');
+    throw invalid(fields, 'TTL', 'Interval and TTL cannot both be specified');
   }
   if (probe === undefined) {
-    if (isAlias && ttlMs !== undefined) throw invalid('TTL must be not be set for Alias checks');
+    if (isAlias && ttlMs !== undefined)
+      throw invalid(fields, 'TTL', 'TTL must be not be set for Alias checks');
     if (isAlias) return { alias };
-    if (ttlMs === undefined) throw invalid('TTL must be > 0 for TTL checks');
+    if (ttlMs === undefined) throw invalid(fields, 'TTL', 'TTL must be > 0 for TTL checks');
     return { ttlMs };
   }
   if (intervalMs === undefined) {
-    throw invalid('Interval must be > 0 for Script, HTTP, or TCP checks');
+    throw invalid(fields, 'Interval', 'Interval must be > 0 for Script, HTTP, or TCP checks');
   }
-  if (isAlias) throw invalid('Interval cannot be set for Alias checks');
+  if (isAlias) throw invalid(fields, 'Interval', 'Interval cannot be set for Alias checks');
   if ('script' in probe && !rules.scriptChecks) {
     const text =
       "Scripts are disabled on this agent; to enable, configure 'enable_script_checks' to true";
@@ -190,7 +196,11 @@ function thresholdsOf(fields: Fields): Pick<CheckOptions, 'rise' | 'fall' | 'fal
   const fall = Math.max(1, numberAt(fields, 'FailuresBeforeCritical'));
   const fallToWarning = numberAt(fields, 'FailuresBeforeWarning');
   if (fallToWarning > fall) {
-    throw invalid("FailuresBeforeWarning can't be higher than FailuresBeforeCritical");
+    throw invalid(
+      fields,
+      'FailuresBeforeWarning',
+      "FailuresBeforeWarning can't be higher than FailuresBeforeCritical",
+    );
   }
   return {
     rise: Math.max(1, numberAt(fields, 'SuccessBeforePassing')),
@@ -256,12 +266,13 @@ function timeAt(fields: Fields, name: string): number | undefined {
   return ms === undefined ? undefined : Math.min(Math.ceil(ms), checkTimeMsMax);
 }
 
-function statusOf(text: string): CheckStatus {
+function statusOf(fields: Fields): CheckStatus {
+  const text = textAt(fields, 'Status');
   if (text === '' || text === 'critical') return 'critical';
   if (text === 'passing' || text === 'warning') return text;
-  throw new ConsulError(400, `Invalid check status: '${text}'`);
+  throw fieldError(fields, 'Status', `Invalid check status: '${text}'`);
 }
 
-function invalid(reason: string): ConsulError {
-  return new ConsulError(400, `Invalid check: ${reason}`);
+function invalid(fields: Fields, name: string, reason: string): ConsulError {
+  return fieldError(fields, name, `Invalid check: ${reason}`);
 }

@@ -6,6 +6,8 @@ import type { NamedService } from '../../registry/own-services/local-registratio
 import { isObject } from '../../model/is-object.ts';
 import {
   booleanAt,
+  FieldError,
+  fieldError,
   fieldName,
   fieldsOf,
   listOf,
@@ -62,8 +64,8 @@ export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedSer
   if (name === '') throw new ConsulError(400, 'Missing service name');
   const id = textAt(fields, 'ID') || name;
   const address = textAt(fields, 'Address');
-  if (address === '0.0.0.0' || address === '::' || address === '[::]') {
-    throw new ConsulError(400, 'Invalid service address');
+  if (isAnyAddress(address)) {
+    throw fieldError(fields, 'Address', 'Invalid service address');
   }
   const taggedAddresses = addressesOf(fields);
   const checks = [fields.get('check'), ...listOf(fields.get('checks') ?? [], 'Checks')];
@@ -85,6 +87,10 @@ export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedSer
   };
 }
 
+export function isAnyAddress(address: string): boolean {
+  return address === '0.0.0.0' || address === '::' || address === '[::]';
+}
+
 /** Whether a service definition asks for a sidecar proxy. Even an empty `Connect: { SidecarService: {} }` counts. */
 function asksForSidecar(definition: unknown): boolean {
   const at = (value: unknown, name: string): unknown =>
@@ -96,9 +102,14 @@ function weightsOf(fields: Fields): Pick<ServiceInput, 'weight' | 'warningWeight
   if (!fields.has('weights')) return { weight: 1 };
   const weights = fieldsOf(fields.get('weights'), ['Passing', 'Warning']);
   const [weight, warningWeight] = [numberAt(weights, 'Passing'), numberAt(weights, 'Warning')];
-  if (weight < 1) throw new ConsulError(400, 'Invalid Weights: Passing must be greater than 0');
+  if (weight < 1)
+    throw new FieldError('Invalid Weights: Passing must be greater than 0', 'Passing', weight);
   if (warningWeight < 0) {
-    throw new ConsulError(400, 'Invalid Weights: Warning must be greater or equal than 0');
+    throw fieldError(
+      weights,
+      'Warning',
+      'Invalid Weights: Warning must be greater or equal than 0',
+    );
   }
   return { weight, warningWeight };
 }

@@ -139,7 +139,7 @@ export class SnapshotKeeper {
       disk,
       // Where locks do not work, go on without one, as Serf does.
       lock: async (descriptor) => (await lockFile(descriptor)) !== 'taken',
-      text,
+      text: snapshotText,
       now: () => this.#options.now(),
       note: (note) => this.#note(note),
       clocks: () => lastSeen(this.#options.clocks()),
@@ -172,7 +172,7 @@ export class SnapshotKeeper {
   }
 }
 
-const text = {
+export const snapshotText = {
   encode: encodeText,
   decode: (bytes: Uint8Array): string => decodeText(bytes, 0, bytes.length),
 };

@@ -63,7 +63,10 @@ describe("Consul's files", () => {
   it.each([
     [{ service: { name: 'web', prot: 80 } }, /^a\.json: service: web: .*"prot"/],
     [{ service: { name: 'web', port: 65_536 } }, /^a\.json: .*web: .*port/],
-    [{ service: { name: 'web', port: '80' } }, /web: Port has the type string, and has to be int$/],
+    [
+      { service: { name: 'web', port: '80' } },
+      /web: Port has the type string, and has to be int \(port: "80"\)$/,
+    ],
     [{ service: { port: 80 } }, /^a\.json: service: Missing service name/],
     [{ service: { name: 'db' } }, /^z\.json: two services have the id 'db'/],
     [{ check: { name: 'c', ttl: '1m', service_id: 'x' } }, /^a\.json: checks: c: .* the id 'x'/],

@@ -1,0 +1,91 @@
+/** Finds the fields of Consul's definitions that Folkmoot accepts, but ignores or adjusts. */
+
+import { formatGoDuration } from '../../model/go-duration.ts';
+import { isObject } from '../../model/is-object.ts';
+import { durationAt, fieldName, fieldsOf } from '../../ports/consul-http/body-fields.ts';
+import type { NamedCheck } from '../../registry/own-services/local-registration.ts';
+
+type Definition = Readonly<Record<string, unknown>>;
+
+const ofEveryCheck =
+  'checkid id name notes serviceid status outputmaxsize deregistercriticalserviceafter namespace partition';
+const ofProbes =
+  'interval timeout successbeforepassing failuresbeforewarning failuresbeforecritical';
+const ofTls = 'tlsskipverify tlsservername';
+
+/** The fields that each kind of check reads, by the option that marks the kind. */
+const fieldsByKind = {
+  http: `${ofProbes} ${ofTls} http method header body disableredirects`,
+  tcp: `${ofProbes} tcp tcpusetls`,
+  grpc: `${ofProbes} grpc grpcusetls`,
+  script: `${ofProbes} args scriptargs`,
+  ttlMs: 'ttl',
+  alias: 'aliasnode aliasservice',
+};
+
+/** The durations that have a minimum, with the option that each one sets. */
+const durations = [
+  ['interval', 'intervalMs'],
+  ['deregistercriticalserviceafter', 'deregisterCriticalAfterMs'],
+] as const;
+
+/** `check` is what `definition` was converted to. */
+export function leftoversOfCheck(definition: Definition, check: NamedCheck): readonly string[] {
+  const [kind, own = ''] = Object.entries(fieldsByKind).find(([name]) => name in check) ?? [];
+  const read = new Set(`${ofEveryCheck} ${own} ${'tls' in check ? ofTls : ''}`.split(' '));
+  const fields = fieldsOf(definition, Object.keys(definition));
+  const options: Definition = { ...check };
+  const notes = givenKeys(definition).flatMap((key) => {
+    const name = fieldName(key);
+    if (name === 'token') return [];
+    const [, option] = durations.find(([field]) => field === name) ?? [];
+    const givenMs = option && durationAt(fields, name);
+    if (option !== undefined && givenMs === undefined) return [];
+    if (!read.has(name))
+      return [`${key} is ignored in a check of the kind ${kind?.replace('Ms', '')}`];
+    if (option === undefined || givenMs === undefined) return [];
+    const usedMs = options[option];
+    if (typeof usedMs !== 'number') return [`${key} is ignored in a check of the node`];
+    if (usedMs === Math.ceil(givenMs)) return [];
+    return [`${key} is ${formatGoDuration(givenMs)}, but ${formatGoDuration(usedMs)} is used`];
+  });
+  const bytes = fields.get('outputmaxsize');
+  if (bytes !== undefined && bytes !== check.outputBytesMax) {
+    notes.push(`output_max_size is ${JSON.stringify(bytes)}, but ${check.outputBytesMax} is used`);
+  }
+  return [...leftoversOfAny(definition), ...notes];
+}
+
+/** `checks` are the converted checks of the service. */
+export function leftoversOfService(
+  definition: Definition,
+  checks: readonly NamedCheck[],
+): readonly string[] {
+  const fields = fieldsOf(definition, Object.keys(definition));
+  const given = [fields.get('check'), fields.get('checks')]
+    .flat()
+    .filter((one) => isObject(one) && givenKeys(one).some((key) => one[key] !== '0s'))
+    .filter(isObject);
+  const ofChecks =
+    given.length === checks.length
+      ? checks.flatMap((check, index) =>
+          leftoversOfCheck(given[index] ?? {}, check).map((text) => `${check.name}: ${text}`),
+        )
+      : ['several checks have the same id, and only the last of them counts'];
+  return [...leftoversOfAny(definition), ...ofChecks];
+}
+
+function leftoversOfAny(definition: Definition): readonly string[] {
+  return givenKeys(definition).flatMap((key, index, keys) => {
+    if (fieldName(key) === 'token') return [`${key} is ignored, because Folkmoot has no ACLs`];
+    const later = keys.slice(index + 1).find((other) => fieldName(other) === fieldName(key));
+    return later === undefined ? [] : [`${key} is ignored, because ${later} is the same key`];
+  });
+}
+
+/** The keys whose values are not empty. */
+function givenKeys(definition: Definition): readonly string[] {
+  return Object.keys(definition).filter(
+    (key) => fieldsOf({ [key]: definition[key] }, [key]).size > 0,
+  );
+}

@@ -1,0 +1,268 @@
+/** `folkmoot validate`, and with it everything that an agent says about its files. */
+
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+
+import type { ConfigKey } from '../../../src/agent/config/config-key.ts';
+import { configKeys } from '../../../src/agent/config/config-keys.ts';
+import { ConfigLoader } from '../../../src/agent/daemon/load-config.ts';
+import { runProgram } from '../../../src/agent/program.ts';
+import { noHost } from './commands/cli.ts';
+import { network } from './config/resolve-stage.ts';
+
+let folder = '';
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'folkmoot-validate-'));
+});
+
+afterEach(() => {
+  rmSync(folder, { recursive: true });
+});
+
+type Files = Readonly<Record<string, unknown>>;
+
+function write(files: Files): void {
+  for (const [name, value] of Object.entries(files)) {
+    writeFileSync(join(folder, name), typeof value === 'string' ? value : JSON.stringify(value));
+  }
+}
+
+const short = (text: string): string => text.replaceAll(`${folder}/`, '');
+
+async function validate(files: Files, ...flags: readonly string[]) {
+  write(files);
+  let [out, err] = ['', ''];
+  const exitCode = await runProgram(['validate', folder, '-advertise=127.0.0.1', ...flags], {
+    ...noHost,
+    out: (text) => (out += String(text)),
+    err: (text) => (err += text),
+  });
+  return { exitCode, out, err: short(err) };
+}
+
+const key = Buffer.alloc(32, 1).toString('base64');
+const tcp = { tcp: 'localhost:80', interval: '5s' };
+const withCheck = (check: object) => ({ service: { name: 'web', port: 80, check } });
+
+describe('validate', () => {
+  it('accepts valid files, and creates nothing', async () => {
+    const flags = [`-data-dir=${folder}/data`, `-snapshot=${folder}/data/snapshot`];
+    const files = { 'a.json': { encrypt_key: key }, 'b.json': withCheck(tcp) };
+    expect(await validate(files, ...flags)).toEqual({
+      exitCode: 0,
+      out: 'The configuration is valid: 2 file(s), 1 service(s), 0 warning(s).\n',
+      err: '',
+    });
+    expect(readdirSync(folder)).toEqual(['a.json', 'b.json']);
+  });
+
+  it.each([
+    ['keyring-file', 'the keyring file other '],
+    ['tags-file', 'the tags file other: it is not valid JSON'],
+    ['snapshot', 'the snapshot file other: it is no snapshot'],
+  ])('reads the file of -%s', async (flag, text) => {
+    const result = await validate({ other: 'a letter\n' }, `-${flag}=${folder}/other`);
+    expect(result).toEqual({ exitCode: 1, out: '', err: expect.stringContaining(text) });
+  });
+
+  it('warns of a damaged file of registrations, and leaves it in place', async () => {
+    const result = await validate({ registrations: '{' }, '-registry', `-data-dir=${folder}`);
+    expect(result).toMatchObject({ exitCode: 0, err: expect.stringContaining('it is damaged') });
+    expect(readdirSync(folder)).toEqual(['registrations']);
+  });
+});
+
+describe('a refusal', () => {
+  const wrongValues: Partial<Record<ConfigKey['kind'], readonly (readonly [unknown, string])[]>> = {
+    text: [
+      [77, '77'],
+      ['[%]', '[%]'],
+    ],
+    bool: [['maybe', 'maybe']],
+    integer: [
+      ['many', 'many'],
+      [-77, '-77'],
+      [7e12, '7000000000000'],
+    ],
+    duration: [
+      ['soon', 'soon'],
+      ['-7777777h', '7777777h'],
+    ],
+    texts: [
+      [77, '77'],
+      [['[%]=x'], '[%]'],
+    ],
+    tags: [[{ role: 77 }, '77']],
+  };
+
+  it.each(Object.values<ConfigKey>(configKeys).filter(({ kind }) => kind in wrongValues))(
+    'of $name names the file, the key and the value',
+    async ({ name, kind, isSecret }) => {
+      const later = {
+        http_addr: '127.0.0.1:8500',
+        enable_syslog: true,
+        discover: 'shop',
+        ...(name === 'consul_segment' && { consul_datacenter: 'dc1' }),
+        [name]: { texts: [], text: '' }[kind as string],
+      };
+      const refusals: string[] = [];
+      for (const [value, shown] of wrongValues[kind] ?? []) {
+        write({ 'a.json': { [name]: value }, 'z.json': later });
+        const refusal = await loader()
+          .load()
+          .then(
+            ({ handlers }) => handlers.fault,
+            (error: Error) => error,
+          );
+        if (refusal === undefined) continue;
+        refusals.push(refusal.message);
+        expect(short(refusal.message)).toContain(`a.json: ${name}`);
+        expect(refusal.message.includes(shown), refusal.message).toBe(isSecret !== true);
+      }
+      expect(refusals).not.toEqual([]);
+    },
+  );
+
+  it.each([
+    [withCheck({ ...tcp, interval: '5' }), '(check.interval: "5")'],
+    [withCheck({ tcp: 'localhost:80' }), '(interval is not set)'],
+    [withCheck({ ...tcp, status: 'ok' }), '(check.status: "ok")'],
+    [withCheck({ udp: 'localhost:53', interval: '5s' }), '(check.udp: "localhost:53")'],
+    [{ service: { name: 'web', checks: [tcp, { ...tcp, ttl: '1m' }] } }, '(checks.1.ttl: "1m")'],
+    [{ service: { name: 'web', tags: ['a', 7] } }, '(tags: 7)'],
+    [{ service: { name: 'web', meta: { version: 2 } } }, '(meta: 2)'],
+    [{ service: { name: 'web', weights: { passing: -1 } } }, '(weights.passing: -1)'],
+    [{ service: { name: 'web', namespace: 'shop' } }, '(namespace: "shop")'],
+    [{ check: { name: 'web', args: 'check --password hush', interval: '5s' } }, '(in args)'],
+  ])("of Consul's definition %j ends with %s", async (file, text) => {
+    const { exitCode, err } = await validate({ 'a.json': file });
+    expect([exitCode, err.slice(-text.length - 1)]).toEqual([1, `${text}\n`]);
+    expect(err).toMatch(/^==> a\.json: \w+: web: /);
+  });
+
+  it('of a check names its own file, and not that of its service or of another check', async () => {
+    for (const owner of [{}, { service_id: 'web' }]) {
+      const files = {
+        'a.json': { check: { name: 'bad', ...tcp, tcp: 'no port', ...owner } },
+        'z.json': { ...withCheck(tcp), check: { name: 'good', ...tcp } },
+      };
+      expect((await validate(files)).err).toMatch(/^==> a\.json: checks: bad: .*no port/);
+    }
+  });
+});
+
+describe('a part of a file that has no effect', () => {
+  it.each<[Files, string]>([
+    [
+      { 'a.json': '{ "zone": "a" }\n{ "zone": "b" }' },
+      'a.json: the text after the first JSON value, from line 2 on',
+    ],
+    [
+      { 'a.json': '{ "service": { "name": "a" },\n"service": { "name": "b" } }' },
+      'a.json: the key "service" is repeated in line 2',
+    ],
+    [{ 'a.json': '{ "tags": { "a": "1", "\\u0061": "2" } }' }, 'is repeated in line 1'],
+    [{ 'a.json': { zone: 'a', Zone: 'b' } }, 'a.json: the key "Zone" is repeated'],
+    [
+      { 'a.json': { registry: true }, 'b.json': { registry: false } },
+      'b.json: registry: false is ignored. It cannot undo a.json: registry.',
+    ],
+    [{ 'a.json': { zone: 'a' }, 'b.json': { zone: '' } }, 'b.json: zone: "" is ignored'],
+    [{ 'a.json': { handler_concurrency: 0 } }, 'a.json: handler_concurrency: 0 counts as not set'],
+    [
+      { 'a.json': { http_cert_file: 'cert.pem' } },
+      'a.json: http_cert_file does nothing without http_addr.',
+    ],
+    [
+      { 'a.json': withCheck({ ...tcp, http: 'http://localhost/' }) },
+      'service:web: tcp is ignored in a check of the kind http.',
+    ],
+    [{ 'a.json': withCheck({ ...tcp, tls_skip_verify: true }) }, 'tls_skip_verify is ignored'],
+    [
+      { 'a.json': withCheck({ ttl: '1m', timeout: '5s' }) },
+      'timeout is ignored in a check of the kind ttl.',
+    ],
+    [{ 'a.json': withCheck({ ...tcp, interval: '100ms' }) }, 'interval is 100ms, but 1s is used.'],
+    [
+      { 'a.json': { check: { name: 'c', ...tcp, deregister_critical_service_after: '1h' } } },
+      'is ignored in a check of the node.',
+    ],
+    [
+      {
+        'a.json': {
+          service: {
+            name: 'a',
+            checks: [
+              { id: 'c', ...tcp },
+              { id: 'c', ttl: '1m' },
+            ],
+          },
+        },
+      },
+      'several checks have the same id',
+    ],
+    [
+      { 'a.json': { service: { name: 'a', token: 'hush' } } },
+      'a.json: service: a: token is ignored',
+    ],
+    [
+      { 'a.json': { service: { name: 'a', address: '0.0.0.0' } } },
+      'a.json: service: a: address is "0.0.0.0"',
+    ],
+  ])('in %j gets one warning', async (files, text) => {
+    const { out, err } = await validate(files);
+    expect(err).toContain(text);
+    expect(out).toContain(' 1 warning(s)');
+  });
+
+  it('is not seen in equal keys of different objects, in strings or in comments', async () => {
+    const text = '{ "tags": { "zone": "\\"zone\\": {" }, "zone": "a", /* "zone": "b" */ } // End.';
+    expect(await validate({ 'a.json': text })).toMatchObject({ exitCode: 0, err: '' });
+  });
+});
+
+function loader(): ConfigLoader {
+  return new ConfigLoader(
+    { files: [folder], flags: [] },
+    { environment: {}, hostName: 'h', network },
+  );
+}
+
+describe('an empty file', () => {
+  it('at the start says that the agent runs unencrypted, unless another file has a key', async () => {
+    expect((await validate({ 'key.json': '' })).err).toContain(
+      'the agent runs unencrypted. If the key was in key.json',
+    );
+    expect((await validate({ 'a.json': { encrypt_key: key } })).err).toBe(
+      '==> key.json is empty, and is skipped.\n',
+    );
+  });
+
+  it.each(['', 'null\n'])(
+    'with %j keeps its settings at each reload, until it has others',
+    async (text) => {
+      const config = loader();
+      const load = (content: unknown) => (write({ 'web.json': content }), config.load());
+      const { registry } = await load(withCheck(tcp));
+      await expect(load('{ "service":')).rejects.toThrow('not valid JSON');
+      for (const reloaded of [await load(text), await load(text)]) {
+        expect(reloaded.registry).toEqual(registry);
+        expect(reloaded.warnings).toEqual([expect.stringContaining('its previous settings stay')]);
+      }
+      expect((await load({})).registry).toBeUndefined();
+      expect((await load(text)).registry).toBeUndefined();
+    },
+  );
+});
+
+it('a reload names the changes that it cannot apply', async () => {
+  const config = loader();
+  write({ 'a.json': { tags: { role: 'a' } } });
+  await config.load();
+  write({ 'a.json': { tags: { role: 'b' }, encrypt_key: key } });
+  expect((await config.load()).warnings).toEqual(['These changes need a restart: encrypt_key.']);
+});
