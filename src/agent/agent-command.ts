@@ -13,7 +13,7 @@ import { runAgent } from './run-agent.ts';
 
 export function runAgentHere(
   args: readonly string[],
-  given: Pick<AgentHost, 'pool'>,
+  given: Pick<AgentHost, 'pool' | 'notifySocket'>,
   hear: HearSignals,
 ): Promise<number> {
   return runAgent(parseAgentFlags(args), processHost({ ...given, parts: systemParts }, hear));

@@ -21,6 +21,8 @@ export interface AgentHost {
   /** The signals that the process receives. Subscribe only once. The subscriber also gets the earlier signals. */
   readonly signals: Observable<AgentSignal>;
   readonly environment: Environment;
+  /** The socket on which systemd waits for the agent's start. It is not in `environment`, which scripts inherit. */
+  readonly notifySocket?: string | undefined;
   readonly hostName: string;
   readonly isTerminal: boolean;
   /** Milliseconds since the Unix epoch. */
@@ -34,7 +36,7 @@ export interface AgentHost {
 }
 
 export function processHost(
-  given: Pick<AgentHost, 'parts' | 'pool'>,
+  given: Pick<AgentHost, 'parts' | 'pool' | 'notifySocket'>,
   hear: HearSignals,
 ): AgentHost {
   const output = new ServiceOutput();

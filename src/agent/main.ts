@@ -100,10 +100,13 @@ const host: Omit<ProgramHost, 'terminal'> = {
     nameService();
     stdout.release();
     stderr.release();
+    // With this variable, any script could speak to systemd in the agent's name. The thread copies the environment.
+    const notifySocket = process.env['NOTIFY_SOCKET'] || undefined;
+    delete process.env['NOTIFY_SOCKET'];
     const { withEarlyThread } = await import('../node/early-thread.ts');
     const exitCode = await withEarlyThread(async (pool) => {
       const { runAgentHere } = await import('./agent-command.ts');
-      return runAgentHere(args, { pool }, earlySignals ?? catchSignals());
+      return runAgentHere(args, { pool, notifySocket }, earlySignals ?? catchSignals());
     });
     setTimeout(() => process.exit(exitCode), lingerMsMax).unref();
     return exitCode;

@@ -118,7 +118,8 @@ export async function joinUntilItWorks(setting: RetrySetting): Promise<boolean> 
   return true;
 }
 
-function whyAlone({ stats, isListed }: RetrySetting['seeder']): string {
+/** Says why no seed has led to another member. */
+export function whyAlone({ stats, isListed }: RetrySetting['seeder']): string {
   const reasons = stats.flatMap(({ source, error, failures }: SeedStats) =>
     error === undefined ? failures.map(describeFailure) : [`${source}: ${error}`],
   );

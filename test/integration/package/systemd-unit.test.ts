@@ -54,9 +54,9 @@ describe('the systemd unit', () => {
     expect(line).toMatch(/^<6>serf: EventMemberJoin: /);
   });
 
-  it('waits for as long as the agent takes to report that it is ready', () => {
+  it("waits for the agent's report, but not for ever", () => {
     const values = ['Type', 'NotifyAccess', 'TimeoutStartSec'].map(one);
-    expect(values).toEqual(['notify', 'all', 'infinity']);
+    expect(values).toEqual(['notify', 'all', '90']);
   });
 
   it('names nothing twice, and keeps what it writes where systemd lets it', () => {

@@ -1,0 +1,82 @@
+/** What an agent tells systemd, here a script in the place of `systemd-notify`, and what it keeps from its scripts. */
+
+import { randomBytes } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+
+import { createNode } from 'folkmoot';
+import type { FolkmootNode } from 'folkmoot';
+import { describe, expect, it } from 'vitest';
+
+import { bootWaitMsMax } from '../../../src/agent/daemon/notify-ready.ts';
+import { Crew } from '../../support/crew.ts';
+import { startOurAgent } from '../../support/our-agent.ts';
+import type { OurAgentOptions } from '../../support/our-agent.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { place } from '../checks/script-place.ts';
+import { at } from '../node/embedded.ts';
+
+const newKey = (): string => randomBytes(32).toString('base64');
+
+async function underSystemd(crew: Crew, options: OurAgentOptions) {
+  const { path } = crew.add(await place());
+  const file = join(path, 'told');
+  const script = `#!/bin/sh\necho "$NOTIFY_SOCKET $*" >>'${file}'\n`;
+  await writeFile(join(path, 'systemd-notify'), script, { mode: 0o755 });
+  const environment = { NOTIFY_SOCKET: '@unit', PATH: `${path}:${process.env['PATH']}` };
+  const agent = crew.add(await startOurAgent({ ...options, environment }));
+  const told = (index: number): Promise<string> =>
+    waitFor(async () => (await readFile(file, 'utf8')).split('\n')[index], {
+      deadlineMs: bootWaitMsMax + 30_000,
+    });
+  return { agent, told };
+}
+
+async function member(crew: Crew, name: string, encryptKey?: string): Promise<FolkmootNode> {
+  const options = { name, bind: '127.0.0.1:0', runtime: 'inline', logger: false } as const;
+  return crew.add(await createNode({ ...options, ...(encryptKey && { encryptKey }) }));
+}
+
+describe.concurrent('an agent under systemd', () => {
+  it('ends the wait although its key is outdated, and says why until it is ready', async () => {
+    await using crew = new Crew();
+    const key = newKey();
+    const seed = await member(crew, 'seed', newKey());
+    const config = { encrypt_key: key, retry_join: [at(seed)] };
+    const { agent, told } = await underSystemd(crew, { config });
+    expect(await told(0)).toMatch(/^@unit --ready --status=Not ready: 127\.0\.0\.1:\d+.*key/);
+    await (await member(crew, 'other', key)).join([agent.address]);
+    expect(await told(1)).toBe('@unit --status=Ready.');
+  });
+
+  it(
+    'ends the wait although its name is in use, or members are missing',
+    { tags: 'long' },
+    async () => {
+      await using crew = new Crew();
+      const config = { retry_join: [at(await member(crew, 'twin'))] };
+      const twin = await underSystemd(crew, { name: 'twin', config });
+      const early = await underSystemd(crew, { flags: ['-min-members=3'] });
+      expect(await twin.told(0)).toMatch(/^@unit --ready --status=Not ready: .*name/);
+      expect(await early.told(0)).toBe(
+        '@unit --ready --status=Not ready: it knows 1 of the 3 members that min_members asks for.',
+      );
+    },
+  );
+
+  it('is ready at once if its seed is down, and keeps the socket from all its scripts', async () => {
+    await using crew = new Crew();
+    const { path } = crew.add(await place());
+    const note = (name: string) => `echo "$NOTIFY_SOCKET." >'${join(path, name)}'`;
+    const config = {
+      event_handlers: [`member-join=${note('handler')}`],
+      retry_join: [`exec=${note('seed')}; echo 127.0.0.1:1`],
+      services: [{ service: 'web', checks: [{ script: ['sh', '-c', note('check')] }] }],
+    };
+    const { told } = await underSystemd(crew, { config });
+    expect(await told(0)).toBe('@unit --ready');
+    for (const name of ['handler', 'seed', 'check']) {
+      expect(await waitFor(() => readFile(join(path, name), 'utf8'))).toBe('.\n');
+    }
+  });
+});
