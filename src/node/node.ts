@@ -1,5 +1,6 @@
 /** The entry point: starts a node from its options. */
 
+import { FolkmootError } from '../model/error.ts';
 import type { FolkmootNode } from './api.ts';
 import { warnOfOpenPort } from './open-port.ts';
 import { resolveOptions } from './options/options.ts';
@@ -16,7 +17,17 @@ import { runtimeStarter } from './start-runtime.ts';
  */
 export async function createNode(options: NodeOptions = {}): Promise<FolkmootNode> {
   const resolved = resolveOptions(options);
-  const node = await startNode(resolved, runtimeStarter(resolved));
+  const node = await startNode(resolved, runtimeStarter(resolved)).catch(async (error: unknown) => {
+    throw resolved.runtime.sharing === undefined ? await withSharingRemedy(error) : error;
+  });
   warnOfOpenPort(resolved, node.bound);
   return node;
+}
+
+/** Workers of `node:cluster` share the ports of their servers, so their authors expect that of the gossip port too. */
+async function withSharingRemedy(error: unknown): Promise<unknown> {
+  if (!FolkmootError.is(error) || error.details['reason'] !== 'EADDRINUSE') return error;
+  if (!(await import('node:cluster')).default.isWorker) return error;
+  const message = `cannot listen on ${String(error.details['address'])} (EADDRINUSE): workers of node:cluster cannot share the gossip port; give them all the same sharedSocket, so that they share one node, or give each its own name and port`;
+  return new FolkmootError('ERR_BIND', message, error.details, { cause: error });
 }
