@@ -8,7 +8,7 @@ import { metaBytesMax } from '../../model/message-bounds.ts';
 import { optionError } from '../../model/option-error.ts';
 import { encodeTags } from '../../wire/tags.ts';
 import { parseHostPort } from '../../model/host-port.ts';
-import { isObject } from '../../model/is-object.ts';
+import { isEmptyList, isObject } from '../../model/is-object.ts';
 
 export { refuseUnknown } from '../../model/known-options.ts';
 export { parseChoice } from '../../model/parse-option.ts';
@@ -70,7 +70,8 @@ export function parseTags(input: unknown): Tags {
 
 /** Copies tags or tag filters into a new `Map`. The input must be an object or a `Map` of strings. */
 export function parseTagTexts(input: unknown): Tags {
-  // Refuse arrays and sets, because copying them would give wrong tags or no tags.
+  if (isEmptyList(input)) return new Map();
+  // Refuse other arrays and sets, because copying them would give wrong tags or no tags.
   if (!isObject(input) || input instanceof Set) {
     throw optionError('tags', input, "Give an object or Map of strings, such as { role: 'web' }.");
   }
