@@ -1,6 +1,7 @@
 /**
  * `npm run package`: packs the package, checks its files, installs it in an empty folder, and runs the programs of
- * `packaging/consumer` there: with and without the optional peers, with the oldest RxJS and XState, and bundled.
+ * `packaging/consumer` there: without the optional peers, with several versions of them, with the oldest RxJS and
+ * XState, and bundled.
  */
 
 import {
@@ -45,6 +46,35 @@ const allowed =
 const bundlerHelpers = /rolldown-runtime|usingCtx/;
 
 const peers = Object.keys(manifest.peerDependencies);
+/**
+ * For each optional peer: the program that uses it, the `oldest` and `newest` version that it must work with, and an
+ * `older` one that must give an error with the peer's name. docs/operations/PACKAGING.md lists these ranges.
+ */
+const versions = {
+  '@grpc/grpc-js': { program: 'grpc', older: '1.13.4', oldest: '1.14.0', newest: '1.14.7' },
+  '@opentelemetry/api': {
+    program: 'opentelemetry',
+    older: '1.2.0',
+    oldest: '1.3.0',
+    newest: '1.10.0',
+  },
+  'fast-check': {
+    program: 'property',
+    older: '3.19.0',
+    oldest: '3.20.0',
+    newest: '5.0.1',
+    newestNeedsNode: 22,
+  },
+  fastify: { program: 'fastify', older: '4.22.2', oldest: '4.23.0', newest: '5.12.10' },
+  undici: {
+    program: 'fetch',
+    older: '6.21.3',
+    oldest: '7.0.0',
+    newest: '8.14.1',
+    newestNeedsNode: 22,
+  },
+};
+const nodeTypes = { oldest: '20.19.0', newest: '26.6.12' };
 const verbTimeoutMs = 30_000;
 
 const home = mkdtempSync(join(place(), 'folkmoot-package-'));
@@ -67,10 +97,11 @@ try {
   for (const name of peers) link(name);
   compile('tsconfig.peers.json');
   compile('tsconfig.peers-bundler.json');
-  for (const name of ['with-peers', 'fetch', 'fastify', 'property']) run(`${name}.mjs`);
+  run('with-peers.mjs');
+  for (const name of peers) run(`${versions[name].program}.mjs`);
   tryCommand();
   tryOldest();
-  installBesidePeers(packed);
+  for (const age of ['older', 'oldest', 'newest']) tryVersions(age, packed);
   const { files, size, unpackedSize } = packed;
   console.log(
     `The package holds ${files.length} files, ${kilobytes(size)} packed and ${kilobytes(unpackedSize)} ` +
@@ -192,15 +223,35 @@ function install({ archive }) {
   link('@types/node');
 }
 
-/** npm refuses to install a package beside a release of an optional peer that is outside the peer's range. */
-function installBesidePeers({ archive }) {
-  const aliases = Object.keys(manifest.devDependencies).filter((name) => /-\d+$/.test(name));
-  const releases = aliases.map((name) => manifest.devDependencies[name].replace(/^npm:/, ''));
-  const folder = join(home, 'beside-peers');
-  mkdirSync(folder);
-  writeFileSync(join(folder, 'package.json'), '{ "private": true }\n');
-  const flags = ['--package-lock-only', '--strict-peer-deps', '--prefer-offline', '--no-audit'];
-  must('npm', ['install', ...flags, ...releases, archive], { cwd: folder });
+/** Installs the package beside one version of each optional peer. npm would refuse a version outside a peer's range. */
+function tryVersions(age, { archive }) {
+  const folder = join(home, age);
+  cpSync(join(root, 'packaging', 'consumer'), folder, { recursive: true });
+  writeFileSync(join(folder, 'package.json'), '{ "private": true, "type": "module" }\n');
+  const specs = peers.map((name) => `${name}@${versions[name][age]}`);
+  if (age in nodeTypes) specs.push(`@types/node@${nodeTypes[age]}`);
+  const flags = ['--strict-peer-deps', '--ignore-scripts', '--prefer-offline', '--no-audit'];
+  must('npm', ['install', ...flags, ...specs, archive], { cwd: folder });
+  if (age in nodeTypes) compile(join(folder, 'tsconfig.peers.json'));
+  for (const name of peers) {
+    const { program, newestNeedsNode = 0 } = versions[name];
+    const path = join(folder, `${program}.mjs`);
+    if (age === 'older') demandRefusal(path, name);
+    else if (age === 'newest' && parseInt(process.versions.node, 10) < newestNeedsNode) {
+      console.log(
+        `Skipped: ${name} ${versions[name].newest}, which needs Node.js ${newestNeedsNode}`,
+      );
+    } else run(path);
+  }
+}
+
+/** The program must fail with an error that it can catch, and that names the package. */
+function demandRefusal(path, name) {
+  const script = `import(process.argv[1]).catch(({ message }) => { console.log(message); process.exit(0); })`;
+  const args = ['-e', script, pathToFileURL(path).href];
+  const said = must(process.execPath, args, { timeout: verbTimeoutMs });
+  if (!said.includes(name))
+    throw new Error(`an older ${name} gives no error with its name: ${said}`);
 }
 
 /** Links one of this repository's development packages into the test project. */
@@ -212,7 +263,7 @@ function link(name) {
 
 function compile(project) {
   const tsc = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-  const { ok, stdout, text } = capture(process.execPath, [tsc, '-p', join(home, project)]);
+  const { ok, stdout, text } = capture(process.execPath, [tsc, '-p', resolve(home, project)]);
   if (!ok) throw new Error(`the types, by ${project}: ${stdout || text}`);
 }
 

@@ -19,7 +19,8 @@ const runtimes = [
   node(24),
   node(26),
   { id: 'deno', spec: 'deno', program: 'bin/deno', flags: ['run', '--allow-all'] },
-  { id: 'bun', spec: 'bun', program: 'bin/bun' },
+  // conda-forge has only an older Bun. This package of npm is from Bun's makers.
+  { id: 'bun', npmSpec: 'bun@1.5', program: 'node_modules/.bin/bun' },
   { id: 'node-windows', spec: 'nodejs=22', program: 'node.exe', platform: 'win-64' },
 ];
 
@@ -28,17 +29,7 @@ const knownFailures = {
   'node-20': ['`fetch`, undici 8', 'simulator, fast-check 5'],
   'node-windows': ['`fetch`, undici 7'],
   deno: ['`fetch`, undici 7', '`fetch`, undici 8', 'simulator, fast-check 5'],
-  bun: [
-    "the README's second program",
-    'worker thread, registry, queries',
-    "the user's RxJS and XState",
-    '`fetch`, undici 7',
-    '`fetch`, undici 8',
-    'Fastify 4',
-    'simulator, fast-check 5',
-    'agent and subcommands',
-    'torn snapshot',
-  ],
+  bun: ['`fetch`, undici 7', '`fetch`, undici 8'],
 };
 
 const wanted = process.argv.slice(2);
@@ -86,14 +77,17 @@ async function tryOn(runtime) {
 }
 
 /** Returns the command line that runs a script, or the reason why there is none. */
-function install({ id, spec, program, flags = [], platform }) {
+function install({ id, spec, npmSpec, program, flags = [], platform }) {
   const wine = platform === undefined ? [] : [find('wine')];
   if (wine.includes(undefined)) return { reason: 'Wine is not installed (apt-get install wine)' };
   const folder = join(root, '.cache', 'runtimes', id);
   if (!existsSync(join(folder, program))) {
     // Node.js for Windows is linked statically. The others need the libraries that their packages name.
     const options = platform === undefined ? [] : ['--no-deps', `--platform=${platform}`];
-    const reason = installFromCondaForge(spec, folder, options);
+    const reason =
+      npmSpec === undefined
+        ? installFromCondaForge(spec, folder, options)
+        : installFromNpm(npmSpec, folder);
     if (reason !== undefined) return { reason };
   }
   if (wine.length > 0) {
@@ -103,4 +97,10 @@ function install({ id, spec, program, flags = [], platform }) {
     capture(wine[0], ['winecfg', '-v', 'win10'], { stdio: 'ignore' });
   }
   return { command: [...wine, join(folder, program), ...flags] };
+}
+
+/** Returns the reason of a failure, or `undefined`. */
+function installFromNpm(spec, folder) {
+  const { ok, text } = capture('npm', ['install', '--no-audit', '--prefix', folder, spec]);
+  return ok ? undefined : text;
 }
