@@ -18,6 +18,7 @@ import { optionError } from '../../model/option-error.ts';
 import type { ServiceInstance, WatchOptions } from '../../registry/api.ts';
 import { instancesKey, registerBalancer } from './balancer.ts';
 import { ChannelInstances } from './channel-instances.ts';
+import { demandGrpcVersion } from './grpc-version.ts';
 import { retryRuleOf, serviceConfigOf } from './service-config.ts';
 
 /** The type of a resolver class. grpc-js does not export this type by name. */
@@ -92,11 +93,12 @@ export function folkmootResolver(
   registry: ServiceReader,
   options: ResolverOptions = {},
 ): ResolverClass {
+  demandGrpcVersion();
   refuseUnknown('', options, resolverOptions);
   // Validate the options by calling `watch`. Nothing subscribes to the result, so no watch is started.
   demandRegistry(registry, 'watch').watch(askedForOptions, watchOptions(options));
   const shared = resolveRankingOptions(options);
-  const { loadBalancer = 'round_robin' } = options;
+  const loadBalancer = options.loadBalancer ?? 'round_robin';
   if (!experimental.isLoadBalancerNameRegistered(loadBalancer)) {
     throw optionError('loadBalancer', loadBalancer, "Give 'round_robin' or 'pick_first'.");
   }
