@@ -155,7 +155,7 @@ function resolveDispatcherOptions(options: RegistryDispatcherOptions): ResolvedS
   if (typeof pool !== 'object') {
     throw optionError('pool', pool, "Give an object of undici's options for a Pool.");
   }
-  if (others !== undefined && typeof others?.compose !== 'function') {
+  if (others !== undefined && others !== null && typeof others.compose !== 'function') {
     throw optionError('others', others, 'Give a dispatcher of undici, such as new Agent().');
   }
   const tls = pool?.connect as { readonly servername?: string } | undefined;

@@ -9,10 +9,18 @@ import type { HedgingOptions } from '../hedging.ts';
 import type { ServiceHost } from '../service-host.ts';
 import { isObject } from '../../model/is-object.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
-import { boolean, checked, integer, optional, readOptions } from '../../model/option-table.ts';
+import {
+  boolean,
+  checked,
+  integer,
+  optional,
+  readOptions,
+  withoutNulls,
+} from '../../model/option-table.ts';
 import type { OptionTable, OptionValues } from '../../model/option-table.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { demandUndiciVersion } from './undici-version.ts';
 
 export interface RegistryInterceptorOptions extends ClientOptions {
   /**
@@ -96,6 +104,10 @@ export function resolveServiceOptions(
   options: RegistryInterceptorOptions,
   others: readonly string[] = [],
 ): ResolvedServiceOptions {
+  demandUndiciVersion();
   refuseUnknown('', options, [...clientOptions, ...Object.keys(serviceOptions), ...others]);
-  return { ...resolveClientOptions(options), ...readOptions(serviceOptions, options) };
+  return {
+    ...resolveClientOptions(options),
+    ...readOptions(serviceOptions, withoutNulls(options)),
+  };
 }
