@@ -42,7 +42,7 @@ export class RegistryAgent extends Agent {
     return this.#sockets.chooseBeside(host, asked);
   }
 
-  override getName(options?: Parameters<Agent['getName']>[0]): string {
+  override getName(options?: ClientRequestArgs): string {
     return poolKeyOf(super.getName(options), options);
   }
 

@@ -111,8 +111,9 @@ export class RelaySocket extends Socket {
     return this.#set('noDelay', (target) => target.setNoDelay(isOn));
   }
 
-  override setKeepAlive(isOn?: boolean, delayMs?: number): this {
-    return this.#set('keepAlive', (target) => target.setKeepAlive(isOn, delayMs));
+  override setKeepAlive(...args: readonly unknown[]): this {
+    // Node.js 26 has further forms of these arguments.
+    return this.#set('keepAlive', (target) => target.setKeepAlive(...(args as [boolean?])));
   }
 
   override ref(): this {
