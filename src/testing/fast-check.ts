@@ -7,6 +7,7 @@ import * as fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
 
 import { optionError } from '../node/options/option-values.ts';
+import { demandFastCheckVersion } from './fast-check-version.ts';
 import type { Fault } from './servers/fault.ts';
 import { FaultModel } from './servers/fault-model.ts';
 import type { ChangeKind, FaultKind, FaultRequest } from './servers/fault-model.ts';
@@ -49,6 +50,7 @@ const allKinds: readonly (FaultKind | ChangeKind)[] = [...faultKinds, 'stop', 'a
 export function clusters({
   nodes = { min: 3, max: 5 },
 }: ClusterConstraints = {}): Arbitrary<ClusterSetup> {
+  demandFastCheckVersion();
   // Do not let fast-check shrink the random seed, because a smaller seed does not make a run simpler.
   const seed = fc.noShrink(fc.nat(2 ** 31 - 1));
   return fc.record({ nodes: namesOf(nodes), seed });
