@@ -1,5 +1,6 @@
 /** `registry.serve`: registers a server of `node:http`, `https`, `http2`, `net` or grpc-js as a service. */
 
+import { Server as HttpServer } from 'node:http';
 import { Server } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
@@ -69,7 +70,9 @@ export async function serve(
 }
 
 async function endpointOf(server: unknown, options: ServeOptions): Promise<Endpoint> {
-  if (server instanceof Server) return nodeEndpoint(server, options);
+  // On Bun, an HTTP server is not a `net.Server`.
+  if (server instanceof Server || server instanceof HttpServer)
+    return nodeEndpoint(server, options);
   if (isGrpcServer(server)) return grpcEndpoint(server, options);
   const remedy =
     'Give a server of node:http, https, http2, net or @grpc/grpc-js, such as what app.listen() of Express returns.';
