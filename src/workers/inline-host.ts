@@ -65,10 +65,9 @@ class InlineInstance implements EngineInstance {
   constructor(options: RuntimeOptions, listener: InstanceListener, parts: InlineOptions) {
     this.#listener = listener;
     const { createEngine, createRegistrar, createDriver } = parts;
-    const { receiveBufferBytes } = options;
     try {
       this.#session = new EngineSession(options, {
-        transport: parts.transport?.() ?? new UdpTcpTransport({ receiveBufferBytes }),
+        transport: parts.transport?.() ?? new UdpTcpTransport(options),
         post: (message) => this.#deliver(message),
         receipts: this.#receipts,
         crashed: (error) => this.#lose(error),
