@@ -196,6 +196,7 @@ class ScriptHandlers implements EventHandlers {
 /** Returns a hint if the script has a broken `#!` line. In that case the shell misleadingly reports "not found". */
 function hint(script: string, failure: string): string {
   const [path = ''] = /^[\w./-]+/.exec(script) ?? [];
-  const fault = failure === 'exit status 127' ? scriptFault(path) : undefined;
+  // The `sh` of macOS exits with 126 instead of 127.
+  const fault = /^exit status 12[67]$/.test(failure) ? scriptFault(path) : undefined;
   return fault === undefined ? '' : ` (${fault})`;
 }
