@@ -87,8 +87,10 @@ describeWithPeers('the configuration of the Go agent', (peer) => {
       const said = await textOf(peer.binary, 'agent', `-config-file=${file}`);
       const invalid = /has invalid keys: (?<names>.*)/.exec(said)?.groups?.['names']?.split(', ');
       expect(invalid, said).toContain('bogus');
+      // This key came with Serf 0.10. The version is unknown for an agent from `PATH`.
+      const isOld = !(await readFile(peer.binary, 'latin1')).includes('"validate_node_names"');
       expect((invalid ?? []).filter((name) => name !== 'bogus' && !newerKeys.has(name))).toEqual(
-        peer.version.startsWith('0.9.') ? ['validate_node_names'] : [],
+        isOld ? ['validate_node_names'] : [],
       );
       expect(() => decodeConfig(JSON.stringify(all), file)).not.toThrow();
     } finally {
