@@ -1,16 +1,14 @@
 /** `folkmoot validate`: reads all files as an agent does at its start. Opens no port, and changes and locks no file. */
 
-import { createReadStream, existsSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { devNull, hostname } from 'node:os';
 import { dirname, resolve, sep } from 'node:path';
 
 import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
+import { snapshotFault } from '../node/options/snapshot-fault.ts';
 import { resolveOptions } from '../node/options/options.ts';
-import { snapshotBytesMax } from '../snapshot/snapshot-file.ts';
-import { SnapshotReplay } from '../snapshot/snapshot-replay.ts';
 import { TextFault } from '../system/read-text.ts';
-import { snapshotText } from '../workers/storage/snapshot-keeper.ts';
 import { parseAgentFlags } from './config/agent-flags.ts';
 import { configError } from './config/config-error.ts';
 import type { Warn } from './config/config-error.ts';
@@ -62,7 +60,11 @@ async function readOtherFiles(resolved: ResolvedAgent, warn: Warn): Promise<void
   if (state !== undefined) checkRegistrations(state, warn);
   const snapshot = runtime.snapshot?.path;
   if (snapshot === undefined || snapshot === devNull) return;
-  if (existsSync(snapshot)) return checkSnapshot(snapshot);
+  if (existsSync(snapshot)) {
+    const fault = await snapshotFault(snapshot);
+    if (fault !== undefined) throw configError(`the snapshot file ${snapshot}`, fault);
+    return;
+  }
   // The agent creates its data folder. A service manager may create any other just before the start.
   const created = state?.dataDirOrigin === undefined ? '' : resolve(dirname(state.path)) + sep;
   if (existsSync(dirname(snapshot)) || created.startsWith(dirname(snapshot) + sep)) return;
@@ -78,22 +80,5 @@ function checkRegistrations({ path, dataDirOrigin }: StatePlace, warn: Warn): vo
     if (cause instanceof TextFault || dataDirOrigin === undefined) {
       warn(`${text} The agent would start without the services in it.`);
     } else throw configError(dataDirOrigin, text, cause);
-  }
-}
-
-async function checkSnapshot(path: string): Promise<void> {
-  const where = `the snapshot file ${path}`;
-  const replay = new SnapshotReplay({ text: snapshotText, rejoinAfterLeave: false, nodesMax: 0 });
-  try {
-    if (!statSync(path).isFile()) throw new Error('it is not a regular file');
-    for await (const chunk of createReadStream(path, { end: snapshotBytesMax })) {
-      replay.push(chunk as Buffer);
-    }
-  } catch (cause) {
-    throw configError(where, `it cannot be read (${errorMessage(cause)})`, cause);
-  }
-  replay.end();
-  if (replay.isForeign || statSync(path).size > snapshotBytesMax) {
-    throw configError(where, 'it is no snapshot. Give another path, or remove the file.');
   }
 }

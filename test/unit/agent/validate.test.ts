@@ -69,6 +69,11 @@ describe('validate', () => {
     expect(result).toEqual({ exitCode: 1, out: '', err: expect.stringContaining(text) });
   });
 
+  it('accepts a snapshot with members', async () => {
+    const files = { snapshot: 'alive: web-1 10.0.0.1:7946\nclock: 3\n' };
+    expect(await validate(files, `-snapshot=${folder}/snapshot`)).toMatchObject({ exitCode: 0 });
+  });
+
   it('warns of a damaged file of registrations, and leaves it in place', async () => {
     const result = await validate({ registrations: '{' }, '-registry', `-data-dir=${folder}`);
     expect(result).toMatchObject({ exitCode: 0, err: expect.stringContaining('it is damaged') });

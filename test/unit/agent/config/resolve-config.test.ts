@@ -293,7 +293,7 @@ describe('a configuration that is not possible', () => {
     [{ reconnectIntervalMs: -5 }, /reconnect_interval: -5ms is not possible/],
     [{ handlerConcurrency: 257 }, /257 is not possible\. Give 1 to 256/],
     [{ mdnsInterface: 'eth0' }, /An mDNS interface is of use with -discover only/],
-    [{ dnsTtlMs: -5_000 }, /^a\.json: dns_ttl: -5000ms is not possible\. Give 0s to 24h0m0s/],
+    [{ dnsTtlMs: -5_000 }, /^a\.json: dns_ttl: -5s is not possible\. Give 0s to 24h0m0s/],
     [{ startJoin: ['', 'a:b:c'] }, /^a\.json: start_join: '' is not a valid address\. Write it as/],
     [services({ Service: 'web', port: 80 }), /services: number 1: .* Did you mean 'service'\?/],
     [services({ service: 'web', port: '80' }), /services: web: Option port is not valid: '80'/],

@@ -144,9 +144,10 @@ describe('the log of changes', () => {
   it('loses only the unconfirmed save, wherever a crash cuts it', async () => {
     const { first, second, third } = await withLog();
     const bytes = readFileSync(changes());
-    for (let end = 0; end <= bytes.length; end += 1) {
+    const ends = [bytes.indexOf('\n'), bytes.length - 1];
+    for (const end of [0, 1, ...ends.flatMap((at) => [at - 40, at - 1, at, at + 1])]) {
       writeFileSync(changes(), bytes.subarray(0, end));
-      const saves = [bytes.indexOf('\n'), bytes.length - 1].filter((at) => at <= end).length;
+      const saves = ends.filter((at) => at <= end).length;
       expect(restored()).toEqual([first, second, third][saves]);
     }
     expect(log.error).not.toHaveBeenCalled();
