@@ -6,9 +6,17 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { ensureBuilt, ensurePackages } from './packages.mjs';
 import { root, show } from './run.mjs';
 
@@ -96,8 +104,9 @@ async function runTrack({ names, ...how }) {
 
 async function runProject(name, how) {
   const report = join(reports, `${name}.json`);
+  const log = join(reports, `${name}.log`);
   mkdirSync(reports, { recursive: true });
-  rmSync(report, { force: true });
+  for (const file of [report, log]) rmSync(file, { force: true });
   const startedAt = Date.now();
   const selection =
     name === 'released'
@@ -105,13 +114,13 @@ async function runProject(name, how) {
       : ['--project', name, ...(isAll ? [] : [`--tags-filter=${isLong ? 'long' : '!long'}`])];
   const reporter = join(root, 'scripts', 'sum-reporter.mjs');
   const args = [...selection, '--reporter=default', `--reporter=${reporter}`];
-  const ok = await runVitest(args, { ...how, nice: niceness[name], report });
+  const ok = await runVitest(args, { ...how, nice: niceness[name], report, log });
   const seconds = Math.round((Date.now() - startedAt) / 1_000);
   return { name, seconds, ...readReport(name, report, ok) };
 }
 
 /** In a process group of its own: a test that never yields could be ended in no other way. */
-async function runVitest(args, { nice, isShownAtEnd, report }) {
+async function runVitest(args, { nice, isShownAtEnd, report, log }) {
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
   const child = spawn(process.execPath, [vitest, 'run', ...args], {
     cwd: root,
@@ -124,15 +133,19 @@ async function runVitest(args, { nice, isShownAtEnd, report }) {
       FOLKMOOT_TEST_COMPILED: 'true',
       FOLKMOOT_TEST_REPORT: report,
     },
-    stdio: ['ignore', ...Array(2).fill(isShownAtEnd ? 'pipe' : 'inherit')],
+    stdio: ['ignore', isShownAtEnd ? 'pipe' : 'inherit', 'pipe'],
     detached: true,
   });
   // Before it starts processes of its own, which inherit it.
   if (nice !== undefined) lowerPriority(child.pid, nice);
   const output = [];
-  for (const stream of [child.stdout, child.stderr]) {
-    stream?.on('data', (chunk) => output.push(chunk));
-  }
+  child.stdout?.on('data', (chunk) => output.push(chunk));
+  createInterface({ input: child.stderr }).on('line', (text) => {
+    // A node with the default logger writes past Vitest, for example when a loaded machine has paused it.
+    if (text.startsWith('{"level":')) appendFileSync(log, `${text}\n`);
+    else if (isShownAtEnd) output.push(`${text}\n`);
+    else console.error(text);
+  });
   const end = (why) => {
     if (child.exitCode !== null || child.signalCode !== null) return;
     console.error(why);
