@@ -53,7 +53,11 @@ describe.concurrent('the command line', () => {
     ['join', 1, /At least one address.*\nFor flags and examples, run: folkmoot join --help/],
     ['completion tcsh', 1, /Say which shell: bash, zsh or fish/],
     ['members -rpc-addr=a:b:c', 1, /'a:b:c' is no RPC address: give host:port, such as/],
-    ['members -rpc-addr=no-such-host.invalid:7373', 1, /ENOTFOUND.*Check that an agent runs/],
+    [
+      'members -rpc-addr=no-such-host.invalid:7373',
+      1,
+      /(?:ENOTFOUND|EAI_AGAIN).*Check that an agent runs/,
+    ],
     ['agent -config-file=/nowhere/a.json', 1, /\/nowhere\/a\.json: .*no such file/],
     ['start --bind nowhere', 1, /--bind .*'nowhere'.* Give an IP address/],
   ])('`folkmoot %s` ends with %i and says what to do', async (line, exitCode, err) => {
