@@ -29,6 +29,7 @@ export default defineConfig({
   test: {
     name: 'released',
     include: publicTests(),
+    tags: [{ name: 'long' }],
     testNamePattern: `^(?!.*(?:${leftOut.join('|')}))`,
     server: { deps: { external: [/\/(?:build|dist)\/.*\.js$/] } },
     // The ports of the project `integration`, which has ended by now.
