@@ -44,7 +44,7 @@ describe.runIf(hasNamespaces).concurrent('gossip, RPC, HTTP and DNS on 0.0.0.0 a
   });
 
   it('answer over IPv4 even if IPv6 sockets do not receive it', async () => {
-    const setUp = [addIpv4, addIpv6, 'echo 1 >/proc/sys/net/ipv6/bindv6only'];
+    const setUp = [addIpv4, 'echo 1 >/proc/sys/net/ipv6/bindv6only'];
     expect(await unanswered(setUp, [ipv4])).toEqual([]);
   });
 });
