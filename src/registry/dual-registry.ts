@@ -33,6 +33,7 @@ import type { Difference } from './comparison.ts';
 import type { Partitions, PartitionsOptions, RegistryWithPartitions } from './partitions/api.ts';
 import { ServicePartitions } from './partitions/service-partitions.ts';
 import type { PartitionsHost } from './partitions/service-partitions.ts';
+import type { ServiceRegistry } from './service-registry.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 
 export interface DualRegistryOptions {
@@ -102,6 +103,18 @@ class TwoRegistries implements DualRegistry, RegistryWithPartitions {
 
   get reachability(): Registry['reachability'] {
     return this.#read.reachability;
+  }
+
+  /** Clients use these two members of the registry that is read. */
+  get avoidances(): ServiceRegistry['avoidances'] | undefined {
+    return (this.#read as Partial<ServiceRegistry>).avoidances;
+  }
+
+  prepare(
+    service: string,
+    options: ResolveOptions,
+  ): ReturnType<ServiceRegistry['prepare']> | undefined {
+    return (this.#read as Partial<ServiceRegistry>).prepare?.(service, options);
   }
 
   get isReady(): boolean {

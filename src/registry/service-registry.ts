@@ -41,6 +41,7 @@ import { OwnRegistrations } from './own-services/own-registrations.ts';
 import type { Partitions, PartitionsOptions, RegistryWithPartitions } from './partitions/api.ts';
 import { ServicePartitions } from './partitions/service-partitions.ts';
 import type { PartitionsHost } from './partitions/service-partitions.ts';
+import { Avoidances } from './lookup/avoidances.ts';
 import { PreparedQuery } from './lookup/prepared-query.ts';
 import { Reader } from './lookup/reader.ts';
 import type { ReadTarget } from './lookup/reader.ts';
@@ -57,6 +58,8 @@ type Definition<Meta> = ServiceDefinition<never, Meta>;
 export class ServiceRegistry implements RegistryWithPartitions {
   /** Manages this node's services and checks. Used by servers that accept registrations, such as the Consul API. */
   readonly own: OwnRegistrations;
+  /** Counts and logs the instances that clients avoid. */
+  readonly avoidances: Avoidances;
   readonly #parts: RegistryParts;
   readonly #reader: Reader;
   readonly #summaries: ServiceSummaries;
@@ -67,6 +70,7 @@ export class ServiceRegistry implements RegistryWithPartitions {
   constructor(parts: RegistryParts) {
     this.#parts = parts;
     this.own = new OwnRegistrations(parts);
+    this.avoidances = new Avoidances(parts);
     this.#reader = new Reader(parts);
     const judge = (input: ServiceInput): void => this.judge(input);
     this[lifetimes] = [new Lifetime({ ...parts.host, judge, close: () => this.close() })];
