@@ -1,4 +1,4 @@
-/** Formats the address of a service instance. Clients keep their state per address, not per instance. */
+/** Formats the address of a service instance. */
 
 import type { ServiceInstance } from '../registry/api.ts';
 

@@ -1,4 +1,4 @@
-/** Chooses the service instance for each attempt of a request: the first attempt, retries and hedged requests. */
+/** Tells the balancer which instances may get each attempt of a request: the first attempt, retries and hedges. */
 
 import { errorCode, errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
@@ -6,14 +6,13 @@ import { isServiceName } from '../model/service.ts';
 import type { ResolveOptions, ServiceInstance } from '../registry/api.ts';
 import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
 import { addressOf } from './address-of.ts';
+import { Balancer, ranks } from './balancer.ts';
+import type { BalancerContext, Choice } from './balancer.ts';
 import type { ResolvedClientOptions } from './client-options.ts';
-import type { Ejections } from './ejections.ts';
 import { readyOrLate } from './registry-ready.ts';
 import { RetryBudget } from './retry-budget.ts';
 import { meaningOf, readingsOf } from './service-host.ts';
 import type { ServiceHost, ServiceName } from './service-host.ts';
-import { ranks, InstanceRanker } from './instance-ranker.ts';
-import type { RankingContext } from './instance-ranker.ts';
 
 /** Maximum number of requests that may wait for an instance, per client. Further requests fail. */
 const waitingMax = 1_024;
@@ -31,16 +30,15 @@ export interface FailedAttempt {
 }
 
 /** The state that all `Chooser` objects of one client share. */
-export interface SharedState extends RankingContext {
+export interface SharedState extends BalancerContext {
   readonly options: ResolvedClientOptions;
-  readonly ejections: Ejections;
   /** The number of requests that wait for an instance. */
   waiting: number;
 }
 
 export class Chooser {
   readonly target: ServiceHost;
-  readonly ranker: InstanceRanker;
+  readonly balancer: Balancer;
   /** Limits the retries of requests for this host name. `undefined` if the option `retryBudget` is off. */
   readonly budget: RetryBudget | undefined;
   readonly #shared: SharedState;
@@ -49,12 +47,22 @@ export class Chooser {
    * the registry has no `prepare` method.
    */
   readonly #queries: readonly PreparedQuery[];
+  /** The candidates that the balancer knows. */
+  #instances: readonly ServiceInstance[] = [];
+  /** The choice for a first attempt without a key, if there is a prepared query. */
+  readonly #usual: Choice;
 
   constructor(target: ServiceHost, shared: SharedState) {
     const { registry, options, now } = shared;
     this.target = target;
     this.#shared = shared;
-    this.ranker = new InstanceRanker(target, shared);
+    this.balancer = new Balancer(target, shared);
+    const pickOnce = (proposals: number): ServiceInstance | undefined =>
+      proposals === 0 ? this.#query()?.pick() : undefined;
+    this.#usual = {
+      propose: options.isLoadAware ? this.balancer.inTurn : pickOnce,
+      ordered: () => (this.#instances.length === 0 ? [] : this.#resolve(undefined)),
+    };
     this.budget = options.retryBudget && new RetryBudget(options.retryBudget, now);
     // Do not prepare a query for an invalid service name. The error is thrown later, when a request calls `resolve`.
     const readings = isServiceName(target.service) ? readingsOf(target) : [];
@@ -65,21 +73,30 @@ export class Chooser {
 
   /** The instance for the first attempt of a request. `key` is the key for rendezvous hashing. */
   first(key?: string): ServiceInstance | undefined {
-    if (key !== undefined) {
-      // A slow start is drawn for each request, so it would spread one key over several instances.
+    const query = key === undefined ? this.#query() : undefined;
+    if (query === undefined) {
       const instances = this.#observed(key);
-      return instances.find((one) => this.#rank(one) <= ranks.warmingUp) ?? this.#best(instances);
+      return this.balancer.choose({ isKeyed: key !== undefined, ordered: () => instances });
     }
-    const query = this.#query();
-    if (query === undefined) return this.#best(this.#observed(key));
-    this.ranker.observe(query.instances);
-    const picked = query.pick();
-    if (picked === undefined) return undefined;
-    // Fast path: the balancing strategy usually picks a good instance. The other instances then need no sorting.
-    const rank = this.#rank(picked);
-    if (rank === ranks.fine) return picked;
-    const others = this.#resolve(key).filter((instance) => instance !== picked);
-    return this.#best(others, picked, rank);
+    this.#follow(query);
+    return this.balancer.choose(this.#usual);
+  }
+
+  /**
+   * Chooses the instance for a request that the caller sends again, after it failed on the instances in `asked`. A key
+   * stays with its owner, which may be the only instance that has the key's data.
+   */
+  again(asked: readonly ServiceInstance[], key?: string): ServiceInstance | undefined {
+    if (key !== undefined) return this.first(key);
+    const instances = this.#observed(key);
+    const without = (some: readonly ServiceInstance[]): ServiceInstance | undefined => {
+      const addresses = new Set(some.map(addressOf));
+      return this.#best(
+        instances.filter((one) => !addresses.has(addressOf(one))),
+        key,
+      );
+    };
+    return without(asked) ?? without(asked.slice(-1)) ?? without([]);
   }
 
   /**
@@ -91,8 +108,10 @@ export class Chooser {
     const tried = new Map(failures.map(({ instance, failure }) => [addressOf(instance), failure]));
     const instances = this.#observed(key);
     const instance =
-      this.#best(instances.filter((one) => !tried.has(addressOf(one)))) ??
-      instances.find((one) => tried.get(addressOf(one)) === 'broken');
+      this.#best(
+        instances.filter((one) => !tried.has(addressOf(one))),
+        key,
+      ) ?? instances.find((one) => tried.get(addressOf(one)) === 'broken');
     return this.#withinBudget(instance);
   }
 
@@ -104,7 +123,7 @@ export class Chooser {
     const addresses = new Set(asked.map(addressOf));
     const isCandidate = (instance: ServiceInstance): boolean =>
       !addresses.has(addressOf(instance)) && !this.#shared.silences.isAvoided(instance);
-    return this.#withinBudget(this.#best(this.#observed(key).filter(isCandidate)));
+    return this.#withinBudget(this.#best(this.#observed(key).filter(isCandidate), key));
   }
 
   /**
@@ -206,8 +225,31 @@ export class Chooser {
 
   #observed(key: string | undefined): readonly ServiceInstance[] {
     const instances = this.#resolve(key);
-    this.ranker.observe(this.#query()?.instances ?? instances);
+    const query = this.#query();
+    if (query !== undefined) this.#follow(query);
+    else if (!haveSameMembers(instances, this.#instances)) {
+      const { registry } = this.#shared;
+      const listed = (): readonly ServiceInstance[] =>
+        registry.resolve(meaningOf(this.target, registry).service, { healthy: false });
+      this.#instances = instances;
+      this.balancer.set({ instances, listed });
+    }
     return instances;
+  }
+
+  #follow(query: PreparedQuery): void {
+    const { instances } = query;
+    if (instances === this.#instances) return;
+    this.#instances = instances;
+    // The other strategies propose only the healthiest instances anyway.
+    const preferred = new Set(this.#shared.options.isLoadAware ? query.healthiest : instances);
+    const bestRank = (instance: ServiceInstance): number =>
+      preferred.has(instance) ? ranks.fine : ranks.suspected;
+    this.balancer.set({
+      instances,
+      listed: () => query.listed,
+      ...(preferred.size < instances.length && { bestRank }),
+    });
   }
 
   #resolve(key: string | undefined): readonly ServiceInstance[] {
@@ -224,26 +266,17 @@ export class Chooser {
     return { ...this.#shared.options.selection, ...(tag !== undefined && { tag }), ...order };
   }
 
-  /** Returns the first instance with the lowest rank. `best` and `bestRank` describe the best candidate so far. */
-  #best(
-    instances: readonly ServiceInstance[],
-    best?: ServiceInstance,
-    bestRank = Infinity,
-  ): ServiceInstance | undefined {
-    for (const instance of instances) {
-      const rank = this.#rank(instance);
-      if (rank === ranks.fine) return instance;
-      if (rank < bestRank) [best, bestRank] = [instance, rank];
-    }
-    return best;
-  }
-
-  #rank(instance: ServiceInstance): number {
-    const rank = this.ranker.rank(instance);
-    return this.#shared.ejections.has(instance) ? Math.max(rank, ranks.refusing) : rank;
+  #best(instances: readonly ServiceInstance[], key?: string): ServiceInstance | undefined {
+    const isKeyed = key !== undefined;
+    return this.balancer.choose({ isKeyed, isRepeat: true, ordered: () => instances });
   }
 
   #withinBudget(instance: ServiceInstance | undefined): ServiceInstance | undefined {
     return instance !== undefined && (this.budget?.retry() ?? true) ? instance : undefined;
   }
+}
+
+function haveSameMembers<T>(some: readonly T[], others: readonly T[]): boolean {
+  const members = new Set(others);
+  return some.length === others.length && some.every((one) => members.has(one));
 }

@@ -4,6 +4,7 @@ import { optionError } from '../model/option-error.ts';
 import { duration, feature, integer, optional, readOptions } from '../model/option-table.ts';
 import type { OptionTable, OptionValues } from '../model/option-table.ts';
 import type { Registry, ResolveOptions } from '../registry/api.ts';
+import type { Avoidances } from '../registry/lookup/avoidances.ts';
 import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
 import { parseOutlierDetection } from './outlier-options.ts';
 import type { OutlierDetectionOptions } from './outlier-options.ts';
@@ -19,14 +20,22 @@ import type { ZonePreferenceOptions } from './zone-preference.ts';
 export type ServiceReader = Pick<Registry, 'resolve' | 'watch' | 'waitFor'> &
   Partial<Pick<Registry, 'isReady' | 'ready' | 'reachability'>> & {
     /** @internal Prepares a reusable query. Without this method, a client calls `resolve` for each request. */
-    prepare?(service: string, options: ResolveOptions): PreparedQuery;
+    prepare?(service: string, options: ResolveOptions): PreparedQuery | undefined;
+    /** @internal Is told which instances a client avoids. */
+    readonly avoidances?: Pick<Avoidances, 'add'> | undefined;
   };
 
 /** Options that control how a client selects service instances, orders them, and handles failures. */
 export interface ClientOptions extends Pick<
   ResolveOptions,
-  'healthy' | 'minHealthy' | 'near' | 'strategy' | 'zone'
+  'healthy' | 'minHealthy' | 'near' | 'zone'
 > {
+  /**
+   * How the client chooses an instance. With `load-aware`, the instances take turns by weight, and the client skips
+   * those that are much slower or fail much more often than the others. The other strategies are those of `resolve`.
+   * Default: `least-rtt` if you pass `near`, otherwise `load-aware`.
+   */
+  readonly strategy?: NonNullable<ResolveOptions['strategy']> | 'load-aware';
   /** The suffix of host names that stand for services: `<service>.<suffix>`. Default `service.folkmoot`. */
   readonly suffix?: string;
   /** Maximum number of attempts for one request or connection, including the first. Default 3, at least 1. */
@@ -96,6 +105,8 @@ export type RankingOptions = OptionValues<typeof rankingOptions>;
 export interface ResolvedClientOptions extends OptionValues<typeof ownOptions> {
   /** Whether the user has set `connectTimeoutMs`. Only then does one timeout rule out the last instance. */
   readonly isConnectTimeoutSet: boolean;
+  /** Whether requests without a key use the strategy `load-aware`. */
+  readonly isLoadAware: boolean;
   /** The options that select which instances are used. */
   readonly selection: Pick<ResolveOptions, 'hasPort' | 'healthy' | 'minHealthy' | 'zone'>;
   /** The options that sort the instances. They apply only to requests without a key for rendezvous hashing. */
@@ -110,21 +121,26 @@ export const askedForOptions = 'options';
 
 /** @throws FolkmootError `ERR_OPTION` for a value that is not valid. */
 export function resolveClientOptions(options: ClientOptions): ResolvedClientOptions {
-  const { healthy, minHealthy, near, strategy, zone } = options;
+  const { healthy, minHealthy, near, zone } = options;
+  // The strategy `rendezvous` needs a key, so requests without a key use the default.
+  const strategy = options.strategy === 'rendezvous' ? undefined : options.strategy;
+  if (strategy === 'load-aware' && near !== undefined) {
+    throw optionError('near', near, "It goes with 'least-rtt' and 'zone-first', not 'load-aware'.");
+  }
+  const isLoadAware = strategy === 'load-aware' || (strategy === undefined && near === undefined);
   return {
     ...readOptions(ownOptions, options),
     isConnectTimeoutSet: options.connectTimeoutMs !== undefined,
+    isLoadAware,
     selection: {
       hasPort: true,
       ...(healthy !== undefined && { healthy }),
       ...(minHealthy !== undefined && { minHealthy }),
       ...(zone !== undefined && { zone }),
     },
-    order: {
-      ...(near !== undefined && { near }),
-      // The strategy `rendezvous` needs a key, so requests without a key use the default order.
-      ...(strategy !== undefined && strategy !== 'rendezvous' && { strategy }),
-    },
+    order: isLoadAware
+      ? { strategy: 'weighted' }
+      : { ...(near !== undefined && { near }), ...(strategy !== undefined && { strategy }) },
   };
 }
 

@@ -4,59 +4,27 @@
  * comparison.
  */
 
-import type { ServiceInstance } from '../registry/api.ts';
-import { addressOf } from './address-of.ts';
-import { Latencies } from './latencies.ts';
+import type { InstanceRecord } from './instance-records.ts';
 import type { ResolvedOutlierDetection } from './outlier-options.ts';
+import { OutlierStats } from './outlier-stats.ts';
 import { Roster } from './roster.ts';
 import type { Listed } from './roster.ts';
-
-/**
- * The result of a request. `unknown` means that the client cancelled the request. That counts as neither a success nor
- * a failure, but the elapsed time is still recorded as a latency.
- */
-export type TrialResult = 'success' | 'failure' | 'unknown';
-
-/** Measures one request to an instance, for outlier detection. */
-export interface Trial {
-  /** Records the latency when the response begins. The request may still fail afterwards. */
-  answered(): void;
-  /** Records the result. Only the first call has an effect. */
-  end(verdict: TrialResult): void;
-}
+import type { Trial, TrialResult } from './trial.ts';
 
 interface Running extends Listed {
-  readonly host: Host;
+  readonly host: OutlierStats;
   readonly startedAt: number;
   isTimed: boolean;
-}
-
-/** The statistics of one address. `successes`, `failures` and `latencies` cover the current interval. */
-class Host {
-  successes = 0;
-  failures = 0;
-  readonly latencies = new Latencies();
-  failuresInARow = 0;
-  ejectedUntil = 0;
-  /** The number of times that the instance was ejected. Each interval without an ejection subtracts one. */
-  ejections = 0;
-
-  get volume(): number {
-    return this.successes + this.failures;
-  }
 }
 
 /** Detects outliers among the instances that one client uses for one host name. */
 export class OutlierDetector {
   readonly #options: ResolvedOutlierDetection;
   readonly #now: () => number;
-  readonly #hosts = new Map<string, Host>();
   readonly #running = new Roster<Running>();
   #compareAt: number;
-  /** Whether an ejected instance might exist. If the value is `false`, `isEjected` skips its map lookup. */
-  #hasEjections = false;
-  /** The number of service instances, including those that are ejected. */
-  #instances = 0;
+  /** The statistics of all candidates, including those that are ejected. */
+  #hosts: readonly OutlierStats[] = [];
 
   constructor(options: ResolvedOutlierDetection, now: () => number) {
     this.#options = options;
@@ -64,19 +32,20 @@ export class OutlierDetector {
     this.#compareAt = now() + options.intervalMs;
   }
 
-  /** Called before an instance is chosen. Records the number of instances, and looks for outliers once per interval. */
-  observe(instances: readonly ServiceInstance[]): void {
-    this.#instances = instances.length;
+  set(records: readonly InstanceRecord[]): void {
+    this.#hosts = records.map(statsOf);
+  }
+
+  /** Called before an instance is chosen. Looks for outliers once per interval. */
+  compareIfDue(): void {
     const late = this.#now() - this.#compareAt;
     if (late < 0) return;
     const intervals = 1 + Math.floor(late / this.#options.intervalMs);
     this.#compareAt += intervals * this.#options.intervalMs;
-    this.#hasEjections = this.#countEjected() > 0;
-    this.#forgetOthers(new Set(instances.map(addressOf)));
     this.#countRunning();
     this.#ejectFailing();
     this.#ejectSlow();
-    for (const host of this.#hosts.values()) {
+    for (const host of this.#hosts) {
       host.successes = 0;
       host.failures = 0;
       host.latencies.clear();
@@ -89,20 +58,13 @@ export class OutlierDetector {
   /** The maximum number of instances that are ejected at one time. */
   get #ejectedMax(): number {
     // Never eject a service's only instance. With two or more instances, allow at least one ejection.
-    if (this.#instances < 2) return 0;
-    return Math.max(1, Math.floor((this.#instances * this.#options.maxEjectionPercent) / 100));
+    if (this.#hosts.length < 2) return 0;
+    return Math.max(1, Math.floor((this.#hosts.length * this.#options.maxEjectionPercent) / 100));
   }
 
-  isEjected(address: string): boolean {
-    const host = this.#hasEjections ? this.#hosts.get(address) : undefined;
-    return host !== undefined && this.#isOut(host);
-  }
-
-  /** Starts to measure a request that is sent to the instance at `address`. */
-  begin(address: string): Trial {
-    const known = this.#hosts.get(address);
-    const host = known ?? new Host();
-    if (known === undefined) this.#hosts.set(address, host);
+  /** Starts to measure a request. The time until a request is cancelled counts as a latency too. */
+  begin(record: InstanceRecord): Trial {
+    const host = statsOf(record);
     const running = { host, startedAt: this.#now(), isTimed: false, position: -1 };
     this.#running.add(running);
     return {
@@ -124,10 +86,10 @@ export class OutlierDetector {
     running.host.latencies.add(this.#now() - running.startedAt);
   }
 
-  #note(host: Host, verdict: TrialResult): void {
+  #note(host: OutlierStats, verdict: TrialResult): void {
     // Ignore results that arrive while the instance is ejected. Late failures must not cause a second ejection.
     if (verdict === 'unknown' || this.#isOut(host)) return;
-    if (verdict === 'success') {
+    if (verdict !== 'failure') {
       host.successes += 1;
       host.failuresInARow = 0;
       return;
@@ -138,14 +100,8 @@ export class OutlierDetector {
     if (consecutive5xx !== false && host.failuresInARow >= consecutive5xx) this.#eject(host);
   }
 
-  #isOut({ ejectedUntil }: Host): boolean {
+  #isOut({ ejectedUntil }: OutlierStats): boolean {
     return ejectedUntil > 0 && this.#now() < ejectedUntil;
-  }
-
-  #forgetOthers(present: ReadonlySet<string>): void {
-    for (const [address, host] of this.#hosts) {
-      if (!present.has(address) && !this.#isOut(host)) this.#hosts.delete(address);
-    }
   }
 
   /**
@@ -161,8 +117,8 @@ export class OutlierDetector {
 
   #ejectFailing(): void {
     const options = this.#options.failurePercentageEjection;
-    if (options === false || this.#instances < options.minimumHosts) return;
-    for (const host of this.#hosts.values()) {
+    if (options === false || this.#hosts.length < options.minimumHosts) return;
+    for (const host of this.#hosts) {
       const isFailing = host.failures * 100 >= host.volume * options.threshold;
       if (host.volume >= options.requestVolume && isFailing) this.#eject(host);
     }
@@ -171,7 +127,7 @@ export class OutlierDetector {
   #ejectSlow(): void {
     const options = this.#options.latencyEjection;
     if (options === false) return;
-    const measured = [...this.#hosts.values()]
+    const measured = this.#hosts
       .filter(({ latencies }) => latencies.count >= options.requestVolume)
       .map((host) => ({ host, median: host.latencies.median }))
       // Start with the slowest instance, because the number of ejections is limited.
@@ -184,10 +140,9 @@ export class OutlierDetector {
     }
   }
 
-  #eject(host: Host): void {
+  #eject(host: OutlierStats): void {
     if (this.#isOut(host) || this.#countEjected() >= this.#ejectedMax) return;
     const { baseEjectionTimeMs, maxEjectionTimeMs } = this.#options;
-    this.#hasEjections = true;
     host.ejections += 1;
     host.failuresInARow = 0;
     const time = Math.min(baseEjectionTimeMs * host.ejections, maxEjectionTimeMs);
@@ -195,6 +150,10 @@ export class OutlierDetector {
   }
 
   #countEjected(): number {
-    return [...this.#hosts.values()].filter((host) => this.#isOut(host)).length;
+    return this.#hosts.filter((host) => this.#isOut(host)).length;
   }
+}
+
+function statsOf(record: InstanceRecord): OutlierStats {
+  return (record.outlier ??= new OutlierStats());
 }

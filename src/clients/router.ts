@@ -10,6 +10,7 @@ import type { SharedState } from './chooser.ts';
 import { askedForOptions, demandRegistry } from './client-options.ts';
 import type { ResolvedClientOptions, ServiceReader } from './client-options.ts';
 import { Ejections } from './ejections.ts';
+import { InstanceRecords } from './instance-records.ts';
 import { PollGate } from './poll-gate.ts';
 import { parseServiceHost } from './service-host.ts';
 import { SilenceWatch } from './silence-watch.ts';
@@ -37,10 +38,11 @@ export class Router {
       ...options.order,
     });
     this.silences = new SilenceWatch(registry, options.silenceMs, now);
-    this.ejections = new Ejections(options.ejectMs, now);
+    const records = new InstanceRecords();
+    this.ejections = new Ejections(records, options.ejectMs, now);
     this.gate = new PollGate(now);
-    const { silences, ejections } = this;
-    this.#shared = { registry, options, now, random, silences, ejections, waiting: 0 };
+    const { silences } = this;
+    this.#shared = { registry, options, now, random, silences, records, waiting: 0 };
   }
 
   /** Returns the object that picks instances for a host name, or `undefined` if the name is not a service. */

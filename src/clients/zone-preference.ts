@@ -9,9 +9,10 @@ import { checked, integer, parseOptions } from '../model/option-table.ts';
 import type { OptionTable } from '../model/option-table.ts';
 import type { Random } from '../model/random.ts';
 import type { Registry, ServiceInstance } from '../registry/api.ts';
+import type { InstanceRecord } from './instance-records.ts';
 import type { ServiceName } from './service-host.ts';
 
-/** How long the computed share of healthy instances is cached. */
+/** How long the number of instances in the zone is cached. */
 const countedMs = 1_000;
 
 export interface ZonePreferenceOptions {
@@ -53,45 +54,42 @@ export function countInZone(
   return registry.resolve(service, options).length;
 }
 
-/** Provides the instance counts that decide how many requests stay in the zone. */
-interface Census {
-  /** The instances that may be used, in all zones. */
-  usable(): readonly ServiceInstance[];
-  /** The number of instances in a zone, healthy or not. */
-  countAll(zone: string): number;
-}
-
 export class ZonePreference {
-  readonly #census: Census;
   readonly #options: ResolvedZonePreference;
-  readonly #now: () => number;
+  readonly #countAll: (zone: string) => number;
   readonly #random: Random;
+  /** The candidates in the preferred zone. */
+  #records: readonly InstanceRecord[] = [];
+  #all = 0;
   #countedAt = -Infinity;
-  /** The share of requests that stay in the zone. */
-  #share = 1;
   #isLeaving = false;
 
-  constructor(options: ResolvedZonePreference, census: Census, now: () => number, random: Random) {
-    this.#census = census;
+  /** `countAll` returns the number of instances in a zone, healthy or not. */
+  constructor(options: ResolvedZonePreference, countAll: (zone: string) => number, random: Random) {
     this.#options = options;
-    this.#now = now;
+    this.#countAll = countAll;
     this.#random = random;
   }
 
+  set(records: readonly InstanceRecord[]): void {
+    this.#records = records.filter(({ instance }) => instance.zone === this.#options.zone);
+    this.#countedAt = -Infinity;
+  }
+
   /** Decides at random whether the next request stays in the preferred zone. The odds depend on the zone's health. */
-  observe(): void {
-    if (this.#now() - this.#countedAt >= countedMs) {
-      this.#countedAt = this.#now();
-      const { zone, overprovisioningFactor } = this.#options;
-      const healthy = this.#census.usable().filter((one) => one.zone === zone).length;
-      const all = Math.max(healthy, this.#census.countAll(zone));
-      this.#share = all === 0 ? 0 : ((healthy / all) * overprovisioningFactor) / 100;
+  draw(now: number, isWell: (record: InstanceRecord) => boolean): void {
+    const { zone, overprovisioningFactor } = this.#options;
+    if (now - this.#countedAt >= countedMs) {
+      this.#countedAt = now;
+      this.#all = Math.max(this.#records.length, this.#countAll(zone));
     }
-    this.#isLeaving = this.#share < 1 && this.#random() >= this.#share;
+    const well = this.#records.filter(isWell).length;
+    const share = well === 0 ? 0 : ((well / this.#all) * overprovisioningFactor) / 100;
+    this.#isLeaving = share < 1 && this.#random() >= share;
   }
 
   /**
-   * Whether this instance is preferred for the next request. If `observe` has decided that the request stays in the
+   * Whether this instance is preferred for the next request. If `draw` has decided that the request stays in the
    * zone, the instances in the zone are preferred. Otherwise the instances outside the zone are preferred.
    */
   isPreferred({ zone }: ServiceInstance): boolean {

@@ -61,7 +61,7 @@ export function simulateClient(load: Load): Outcome {
   const ask = (instance: ServiceInstance): void => {
     const { port } = instance;
     asked.set(port, (asked.get(port) ?? 0) + 1);
-    const trial = chooser.ranker.begin(instance);
+    const trial = chooser.balancer.begin(instance);
     const healthy: Answer = { afterMs: 10 + randomInteger(random, 21) };
     const { afterMs, isError = false } = load.answer(port, now) ?? healthy;
     const isLost = isError || afterMs > load.timeoutMs;

@@ -1,12 +1,13 @@
 /**
- * A load balancer for grpc-js that wraps another balancer, such as `round_robin`. It avoids instances that are
- * unresponsive, suspected of failure or unhealthy. It also cancels calls to a dead machine. Such a machine never closes
+ * A load balancer for grpc-js that wraps another balancer, such as `round_robin`. The inner balancer keeps the
+ * connections, and Folkmoot chooses among them. It also cancels calls to a dead machine. Such a machine never closes
  * its connections, so a call without a deadline would wait for ever.
  */
 
 import { experimental, Metadata } from '@grpc/grpc-js';
 
-import { ranks } from '../instance-ranker.ts';
+import { addressOf } from '../address-of.ts';
+import { shuffle } from '../../model/random.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ChannelInstances } from './channel-instances.ts';
 import { withCreateCall } from './grpc-internals.ts';
@@ -59,6 +60,13 @@ class LossBalancerConfig implements experimental.TypedLoadBalancingConfig {
   }
 }
 
+/** The instances that one picker has a connection to, each with the result that sends a call there. */
+interface Connected {
+  readonly picker: experimental.Picker;
+  readonly instances: readonly ServiceInstance[];
+  readonly picks: ReadonlyMap<ServiceInstance, experimental.PickResult>;
+}
+
 class LossBalancer implements experimental.LoadBalancer {
   readonly #inner: experimental.ChildLoadBalancerHandler;
   #channel: ChannelInstances | undefined;
@@ -67,6 +75,9 @@ class LossBalancer implements experimental.LoadBalancer {
   readonly #watched = new WeakMap<Subchannel, Subchannel>();
   /** The current picker of the inner balancer. */
   #picker: experimental.Picker | undefined;
+  #connected: Connected | undefined;
+  /** The number of endpoints that the inner balancer has. */
+  #endpoints = 0;
 
   constructor(helper: experimental.ChannelControlHelper) {
     this.#inner = new experimental.ChildLoadBalancerHandler(
@@ -92,7 +103,13 @@ class LossBalancer implements experimental.LoadBalancer {
     if (inner === null) return false;
     // A resolver update that reports an error has no attributes, so keep the previous `ChannelInstances`.
     this.#channel = (options[instancesKey] as ChannelInstances | undefined) ?? this.#channel;
-    if (this.#channel !== undefined) this.#channel.hasAlternative = () => this.#hasAlternative();
+    const channel = this.#channel;
+    if (channel !== undefined) {
+      channel.isConnected = (instance) => this.#picks(channel).has(instance);
+      channel.hasAlternative = () =>
+        [...this.#picks(channel).keys()].some((instance) => channel.balancer.isSound(instance));
+    }
+    if (endpoints.ok) this.#endpoints = endpoints.value.length;
     return this.#inner.updateAddressList(endpoints, inner, options, note);
   }
 
@@ -115,6 +132,7 @@ class LossBalancer implements experimental.LoadBalancer {
   #pick(picker: experimental.Picker, args: experimental.PickArgs): experimental.PickResult {
     const channel = this.#channel;
     if (channel === undefined) return picker.pick(args);
+    if (channel.takesTurns) return this.#pickInTurn(channel) ?? picker.pick(args);
     const picked = bestPick(picker, args, channel);
     const { subchannel } = picked;
     if (subchannel === null) return picked;
@@ -124,20 +142,45 @@ class LossBalancer implements experimental.LoadBalancer {
     };
   }
 
-  #hasAlternative(): boolean {
-    if (this.#picker === undefined || this.#channel === undefined) return false;
-    const args = { metadata: new Metadata(), extraPickInfo: {} };
-    const picked = bestPick(this.#picker, args, this.#channel);
-    return picked.subchannel !== null && rankOf(picked, this.#channel) < ranks.suspected;
+  #pickInTurn(channel: ChannelInstances): experimental.PickResult | undefined {
+    const picks = this.#picks(channel);
+    if (picks.size === 0) return undefined;
+    const { balancer } = channel;
+    const ordered = (): ServiceInstance[] => shuffle([...picks.keys()], Math.random);
+    const instance = balancer.choose({ propose: balancer.inTurn, ordered });
+    return instance && picks.get(instance);
   }
 
-  /** Wraps a subchannel to monitor its calls. */
-  #watch(subchannel: Subchannel, channel: ChannelInstances): Subchannel {
+  /** Finds the connections by asking the inner picker once for each instance, because it does not list them. */
+  #picks(channel: ChannelInstances): Connected['picks'] {
+    const [picker, known, { instances }] = [this.#picker, this.#connected, channel];
+    if (picker === undefined) return new Map();
+    if (known?.picker === picker && known.instances === instances) return known.picks;
+    const args = { metadata: new Metadata(), extraPickInfo: {} };
+    // The picker may still have the endpoints of a longer list.
+    const turns = Math.max(instances.length, this.#endpoints);
+    const results = Array.from({ length: turns }, () => picker.pick(args));
+    const byAddress = new Map(results.map((one) => [one.subchannel?.getAddress(), one]));
+    const picks = new Map<ServiceInstance, experimental.PickResult>();
+    for (const instance of instances) {
+      const picked = byAddress.get(addressOf(instance));
+      if (!picked?.subchannel) continue;
+      picks.set(instance, {
+        ...picked,
+        subchannel: this.#watch(picked.subchannel, channel, instance),
+      });
+    }
+    this.#connected = { picker, instances, picks };
+    return picks;
+  }
+
+  /** Wraps a subchannel to monitor its calls. `chosen` tells apart the instances that share an address. */
+  #watch(subchannel: Subchannel, channel: ChannelInstances, chosen?: ServiceInstance): Subchannel {
     const real = subchannel.getRealSubchannel();
     const watched = withCreateCall(
       subchannel,
       (create) => (metadata, host, method, listener, id) => {
-        const instance = channel.at(real.getAddress()) ?? this.#firstInstances.get(real);
+        const instance = chosen ?? channel.at(real.getAddress()) ?? this.#firstInstances.get(real);
         if (instance === undefined) return create(metadata, host, method, listener, id);
         return new WatchedCall(instance, channel, listener).start(
           create,
@@ -148,33 +191,26 @@ class LossBalancer implements experimental.LoadBalancer {
         );
       },
     );
-    this.#watched.set(subchannel, watched);
+    if (chosen === undefined) this.#watched.set(subchannel, watched);
     return watched;
   }
 }
 
-/** Calls `picker` repeatedly, and returns the result with the best rank. Stops early if the rank is `fine`. */
+/** Lets the inner picker propose instances until one is fine, and returns the result for the best of them. */
 function bestPick(
   picker: experimental.Picker,
   args: experimental.PickArgs,
   channel: ChannelInstances,
 ): experimental.PickResult {
-  const { instances, ranker } = channel;
-  ranker.observe(instances);
-  let picked = picker.pick(args);
-  let best = picked;
-  let bestRank = rankOf(picked, channel);
-  for (let tries = 1; bestRank > ranks.fine && tries < instances.length; tries += 1) {
-    const { subchannel } = picked;
-    picked = picker.pick(args);
-    // Stop if the inner balancer proposes the same subchannel again, as `pick_first` always does.
-    if (picked.subchannel === subchannel) break;
-    const rank = rankOf(picked, channel);
-    if (rank < bestRank) [best, bestRank] = [picked, rank];
-  }
-  return best;
-}
-
-function rankOf({ subchannel }: experimental.PickResult, channel: ChannelInstances): number {
-  return subchannel === null ? ranks.fine : channel.rankAt(subchannel.getAddress());
+  const results = new Map<ServiceInstance, experimental.PickResult>();
+  const first = picker.pick(args);
+  const propose = (proposals: number): ServiceInstance | undefined => {
+    if (proposals >= channel.instances.length) return undefined;
+    const picked = proposals === 0 ? first : picker.pick(args);
+    const instance = channel.at(picked.subchannel?.getAddress() ?? '');
+    if (instance !== undefined) results.set(instance, picked);
+    return instance;
+  };
+  const best = channel.balancer.choose({ propose, ordered: () => [] });
+  return (best && results.get(best)) ?? first;
 }

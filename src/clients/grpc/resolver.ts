@@ -9,16 +9,18 @@ import { errorMessage } from '../../model/error-message.ts';
 import { addressOf } from '../address-of.ts';
 import { askedForOptions, demandRegistry, resolveRankingOptions } from '../client-options.ts';
 import type { ClientOptions, ServiceReader } from '../client-options.ts';
+import { InstanceRecords } from '../instance-records.ts';
 import { readyOrLate } from '../registry-ready.ts';
 import { meaningOf, readingsOf } from '../service-host.ts';
 import type { ServiceName } from '../service-host.ts';
 import { SilenceWatch } from '../silence-watch.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
+import { parseChoice } from '../../model/parse-option.ts';
 import type { ServiceInstance, WatchOptions } from '../../registry/api.ts';
 import { instancesKey, registerBalancer } from './balancer.ts';
 import { ChannelInstances } from './channel-instances.ts';
-import { retryRuleOf, serviceConfigOf } from './service-config.ts';
+import { namesBalancer, retryRuleOf, serviceConfigOf } from './service-config.ts';
 
 /** The type of a resolver class. grpc-js does not export this type by name. */
 type ResolverClass = Parameters<typeof experimental.registerResolver>[1];
@@ -50,11 +52,18 @@ export interface ResolverOptions extends Pick<
   /** Combines a burst of changes into one update, like the option `settleMs` of `watch`. Default 0. */
   readonly settleMs?: number;
   /**
-   * The load balancer of grpc-js that distributes the calls. Default `round_robin`. A load balancer that is named in
-   * the channel option `grpc.service_config` takes precedence.
+   * How calls are distributed. `load-aware` (the default) works as for the HTTP clients. `weighted` follows the weights
+   * alone. With `random` and `round-robin`, all instances get equal shares.
+   */
+  readonly strategy?: 'load-aware' | 'weighted' | 'random' | 'round-robin';
+  /**
+   * A load balancer of grpc-js that distributes the calls, instead of `strategy`. A load balancer that is named in the
+   * channel option `grpc.service_config` takes precedence over both options.
    */
   readonly loadBalancer?: 'round_robin' | 'pick_first';
 }
+
+const strategies = ['load-aware', 'weighted', 'random', 'round-robin'] as const;
 
 const resolverOptions = [
   'scheme',
@@ -62,6 +71,7 @@ const resolverOptions = [
   'healthy',
   'zone',
   'settleMs',
+  'strategy',
   'loadBalancer',
   'silenceMs',
   'outlierDetection',
@@ -100,9 +110,9 @@ export function folkmootResolver(
   if (!experimental.isLoadBalancerNameRegistered(loadBalancer)) {
     throw optionError('loadBalancer', loadBalancer, "Give 'round_robin' or 'pick_first'.");
   }
+  const strategy = strategyOf(options);
   const now = (): number => performance.now();
   const silences = new SilenceWatch(registry, shared.silenceMs, now);
-  const context = { registry, options: shared, silences, now, random: Math.random };
   registerBalancer();
   return class extends ServiceResolver {
     static getDefaultAuthority({ path }: Target): string {
@@ -111,14 +121,34 @@ export function folkmootResolver(
 
     constructor(target: Target, listener: Listener, channelOptions: ChannelOptions) {
       const config = serviceConfigOf(channelOptions, loadBalancer);
+      const own = namesBalancer(channelOptions) ? undefined : strategy;
       const channel = new ChannelInstances(
         parsePath(target.path),
-        context,
-        retryRuleOf(channelOptions),
+        {
+          registry,
+          options: { ...shared, isLoadAware: own === 'load-aware' },
+          records: new InstanceRecords(),
+          silences,
+          now,
+          random: Math.random,
+        },
+        {
+          isRetried: retryRuleOf(channelOptions),
+          takesTurns: own === 'load-aware' || own === 'weighted',
+        },
       );
       super({ registry, options, channel, target, listener, config });
     }
   };
+}
+
+/** Returns `undefined` if a load balancer of grpc-js distributes the calls. */
+function strategyOf({ strategy, loadBalancer }: ResolverOptions): ResolverOptions['strategy'] {
+  if (strategy === undefined) return loadBalancer === undefined ? 'load-aware' : undefined;
+  if (loadBalancer !== undefined) {
+    throw optionError('strategy', strategy, "Give either 'strategy' or 'loadBalancer'.");
+  }
+  return parseChoice('strategy', strategy, strategies);
 }
 
 interface ResolverParts {

@@ -43,6 +43,11 @@ export function serviceConfigOf(
   };
 }
 
+/** Whether the user's service config names a load balancer. */
+export function namesBalancer(channelOptions: ChannelOptions): boolean {
+  return (writtenConfigOf(channelOptions).loadBalancingConfig ?? []).length > 0;
+}
+
 /**
  * Returns a function that tells whether grpc-js is certain to retry a call after `UNAVAILABLE`. A retry is certain only
  * if the call is on its first attempt, `retryPolicy` lists `UNAVAILABLE`, and `retryThrottling` is not set.

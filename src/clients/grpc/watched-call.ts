@@ -4,8 +4,8 @@ import { status } from '@grpc/grpc-js';
 import type { Metadata, StatusObject } from '@grpc/grpc-js';
 
 import { InFlight } from '../in-flight.ts';
-import type { Trial, TrialResult } from '../outlier-detector.ts';
 import { unreachableError } from '../silence-watch.ts';
+import type { Trial, TrialResult } from '../trial.ts';
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { beginOperation, runIn } from '../../system/operations.ts';
@@ -46,7 +46,7 @@ export class WatchedCall extends InFlight implements CallListener {
     super(instance);
     this.#channel = channel;
     this.#listener = listener;
-    this.#trial = channel.ranker.begin(instance);
+    this.#trial = channel.balancer.begin(instance);
   }
 
   start(
@@ -122,5 +122,6 @@ function callOutcome({ code, details }: StatusObject): Outcome {
 
 function resultOf({ code }: StatusObject): TrialResult {
   if (code === status.CANCELLED) return 'unknown';
+  if (code === status.RESOURCE_EXHAUSTED) return 'shed';
   return faults.has(code) ? 'failure' : 'success';
 }

@@ -1,15 +1,16 @@
-/** Reports the result and latency of a `node:http` request to outlier detection, without affecting the request. */
+/** Reports the result and latency of a `node:http` request to the balancer, without affecting the request. */
 
 import { errorMonitor } from 'node:events';
 import type { ClientRequest } from 'node:http';
 import type { Socket } from 'node:net';
 
-import type { Trial } from '../outlier-detector.ts';
+import { resultOfStatus } from '../trial.ts';
+import type { Trial } from '../trial.ts';
 import { onStatus } from './response-head.ts';
 
 /** Ends `trial` with the result of the request. */
 export function judgeRequest(request: ClientRequest, socket: Socket, trial: Trial): void {
-  onStatus(request, (status) => trial.end(status >= 500 ? 'failure' : 'success'));
+  onStatus(request, (status) => trial.end(resultOfStatus(status)));
   // Record the failure as soon as the timeout fires. Most programs then destroy the request. The resulting error would
   // look like a cancellation by the caller, and would not count as a failure.
   request.on('timeout', () => trial.end('failure'));

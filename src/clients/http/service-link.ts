@@ -11,9 +11,9 @@ import { addressOf } from '../address-of.ts';
 import type { Chooser, FailedAttempt, Failure } from '../chooser.ts';
 import type { Departures } from '../departures.ts';
 import { isRead } from '../hedging.ts';
-import type { Trial } from '../outlier-detector.ts';
 import type { Router } from '../router.ts';
 import { unreachableError } from '../silence-watch.ts';
+import type { Trial } from '../trial.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ResolvedAgentOptions } from './agent-options.ts';
 import { Connection } from './connection.ts';
@@ -186,7 +186,7 @@ export class ServiceLink implements ConnectionOwner {
     silences.delete(connection);
     connection.socket.destroy();
     if (failure === 'refused') ejections.add(instance);
-    (this.#trial ?? this.chooser.ranker.begin(instance))?.end('failure');
+    (this.#trial ?? this.#measure(instance))?.end('failure');
     this.#failures.push({ instance, failure, error });
   }
 
@@ -203,9 +203,13 @@ export class ServiceLink implements ConnectionOwner {
     if (request === undefined) return;
     this.#receivedBefore = connection.received;
     this.#context.router.silences.add(connection);
-    this.#trial = this.chooser.ranker.begin(connection.instance);
+    this.#trial = this.#measure(connection.instance);
     if (this.#trial !== undefined) judgeRequest(request, this.socket, this.#trial);
     if (!connection.isEstablished) process.nextTick(() => this.#announce(connection.instance));
+  }
+
+  #measure(instance: ServiceInstance): Trial | undefined {
+    return this.chooser.balancer.begin(instance, this.#context.key !== undefined);
   }
 
   /** Emits `lookup`, as a socket does that connects to a name. Libraries such as got start their timeouts then. */

@@ -3,7 +3,7 @@
 import type { Dispatcher } from 'undici';
 
 import { InFlight } from '../in-flight.ts';
-import type { Trial, TrialResult } from '../outlier-detector.ts';
+import type { Trial, TrialResult } from '../trial.ts';
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { isStream, ReplayableBody } from './replayable-body.ts';
@@ -41,7 +41,7 @@ export abstract class Attempt extends InFlight {
   lostError: FolkmootError | undefined;
   /** The reason why the request abandoned this attempt. Once it is set, further events are ignored. */
   abandonedWith: Error | undefined;
-  /** Measures this attempt for outlier detection. `undefined` if outlier detection is off. */
+  /** Measures this attempt for the balancer. `undefined` if no option needs that. */
   readonly trial: Trial | undefined;
   /** Whether undici is done with the attempt, so that nothing is left to abort. */
   #hasEnded = false;

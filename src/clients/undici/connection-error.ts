@@ -1,6 +1,7 @@
 /** Recognises connection errors, after which a retry on another service instance may succeed. */
 
 import { errorCode } from '../../model/error-message.ts';
+import type { TrialResult } from '../trial.ts';
 
 /** Undici's error codes for connections that could not be established, or were lost. */
 const connectionCodes: ReadonlySet<string> = new Set([
@@ -40,8 +41,13 @@ export function isBrokenConnection(error: Error): boolean {
   return connectionCodes.has(code) || brokenCodes.has(code);
 }
 
+/** What an error that is not one of the connection says about the instance. */
+export function resultOf(error: Error): TrialResult {
+  return isTimeout(error) ? 'failure' : 'unknown';
+}
+
 /** Whether the error is a timeout: undici's own, a deadline, or the caller's `AbortSignal.timeout`. */
-export function isTimeout(error: Error): boolean {
+function isTimeout(error: Error): boolean {
   const code = errorCode(error) ?? '';
   return (
     code === 'UND_ERR_HEADERS_TIMEOUT' || code === 'ERR_TIMEOUT' || error.name === 'TimeoutError'

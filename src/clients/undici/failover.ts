@@ -8,10 +8,11 @@ import type { Chooser, FailedAttempt, Failure } from '../chooser.ts';
 import { currentDeadline, restoreDeadline, withoutDeadline } from '../../system/deadline.ts';
 import type { Deadline } from '../../system/deadline.ts';
 import { scheduleHedges } from '../hedging.ts';
-import type { TrialResult } from '../outlier-detector.ts';
 import { requestInfo, requestOutcome } from '../request-operation.ts';
 import type { Router } from '../router.ts';
 import { unreachableError } from '../silence-watch.ts';
+import { resultOfStatus } from '../trial.ts';
+import type { TrialResult } from '../trial.ts';
 import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -19,8 +20,10 @@ import { beginOperation, runIn } from '../../system/operations.ts';
 import type { ObservedOperation } from '../../system/operations.ts';
 import { CurrentAttempt, LegacyAttempt } from './attempt-handlers.ts';
 import type { Attempt, AttemptOwner } from './attempt.ts';
-import { isBrokenConnection, isConnectError, isTimeout } from './connection-error.ts';
+import { isBrokenConnection, isConnectError, resultOf } from './connection-error.ts';
 import { isLegacy } from './legacy-handlers.ts';
+import { budgetError, isRetry, retriedCallOf } from './outer-retries.ts';
+import type { RetriedCall } from './outer-retries.ts';
 import { canMove, canResend, discard, isStream, replayable } from './replayable-body.ts';
 import { RequestControl } from './request-control.ts';
 import { isSafe, mayHedge } from './request-kind.ts';
@@ -66,6 +69,10 @@ export class Failover implements AttemptOwner, OpenRequest {
   /** The caller's async context. Interceptors and tracers see it for every attempt. */
   readonly #scope = new AsyncResource('Failover');
   readonly #operation: ObservedOperation | undefined;
+  /** Set if undici's retry handler has sent this request. */
+  readonly #call: RetriedCall | undefined;
+  /** Whether this request is one of that handler's retries. */
+  readonly #isRetry: boolean;
   readonly #failures: FailedAttempt[] = [];
   /** The attempts of this request. Attempts run concurrently only while a hedged request waits for its response. */
   readonly #attempts: Attempt[] = [];
@@ -102,6 +109,8 @@ export class Failover implements AttemptOwner, OpenRequest {
       retryNonIdempotent || isSafe(this.#options) ? replayBytesMax : 0,
     );
     this.#key = origin.keyOf(options);
+    this.#call = retriedCallOf(options);
+    this.#isRetry = this.#call !== undefined && isRetry(this.#call);
     this.#operation = beginOperation(() => requestInfo(options.method, origin.chooser.target));
   }
 
@@ -111,7 +120,7 @@ export class Failover implements AttemptOwner, OpenRequest {
     const max = this.#client.options.requestsMax;
     this.#client.requests += 1;
     this.#client.open.add(this);
-    this.#chooser.budget?.begin();
+    if (!this.#isRetry) this.#chooser.budget?.begin();
     try {
       if (this.#client.requests > max) throw overloadError(max);
       // Let the caller abort the request from here on, even before the request has an instance or a connection.
@@ -119,6 +128,9 @@ export class Failover implements AttemptOwner, OpenRequest {
       else handler.onRequestStart?.(control, undefined);
       if (!this.#isNotified) this.#watchDeadline();
       if (this.#isNotified) return true;
+      if (this.#call && this.#isRetry && this.#chooser.budget?.retry() === false) {
+        throw budgetError(this.#chooser.target.host, this.#call);
+      }
       this.#watchBody();
       const { router, drained } = this.#client;
       const isRepeatable = (this.body ?? null) === null && isSafe(this.#options);
@@ -157,7 +169,7 @@ export class Failover implements AttemptOwner, OpenRequest {
       return false;
     }
     // A status below 200, such as 103, is informational. The final response is still to come.
-    if (status >= 200) this.#commit(attempt, status >= 500 ? 'failure' : 'success');
+    if (status >= 200) this.#commit(attempt, resultOfStatus(status));
     else this.control.attempt = attempt.controller;
     this.#status = status;
     return true;
@@ -247,7 +259,9 @@ export class Failover implements AttemptOwner, OpenRequest {
 
   #choose(): boolean {
     try {
-      const instance = this.#chooser.first(this.#key);
+      const instance = this.#isRetry
+        ? this.#chooser.again(this.#call?.asked ?? [], this.#key)
+        : this.#chooser.first(this.#key);
       if (instance !== undefined) return this.#sendFirst(instance);
       // `#sendLater` never rejects.
       void this.#sendLater();
@@ -325,7 +339,8 @@ export class Failover implements AttemptOwner, OpenRequest {
 
   #dispatch(instance: ServiceInstance): boolean {
     const options = this.#origin.optionsFor(instance, this.#options, this.body, this.#deadline);
-    const trial = this.#chooser.ranker.begin(instance);
+    const trial = this.#chooser.balancer.begin(instance, this.#key !== undefined);
+    this.#call?.asked.push(instance);
     const attempt = isLegacy(this.handler)
       ? new LegacyAttempt(this, instance, trial)
       : new CurrentAttempt(this, instance, trial);
@@ -387,7 +402,8 @@ export class Failover implements AttemptOwner, OpenRequest {
     clearTimeout(this.#deadlineTimer);
     this.#client.requests -= 1;
     this.#client.open.delete(this);
-    this.#chooser.budget?.end();
+    if (!this.#isRetry) this.#chooser.budget?.end();
+    if (this.#call !== undefined) this.#call.last = { error, status: this.#status };
     if (this.#answered !== undefined) this.#client.router.silences.delete(this.#answered);
     discard(this.body);
     const peer = (this.#answered ?? this.#attempts.at(-1))?.instance;
@@ -398,8 +414,4 @@ export class Failover implements AttemptOwner, OpenRequest {
 function overloadError(max: number): FolkmootError {
   const message = `${max} requests to services are already in flight. Send fewer requests, or raise requestsMax.`;
   return new FolkmootError('ERR_OVERLOAD', message, { limit: 'requestsMax', max });
-}
-
-function resultOf(error: Error): TrialResult {
-  return isTimeout(error) ? 'failure' : 'unknown';
 }

@@ -10,6 +10,7 @@ import { parseInteger } from '../../model/parse-option.ts';
 import { InstancePools } from './instance-pools.ts';
 import { acceptLegacyHandlers } from './legacy-handlers.ts';
 import { sendTracked } from './open-requests.ts';
+import { markRetries } from './outer-retries.ts';
 import { resolveServiceOptions } from './service-options.ts';
 import type { RegistryInterceptorOptions, ResolvedServiceOptions } from './service-options.ts';
 import { ServiceRequests } from './service-requests.ts';
@@ -108,15 +109,18 @@ export class RegistryDispatcher extends Agent {
     return this.#enter(request, handler);
   }
 
-  readonly #enter = acceptLegacyHandlers((request, handler) =>
-    super.dispatch({ origin: 'registry', request } as Envelope, handler),
+  readonly #enter = markRetries(
+    acceptLegacyHandlers((request, handler) =>
+      super.dispatch({ origin: 'registry', request } as Envelope, handler),
+    ),
   );
 
   /** Works like undici's `compose`. The result also works with the built-in `fetch` of every Node.js version. */
   override compose(
     ...interceptors: (Interceptor | Interceptor[])[]
   ): Dispatcher.ComposedDispatcher {
-    return super.compose([...interceptors.flat(), acceptLegacyHandlers]);
+    const marked = interceptors.flat().flatMap((one) => [one, markRetries]);
+    return super.compose([...marked, acceptLegacyHandlers]);
   }
 
   /** Closes the dispatcher, and aborts the running requests. */

@@ -4,6 +4,7 @@ import type { Dispatcher } from 'undici';
 
 import type { ServiceReader } from '../client-options.ts';
 import { acceptLegacyHandlers } from './legacy-handlers.ts';
+import { markRetries } from './outer-retries.ts';
 import { resolveServiceOptions } from './service-options.ts';
 import type { RegistryInterceptorOptions } from './service-options.ts';
 import { ServiceRequests } from './service-requests.ts';
@@ -20,5 +21,7 @@ export function registryInterceptor(
 ): Dispatcher.DispatcherComposeInterceptor {
   const requests = new ServiceRequests(registry, resolveServiceOptions(options));
   return (dispatch) =>
-    acceptLegacyHandlers(requests.dispatcher((at, attempt) => dispatch(at, attempt), dispatch));
+    markRetries(
+      acceptLegacyHandlers(requests.dispatcher((at, attempt) => dispatch(at, attempt), dispatch)),
+    );
 }

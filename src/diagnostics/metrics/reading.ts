@@ -5,6 +5,7 @@ import type { Member } from '../../model/member.ts';
 import type { NodeStats } from '../../node/api.ts';
 import type { RequestTally } from '../../node/observing/request-tally.ts';
 import type { Freeze, ServiceInstance } from '../../registry/api.ts';
+import type { Avoidances } from '../../registry/lookup/avoidances.ts';
 
 export interface Reading {
   readonly name: string;
@@ -22,4 +23,6 @@ export interface Services {
   /** All known instances, by service name. */
   readonly instances: ReadonlyMap<string, readonly ServiceInstance[]>;
   readonly freeze: Freeze;
+  /** How often this process's clients have avoided each instance. */
+  readonly avoidances: Avoidances['counts'];
 }

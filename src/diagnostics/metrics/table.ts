@@ -210,6 +210,18 @@ export const metrics: readonly Metric[] = [
       services === undefined ? [] : [{ labels: [], value: services.freeze.isFrozen ? 1 : 0 }],
   },
   {
+    name: 'folkmoot_client_avoided_total',
+    isOfProcess: true,
+    type: 'counter',
+    help: 'Times that a client passed over an instance: slow, failing, outlier, refusing or silent',
+    labels: ['service', 'member', 'id', 'reason'],
+    read: ({ services }) =>
+      (services?.avoidances ?? []).map(({ instance, reason, count }) => ({
+        labels: [instance.service, instance.node, instance.id, reason],
+        value: count,
+      })),
+  },
+  {
     name: 'folkmoot_http_requests_total',
     isOfProcess: true,
     type: 'counter',

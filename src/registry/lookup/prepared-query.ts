@@ -34,13 +34,24 @@ export class PreparedQuery {
 
   /** Whether the service has an instance, in any state. */
   get isRegistered(): boolean {
-    return this.#target.read().length > 0;
+    return this.listed.length > 0;
   }
 
   /** The candidates for `resolve`, before the strategy orders them. The array is cached until the service changes. */
   get instances(): readonly ServiceInstance[] {
     this.#refresh();
     return this.#instances;
+  }
+
+  /** The candidates with the best health. */
+  get healthiest(): readonly ServiceInstance[] {
+    this.#refresh();
+    return this.#best ?? [];
+  }
+
+  /** All instances of the service, in any state. */
+  get listed(): readonly ServiceInstance[] {
+    return this.#target.read();
   }
 
   /**

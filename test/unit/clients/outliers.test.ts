@@ -3,9 +3,11 @@
 import { describe, expect, it } from 'vitest';
 
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
+import { InstanceRecords } from '../../../src/clients/instance-records.ts';
 import { OutlierDetector } from '../../../src/clients/outlier-detector.ts';
 import { parseOutlierDetection } from '../../../src/clients/outlier-options.ts';
 import type { OutlierDetectionOptions } from '../../../src/clients/outlier-options.ts';
+import type { Trial } from '../../../src/clients/trial.ts';
 import { simulateClient } from '../../support/client-simulation.ts';
 import type { Answer, Outcome } from '../../support/client-simulation.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
@@ -21,7 +23,7 @@ function fiveMinutes(
     seconds: 300,
     timeoutMs: 1_000,
     answer: (port) => (port === 1 ? ill : undefined),
-    options: { outlierDetection },
+    options: { strategy: 'random', outlierDetection },
   });
 }
 
@@ -61,7 +63,8 @@ describe('of ten instances', () => {
 class Bench {
   now = 0;
   readonly instances;
-  readonly detector: OutlierDetector;
+  readonly #records = new InstanceRecords();
+  readonly #detector: OutlierDetector;
 
   constructor(count: number, options: OutlierDetectionOptions = {}) {
     this.instances = Array.from({ length: count }, (_, at) =>
@@ -69,23 +72,27 @@ class Bench {
     );
     const resolved = parseOutlierDetection('outlierDetection', options);
     if (resolved === undefined) throw new Error('It is on.');
-    this.detector = new OutlierDetector(resolved, () => this.now);
-    this.detector.observe(this.instances);
+    this.#detector = new OutlierDetector(resolved, () => this.now);
+    this.#detector.set(this.instances.map((instance) => this.#records.of(instance)));
+  }
+
+  begin(port: number): Trial {
+    return this.#detector.begin(this.#records.of(instanceAt({ address: 'a', port })));
   }
 
   /** Requests to one instance that begin now, and end at once. */
   ask(port: number, verdicts: string): void {
     for (const verdict of verdicts) {
-      this.detector.begin(`a:${port}`).end(verdict === '-' ? 'failure' : 'success');
+      this.begin(port).end(verdict === '-' ? 'failure' : 'success');
     }
   }
 
   at(now: number): readonly number[] {
     this.now = now;
-    this.detector.observe(this.instances);
+    this.#detector.compareIfDue();
     return this.instances
-      .map(({ port }) => port)
-      .filter((port) => this.detector.isEjected(`a:${port}`));
+      .filter((instance) => now < (this.#records.of(instance).outlier?.ejectedUntil ?? 0))
+      .map(({ port }) => port);
   }
 }
 
@@ -115,7 +122,7 @@ describe('an instance', () => {
 
   it('is not ejected again by requests that were running at its ejection', () => {
     const bench = new Bench(3);
-    const late = Array.from({ length: 10 }, () => bench.detector.begin('a:1'));
+    const late = Array.from({ length: 10 }, () => bench.begin(1));
     bench.ask(1, '-----');
     for (const trial of late) trial.end('failure');
     expect(bench.at(30_000)).toEqual([]);
@@ -146,14 +153,14 @@ describe('an instance', () => {
   it('is slow if it never answers, though nobody gives up', () => {
     const bench = new Bench(5);
     for (let port = 2; port <= 5; port += 1) bench.ask(port, '+'.repeat(50));
-    for (let count = 0; count < 50; count += 1) bench.detector.begin('a:1');
+    for (let count = 0; count < 50; count += 1) bench.begin(1);
     expect(bench.at(10_000)).toEqual([1]);
   });
 
   it('is not slow if the others are as slow', () => {
     const bench = new Bench(5);
     const trials = bench.instances.flatMap(({ port }) =>
-      Array.from({ length: 50 }, () => bench.detector.begin(`a:${port}`)),
+      Array.from({ length: 50 }, () => bench.begin(port)),
     );
     bench.now = 3_000;
     for (const trial of trials) trial.end('success');

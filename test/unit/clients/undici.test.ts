@@ -130,7 +130,7 @@ describe('a request to a service', () => {
     expect(registry.resolved.map(({ key }) => key).slice(-4)).toEqual(['aa', 'a', 'aa', '/a']);
     // Without a key: any one.
     expect(await get(byHeader)).toBe('one');
-    expect(registry.resolved.at(-1)).toEqual({ hasPort: true });
+    expect(registry.resolved.at(-1)).toEqual({ hasPort: true, strategy: 'weighted' });
   });
 
   it('follows instances that come and go', async () => {

@@ -1,0 +1,76 @@
+/** What one client knows about each instance. All of it is in one record, which ends with the instance's process. */
+
+import { nameKey } from '../model/service.ts';
+import type { ServiceInstance } from '../registry/api.ts';
+import { addressOf } from './address-of.ts';
+import { BoundedMap } from './bounded-map.ts';
+import { LoadStats } from './load-stats.ts';
+import type { OutlierStats } from './outlier-stats.ts';
+
+/** Maximum number of services whose records a client keeps. The service that was first called longest ago is dropped. */
+const recordedServicesMax = 1_024;
+
+interface ServiceRecords {
+  readonly records: Map<string, InstanceRecord>;
+  /** How often the client has chosen an instance of this service. */
+  calls: number;
+}
+
+export class InstanceRecord {
+  /** The instance as the client last saw it in the registry. */
+  instance: ServiceInstance;
+  readonly service: ServiceRecords;
+  /** Until this time, the client tries the instance last, because a connection to it has failed. */
+  refusedUntil = -Infinity;
+  /** When the instance became usable, for slow start. `undefined` while it is not usable. */
+  usableSince: number | undefined;
+  readonly load = new LoadStats();
+  /** Set at the first request, if outlier detection is on. */
+  outlier: OutlierStats | undefined;
+  isDropped = false;
+
+  constructor(instance: ServiceInstance, service: ServiceRecords) {
+    this.instance = instance;
+    this.service = service;
+  }
+}
+
+export class InstanceRecords {
+  readonly #services = new BoundedMap<string, ServiceRecords>(recordedServicesMax);
+  /** Saves building a key for each request. */
+  readonly #known = new WeakMap<ServiceInstance, InstanceRecord>();
+
+  of(instance: ServiceInstance): InstanceRecord {
+    const known = this.#known.get(instance);
+    if (known !== undefined && !known.isDropped) return known;
+    const service = this.#serviceOf(instance);
+    const key = processOf(instance);
+    const record = service.records.get(key) ?? new InstanceRecord(instance, service);
+    service.records.set(key, record);
+    this.#known.set(instance, record);
+    return record;
+  }
+
+  /** Drops the records of a service, except those of `listed`, which holds all its instances, healthy or not. */
+  keepOnly({ records }: ServiceRecords, listed: readonly ServiceInstance[]): void {
+    const kept = new Set(listed.map(processOf));
+    for (const [key, record] of records) {
+      if (kept.has(key)) continue;
+      record.isDropped = true;
+      records.delete(key);
+    }
+  }
+
+  #serviceOf({ service }: ServiceInstance): ServiceRecords {
+    const known = this.#services.get(nameKey(service));
+    if (known !== undefined) return known;
+    const created = { records: new Map<string, InstanceRecord>(), calls: 0 };
+    this.#services.set(nameKey(service), created);
+    return created;
+  }
+}
+
+/** The key has the epoch, because what one process did says nothing about the process that replaces it. */
+function processOf(instance: ServiceInstance): string {
+  return JSON.stringify([instance.node, instance.id, instance.epoch, addressOf(instance)]);
+}
