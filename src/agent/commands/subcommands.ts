@@ -24,6 +24,7 @@ const loaders = new Map<string, () => Promise<Subcommand>>([
   ['register', async () => (await import('./register.ts')).registerSubcommand],
   ['deregister', async () => (await import('./deregister.ts')).deregisterSubcommand],
   ['report', async () => (await import('./report.ts')).reportSubcommand],
+  ['maint', async () => (await import('./maint.ts')).maintSubcommand],
   ['compare', async () => (await import('./compare.ts')).compareSubcommand],
   ['mirror', async () => (await import('./mirror.ts')).mirrorSubcommand],
   ['top', async () => (await import('./top.ts')).topSubcommand],

@@ -17,6 +17,8 @@ import { isObject } from '../../../model/is-object.ts';
 import { nameKey } from '../../../model/service.ts';
 import { writtenChecks } from '../../../model/service-node-check.ts';
 import type { ExtensionName, RpcExtension } from '../server/extensions.ts';
+import { maintain } from './maintenance-command.ts';
+import type { MaintenanceEntry } from './maintenance-command.ts';
 import { demandReady, onceReady } from './readiness.ts';
 import { bodyError, fieldsOf, textOf } from './request-body.ts';
 import type { BodyFields } from './request-body.ts';
@@ -79,6 +81,7 @@ export function registryCommands(
     ['folkmoot-update', { ask: (body) => update(open, body) }],
     ['folkmoot-deregister', { ask: (body) => deregister(open, body) }],
     ['folkmoot-report', { ask: (body) => report(open, body) }],
+    ['folkmoot-maintenance', { ask: async (body) => maintenance(open(), fieldsOf(body)) }],
   ];
 }
 
@@ -178,6 +181,14 @@ async function report(open: () => Registry, body: unknown): Promise<RegisteredAn
   if (typeof output !== 'string') throw bodyError('output: give a string.', output);
   await registration.report(textOf(fields, 'check'), status, output);
   return { service, id };
+}
+
+function maintenance(
+  registry: ServiceRegistry,
+  body: BodyFields,
+): Promise<readonly MaintenanceEntry[]> {
+  const service = body['id'] === undefined ? undefined : registrationOf(registry, body);
+  return maintain(registry, service?.registration, body);
 }
 
 function registrationOf(registry: Registry, body: unknown): Registered {

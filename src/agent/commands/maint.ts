@@ -1,0 +1,82 @@
+/** `folkmoot maint`: takes the agent's node or one of its services out of service, and puts it back. */
+
+import { Option } from 'commander';
+
+import type { MaintenanceEntry } from '../../ports/rpc/extensions/maintenance-command.ts';
+import { columns } from './columns.ts';
+import { booleanOption, demandFormat, formatOption } from './flags.ts';
+import { askOwn, json } from './own.ts';
+import { printable } from './printable.ts';
+import { misuse } from './subcommand.ts';
+import type { SubcommandSpec } from './subcommand.ts';
+
+interface MaintFlags {
+  readonly enable: boolean;
+  readonly disable: boolean;
+  readonly service?: string;
+  readonly reason?: string;
+  readonly format: string;
+}
+
+export const maintSubcommand: SubcommandSpec<MaintFlags> = {
+  name: 'maint',
+  summary: 'Turn maintenance on or off for a service or the whole node.',
+  usage: '[flags]',
+  failure: 'the agent has no service with that id',
+  details:
+    'A service in maintenance stays registered, but gets no requests. Without -enable or -disable, the command lists what is in maintenance on this agent.',
+  examples: [
+    ['folkmoot maint -enable -reason "new kernel"', 'take all services of this node out'],
+    ['folkmoot maint -disable -service api', 'put the service with the id api back'],
+    ['folkmoot maint', 'list what is in maintenance'],
+  ],
+  options: [
+    booleanOption('--enable', 'turn maintenance on'),
+    booleanOption('--disable', 'turn maintenance off'),
+    new Option('--service <id>', 'the id of one service, instead of the whole node'),
+    new Option('--reason <text>', 'why maintenance is turned on'),
+    formatOption(),
+  ],
+  isRemote: true,
+  run: async (context, { positionals, flags }) => {
+    const format = demandFormat(flags.format);
+    const fault =
+      positionals.length > 0 ? 'Give the id of a service with -service.' : faultOf(flags);
+    if (fault !== undefined) return misuse(context, 'maint', fault);
+    const { enable, disable, service: id, reason } = flags;
+    const body = {
+      ...((enable || disable) && { enable }),
+      ...(id !== undefined && { id }),
+      ...(reason !== undefined && { reason }),
+    };
+    return askOwn(context, ['folkmoot-maintenance', body], (answer) => {
+      const entries = answer as readonly MaintenanceEntry[]; // The cast is safe: the agent sends this type.
+      if (format === 'json') context.out(json(entries));
+      else if (enable || disable) context.out(`${printable(changeText(flags, entries))}\n`);
+      else if (entries.length > 0) context.out(`${columns(entries.map(rowOf))}\n`);
+      return 0;
+    });
+  },
+};
+
+function faultOf({ enable, disable, service, reason }: MaintFlags): string | undefined {
+  if (enable && disable) return 'Give either -enable or -disable.';
+  if (reason !== undefined && !enable) return '-reason goes only with -enable.';
+  if (service !== undefined && !enable && !disable) return '-service needs -enable or -disable.';
+  return undefined;
+}
+
+function changeText({ enable, service }: MaintFlags, entries: readonly MaintenanceEntry[]): string {
+  const target = service === undefined ? 'the node' : `'${service}'`;
+  const text = `Maintenance is ${enable ? 'on' : 'off'} for ${target}.`;
+  if (enable) return text;
+  if (entries.some(({ id }) => id === undefined)) {
+    return `${text} It stays out of service, because the node is in maintenance.`;
+  }
+  if (service !== undefined || entries.length === 0) return text;
+  return `${text} It is still on for ${entries.map(({ id }) => `'${id}'`).join(', ')}.`;
+}
+
+function rowOf({ id, reason }: MaintenanceEntry): string[] {
+  return [id === undefined ? 'node' : `service ${printable(id)}`, printable(reason)];
+}
