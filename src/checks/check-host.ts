@@ -13,6 +13,7 @@ import type { CheckSpec, CheckStart } from './check-spec.ts';
 import { runEventLoopProbe } from './event-loop-probe.ts';
 import { BeatWatch } from './main-beat.ts';
 import { MainRuns } from './main-runs.ts';
+import { needsMainThread } from './patient-run.ts';
 import type { RunProbe } from './probe.ts';
 import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 import { RunningCheck } from './running-check.ts';
@@ -52,6 +53,7 @@ export interface CheckHostOptions {
 /** What a check needs from its service instance: the instance's id, the check's initial state, and callbacks. */
 export interface CheckContext {
   readonly id: string;
+  readonly port: number;
   readonly resumed: CheckStatus | undefined;
   readonly start: CheckStart | undefined;
   readonly changed: (check: RunningCheck) => void;
@@ -101,7 +103,7 @@ export class CheckHost {
 
   /** Creates a check without starting it. */
   create(spec: CheckSpec, context: CheckContext): RunningCheck {
-    const { id, resumed, start, changed, judged, expired } = context;
+    const { id, port, resumed, start, changed, judged, expired } = context;
     const { now, clock, random } = this.#options;
     const { run, slots, descriptors, stopped } = this.#runner(id, spec);
     return new RunningCheck({
@@ -112,6 +114,7 @@ export class CheckHost {
       startRuns: isFrom(spec.probe, 'process') ? 0 : checkStartRunsMax,
       retryMs: () => this.#retryMs(spec),
       run,
+      workload: needsMainThread(spec.probe, port) ? () => this.#beat.workload() : undefined,
       slots,
       descriptors,
       seed: randomInteger(random, 2 ** 32),

@@ -1,5 +1,5 @@
 /**
- * Encodes and decodes the messages of `grpc.health.v1.Health/Check`. These two tiny messages do not justify loading a
+ * Encodes and decodes the messages of `grpc.health.v1.Health`. These tiny messages do not justify loading a
  * gRPC library of several megabytes into the worker thread.
  */
 
@@ -19,10 +19,7 @@ export type ServingStatus = (typeof servingStatuses)[number];
 export function encodeHealthRequest(service: string): Buffer {
   const name = Buffer.from(service);
   // Protobuf omits a field that has its default value.
-  const message =
-    name.length === 0
-      ? Buffer.alloc(0)
-      : Buffer.concat([Buffer.from([0x0a, ...varint(name.length)]), name]);
+  const message = name.length === 0 ? name : delimited(1, name);
   const frame = Buffer.alloc(frameBytes);
   frame.writeUInt32BE(message.length, 1);
   return Buffer.concat([frame, message]);
@@ -40,6 +37,20 @@ export function readHealthResponse(body: Uint8Array): ServingStatus | undefined 
 /** Encodes a `HealthCheckResponse` without a frame header, which grpc-js adds. */
 export function encodeHealthResponse(status: ServingStatus): Buffer {
   return Buffer.from([0x08, servingStatuses.indexOf(status)]);
+}
+
+/** Encodes `HealthListResponse { map<string, HealthCheckResponse> statuses = 1; }` without a frame header. */
+export function encodeHealthList(statuses: ReadonlyMap<string, ServingStatus>): Buffer {
+  // On the wire, a map is a list of messages with the key in field 1 and the value in field 2.
+  const entries = Array.from(statuses, ([name, status]) =>
+    Buffer.concat([delimited(1, Buffer.from(name)), delimited(2, encodeHealthResponse(status))]),
+  );
+  return Buffer.concat(entries.map((entry) => delimited(1, entry)));
+}
+
+function delimited(field: number, bytes: Buffer): Buffer {
+  const tag = field * 8 + wireTypes.delimited;
+  return Buffer.concat([Buffer.from([tag, ...varint(bytes.length)]), bytes]);
 }
 
 /**

@@ -9,6 +9,7 @@ import type {
 } from 'node:http2';
 
 import type { CheckOutcome } from '../machines/check-machine.ts';
+import { ownCheckHeader } from '../model/check-kinds.ts';
 import type { CheckProbe } from './check-spec.ts';
 import { encodeHealthRequest, readHealthResponse } from './grpc-health.ts';
 import { lookUpUntil } from './look-up.ts';
@@ -67,6 +68,7 @@ function called(session: ClientHttp2Session, service: string): Promise<Answer> {
       [constants.HTTP2_HEADER_PATH]: '/grpc.health.v1.Health/Check',
       [constants.HTTP2_HEADER_CONTENT_TYPE]: 'application/grpc',
       [constants.HTTP2_HEADER_TE]: 'trailers',
+      [ownCheckHeader]: '1',
     });
     stream.once('error', reject);
     collect(stream, resolve, reject);

@@ -3,6 +3,9 @@
  * read it even while the main thread is blocked.
  */
 
+import { Heartbeat, workload as workloadNow } from '../system/heartbeat.ts';
+import type { Workload } from '../system/heartbeat.ts';
+
 /** The interval at which the main thread writes a heartbeat (a timestamp) to the shared memory. */
 export const mainBeatIntervalMs = 100;
 
@@ -10,12 +13,15 @@ export const mainBeatIntervalMs = 100;
 const beatAt = 0;
 /** Slot in shared memory: the longest event-loop delay since a reader last reset the slot, in nanoseconds. */
 const worstLate = 1;
+/** Slots in shared memory: the main thread's {@link Workload} at its last heartbeat. */
+const activeMs = 2;
+const steps = 3;
 
 const nsPerMs = 1_000_000n;
 
 /** Records the main thread's heartbeats in shared memory. The main thread should call `beat` every `intervalMs`. */
 export class BeatWriter {
-  readonly buffer = new SharedArrayBuffer(2 * BigInt64Array.BYTES_PER_ELEMENT);
+  readonly buffer = new SharedArrayBuffer(4 * BigInt64Array.BYTES_PER_ELEMENT);
   readonly intervalMs: number;
   readonly #cells = new BigInt64Array(this.buffer);
 
@@ -24,28 +30,32 @@ export class BeatWriter {
     Atomics.store(this.#cells, beatAt, process.hrtime.bigint());
   }
 
-  beat(): void {
+  /** `workload` is missing if the heartbeat comes from a process of release 0.4.0 or earlier. */
+  beat(workload?: Workload): void {
     const now = process.hrtime.bigint();
     const late = now - Atomics.load(this.#cells, beatAt) - BigInt(this.intervalMs) * nsPerMs;
     // The load and the store are two separate steps. That is harmless, because only this thread raises the value. If a
     // reader resets the value between the two steps, a delay is at worst reported twice.
     if (late > Atomics.load(this.#cells, worstLate)) Atomics.store(this.#cells, worstLate, late);
     Atomics.store(this.#cells, beatAt, now);
+    if (workload === undefined) return;
+    Atomics.store(this.#cells, activeMs, BigInt(Math.round(workload.activeMs)));
+    Atomics.store(this.#cells, steps, BigInt(workload.steps));
   }
 }
 
-/** Writes heartbeats on a timer until `stop` is called. The timer does not keep the process alive. */
+/** Writes heartbeats until `stop` is called. It does not keep the process alive. */
 export class MainBeat extends BeatWriter {
-  readonly #timer: NodeJS.Timeout;
+  readonly #heartbeat: Heartbeat;
 
   constructor(intervalMs: number = mainBeatIntervalMs) {
     super(intervalMs);
-    this.#timer = setInterval(() => this.beat(), intervalMs);
-    this.#timer.unref();
+    this.beat(workloadNow());
+    this.#heartbeat = new Heartbeat(intervalMs, (workload) => this.beat(workload));
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    this.#heartbeat.stop();
   }
 }
 
@@ -74,6 +84,17 @@ export class BeatWatch {
   watch(buffer: SharedArrayBuffer, intervalMs: number): void {
     this.#cells = new BigInt64Array(buffer);
     this.#intervalMs = intervalMs;
+  }
+
+  /** The main thread's work so far. It has been active since its last heartbeat, or it would have sent another. */
+  workload(): Workload {
+    const cells = this.#cells;
+    if (cells === undefined) return { activeMs: 0, steps: 0 };
+    const sinceMs = toMs(this.#now() - Atomics.load(cells, beatAt));
+    return {
+      activeMs: Number(Atomics.load(cells, activeMs)) + sinceMs,
+      steps: Number(Atomics.load(cells, steps)),
+    };
   }
 
   reader(): BeatReader {

@@ -195,12 +195,13 @@ export class Registrar {
   }
 
   #create(
-    { service, id }: RegistrationSpec['record'],
+    { service, id, port }: RegistrationSpec['record'],
     spec: CheckSpec,
     from: Pick<CheckContext, 'resumed' | 'start'>,
   ): RunningCheck {
     return this.#host.create(spec, {
       id,
+      port,
       ...from,
       changed: (check) => this.#results.add(id, check),
       judged: (check, outcome) => {

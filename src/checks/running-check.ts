@@ -10,7 +10,9 @@ import type { CheckOutput, CheckStatus, CheckSummary } from '../model/service.ts
 import { checkTimeMsMax, summaryOf } from './check-spec.ts';
 import type { CheckSpec, CheckStart } from './check-spec.ts';
 import { clipped } from './clipped.ts';
+import { patientRun } from './patient-run.ts';
 import { checkSlotMsMax } from './semaphore.ts';
+import type { Workload } from '../system/heartbeat.ts';
 import type { Semaphore } from '../system/semaphore.ts';
 
 /** Timer functions as XState expects them. */
@@ -29,6 +31,8 @@ export interface RunningCheckOptions {
   readonly retryMs: () => number;
   /** Runs the check once. A rejection counts as critical. TTL checks do not use this function. */
   readonly run: (signal: AbortSignal) => Promise<CheckOutcome>;
+  /** Reads the main thread's work, if the check needs that thread. Its timeout then waits for the end of a rush. */
+  readonly workload: (() => Workload) | undefined;
   /** The concurrency limit that this check shares with other checks; `undefined` if it needs no limit. */
   readonly slots: Semaphore | undefined;
   /** The limit on runs that hold file descriptors; `undefined` if the check opens none. It counts the whole run. */
@@ -185,6 +189,13 @@ export class RunningCheck {
   }
 
   #run(signal: AbortSignal): Promise<CheckOutcome> {
+    const { workload, clock, spec } = this.#options;
+    if (workload === undefined) return this.#runOnce(signal);
+    const patience = { timeoutMs: spec.timeoutMs, clock, workload };
+    return patientRun((late) => this.#runOnce(late), signal, patience);
+  }
+
+  #runOnce(signal: AbortSignal): Promise<CheckOutcome> {
     this.#isUnderWay = true;
     this.#ranAt = this.#options.now();
     const { clock } = this.#options;
@@ -225,10 +236,11 @@ function inputOf({
   start,
   startRuns,
   seed,
+  workload,
 }: RunningCheckOptions): CheckMachineInput {
   return {
     intervalMs: spec.intervalMs,
-    timeoutMs: spec.timeoutMs,
+    timeoutMs: workload === undefined ? spec.timeoutMs : checkTimeMsMax,
     jitter: spec.jitter,
     rise: spec.rise,
     fall: spec.fall,

@@ -46,3 +46,9 @@ export function isFrom<P extends { readonly kind: CheckKind }, S extends CheckSo
 ): probe is Extract<P, { kind: KindFrom<S> }> {
   return sources.some((source) => source === checkKinds[probe.kind].source);
 }
+
+/**
+ * The header that marks a request from the built-in check of `serve`, or from a gRPC check. The response to the built-in
+ * check reports the server's real health, even while the server is draining or in maintenance.
+ */
+export const ownCheckHeader = 'x-folkmoot-check';

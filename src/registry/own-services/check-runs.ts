@@ -1,8 +1,11 @@
 /** Runs check functions on the main thread. The registrar requests each run. */
 
+import { hostClock } from '../../checks/host-clock.ts';
+import { afterIdleTimeout } from '../../checks/patient-run.ts';
 import type { CheckRun, CheckRunResult } from '../../checks/registrar-protocol.ts';
 import { judgeCall } from '../../model/check-result.ts';
 import type { CheckJudgement } from '../../model/check-result.ts';
+import { workload } from '../../system/heartbeat.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 
 /** Maximum length of a check function's output, in characters. A longer output is truncated. */
@@ -17,7 +20,7 @@ export class CheckRuns {
     this.#find = find;
   }
 
-  /** Runs the function of a check. Never rejects, and resolves no later than the check's timeout. */
+  /** Runs the function of a check. Never rejects, and resolves at the check's timeout if it hangs. */
   async run({ run, id, check, timeoutMs }: CheckRun): Promise<CheckRunResult> {
     const probe = this.#find(id, check);
     if (probe === undefined) return { run, ...critical('there is no such check function') };
@@ -28,13 +31,12 @@ export class CheckRuns {
     }
     this.#running.set(key, probe);
     const timeout = new AbortController();
-    let timer: NodeJS.Timeout | undefined;
+    let cancel: (() => void) | undefined;
     const late = new Promise<CheckJudgement>((resolve) => {
-      timer = setTimeout(() => {
+      cancel = afterIdleTimeout({ timeoutMs, clock: hostClock, workload }, () => {
         resolve(critical(`no answer within ${timeoutMs} ms`));
         timeout.abort(new DOMException(`no answer within ${timeoutMs} ms`, 'TimeoutError'));
-      }, timeoutMs);
-      timer.unref();
+      });
     });
     const verdict = judgeCall(() => probe(timeout.signal)).finally(() => {
       if (this.#running.get(key) === probe) this.#running.delete(key);
@@ -43,7 +45,7 @@ export class CheckRuns {
       const { status, output } = await Promise.race([verdict, late]);
       return { run, status, output: output.slice(0, functionOutputLengthMax) };
     } finally {
-      clearTimeout(timer);
+      cancel?.();
     }
   }
 }

@@ -1,17 +1,27 @@
 /** The standard health service of gRPC, `grpc.health.v1.Health`, for the services of one server. */
 
-import { decodeHealthRequest, encodeHealthResponse } from '../../checks/grpc-health.ts';
+import {
+  decodeHealthRequest,
+  encodeHealthList,
+  encodeHealthResponse,
+} from '../../checks/grpc-health.ts';
 import type { ServingStatus } from '../../checks/grpc-health.ts';
-import { implementsService } from './grpc-internals.ts';
-import type { ServedService } from './served-service.ts';
+import { servicesOf } from './grpc-internals.ts';
+import type { GrpcStatus } from './grpc-status.ts';
+import { ownCheckHeader } from './health.ts';
 
 const checkPath = '/grpc.health.v1.Health/Check';
+const listPath = '/grpc.health.v1.Health/List';
 const watchPath = '/grpc.health.v1.Health/Watch';
 
-/** How often the `health` functions are called while a client watches. */
-const watchEveryMs = 1_000;
+/** How often the statuses are read while a client watches. */
+const watchEveryMs = 100;
+
+/** Maximum number of services in the response to `List`, as health.proto demands. */
+const listedServicesMax = 100;
 
 const notFound = 5;
+const resourceExhausted = 8;
 
 /** The methods of a grpc-js server that add and remove a handler. */
 export interface MethodTable {
@@ -19,7 +29,7 @@ export interface MethodTable {
   register(
     path: string,
     handler: (call: never, answer: never) => void,
-    serialize: (status: ServingStatus) => Uint8Array,
+    serialize: (response: never) => Uint8Array,
     deserialize: (bytes: Uint8Array) => Call['request'],
     type: 'unary' | 'serverStream',
   ): boolean;
@@ -29,6 +39,7 @@ export interface MethodTable {
 interface Call {
   /** The name of the service that the client asks about. The empty name stands for the whole server. */
   readonly request: { readonly service: string };
+  readonly metadata: { get(name: string): readonly unknown[] };
 }
 
 interface WatchCall extends Call {
@@ -37,11 +48,16 @@ interface WatchCall extends Call {
   on(event: 'cancelled', listener: () => void): void;
 }
 
-type Answer = (error: { code: number; details: string } | null, status?: ServingStatus) => void;
+type Answer<Response> = (
+  error: { code: number; details: string } | null,
+  response?: Response,
+) => void;
+
+type Statuses = ReadonlyMap<string, ServingStatus>;
 
 export class GrpcHealthService {
   readonly #server: MethodTable;
-  readonly #services = new Set<ServedService>();
+  readonly #services = new Set<GrpcStatus>();
   /** The open `Watch` calls, each with the status that it got last. */
   readonly #watchers = new Map<WatchCall, ServingStatus | undefined>();
   #paths: readonly string[] = [];
@@ -52,7 +68,7 @@ export class GrpcHealthService {
   }
 
   /** Reports on `served` until the returned function is called. */
-  add(served: ServedService): () => void {
+  add(served: GrpcStatus): () => void {
     if (this.#services.size === 0) this.#open();
     this.#services.add(served);
     return () => {
@@ -63,8 +79,8 @@ export class GrpcHealthService {
 
   /** Sends the present status to each watcher that does not have it. */
   refresh(): void {
-    const names = new Set(Array.from(this.#watchers.keys(), (call) => call.request.service));
-    for (const name of names) void this.#update(name); // Never rejects.
+    for (const call of this.#watchers.keys())
+      this.#send(call, this.#statusOf(call.request.service));
   }
 
   /** Removes the handlers and ends all watches, which would keep the server from closing. */
@@ -80,25 +96,45 @@ export class GrpcHealthService {
 
   #open(): void {
     const codec = [encodeHealthResponse, decodeHealthRequest] as const;
-    const check = (call: Call, answer: Answer): void => void this.#check(call, answer); // Never rejects.
+    const check = (call: Call, answer: Answer<ServingStatus>): void =>
+      void this.#check(call, answer); // Never rejects.
     // If the application has its own health service, that one answers.
     if (!this.#server.register(checkPath, check, ...codec, 'unary')) return;
     const watch = (call: WatchCall): void => this.#watch(call);
+    const list = (_: Call, answer: Answer<Statuses>): void => this.#list(answer);
     const hasWatch = this.#server.register(watchPath, watch, ...codec, 'serverStream');
-    this.#paths = hasWatch ? [checkPath, watchPath] : [checkPath];
+    const hasList = this.#server.register(
+      listPath,
+      list,
+      encodeHealthList,
+      decodeHealthRequest,
+      'unary',
+    );
+    this.#paths = [checkPath, ...(hasWatch ? [watchPath] : []), ...(hasList ? [listPath] : [])];
   }
 
-  async #check({ request }: Call, answer: Answer): Promise<void> {
-    const status = await this.#statusOf(request.service);
+  async #check({ request, metadata }: Call, answer: Answer<ServingStatus>): Promise<void> {
+    const isOwnCheck = metadata.get(ownCheckHeader).length > 0;
+    await Promise.all((this.#meant(request.service) ?? []).map((one) => one.refresh(isOwnCheck)));
+    const status = this.#statusOf(request.service, isOwnCheck);
     if (status === 'SERVICE_UNKNOWN') answer({ code: notFound, details: 'unknown service' });
     else answer(null, status);
+  }
+
+  #list(answer: Answer<Statuses>): void {
+    const served = Array.from(this.#services, (one) => one.served.name);
+    const names = [...new Set(['', ...served, ...servicesOf(this.#server)])];
+    if (names.length > listedServicesMax) {
+      const details = `The server has more than ${listedServicesMax} services.`;
+      answer({ code: resourceExhausted, details });
+    } else answer(null, new Map(names.map((name) => [name, this.#statusOf(name)])));
   }
 
   #watch(call: WatchCall): void {
     this.#watchers.set(call, undefined);
     call.on('cancelled', () => this.#forget(call));
     this.#timer ??= setInterval(() => this.refresh(), watchEveryMs).unref();
-    void this.#update(call.request.service); // Never rejects.
+    this.#send(call, this.#statusOf(call.request.service));
   }
 
   #forget(call: WatchCall): void {
@@ -108,12 +144,6 @@ export class GrpcHealthService {
     this.#timer = undefined;
   }
 
-  async #update(name: string): Promise<void> {
-    const status = await this.#statusOf(name);
-    for (const call of this.#watchers.keys())
-      if (call.request.service === name) this.#send(call, status);
-  }
-
   #send(call: WatchCall, status: ServingStatus): void {
     if (this.#watchers.get(call) === status) return;
     this.#watchers.set(call, status);
@@ -121,16 +151,17 @@ export class GrpcHealthService {
   }
 
   /** `name` is the name of a served service. For the whole server, it is empty or the name of a gRPC service. */
-  async #statusOf(name: string): Promise<ServingStatus> {
-    const named = [...this.#services].filter((served) => served.name === name);
-    const isWhole = named.length === 0;
-    if (isWhole && name !== '' && !implementsService(this.#server, name)) return 'SERVICE_UNKNOWN';
+  #meant(name: string): readonly GrpcStatus[] | undefined {
+    const named = [...this.#services].filter(({ served }) => served.name === name);
+    if (named.length > 0) return named;
+    return name === '' || servicesOf(this.#server).includes(name) ? [...this.#services] : undefined;
+  }
+
+  #statusOf(name: string, isOwnCheck = false): ServingStatus {
     // A server that stops one of its services still serves the others.
-    const staying = (isWhole ? [...this.#services] : named).filter((served) => !served.isDraining);
-    const results = await Promise.all(staying.map((served) => served.health()));
-    // A drain may have begun while the `health` functions ran.
-    const isServing =
-      results.every(({ code }) => code === 200) && staying.some((served) => !served.isDraining);
+    const staying = this.#meant(name)?.filter(({ served }) => !served.isDraining);
+    if (staying === undefined) return 'SERVICE_UNKNOWN';
+    const isServing = staying.length > 0 && staying.every((one) => one.isServing(isOwnCheck));
     return isServing ? 'SERVING' : 'NOT_SERVING';
   }
 }

@@ -9,10 +9,10 @@ export function listenersOf(server: object): readonly Server[] | undefined {
   );
 }
 
-/** Whether the server implements a gRPC service, such as `shop.Prices`. */
-export function implementsService(server: object, name: string): boolean {
-  const isOfService = (path: unknown): boolean => String(path).startsWith(`/${name}/`);
-  return keysOf(server, 'handlers')?.some(isOfService) ?? false;
+/** The names of the gRPC services that the server implements, such as `shop.Prices`. */
+export function servicesOf(server: object): readonly string[] {
+  const names = keysOf(server, 'handlers')?.map((path) => String(path).split('/')[1] ?? '');
+  return [...new Set(names)];
 }
 
 function keysOf(server: object, field: string): readonly unknown[] | undefined {

@@ -7,6 +7,8 @@ import { GracefulClose } from './graceful-close.ts';
 import { GrpcHealthService } from './grpc-health-service.ts';
 import type { MethodTable } from './grpc-health-service.ts';
 import { listenersOf } from './grpc-internals.ts';
+import { GrpcStatus, SharedHealth } from './grpc-status.ts';
+import { progressInterceptor } from './progress.ts';
 import type { GrpcServer, ServeOptions } from './serve-options.ts';
 import { addressInfo } from './server-service.ts';
 import type { Endpoint } from './server-service.ts';
@@ -36,9 +38,10 @@ export function grpcEndpoint(server: FullServer, options: ServeOptions): Endpoin
     throw optionError('port', port, 'Give the port that bindAsync has reported.');
   }
   const shared = (): PreparedServer => (server[prepared] ??= new PreparedServer(server));
+  const calls = new SharedHealth(health);
   return {
     // A request would need the client credentials that suit the server's.
-    ownCheck: { run: () => health?.() },
+    ownCheck: { run: calls.run },
     isListening: () => listenersOf(server)?.length !== 0,
     address: () => addressOf(listenersOf(server), port),
     onListening: (listener) => {
@@ -47,7 +50,9 @@ export function grpcEndpoint(server: FullServer, options: ServeOptions): Endpoin
     },
     share: () => shared().closer,
     attach: (served) =>
-      options.healthPath === false ? () => undefined : shared().health.add(served),
+      options.healthPath === false
+        ? () => undefined
+        : shared().health.add(new GrpcStatus(served, calls)),
   };
 }
 
@@ -103,7 +108,9 @@ class PreparedServer {
   #watchListeners(): void {
     for (const listener of listenersOf(this.#server) ?? []) {
       if (this.#traffics.has(listener)) continue;
-      this.#traffics.set(listener, new Traffic(listener));
+      const traffic = new Traffic(listener);
+      traffic.interceptors.add(progressInterceptor(listener));
+      this.#traffics.set(listener, traffic);
       listener.once('close', () => this.#traffics.delete(listener));
     }
   }

@@ -9,11 +9,7 @@ export type Health = CheckResult;
 
 export type HealthFunction = () => Health | Promise<Health>;
 
-/**
- * The header that marks a request from the server's built-in health check. The response to such a request reports the
- * server's real health, even while the server is draining or in maintenance.
- */
-export const ownCheckHeader = 'x-folkmoot-check';
+export { ownCheckHeader } from '../../model/check-kinds.ts';
 
 export interface HealthQuestion {
   readonly health: HealthFunction | undefined;

@@ -5,6 +5,7 @@ import type { Server } from 'node:net';
 import { GracefulClose } from './graceful-close.ts';
 import { idleTimeoutInterceptor } from './idle-timeout.ts';
 import { deadlineInterceptor, healthInterceptor } from './interceptors.ts';
+import { progressInterceptor } from './progress.ts';
 import { healthPathDefault } from './serve-options.ts';
 import type { ServeOptions } from './serve-options.ts';
 import type { ServedService } from './served-service.ts';
@@ -49,6 +50,7 @@ export function nodeServerOf(server: Server & { [prepared]?: NodeServer }): Node
 function prepare(server: Server): NodeServer {
   const traffic = new Traffic(server);
   if (protocolOf(server) !== 'other') traffic.interceptors.add(idleTimeoutInterceptor());
+  traffic.interceptors.add(progressInterceptor(server));
   const close = server.close.bind(server);
   const closer = new GracefulClose({
     traffics: () => [traffic],

@@ -3,6 +3,7 @@
  * the _secondaries_, reach the engine over a Unix socket. Most messages are defined in `port-protocol.ts`.
  */
 
+import type { Workload } from '../../system/heartbeat.ts';
 import type { CatalogueStart } from '../../catalogue/settings.ts';
 import { formatAddress } from '../../model/address.ts';
 import type { ErrorRecord } from '../../model/error.ts';
@@ -48,7 +49,7 @@ export type ToPrimary =
   // Batch acknowledgements and heartbeats. Threads exchange these through shared memory (`Receipts` and `MainBeat`),
   // but processes have no shared memory.
   | { readonly kind: 'receipt'; readonly batch: number }
-  | { readonly kind: 'beat'; readonly intervalMs: number };
+  | { readonly kind: 'beat'; readonly intervalMs: number; readonly workload?: Workload };
 
 export type ToSecondary =
   | ToHost

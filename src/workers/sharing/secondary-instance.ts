@@ -3,6 +3,8 @@
 import type { Socket } from 'node:net';
 
 import { FolkmootError } from '../../model/error.ts';
+import { Heartbeat, workload } from '../../system/heartbeat.ts';
+import type { Workload } from '../../system/heartbeat.ts';
 import { lossOf } from '../engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from '../engine-instance.ts';
 import type { ToEngine } from '../channel/port-protocol.ts';
@@ -18,7 +20,7 @@ export interface SecondaryListener extends InstanceListener {
 export class SecondaryInstance implements EngineInstance {
   readonly #socket: Socket;
   readonly #messages: MessageSocket<ToSecondary, ToPrimary>;
-  #beat: NodeJS.Timeout | undefined;
+  #beat: Heartbeat | undefined;
   #isClosed = false;
 
   constructor(socket: Socket, hello: Hello, listener: SecondaryListener) {
@@ -31,7 +33,7 @@ export class SecondaryInstance implements EngineInstance {
       else listener.message(message);
     });
     socket.once('close', () => {
-      clearInterval(this.#beat);
+      this.#beat?.stop();
       if (!this.#isClosed) listener.lost(loss);
     });
     this.#messages.send(hello);
@@ -63,8 +65,9 @@ export class SecondaryInstance implements EngineInstance {
   }
 
   #startBeat(intervalMs: number): void {
-    const beat = (): void => this.#messages.send({ kind: 'beat', intervalMs });
-    beat();
-    this.#beat ??= setInterval(beat, intervalMs).unref();
+    const beat = (done: Workload): void =>
+      this.#messages.send({ kind: 'beat', intervalMs, workload: done });
+    beat(workload());
+    this.#beat ??= new Heartbeat(intervalMs, beat);
   }
 }

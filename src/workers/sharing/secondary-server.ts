@@ -92,7 +92,8 @@ export class SecondaryServer {
         if (attachment === undefined) socket.end();
         else socket.setTimeout(0);
       } else if (message.kind === 'hello' || attachment === undefined) socket.destroy();
-      else if (message.kind === 'beat') (beat ??= new BeatWriter(message.intervalMs)).beat();
+      else if (message.kind === 'beat')
+        (beat ??= new BeatWriter(message.intervalMs)).beat(message.workload);
       else if (message.kind !== 'receipt') attachment.receive(withBeat(message, beat));
       else if (receipts.take(message.batch)) attachment.receive({ kind: 'taken' });
     });

@@ -1,0 +1,69 @@
+/**
+ * The timeout of a check that waits in the same queue as the requests of this process. While the main thread is
+ * saturated with requests, a late answer says nothing about its health. All instances would be late together, and
+ * taking them out would turn overload into an outage.
+ */
+
+import type { CheckOutcome } from '../machines/check-machine.ts';
+import { ownCheckHeader } from '../model/check-kinds.ts';
+import { isSaturated } from '../system/heartbeat.ts';
+import type { Workload } from '../system/heartbeat.ts';
+import type { CheckProbe } from './check-spec.ts';
+import type { TimerFunctions } from './running-check.ts';
+
+export interface Patience {
+  readonly timeoutMs: number;
+  readonly clock: TimerFunctions;
+  /** The main thread's work so far. */
+  workload(this: void): Workload;
+}
+
+/** Whether the main thread answers the check: it is a function, or a request to the instance at `port`. */
+export function needsMainThread(probe: CheckProbe, port: number): boolean {
+  if (probe.kind === 'function') return true;
+  if (probe.kind === 'grpc') return probe.port === port;
+  if (probe.kind !== 'http') return false;
+  return ownCheckHeader in probe.headers || new URL(probe.url).port === String(port);
+}
+
+/** Calls `onLate` after the first `timeoutMs` in which the main thread was not saturated. Returns how to cancel. */
+export function afterIdleTimeout(patience: Patience, onLate: () => void): () => void {
+  const { timeoutMs, clock, workload } = patience;
+  let timer: unknown;
+  const wait = (before: Workload): void => {
+    timer = clock.setTimeout(() => {
+      const now = workload();
+      if (isSaturated(before, now, timeoutMs)) wait(now);
+      else onLate();
+    }, timeoutMs);
+  };
+  wait(workload());
+  return () => clock.clearTimeout(timer);
+}
+
+/** Starts a run, and aborts it at the timeout. */
+export function patientRun(
+  run: (signal: AbortSignal) => Promise<CheckOutcome>,
+  signal: AbortSignal,
+  patience: Patience,
+): Promise<CheckOutcome> {
+  const late = new AbortController();
+  return new Promise((resolve, reject) => {
+    const cancel = afterIdleTimeout(patience, () => {
+      resolve({
+        status: 'critical',
+        output: `timed out: not done within ${patience.timeoutMs} ms`,
+      });
+      late.abort();
+    });
+    const abort = (): void => late.abort(signal.reason);
+    signal.addEventListener('abort', abort, { once: true });
+    // Never rejects: the error goes to the outer promise.
+    void run(late.signal)
+      .then(resolve, reject)
+      .finally(() => {
+        cancel();
+        signal.removeEventListener('abort', abort);
+      });
+  });
+}
