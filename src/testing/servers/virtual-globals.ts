@@ -14,6 +14,7 @@ import type * as TimersPromises from 'node:timers/promises';
 
 import type { Random } from '../../model/random.ts';
 import { randomInteger } from '../../model/random.ts';
+import { thisThread } from '../../system/heartbeat.ts';
 import { ReplacedProperties } from './replaced-properties.ts';
 import {
   virtualAbortTimeout,
@@ -89,6 +90,9 @@ function install(): void {
     globals.replace(promises, key, value);
   }
   globals.replace(dns, 'lookup', virtualLookUp(dns.lookup));
+  // Simulated code takes no time, so a simulated server is never busy.
+  const progressed = thisThread.progressed.bind(thisThread);
+  globals.replace(thisThread, 'progressed', () => (currentProcess() ? undefined : progressed()));
   replaceUndiciTimers();
   replaceClocks();
   replaceRandom();
