@@ -13,13 +13,14 @@ import type { Departures } from '../departures.ts';
 import { isRead } from '../hedging.ts';
 import type { Router } from '../router.ts';
 import { unreachableError } from '../silence-watch.ts';
+import { resultOfStatus } from '../trial.ts';
 import type { Trial } from '../trial.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ResolvedAgentOptions } from './agent-options.ts';
 import { Connection } from './connection.ts';
 import type { ConnectionOwner } from './connection.ts';
-import { judgeRequest } from './judge-request.ts';
 import type { RelaySocket } from './relay-socket.ts';
+import { onStatus } from './response-head.ts';
 
 /** The state that all links of one agent share. */
 export interface LinkContext extends ResolvedAgentOptions {
@@ -70,6 +71,10 @@ export class ServiceLink implements ConnectionOwner {
     this.#chosen = chosen;
     this.#dial = dial;
     socket.once('close', () => this.#close());
+    // These listeners serve all requests of the socket, because listeners for each request would cost more.
+    onStatus(socket, (status) => this.#trial?.end(resultOfStatus(status)));
+    // Most programs destroy the request at a timeout, which would look like a cancellation.
+    socket.on('timeout', () => this.#trial?.end('failure'));
   }
 
   get instance(): ServiceInstance | undefined {
@@ -96,6 +101,8 @@ export class ServiceLink implements ConnectionOwner {
 
   /** Called when a request is over. After an upgrade the user owns the socket, and long silences on it are normal. */
   end(): void {
+    // The error code cannot tell who ended the request: Node reports `ECONNRESET` also if the caller did.
+    this.#trial?.end(this.socket.readableEnded || this.socket.errored ? 'failure' : 'unknown');
     this.socket.head = undefined;
     this.#request = undefined;
     this.#trial = undefined;
@@ -199,12 +206,10 @@ export class ServiceLink implements ConnectionOwner {
   }
 
   #watch(connection: Connection): void {
-    const request = this.#request;
-    if (request === undefined) return;
+    if (this.#request === undefined) return;
     this.#receivedBefore = connection.received;
     this.#context.router.silences.add(connection);
     this.#trial = this.#measure(connection.instance);
-    if (this.#trial !== undefined) judgeRequest(request, this.socket, this.#trial);
     if (!connection.isEstablished) process.nextTick(() => this.#announce(connection.instance));
   }
 
