@@ -3,6 +3,7 @@
 import { optionError } from '../model/option-error.ts';
 import { duration, feature, integer, optional, readOptions } from '../model/option-table.ts';
 import type { OptionTable, OptionValues } from '../model/option-table.ts';
+import { parseChoice } from '../model/parse-option.ts';
 import type { Registry, ResolveOptions } from '../registry/api.ts';
 import type { Avoidances } from '../registry/lookup/avoidances.ts';
 import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
@@ -88,6 +89,16 @@ const rankingOptions = {
   preferZone: { parse: optional(parseZonePreference) },
 };
 
+const strategies: readonly NonNullable<ClientOptions['strategy']>[] = [
+  'load-aware',
+  'random',
+  'round-robin',
+  'weighted',
+  'least-rtt',
+  'rendezvous',
+  'zone-first',
+];
+
 /** The options that a client passes on to the registry, which validates them. */
 const lookUpOptions = ['healthy', 'minHealthy', 'near', 'strategy', 'zone'] as const;
 
@@ -122,6 +133,7 @@ export const askedForOptions = 'options';
 /** @throws FolkmootError `ERR_OPTION` for a value that is not valid. */
 export function resolveClientOptions(options: ClientOptions): ResolvedClientOptions {
   const { healthy, minHealthy, near, zone } = options;
+  if (options.strategy !== undefined) parseChoice('strategy', options.strategy, strategies);
   // The strategy `rendezvous` needs a key, so requests without a key use the default.
   const strategy = options.strategy === 'rendezvous' ? undefined : options.strategy;
   if (strategy === 'load-aware' && near !== undefined) {

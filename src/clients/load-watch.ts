@@ -1,7 +1,7 @@
 /**
  * Finds the instances that the load-aware strategy skips: those that are late or fail clearly more often than their
  * peers. Each fault counts as evidence by how rare it is among the peers (Page's CUSUM test). So slow routes, long
- * polls and faults that all instances share prove nothing. ADR 20 explains the design.
+ * polls and faults that all instances share prove nothing. See docs/internals/adr/0020-turns-and-evidence.md.
  */
 
 import type { InstanceRecord } from './instance-records.ts';

@@ -7,7 +7,7 @@ import { thisThread } from '../../system/heartbeat.ts';
 import { protocolOf, requestEvents } from './traffic.ts';
 import type { Interceptor } from './traffic.ts';
 
-const connectionEvents = ['connection', 'secureConnection'];
+const connectionEvents = new Set(['connection', 'secureConnection']);
 
 export function progressInterceptor(server: Server): Interceptor {
   const isHttp = protocolOf(server) !== 'other';
@@ -15,7 +15,7 @@ export function progressInterceptor(server: Server): Interceptor {
     if (requestEvents.includes(event)) followRequest(second);
     else if (event === 'stream') followRequest(first);
     else if (event === 'upgrade') followConnection(second);
-    else if (!isHttp && connectionEvents.includes(event)) followConnection(first);
+    else if (!isHttp && connectionEvents.has(event)) followConnection(first);
     return next();
   };
 }

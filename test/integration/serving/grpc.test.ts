@@ -13,6 +13,7 @@ import { ip, member } from './member.ts';
 
 const bytes = (value: Buffer): Buffer => value;
 const [checkPath, watchPath] = ['/grpc.health.v1.Health/Check', '/grpc.health.v1.Health/Watch'];
+const listPath = '/grpc.health.v1.Health/List';
 /** `HealthCheckResponse` with the statuses 1, 2 and 3 of health.proto, in hexadecimal. */
 const [serving, notServing, unknown] = ['0801', '0802', '0803'];
 const about = (name: string) => Buffer.from([0x0a, name.length, ...Buffer.from(name)]);
@@ -80,6 +81,58 @@ describe.concurrent('a served gRPC server', () => {
     isHealthy = true;
     await served.registration?.maintenance(true);
     expect(await check('')).toBe(notServing);
+  });
+
+  it('lists the statuses of all its services', async () => {
+    await using one = await member();
+    const { server } = prices();
+    using client = clientOf(await bind(server));
+    await one.registry.serve('prices', server);
+    await one.registry.waitFor('prices');
+    const entry = (name: string): string => {
+      const fields = `${about(name).toString('hex')}1202${serving}`;
+      return `0a${Buffer.of(fields.length / 2).toString('hex')}${fields}`;
+    };
+    const names = ['', 'prices', 'shop.Prices', 'grpc.health.v1.Health'];
+    expect(await client.call(listPath)).toBe(names.map(entry).join(''));
+    for (let at = 0; at < 97; at += 1)
+      server.register(`/s${at}/Get`, () => undefined, bytes, bytes, 'unary');
+    expect(await client.call(listPath)).toBe('RESOURCE_EXHAUSTED');
+  });
+
+  it('is not serving while an added check is critical', async () => {
+    await using one = await member();
+    const { server } = prices();
+    using client = clientOf(await bind(server));
+    const checks = [{ ttlMs: 60_000, initialStatus: 'passing' } as const];
+    const { registration } = await one.registry.serve('prices', server, { checks });
+    await one.registry.waitFor('prices');
+    const watch = client.watch('prices');
+    await waitFor(() => watch.statuses.length === 1);
+    await registration?.report('ttl', 'critical');
+    await waitFor(() => watch.statuses.length === 2);
+    expect([watch.statuses, await client.call(checkPath)]).toEqual([
+      [serving, notServing],
+      notServing,
+    ]);
+  });
+
+  it('is not serving while health hangs, and calls health only once meanwhile', async () => {
+    await using one = await member();
+    const { server } = prices();
+    using client = clientOf(await bind(server));
+    let [isStuck, stuck] = [false, 0];
+    const health = () => !isStuck || new Promise<boolean>(() => (stuck += 1));
+    await one.registry.serve('prices', server, { health, check: { intervalMs: 200 } });
+    await one.registry.waitFor('prices');
+    const early = client.watch('');
+    await waitFor(() => early.statuses.length === 1);
+    isStuck = true;
+    await Promise.all([client.call(checkPath), waitFor(() => early.statuses.length === 2)]);
+    const late = client.watch('');
+    await waitFor(() => late.statuses.length === 1);
+    expect([early.statuses, late.statuses]).toEqual([[serving, notServing], [notServing]]);
+    expect([await client.call(checkPath), stuck]).toEqual([notServing, 1]);
   });
 
   it.each(['node.stop', 'tryShutdown'])(

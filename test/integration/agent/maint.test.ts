@@ -1,0 +1,29 @@
+/** `folkmoot maint`, against an agent as a process. */
+
+import { expect, it } from 'vitest';
+
+import { startOurAgent } from '../../support/our-agent.ts';
+import { RunningSubcommand } from '../../support/running-subcommand.ts';
+
+it('takes a service or the node out, lists both, and puts them back', async () => {
+  await using agent = await startOurAgent({ name: 'a', flags: ['-registry'] });
+  const run = (line: string) =>
+    new RunningSubcommand(line.split(' '), { FOLKMOOT_RPC_ADDR: agent.rpcAddress }).end();
+  const out = async (line: string) => (await run(line)).out;
+  await run('register -service api -port 8080');
+  expect(await out('maint -enable -service api -reason disk')).toBe(
+    "Maintenance is on for 'api'.\n",
+  );
+  expect(await out('resolve api')).toBe('');
+  await run('maint -enable -reason kernel');
+  expect(await out('maint')).toMatch(/^node +kernel\nservice api +disk\n$/);
+  expect(await out('maint -disable -service api')).toContain('the node is in maintenance');
+  expect(await out('maint -disable')).toBe('Maintenance is off for the node.\n');
+  expect(await out('resolve api')).toBe('127.0.0.1:8080\n');
+  const [unknown, both] = await Promise.all([
+    run('maint -enable -service db'),
+    run('maint -enable -disable'),
+  ]);
+  expect(unknown).toMatchObject({ exitCode: 1, err: expect.stringContaining('There are: api') });
+  expect(both.err).toContain('Give either -enable or -disable.');
+});

@@ -1,0 +1,27 @@
+/** A served server whose requests each hold the event loop for 50 ms. A request for `/sick` or `/hang` harms it. */
+
+import { createServer } from 'node:http';
+
+import { createNode } from 'folkmoot';
+import { createRegistry } from 'folkmoot/registry';
+
+const { options, serving, isSecondary } = JSON.parse(process.argv[2]);
+const cell = new Int32Array(new SharedArrayBuffer(4));
+let isWell = true;
+
+const node = await createNode(options);
+const registry = await createRegistry(node);
+const server = createServer(({ url }, response) => {
+  if (url === '/sick') isWell = false;
+  Atomics.wait(cell, 0, 0, url === '/hang' ? Infinity : 50);
+  response.end();
+});
+// Like a query of a database, this takes several turns of the event loop.
+const health = async () => {
+  await new Promise((resolve) => setTimeout(resolve, 1));
+  await new Promise((resolve) => setTimeout(resolve, 1));
+  return isWell;
+};
+if (isSecondary === false) console.log('is the primary');
+else await registry.serve('web', server.listen(0, '127.0.0.1'), serving && { ...serving, health });
+setInterval(() => undefined, 1_000);

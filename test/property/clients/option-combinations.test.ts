@@ -1,0 +1,83 @@
+/** In every combination of the options that choose an instance, each option keeps its promise. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+
+import type { ClientOptions } from '../../../src/clients/client-options.ts';
+import { errorsOf, percent, play, shareOf } from '../../unit/clients/fleet.ts';
+
+const strategies = [
+  'load-aware',
+  'random',
+  'round-robin',
+  'weighted',
+  'zone-first',
+  'rendezvous',
+] as const;
+
+const stories = fc.record({
+  options: fc.record(
+    {
+      strategy: fc.constantFrom(...strategies),
+      outlierDetection: fc.boolean(),
+      slowStart: fc.boolean(),
+      preferZone: fc.constantFrom('a', 'nowhere'),
+      retryBudget: fc.boolean(),
+      healthy: fc.constantFrom(true, 'passing' as const),
+      minHealthy: fc.constantFrom(0, 1),
+    },
+    { requiredKeys: [] },
+  ),
+  inZone: fc.integer({ min: 1, max: 3 }),
+  outside: fc.integer({ min: 3, max: 5 }),
+  failing: fc.constantFrom('none', 'one', 'zone', 'all'),
+  isKeyed: fc.constantFrom(false, false, true),
+  seed: fc.nat(),
+});
+
+it('every combination of options keeps calls from failing instances, in their zone, and with their keys', async () => {
+  await fc.assert(
+    fc.asyncProperty(
+      stories,
+      async ({ options: drawn, inZone, outside, failing, isKeyed, seed }) => {
+        const options: ClientOptions = drawn;
+        const count = inZone + outside;
+        const failingCount = { none: 0, one: 1, zone: inZone, all: count }[failing];
+        const serving = Array.from({ length: count }, (_, at) => ({
+          zone: at < inZone ? 'a' : 'b',
+        }));
+        const scene = {
+          seed,
+          seconds: 6,
+          perSecond: 100,
+          instances: [...serving, { zone: 'a', port: count + 1, mode: 'draining' as const }],
+          refuses: (instance: number) => (instance < failingCount ? 503 : undefined),
+          keyOf: (index: number) => (isKeyed ? `key ${index % 50}` : undefined),
+        };
+        const all = await play(scene, options);
+        const calls = all.filter(({ at }) => at > 2_000);
+        const { strategy = 'load-aware', outlierDetection = false, preferZone } = options;
+        const isAware = !isKeyed && (strategy === 'load-aware' || strategy === 'rendezvous');
+        const isZoned = preferZone === 'a';
+
+        const isProtected = isAware || (outlierDetection && (isZoned || failingCount === 1));
+        const isMoved = isZoned || (outlierDetection && failing !== 'none');
+        const isAlike = failing === 'none' || failing === 'all';
+        // The draining instance counts as an unhealthy member of the zone.
+        const staying = Math.min(100, (140 * inZone) / (inZone + 1));
+        const inOwnZone = percent(calls, ({ instance }) => instance < inZone);
+        const owners = new Set(all.map(({ key, instance }) => `${key} ${instance}`));
+        const leastShare = Math.min(...serving.map((_, index) => shareOf(calls, index)));
+        const faults = {
+          'a draining instance got calls': shareOf(all, count) > 0,
+          'calls kept failing': isProtected && failing !== 'all' && errorsOf(calls) >= 2,
+          'calls left a healthy zone': isZoned && failing === 'none' && inOwnZone < staying - 12,
+          'a key had two owners': isKeyed && !isMoved && owners.size !== 50,
+          'an instance was shunned': !isKeyed && !isMoved && isAlike && leastShare < 45 / count,
+        };
+        expect(Object.entries(faults).filter(([, isFound]) => isFound)).toEqual([]);
+      },
+    ),
+    { numRuns: 80 },
+  );
+});

@@ -1,0 +1,137 @@
+/** Clients of a real registry, which call simulated instances with workers and queues, in virtual time. */
+
+import type { Chooser } from '../../../src/clients/chooser.ts';
+import { resolveClientOptions } from '../../../src/clients/client-options.ts';
+import type { ClientOptions } from '../../../src/clients/client-options.ts';
+import { Router } from '../../../src/clients/router.ts';
+import { resultOfStatus } from '../../../src/clients/trial.ts';
+import { seededRandom } from '../../../src/model/random.ts';
+import type { Random } from '../../../src/model/random.ts';
+import type { ServiceRecord } from '../../../src/model/service.ts';
+import { EventQueue } from '../../../src/testing/event-queue.ts';
+import type { Scheduled } from '../../../src/testing/event-queue.ts';
+import { FakeNode } from '../registry/fake-node.ts';
+
+export interface Scene {
+  readonly seconds: number;
+  /** The requests of all clients together. Default 200. */
+  readonly perSecond?: number;
+  /** Whether a request is sent only after the last one has ended. */
+  readonly isOneAtATime?: boolean;
+  readonly clients?: number;
+  /** The instances, which are known by their index. Default: five equal ones. */
+  readonly instances?: readonly Partial<ServiceRecord>[];
+  /** How long a request takes on a normal instance. Default: 10 to 30 ms. */
+  readonly cost?: (random: Random, index: number) => number;
+  /** How long the instance takes for a request of this cost. */
+  readonly takes?: (instance: number, cost: number, now: number) => number;
+  /** The status of an answer that comes at once, or `undefined` if the instance does the work. */
+  readonly refuses?: (instance: number, now: number, random: Random) => number | undefined;
+  readonly workers?: (instance: number) => number;
+  /** A request that finds this many in the queue gets 503. */
+  readonly queueMax?: number;
+  readonly keyOf?: (index: number) => string | undefined;
+  /** What happens to the cluster, by time. */
+  readonly events?: Readonly<Record<number, (node: FakeNode) => void>>;
+  readonly seed?: number;
+}
+
+export interface Call {
+  readonly at: number;
+  readonly instance: number;
+  readonly ms: number;
+  readonly status: number;
+  readonly key: string | undefined;
+}
+
+export function offer(node: FakeNode, index: number, record: Partial<ServiceRecord> = {}): void {
+  node.setMember(`n${index}`, 'alive');
+  node.offer(`n${index}`, 'web', { port: index + 1, ...record });
+}
+
+/** Returns all calls in the order in which they ended. */
+export async function play(scene: Scene, options: ClientOptions = {}): Promise<readonly Call[]> {
+  const { perSecond = 200, queueMax = Infinity, seed = 1 } = scene;
+  const [arrivals, costs, chance] = [
+    seededRandom(seed),
+    seededRandom(seed + 1),
+    seededRandom(seed + 2),
+  ];
+  const node = new FakeNode();
+  await using registry = await node.open();
+  for (const [index, record] of (scene.instances ?? [{}, {}, {}, {}, {}]).entries()) {
+    offer(node, index, record);
+  }
+  let now = 0;
+  const choosers = Array.from({ length: scene.clients ?? 1 }, () => {
+    const router = new Router(registry, resolveClientOptions(options), () => now, chance);
+    return router.chooserOf('web.service.folkmoot') as Chooser;
+  });
+  const events = new EventQueue<Scheduled & { run(): void }>(Infinity);
+  const after = (ms: number, run: () => void): void =>
+    void events.push({ time: now + ms, sequence: 0, run });
+  const lanes = new Map<number, { busy: number; queue: (() => void)[] }>();
+  const calls: Call[] = [];
+
+  const serve = (instance: number, cost: number, answer: (status: number) => void): void => {
+    const lane = lanes.get(instance) ?? { busy: 0, queue: [] };
+    lanes.set(instance, lane);
+    const isFull = lane.busy >= (scene.workers?.(instance) ?? Infinity);
+    const refusal =
+      isFull && lane.queue.length >= queueMax ? 503 : scene.refuses?.(instance, now, chance);
+    const work = (): void => {
+      lane.busy += 1;
+      after(scene.takes?.(instance, cost, now) ?? cost, () => {
+        lane.busy -= 1;
+        lane.queue.shift()?.();
+        answer(200);
+      });
+    };
+    if (refusal !== undefined) after(1, () => answer(refusal));
+    else if (isFull) lane.queue.push(work);
+    else work();
+  };
+  const send = (index: number): void => {
+    if (now >= scene.seconds * 1_000) return;
+    const [at, key] = [now, scene.keyOf?.(index)];
+    const chooser = choosers[Math.floor(arrivals() * choosers.length)] as Chooser;
+    const chosen = chooser.first(key);
+    if (chosen === undefined) throw new Error(`No instance was chosen at ${now} ms.`);
+    const trial = chooser.balancer.begin(chosen, key !== undefined);
+    const instance = chosen.port - 1;
+    serve(instance, scene.cost?.(costs, index) ?? 10 + 20 * costs(), (status) => {
+      trial?.end(resultOfStatus(status));
+      calls.push({ at, instance, ms: now - at, status, key });
+      if (scene.isOneAtATime)
+        after(Math.max(0, at + 1_000 / perSecond - now), () => send(index + 1));
+    });
+    if (!scene.isOneAtATime)
+      after((-Math.log(1 - arrivals()) * 1_000) / perSecond, () => send(index + 1));
+  };
+
+  for (const [at, happen] of Object.entries(scene.events ?? {}))
+    after(Number(at), () => happen(node));
+  send(0);
+  for (let next = events.pop(); next !== undefined; next = events.pop()) {
+    now = next.time;
+    next.run();
+  }
+  return calls;
+}
+
+/** The percentage of the calls that meet the condition. */
+export function percent(calls: readonly Call[], isMeant: (call: Call) => boolean): number {
+  return (100 * calls.filter(isMeant).length) / calls.length;
+}
+
+export const shareOf = (calls: readonly Call[], index: number): number =>
+  percent(calls, ({ instance }) => instance === index);
+
+export const errorsOf = (calls: readonly Call[]): number =>
+  percent(calls, ({ status }) => status !== 200);
+
+/** A percentile of the latency of the successful calls. */
+export function latencyOf(calls: readonly Call[], percentile: number): number {
+  const times = calls.filter(({ status }) => status === 200).map(({ ms }) => ms);
+  return times.toSorted((a, b) => a - b)[Math.floor((times.length * percentile) / 100)] ?? NaN;
+}

@@ -1,0 +1,229 @@
+/** The default strategy in virtual time: it avoids a bad instance, and is never worse than taking turns. */
+
+import { describe, expect, it } from 'vitest';
+
+import type { Random } from '../../../src/model/random.ts';
+import { errorsOf, latencyOf, offer, play, shareOf } from './fleet.ts';
+import type { Call, Scene } from './fleet.ts';
+
+const inTurns = { strategy: 'random' } as const;
+const equal = (count: number) => Array.from({ length: count }, () => ({}));
+const firstTakes = (factor: number) => (instance: number, cost: number) =>
+  instance === 0 ? cost * factor : cost;
+const firstAnswers = (status: number) => (instance: number) =>
+  instance === 0 ? status : undefined;
+const since = (calls: readonly Call[], ms: number) => calls.filter(({ at }) => at >= ms);
+const canary = [{ weight: 2 }, { weight: 19 }, { weight: 19 }];
+const oneAtATime = { perSecond: 5, isOneAtATime: true };
+
+/** Quick routes, slow routes, uploads and long polls. */
+function mixed(random: Random): number {
+  const kind = random();
+  if (kind < 0.7) return 10 + 20 * random();
+  if (kind < 0.9) return 300 + 200 * random();
+  return kind < 0.95 ? 2_000 : 30_000;
+}
+
+function expectEqualShares(calls: readonly Call[], count = 5): void {
+  for (let index = 0; index < count; index += 1) {
+    expect(Math.abs(shareOf(calls, index) - 100 / count)).toBeLessThan(1);
+  }
+}
+
+describe('one bad instance', () => {
+  it.each<[string, Scene]>([
+    ['is 10 times slower', { seconds: 20, takes: firstTakes(10) }],
+    ['is twice as slow', { seconds: 20, takes: firstTakes(2) }],
+    ['of two is slow', { seconds: 20, instances: equal(2), takes: firstTakes(10) }],
+    ['of fifty is slow', { seconds: 20, instances: equal(50), takes: firstTakes(10) }],
+    ['hangs', { seconds: 20, takes: firstTakes(10_000) }],
+    [
+      'pauses for 300 ms every 2 s',
+      {
+        seconds: 14,
+        takes: (instance, cost, now) =>
+          cost + (instance === 0 ? Math.max(0, 300 - ((now + cost + 1_000) % 2_000)) : 0),
+      },
+    ],
+    [
+      'is new and cold',
+      {
+        seconds: 12,
+        instances: equal(4),
+        events: { 2_000: (node) => offer(node, 4) },
+        takes: (instance, cost, now) => cost * (instance === 4 ? Math.max(1, 25 - now / 400) : 1),
+      },
+    ],
+  ])('that %s does not show in the 99th percentile', async (_, scene) => {
+    expect(latencyOf(await play(scene), 99)).toBeLessThan(31);
+    expect(latencyOf(await play(scene, inTurns), 99)).toBeGreaterThan(50);
+  });
+
+  it('that is slow does not show in the 90th percentile when calls are rare', async () => {
+    const calls = await play({ seconds: 65, ...oneAtATime, takes: firstTakes(10) });
+    expect(latencyOf(calls, 90)).toBeLessThan(31);
+  });
+
+  it.each([503, 429])(
+    'that answers %i at once fails less than 1 % of the calls',
+    async (status) => {
+      expect(errorsOf(await play({ seconds: 8, refuses: firstAnswers(status) }))).toBeLessThan(1);
+    },
+  );
+
+  it('is found among slow routes and long polls', async () => {
+    const calls = await play({ seconds: 20, cost: mixed, takes: firstTakes(10) });
+    expect(shareOf(calls, 0)).toBeLessThan(2);
+  });
+
+  it('keeps its keys', async () => {
+    const keyed = {
+      seconds: 5,
+      keyOf: (index: number) => (index % 2 ? `${index % 99}` : undefined),
+    };
+    const ownersOf = (calls: readonly Call[]) =>
+      new Set(calls.flatMap(({ key, instance }) => (key ? [`${key} ${instance}`] : [])));
+    const troubled = await play({ ...keyed, refuses: firstAnswers(503) });
+    expect(ownersOf(troubled)).toEqual(ownersOf(await play(keyed)));
+  });
+});
+
+describe('shares', () => {
+  it('differ by at most one call if calls come one at a time', async () => {
+    const calls = await play({ seconds: 200, ...oneAtATime });
+    const counts = [0, 1, 2, 3, 4].map((index) => (shareOf(calls, index) * calls.length) / 100);
+    expect(Math.max(...counts) - Math.min(...counts)).toBeLessThan(1.01);
+  });
+
+  it.each<[string, Omit<Scene, 'seconds'>]>([
+    ['with slow routes, uploads and long polls', { cost: mixed }],
+    ['if every fifth call is slow', { cost: (_, index) => (index % 5 === 0 ? 500 : 10) }],
+    ['if all fail', { refuses: () => 503 }],
+    ['if all begin to fail', { refuses: (_, now) => (now > 3_000 ? 503 : undefined) }],
+    [
+      'if all fail now and then',
+      { refuses: (_, __, random) => (random() < 0.3 ? 503 : undefined) },
+    ],
+    ['if all become slow', { takes: (_, cost, now) => (now > 3_000 ? 20 * cost : cost) }],
+    ['among fifty clients', { clients: 50, perSecond: 600, workers: () => 4 }],
+  ])('are equal %s', async (_, scene) => {
+    expectEqualShares(await play({ seconds: 10, ...scene }));
+  });
+
+  it.each<[string, Omit<Scene, 'seconds'>]>([
+    ['fail', { refuses: (instance, now) => (instance === 0 || now > 5_000 ? 503 : undefined) }],
+    [
+      'are slow',
+      { takes: (instance, cost, now) => (instance === 0 || now > 5_000 ? 10 : 1) * cost },
+    ],
+  ])('are equal again when the others %s too', async (_, scene) => {
+    expectEqualShares(since(await play({ seconds: 12, ...scene }), 7_000));
+  });
+
+  it.each([undefined, mixed])('follow the weights, however fast a canary is', async (cost) => {
+    const scene = { seconds: 10, instances: canary, takes: firstTakes(0.1), ...(cost && { cost }) };
+    expect(shareOf(await play(scene), 0)).toBeCloseTo(5, 0);
+  });
+
+  it('leave out an instance of weight 0, unless all have that weight', async () => {
+    const scene = { seconds: 2, instances: [{ weight: 0 }, {}, {}], takes: firstTakes(0.1) };
+    expect(shareOf(await play(scene), 0)).toBe(0);
+    expectEqualShares(await play({ seconds: 2, instances: [{ weight: 0 }, { weight: 0 }] }), 2);
+  });
+});
+
+describe('an instance that has recovered', () => {
+  const troubles = (untilMs: number): [string, Omit<Scene, 'seconds'>][] => [
+    [
+      'failures',
+      { refuses: (instance, now) => (instance === 0 && now < untilMs ? 503 : undefined) },
+    ],
+    [
+      'slowness',
+      { takes: (instance, cost, now) => (instance === 0 && now < untilMs ? 9 : 1) * cost },
+    ],
+  ];
+
+  it.each(troubles(9_500))('from %s has its share within 10 s', async (_, scene) => {
+    expectEqualShares(since(await play({ seconds: 23, ...scene }), 19_500));
+  });
+
+  it.each(troubles(100_000))('from %s has its share within 200 rare calls', async (_, scene) => {
+    expectEqualShares(since(await play({ seconds: 200, ...oneAtATime, ...scene }), 140_000));
+  });
+});
+
+describe('taking turns does no better', () => {
+  it.each<[string, Omit<Scene, 'seconds'>]>([
+    ['near saturation', { perSecond: 450, workers: () => 2 }],
+    ['under overload', { perSecond: 310, workers: () => 1, queueMax: 20 }],
+    [
+      'if the others cannot carry the load of a distant instance',
+      { perSecond: 450, workers: (instance) => (instance ? 2 : 20), takes: firstTakes(3) },
+    ],
+    [
+      'if the others shed the load of a small instance',
+      {
+        perSecond: 350,
+        instances: equal(2),
+        workers: (instance) => (instance ? 5 : 3),
+        queueMax: 2,
+      },
+    ],
+  ])('%s', async (_, given) => {
+    const scene = { seconds: 30, ...given };
+    const [aware, plain] = [await play(scene), await play(scene, inTurns)];
+    expect(errorsOf(aware)).toBeLessThan(errorsOf(plain) + 0.5);
+    expect(latencyOf(aware, 90)).toBeLessThan(1.15 * latencyOf(plain, 90));
+  });
+});
+
+describe('with outlier detection', () => {
+  it.each([{}, inTurns])(
+    'a zone that fails loses its calls, and gets them back (%j)',
+    async (more) => {
+      const instances = ['a', 'a', 'b', 'b', 'b', 'b'].map((zone) => ({ zone }));
+      const refuses = (instance: number, now: number) =>
+        instance < 2 && now < 5_000 ? 503 : undefined;
+      const options = { preferZone: 'a', outlierDetection: { baseEjectionTimeMs: 5_000 }, ...more };
+      const calls = await play({ seconds: 22, perSecond: 100, instances, refuses }, options);
+      expect(errorsOf(calls.filter(({ at }) => at > 1_000 && at < 5_000))).toBeLessThan(2);
+      expect(since(calls, 20_000).filter(({ instance }) => instance >= 2)).toEqual([]);
+    },
+  );
+
+  it('an instance that is gone does not keep its replacement from being ejected', async () => {
+    const replace: Scene['events'] = {
+      2_000: (node) => {
+        node.withdraw('n0', 'web');
+        offer(node, 5);
+      },
+    };
+    const refuses = (instance: number) => (instance % 5 === 0 ? 503 : undefined);
+    const options = { outlierDetection: true, ...inTurns };
+    const calls = await play({ seconds: 4, refuses, events: replace }, options);
+    expect(calls.filter(({ instance }) => instance === 5)).toHaveLength(5);
+  });
+
+  it('an ejection outlasts a spell of maintenance, but not the registration', async () => {
+    const events: Scene['events'] = {
+      1_000: (node) => offer(node, 0, { mode: 'maintenance' }),
+      1_500: (node) => offer(node, 0),
+      3_000: (node) => node.withdraw('n0', 'web'),
+      3_500: (node) => offer(node, 0),
+    };
+    const refuses = (instance: number, now: number) =>
+      instance === 0 && now < 1_000 ? 503 : undefined;
+    const calls = await play(
+      { seconds: 6, refuses, events },
+      { outlierDetection: true, ...inTurns },
+    );
+    expect(
+      shareOf(
+        calls.filter(({ at }) => at > 1_000 && at < 3_500),
+        0,
+      ),
+    ).toBe(0);
+    expectEqualShares(since(calls, 3_500));
+  });
+});
