@@ -56,6 +56,17 @@ export const callSections: Sections = {
       },
     },
     {
+      seen: 'The oldest entry is dropped',
+      bounds: {
+        'clients/instance-records.ts': [
+          '{recordedServicesMax} services whose instances one client keeps records of',
+        ],
+        'registry/lookup/avoidances.ts': [
+          '{avoidanceCountersMax} counters of instances that clients avoid',
+        ],
+      },
+    },
+    {
       seen: '`createNode` fails with `ERR_BIND`',
       bounds: {
         'workers/network/udp-tcp-transport.ts': [
