@@ -44,7 +44,7 @@ export const calls: Scenario = {
     "with undici's `Agent`, Node's `Agent`, or the `round_robin` balancer of grpc-js.",
     'Each of the other rows shows the CPU time of a variant, divided by the CPU time of the baseline. The baseline and its variants run in the same process, in alternating rounds.',
     'The "floor" rows show what one feature of the client library costs without Folkmoot. They are calls by address, as in the baseline. With undici, they add an interceptor that does nothing. With `node:http`, they add the idle timeout for sockets that `RegistryAgent` also sets.',
-    'The "shuffled" rows are calls by address in random order, which makes the CPU caches less effective. In the rows "by name", the caller uses the service name, and Folkmoot picks the instances in random order. In the row "round-robin", the caller also uses the service name, but Folkmoot picks the instances in turn.',
+    'The "shuffled" rows are calls by address in random order, which makes the CPU caches less effective. In the rows "by name", the caller uses the service name, and Folkmoot picks the instances with its default strategy. In the row "round-robin", the caller also uses the service name, but Folkmoot picks the instances in turn.',
     'The "guarded" rows are calls by name with `outlierDetection`. With undici and `node:http`, the guarded calls also use `retryBudget`. The row "interceptor" uses `registryInterceptor`, while the other undici calls by name use `registryDispatcher`.',
   ].join(' '),
   kinds: ['ours'],
