@@ -11,6 +11,7 @@ import { detection } from './scenarios/detection.ts';
 import { eventLoad } from './scenarios/event-load.ts';
 import { eventRate, eventSize } from './scenarios/event-rate.ts';
 import { events } from './scenarios/events.ts';
+import { fairness, fleet } from './scenarios/fleet.ts';
 import { idle } from './scenarios/idle.ts';
 import { join } from './scenarios/join.ts';
 import { memoryUse } from './scenarios/memory.ts';
@@ -43,6 +44,8 @@ export const scenarios: readonly Scenario[] = [
   rpc,
   consulPorts,
   clients,
+  fleet,
+  fairness,
   calls,
   vanish,
   partitions,
