@@ -15,6 +15,10 @@ import { percentile } from '../statistics.ts';
 
 const count = 5;
 
+/** No request is sent while each contender has this many open. If more than this share is not sent, the run warns. */
+const openMax = 50;
+const skippedMax = 0.05;
+
 interface Call extends Answer {
   readonly ms: number;
 }
@@ -139,13 +143,16 @@ async function drive(
   const results = new Map(Array.from(players.keys(), (name) => [name, new Array<Call>()]));
   const order = [...players].map(([name, player], lane) => ({ name, player, lane }));
   const running: Promise<void>[] = [];
+  let [open, due] = [0, 0];
   const send = async (
     { name, player, lane }: (typeof order)[number],
     costMs: number,
     client: number,
   ) => {
     const sentAt = now();
+    open += 1;
     const answer = await player.send(`/${lane}/${costMs}`, client);
+    open -= 1;
     if (sentAt >= countsFromMs) results.get(name)?.push({ ...answer, ms: now() - sentAt });
   };
   for (
@@ -155,7 +162,8 @@ async function drive(
   ) {
     if (dueMs > now()) await pause(dueMs - now());
     // After a stall of this machine, a burst of overdue requests would measure the stall.
-    if (now() - dueMs > 30) continue;
+    due += 1;
+    if (now() - dueMs > 30 || open > openMax * order.length) continue;
     const [costMs, client] = [
       scene.cost?.(random) ?? 10 + 20 * random(),
       Math.floor(random() * clients),
@@ -165,5 +173,10 @@ async function drive(
     running.push(...order.map((one) => send(one, costMs, client)));
   }
   await Promise.all(running);
+  const skipped = 1 - running.length / order.length / due;
+  if (skipped > skippedMax)
+    console.warn(
+      `This machine is too busy: ${Math.round(100 * skipped)} % of the requests were not sent.`,
+    );
   return results;
 }
