@@ -137,7 +137,7 @@ describe('a client of folkmoot:///log', () => {
       const ill = await start('ill', {}, false, code);
       const registry = new FakeRegistry();
       registry.set([ill.instance, well.instance]);
-      const client = clientOf(registry, {}, 'log', options);
+      const client = clientOf(registry, {}, 'log', { strategy: 'random', ...options });
       await waitFor(async () => (await outcome(client)) !== undefined, {
         describe: 'the one that fails is called',
       });

@@ -307,7 +307,7 @@ it('an instance that answers with errors is not asked for a while, if that is as
   const registry = new FakeRegistry();
   registry.set([ill.instance, well.instance]);
   const [plain, detecting] = [{}, { outlierDetection: true }].map((options) =>
-    dispatcherOf(registry, options),
+    dispatcherOf(registry, { strategy: 'random', ...options }),
   );
   const answers = async (dispatcher: typeof plain): Promise<readonly string[]> => {
     const all: string[] = [];
