@@ -1,7 +1,12 @@
 /** Timers for checks, built on Node.js timers. They do not keep the process alive. */
 
 import { timerMsMax } from '../model/timer.ts';
-import type { TimerFunctions } from './running-check.ts';
+
+/** Timer functions as XState expects them. */
+export interface TimerFunctions {
+  setTimeout(fn: () => void, ms: number): unknown;
+  clearTimeout(id: unknown): void;
+}
 
 /** A chain of Node.js timers. One Node.js timer waits at most 24 days, but a TTL can be a year. */
 interface LongTimer {

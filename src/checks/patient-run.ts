@@ -9,7 +9,7 @@ import { ownCheckHeader } from '../model/check-kinds.ts';
 import { isSaturated } from '../system/heartbeat.ts';
 import type { Workload } from '../system/heartbeat.ts';
 import type { CheckProbe } from './check-spec.ts';
-import type { TimerFunctions } from './running-check.ts';
+import type { TimerFunctions } from './host-clock.ts';
 
 export interface Patience {
   readonly timeoutMs: number;

@@ -10,16 +10,13 @@ import type { CheckOutput, CheckStatus, CheckSummary } from '../model/service.ts
 import { checkTimeMsMax, summaryOf } from './check-spec.ts';
 import type { CheckSpec, CheckStart } from './check-spec.ts';
 import { clipped } from './clipped.ts';
+import type { TimerFunctions } from './host-clock.ts';
 import { patientRun } from './patient-run.ts';
 import { checkSlotMsMax } from './semaphore.ts';
 import type { Workload } from '../system/heartbeat.ts';
 import type { Semaphore } from '../system/semaphore.ts';
 
-/** Timer functions as XState expects them. */
-export interface TimerFunctions {
-  setTimeout(fn: () => void, ms: number): unknown;
-  clearTimeout(id: unknown): void;
-}
+export type { TimerFunctions };
 
 export interface RunningCheckOptions {
   readonly spec: CheckSpec;
