@@ -156,8 +156,8 @@ export class LoadWatch {
 
   #probed(probe: Timed, avoidance: Avoidance, fault: Fault, hasFault: boolean, now: number): void {
     const { record } = probe;
-    // A response that begins in time can still end in a failure.
-    if (!hasFault && fault === 'slow' && avoidance.fault === 'failing') return;
+    // Only its result shows whether the instance still fails.
+    if (fault === 'slow' && avoidance.fault === 'failing') return;
     probe.probed = undefined;
     const chance = hasFault ? this.#chanceOf(record, fault) : 1;
     if (chance >= normalChance) return end(record, now);
