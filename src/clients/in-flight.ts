@@ -13,6 +13,8 @@ export abstract class InFlight implements Listed {
   quietTicks = -1;
   /** The value that {@link quietTicks} must reach before this request triggers another ping. */
   pingAfterTicks = 0;
+  /** Whether this request's silence is a reason to ping the instance's node. */
+  mayPing = true;
   /**
    * The request's progress. It is tracked only while the instance's node counts as failed.
    * `progress` is `received + sent` at the last scan. `since` is the time when `progress` last changed.
@@ -34,6 +36,6 @@ export abstract class InFlight implements Listed {
    */
   abstract unreachable(): void;
 
-  /** Called once when the node has failed and no data was exchanged for `silenceMs`. The request must end. */
+  /** Called once when the node has failed, its machine does not answer, and no data was exchanged for `silenceMs`. The request must end. */
   abstract lost(error: FolkmootError): void;
 }

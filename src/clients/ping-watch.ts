@@ -1,7 +1,7 @@
 /**
  * Detects dead machines long before gossip declares them failed. When a request receives no data for much longer than
  * usual, the local node pings the instance's node. A slow request handler cannot delay the ack, because pings are
- * answered on another thread. So a missing ack means that the machine or the network has failed.
+ * answered on another thread. So a missing ack means that the node, its machine or the network has failed.
  *
  * Time is counted in timer ticks, so that a blocked local event loop counts as only one tick of silence.
  */
@@ -9,6 +9,7 @@
 import type { Reachability } from '../registry/api.ts';
 import { BoundedMap } from './bounded-map.ts';
 import type { InFlight } from './in-flight.ts';
+import type { MachineWatch } from './machine-watch.ts';
 
 /** Minimum number of timer ticks without data before a request triggers a ping. */
 const ticksPerQuiet = 2;
@@ -34,15 +35,17 @@ interface Peer {
 export class PingWatch {
   readonly #reachability: Reachability;
   readonly #requests: Iterable<InFlight>;
+  readonly #machines: MachineWatch;
   /** The ping state of each node, by name. A node is added when a request to it gets no data for one timer tick. */
   readonly #peers = new BoundedMap<string, Peer>(peersMax);
   /** The names of the nodes that are late in answering a ping. New requests avoid these nodes. */
   readonly avoided = new Set<string>();
   #tick = 0;
 
-  constructor(reachability: Reachability, requests: Iterable<InFlight>) {
+  constructor(reachability: Reachability, requests: Iterable<InFlight>, machines: MachineWatch) {
     this.#reachability = reachability;
     this.#requests = requests;
+    this.#machines = machines;
   }
 
   get tickMs(): number {
@@ -68,7 +71,7 @@ export class PingWatch {
   tick(): void {
     this.#tick += 1;
     for (const request of this.#requests) {
-      if (!this.listen(request)) this.#noteSilence(request);
+      if (!this.listen(request) && request.mayPing) this.#noteSilence(request);
     }
   }
 
@@ -84,7 +87,11 @@ export class PingWatch {
     if (this.#tick - peer.heardAt < ticksPerQuiet) return;
     // If a ping has had no answer for a whole tick, new requests avoid the node. A false alarm is harmless.
     const { pingedAt = this.#tick } = peer;
-    if (pingedAt < this.#tick && peer.heardAt < pingedAt) this.avoided.add(node);
+    if (pingedAt < this.#tick && peer.heardAt < pingedAt) {
+      this.avoided.add(node);
+      // The first question starts the probes, so that their result is there when the ping times out.
+      this.#machines.stateOf(request.instance);
+    }
     if (request.quietTicks < Math.max(ticksPerQuiet, peer.usualTicks, request.pingAfterTicks))
       return;
     // Double the time until the next ping, so that a long poll or an idle stream causes only a few pings.
@@ -100,7 +107,9 @@ export class PingWatch {
     while ((await this.#reachability.isSilent(node)) && peer.heardAt < pingedAt) {
       this.avoided.add(node);
       for (const request of this.#requests) {
-        if (request.instance.node === node) request.unreachable();
+        const { instance } = request;
+        if (instance.node === node && this.#machines.stateOf(instance) !== 'up')
+          request.unreachable();
       }
     }
     this.avoided.delete(node);

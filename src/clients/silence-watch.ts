@@ -2,9 +2,11 @@
 
 import { FolkmootError } from '../model/error.ts';
 import type { ServiceInstance } from '../registry/api.ts';
+import type { GossipAddresses } from '../registry/gossip-addresses.ts';
 import { addressOf } from './address-of.ts';
 import type { ServiceReader } from './client-options.ts';
 import type { InFlight } from './in-flight.ts';
+import { MachineWatch } from './machine-watch.ts';
 import { PingWatch } from './ping-watch.ts';
 import { Roster } from './roster.ts';
 
@@ -14,23 +16,27 @@ const checkMsMax = 1_000;
 type ByNode = ReadonlyMap<string, readonly ServiceInstance[]>;
 
 /**
- * Ends a request if its target node has failed and no data flows. Both conditions are needed, because a node might
- * still serve requests while its gossip is blocked. {@link PingWatch} reacts sooner, but never makes a request fail.
+ * Ends a request if its target node has failed, the node's machine does not answer, and no data flows. All three are
+ * needed, because an instance may be well while its agent is dead or its gossip is blocked. {@link PingWatch} reacts
+ * sooner, but never makes a request fail.
  */
 export class SilenceWatch {
   readonly #registry: Pick<ServiceReader, 'watch'>;
   readonly #silenceMs: number;
   readonly #now: () => number;
   readonly #requests = new Roster<InFlight>();
+  readonly #machines: MachineWatch;
   /** Pings a node when a request to it gets no response. `undefined` if the registry does not use gossip. */
   readonly #pings: PingWatch | undefined;
   #timers: NodeJS.Timeout[] = [];
 
-  constructor(registry: ServiceReader, silenceMs: number, now: () => number) {
+  constructor(registry: ServiceReader & GossipAddresses, silenceMs: number, now: () => number) {
     this.#registry = registry;
     this.#silenceMs = silenceMs;
     this.#now = now;
-    this.#pings = registry.reachability && new PingWatch(registry.reachability, this.#requests);
+    this.#machines = new MachineWatch(registry, Math.min(silenceMs, checkMsMax));
+    this.#pings =
+      registry.reachability && new PingWatch(registry.reachability, this.#requests, this.#machines);
   }
 
   /** Whether the instance's node is being pinged and does not answer. */
@@ -56,6 +62,7 @@ export class SilenceWatch {
   close(): void {
     for (const request of this.#requests) this.#requests.delete(request);
     for (const timer of this.#timers.splice(0)) clearInterval(timer);
+    this.#machines.close();
   }
 
   #start(): void {
@@ -83,8 +90,9 @@ export class SilenceWatch {
   #endIfSilent(request: InFlight): void {
     const { silence } = request;
     const progress = request.received + request.sent;
+    const isMachineGone = this.#machines.stateOf(request.instance) === 'gone';
     if (silence?.progress !== progress) request.silence = { progress, since: this.#now() };
-    else if (this.#now() - silence.since >= this.#silenceMs) {
+    else if (isMachineGone && this.#now() - silence.since >= this.#silenceMs) {
       this.#requests.delete(request);
       request.lost(
         lostError(
@@ -120,7 +128,7 @@ function hasFailed(
 ): boolean | undefined {
   const same = sameNode.find((one) => addressOf(one) === addressOf(instance));
   if (same !== undefined) return same.nodeStatus === 'failed' && !same.isStale;
-  // A higher epoch on the same node means that the node has restarted, so the instance's process is gone.
+  // A higher epoch on the same node means that the node has restarted, and no longer offers the instance.
   return sameNode.some(({ epoch }) => epoch > instance.epoch) || undefined;
 }
 

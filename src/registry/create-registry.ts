@@ -17,6 +17,7 @@ import { memberSource } from './member-source.ts';
 import { catalogueOf } from './view/node-catalogue.ts';
 import type { NodeCatalogue } from './view/node-catalogue.ts';
 import { CoordinateCache } from './lookup/coordinate-cache.ts';
+import { gossipAddressIn } from './gossip-addresses.ts';
 import { reachabilityOf } from './reachability.ts';
 import { registrarClient } from './own-services/registrar-client.ts';
 import { Registrations } from './own-services/registrations.ts';
@@ -150,6 +151,7 @@ function partsOf(base: Base, giveBack: () => void): RegistryParts {
     source: memberSource({ node, internals, ask, store }),
     readiness,
     reachability: reachabilityOf(internals),
+    gossipAddressOf: gossipAddressIn(node.members),
     // The cast is safe: `internalsOf(node)` has succeeded, so the node comes from `createNode`.
     host: { log, node: node as FolkmootNode },
     typed: new TypedInstances(log),

@@ -15,6 +15,7 @@ import type { ResolveTools } from './lookup/resolve.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 import type { ServiceChanges, ServiceIndex } from './view/service-index.ts';
 import type { NodeRecordInput, ResolvedService } from './options/service-options.ts';
+import type { GossipAddresses } from './gossip-addresses.ts';
 import type { TypedInstances } from './lookup/typed-instances.ts';
 
 /** The cluster state that the registry reads: all known instances, and whether the registry is frozen. */
@@ -55,7 +56,7 @@ export interface ServiceParser {
   ): ResolvedService;
 }
 
-export interface RegistryParts extends ServiceParser {
+export interface RegistryParts extends ServiceParser, GossipAddresses {
   readonly options: Pick<ResolvedRegistryOptions, 'limits' | 'minHealthy'>;
   readonly clock: Clock;
   readonly view: RegistryView;

@@ -82,6 +82,10 @@ export class ServiceRegistry implements RegistryWithPartitions {
     return this.#parts.reachability;
   }
 
+  get gossipAddressOf(): RegistryParts['gossipAddressOf'] {
+    return this.#parts.gossipAddressOf;
+  }
+
   get isReady(): boolean {
     return this.#parts.readiness?.isReady ?? true;
   }

@@ -2,10 +2,12 @@
 
 import type { CoordinateView } from '../../coordinates/proximity.ts';
 import { FolkmootError } from '../../model/error.ts';
+import type { Member } from '../../model/member.ts';
 import type { CheckOutput } from '../../model/service.ts';
 import type { Registry } from '../../registry/api.ts';
 import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
 import { systemClock } from '../../registry/clock.ts';
+import { gossipAddressIn } from '../../registry/gossip-addresses.ts';
 import { Registrations } from '../../registry/own-services/registrations.ts';
 import { RoundRobin } from '../../registry/lookup/round-robin.ts';
 import { ServiceRegistry } from '../../registry/service-registry.ts';
@@ -39,6 +41,7 @@ const nowhere: CoordinateView = new Map();
 
 export function observedRegistry(
   view: ServiceView,
+  members: ReadonlyMap<string, Member>,
   link: ObserverLink,
   { registry: options, log }: ResolvedObserverOptions,
 ): ObservedRegistry {
@@ -48,6 +51,7 @@ export function observedRegistry(
     host: { log },
     clock: systemClock,
     view,
+    gossipAddressOf: gossipAddressIn(members),
     source: {
       parseName: parseServiceName,
       outputs: (node, id) =>

@@ -76,7 +76,7 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
     member$,
     status$,
     suspicion$,
-    registry: observedRegistry(services, link, resolved),
+    registry: observedRegistry(services, members, link, resolved),
     source$: link.source.asObservable(),
     close,
     [Symbol.asyncDispose]: close,

@@ -3,12 +3,14 @@
 import type { FolkmootError } from '../../model/error.ts';
 import { nameKey } from '../../model/service.ts';
 import type { Registry, ResolveOptions, ServiceInstance, WaitForOptions } from '../api.ts';
+import type { GossipAddresses } from '../gossip-addresses.ts';
 import type { PreparedQuery } from '../lookup/prepared-query.ts';
 import { isMeant, selectionOf } from '../lookup/selection.ts';
 import { waitUntil } from '../lookup/wait-for.ts';
 import type { Partitions } from './api.ts';
 
-type Reader = Registry & { prepare?(service: string, options: ResolveOptions): PreparedQuery };
+type Reader = Registry &
+  GossipAddresses & { prepare?(service: string, options: ResolveOptions): PreparedQuery };
 
 /** Look-ups without a key, and those of other services, go to the registry. */
 export function routingOf(
@@ -49,6 +51,7 @@ export function routingOf(
     get isReady() {
       return registry.isReady;
     },
+    ...(registry.gossipAddressOf && { gossipAddressOf: registry.gossipAddressOf }),
     ...(registry.prepare && { prepare: registry.prepare.bind(registry) }),
   };
 }
