@@ -7,13 +7,14 @@ import { BoundedMap } from '../bounded-map.ts';
 import { demandRegistry, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions, ServiceReader } from '../client-options.ts';
 import { Router } from '../router.ts';
-import { dial } from './dial.ts';
+import type { Route } from './dial.ts';
+import { EarlySocket } from './early-socket.ts';
 import { ServiceSocket } from './service-socket.ts';
 
 /** Maximum number of different sets of options whose `Router` is kept for one registry. */
 const routersMax = 64;
 
-/** The options of `connect`. They mean the same as for the HTTP clients. */
+/** The options of `createSocket` and `connect`. They mean the same as for the HTTP clients. */
 export type ConnectOptions = Pick<
   ClientOptions,
   | 'attemptsMax'
@@ -49,9 +50,23 @@ const optionNames = [
 const routers = new WeakMap<ServiceReader, BoundedMap<string, Router>>();
 
 /**
- * Opens a TCP connection to a healthy instance of a service, and tries other instances if that fails. `name` is
- * `service` or `tag.service`. Like `net.connect`, it returns the socket at once, and the socket emits `connect` or
- * `error`. If no instance accepts, the error has the code `ERR_NO_INSTANCE`.
+ * Like `new net.Socket()`, but the socket's method `connect` chooses a healthy instance of a service, and tries other
+ * instances if that fails. `name` is `service` or `tag.service`. If the service has no instance, the socket fails with
+ * `ERR_NO_INSTANCE`. If no instance accepts, it fails with the code of the last attempt, such as `ECONNREFUSED`.
+ *
+ * @throws FolkmootError `ERR_OPTION`.
+ */
+export function createSocket(
+  registry: ServiceReader,
+  name: string,
+  options: ConnectOptions = {},
+): ServiceSocket {
+  return new ServiceSocket(routeOf(registry, name, options));
+}
+
+/**
+ * Like {@link createSocket}, but the socket connects at once, as with `net.connect`. If no instance accepts, the error
+ * has the code `ERR_NO_INSTANCE`.
  *
  * @throws FolkmootError `ERR_OPTION`.
  */
@@ -60,6 +75,10 @@ export function connect(
   name: string,
   options: ConnectOptions = {},
 ): ServiceSocket {
+  return new EarlySocket(routeOf(registry, name, options));
+}
+
+function routeOf(registry: ServiceReader, name: string, options: ConnectOptions): Route {
   demandRegistry(registry, 'resolve');
   refuseUnknown('', options, optionNames);
   const { rendezvousKey: key } = options;
@@ -72,8 +91,7 @@ export function connect(
   if (!chooser || !isServiceName(chooser.target.service)) {
     throw optionError('name', name, "Give the name of a service, such as 'db' or 'primary.db'.");
   }
-  const route = { router, chooser, key, timeoutMs: resolved.connectTimeoutMs };
-  return new ServiceSocket((signal) => dial(route, signal));
+  return { registry, options: resolved, router, chooser, key };
 }
 
 function routerOf(registry: ServiceReader, options: ResolvedClientOptions): Router {

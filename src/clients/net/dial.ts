@@ -1,109 +1,170 @@
-/** Establishes a TCP connection to an instance of a service, and moves on to other instances if that fails. */
-
-import { once } from 'node:events';
-import { connect } from 'node:net';
-import type { Socket } from 'node:net';
+/** Decides which instances a socket tries, and when it gives one up. */
 
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { Chooser, FailedAttempt } from '../chooser.ts';
+import type { ResolvedClientOptions, ServiceReader } from '../client-options.ts';
 import { InFlight } from '../in-flight.ts';
 import type { Router } from '../router.ts';
+import { meaningOf } from '../service-host.ts';
 import { unreachableError } from '../silence-watch.ts';
-import type { SilenceWatch } from '../silence-watch.ts';
 
 export interface Route {
+  readonly registry: ServiceReader;
+  readonly options: ResolvedClientOptions;
   readonly router: Router;
   readonly chooser: Chooser;
   /** The key for rendezvous hashing. */
   readonly key: string | undefined;
-  /** The timeout of each attempt. */
-  readonly timeoutMs: number;
 }
 
-/** A connection to one instance. It is watched only while it waits for that instance, because it may idle for hours. */
-export class Link extends InFlight {
-  readonly socket: Socket;
-  /** Writes do not count as progress: the kernel keeps accepting them after the peer has vanished. */
+/** The socket that makes the attempts. */
+export interface Caller {
+  /** Whether the socket can give up its current attempt for another. */
+  canMove(): boolean;
+  /** Ends the current attempt, if there is one, and begins the next. */
+  attempt(instance: ServiceInstance): void;
+  fail(error: Error): void;
+  /** Creates the error for attempts that have all failed. */
+  errorOf(failures: readonly FailedAttempt[]): Error;
+}
+
+class Attempt extends InFlight {
+  readonly received = 0;
   readonly sent = 0;
-  /** Called while the instance's node does not answer pings. */
-  onUnreachable: (() => void) | undefined;
-  readonly #silences: SilenceWatch;
-  #isWaiting = false;
+  readonly #dial: Dial;
 
-  constructor(instance: ServiceInstance, silences: SilenceWatch) {
+  constructor(instance: ServiceInstance, dial: Dial) {
     super(instance);
-    this.#silences = silences;
-    this.socket = connect({ host: instance.address, port: instance.port, allowHalfOpen: true });
-    // Errors are reported by `dial` and by the owner of the link. This listener covers an abandoned attempt.
-    this.socket.on('error', () => undefined).on('close', () => this.setWaiting(false));
-    this.setWaiting(true);
-  }
-
-  get received(): number {
-    return this.socket.bytesRead;
-  }
-
-  setWaiting(isWaiting: boolean): void {
-    if (isWaiting === this.#isWaiting) return;
-    this.#isWaiting = isWaiting;
-    if (isWaiting) this.#silences.add(this);
-    else this.#silences.delete(this);
+    this.#dial = dial;
   }
 
   unreachable(): void {
-    this.onUnreachable?.();
+    this.#dial.move(unreachableError(this.instance));
   }
 
   lost(error: FolkmootError): void {
-    this.socket.destroy(error);
+    this.#dial.failed(error);
   }
 }
 
-/** @throws FolkmootError `ERR_NO_INSTANCE` if no instance accepts. If the signal is aborted, its reason is thrown. */
-export async function dial(route: Route, signal: AbortSignal): Promise<Link> {
-  const { router, chooser, key, timeoutMs } = route;
-  let instance = chooser.first(key);
-  if (instance === undefined) {
-    await chooser.wait(signal);
-    instance = chooser.first(key);
+export class Dial {
+  readonly #route: Route;
+  readonly #caller: Caller;
+  readonly #failures: FailedAttempt[] = [];
+  /** The instances that were given up although they might still have accepted. */
+  readonly #slow: ServiceInstance[] = [];
+  #attempt: Attempt | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #waiting: AbortController | undefined;
+  #isOver = false;
+
+  constructor(route: Route, caller: Caller) {
+    this.#route = route;
+    this.#caller = caller;
+    // By the next tick, the program has put TLS on top of the socket, if it wants to.
+    process.nextTick(() => this.#step(() => this.#begin()));
   }
-  const failures: FailedAttempt[] = [];
-  while (instance !== undefined) {
-    signal.throwIfAborted();
-    const link: Link = new Link(instance, router.silences);
-    link.onUnreachable = () => {
-      const hasOther = chooser.instead(link.instance, failures, key) !== undefined;
-      if (hasOther) link.lost(unreachableError(link.instance));
-    };
+
+  /** Whether a failure of the current attempt could lead to an attempt at another instance. */
+  get hasAlternative(): boolean {
+    const { registry, options, chooser } = this.#route;
+    if (options.attemptsMax === 1) return false;
+    const { service, tag } = meaningOf(chooser.target, registry);
+    const selection = { ...options.selection, ...(tag !== undefined && { tag }) };
+    return registry.resolve(service, selection).length > 1;
+  }
+
+  /** Ends the dial, and returns the instance that has accepted. */
+  connected(): ServiceInstance | undefined {
+    const instance = this.#attempt?.instance;
+    if (instance !== undefined) this.#route.router.ejections.delete(instance);
+    this.close();
+    return instance;
+  }
+
+  failed(error: Error): void {
+    this.#step(() => {
+      const { chooser, key } = this.#route;
+      this.#giveUp(error);
+      const next = this.#caller.canMove()
+        ? (chooser.retry(this.#failures, key) ?? this.#slow.shift())
+        : undefined;
+      if (next === undefined) throw this.#caller.errorOf(this.#failures);
+      this.#try(next);
+    });
+  }
+
+  /** Gives up an attempt that has not failed, but only if another instance can be tried instead. */
+  move(error: Error): void {
+    this.#step(() => {
+      const { chooser, key } = this.#route;
+      const instance = this.#attempt?.instance;
+      if (instance === undefined || !this.#caller.canMove()) return;
+      const other = chooser.instead(instance, this.#failures, key);
+      if (other === undefined) return;
+      this.#giveUp(error);
+      this.#slow.push(instance);
+      this.#try(other);
+    });
+  }
+
+  close(): void {
+    this.#isOver = true;
+    this.#waiting?.abort();
+    this.#endAttempt();
+  }
+
+  #begin(): void {
+    const { chooser, key } = this.#route;
+    const instance = chooser.first(key);
+    if (instance !== undefined) return this.#try(instance);
+    if (this.#waiting !== undefined) throw chooser.noInstance([]);
+    this.#waiting = new AbortController();
+    chooser.wait(this.#waiting.signal).then(
+      () => this.#step(() => this.#begin()),
+      (error: Error) => this.#step(() => this.#caller.fail(error)),
+    );
+  }
+
+  #try(instance: ServiceInstance): void {
+    const attempt = new Attempt(instance, this);
+    this.#attempt = attempt;
+    this.#route.router.silences.add(attempt);
+    // After the event loop was blocked, timers run before I/O, so give up only after the next poll.
+    const expire = (): void => void setImmediate(() => this.#timedOut(attempt));
+    this.#timer = setTimeout(expire, this.#route.options.connectTimeoutMs).unref();
+    this.#caller.attempt(instance);
+  }
+
+  #timedOut(attempt: Attempt): void {
+    if (attempt !== this.#attempt) return;
+    const { connectTimeoutMs, isConnectTimeoutSet } = this.#route.options;
+    const error = new FolkmootError('ERR_TIMEOUT', `No connection within ${connectTimeoutMs} ms.`);
+    // A plain socket has no such timeout. So by default, the last possible attempt keeps waiting.
+    if (isConnectTimeoutSet) this.failed(error);
+    else this.move(error);
+  }
+
+  #giveUp(error: Error): void {
+    const instance = this.#attempt?.instance;
+    if (instance === undefined) return;
+    this.#endAttempt();
+    this.#route.router.ejections.add(instance);
+    this.#failures.push({ instance, failure: 'refused', error });
+  }
+
+  #endAttempt(): void {
+    clearTimeout(this.#timer);
+    if (this.#attempt !== undefined) this.#route.router.silences.delete(this.#attempt);
+    this.#attempt = undefined;
+  }
+
+  #step(step: () => void): void {
     try {
-      await established(link, timeoutMs, signal);
-      router.ejections.delete(instance);
-      return link;
+      if (!this.#isOver) step();
     } catch (error) {
-      link.socket.destroy();
-      signal.throwIfAborted();
-      router.ejections.add(instance);
-      failures.push({ instance, failure: 'refused', error });
-      instance = chooser.retry(failures, key);
+      this.#caller.fail(error as Error);
     }
-  }
-  throw chooser.noInstance(failures);
-}
-
-async function established(link: Link, timeoutMs: number, signal: AbortSignal): Promise<void> {
-  const { socket } = link;
-  const giveUp = (): void => {
-    const error = new FolkmootError('ERR_TIMEOUT', `No connection within ${timeoutMs} ms.`);
-    if (socket.connecting) socket.destroy(error);
-  };
-  // After the event loop was blocked, timers run before I/O, so look at the socket only after the next poll.
-  const timer = setTimeout(() => setImmediate(giveUp), timeoutMs);
-  try {
-    await once(socket, 'connect', { signal });
-  } finally {
-    clearTimeout(timer);
-    link.onUnreachable = undefined;
-    link.setWaiting(false);
   }
 }

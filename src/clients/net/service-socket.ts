@@ -1,32 +1,29 @@
-/** The socket that `connect` returns. */
+/** The socket that `createSocket` returns. */
 
+import { connect, isIP } from 'node:net';
 import type { Socket } from 'node:net';
-import { Duplex } from 'node:stream';
 
 import type { ServiceInstance } from '../../registry/api.ts';
-import type { Link } from './dial.ts';
+import type { FailedAttempt } from '../chooser.ts';
+import { Dial } from './dial.ts';
+import type { Route } from './dial.ts';
+import { Link } from './link.ts';
+import { isUnderTls } from './node-internals.ts';
+import { RedialingSocket } from './redialing-socket.ts';
 
-type Callback = (error?: Error | null) => void;
-
-/**
- * A duplex stream with the methods and events of `net.Socket` that client libraries use. It is not a `net.Socket`,
- * because a `net.Socket` ends with its first failed attempt. Data that is written early waits for the connection.
- */
-export class ServiceSocket extends Duplex {
-  readonly #destroyed = new AbortController();
-  /** The latest call of each setter, to be repeated on the connection. */
-  readonly #settings = new Map<string, (socket: Socket) => void>();
+/** A `net.Socket` that connects to an instance of a service. */
+export class ServiceSocket extends RedialingSocket {
+  readonly #route: Route;
+  #dial: Dial | undefined;
+  #scout: Socket | undefined;
   #link: Link | undefined;
-  #timeout: NodeJS.Timeout | undefined;
+  /** Whether `close` was emitted before the handle had closed. */
+  #isCloseEmitted = false;
 
   /** @internal */
-  constructor(dial: (signal: AbortSignal) => Promise<Link>) {
-    super({ allowHalfOpen: false });
-    dial(this.#destroyed.signal).then(
-      // Leave the promise, so that an error in a `connect` listener is an uncaught exception, as with `net.Socket`.
-      (link) => process.nextTick(() => this.#adopt(link)),
-      (error: Error) => this.destroy(error),
-    );
+  constructor(route: Route) {
+    super();
+    this.#route = route;
   }
 
   /** The instance at the other end; `undefined` until the socket has connected. */
@@ -34,116 +31,103 @@ export class ServiceSocket extends Duplex {
     return this.#link?.instance;
   }
 
-  get connecting(): boolean {
-    return this.#link === undefined && !this.destroyed;
-  }
-
-  get remoteAddress(): string | undefined {
-    return this.#link?.socket.remoteAddress;
-  }
-
-  get remotePort(): number | undefined {
-    return this.#link?.socket.remotePort;
-  }
-
-  /** Does nothing, because the socket is already connecting. Libraries such as `pg` call it with their own address. */
-  connect(): this {
+  /**
+   * Chooses an instance and connects to it. Of the arguments of `net.Socket#connect`, only the listener counts, because
+   * libraries such as `pg` pass their own address. After `close`, a new call chooses again.
+   */
+  override connect(...args: unknown[]): this {
+    const listener = args.at(-1);
+    if (typeof listener === 'function') this.once('connect', listener as () => void);
+    if (!this.destroyed && (this.#dial ?? this.#link) !== undefined) return this;
+    this.#link = undefined;
+    this.prepareHandle();
+    this.#dial = new Dial(this.#route, {
+      canMove: () => !this.isAttempting || !isUnderTls(this),
+      attempt: (instance) => this.#try(instance),
+      fail: (error) => this.destroyNow(error),
+      errorOf: (failures) => this.errorOf(failures, this.#route),
+    });
     return this;
   }
 
-  setNoDelay(noDelay?: boolean): this {
-    return this.#set('noDelay', (socket) => socket.setNoDelay(noDelay));
+  /** @internal */
+  protected errorOf(failures: readonly FailedAttempt[], { chooser }: Route): Error {
+    return chooser.unreached(failures);
   }
 
-  setKeepAlive(enable?: boolean, initialDelayMs?: number): this {
-    return this.#set('keepAlive', (socket) => socket.setKeepAlive(enable, initialDelayMs));
+  /** @internal */
+  protected attemptFailed(error: Error): void {
+    this.#dial?.failed(error);
   }
 
-  ref(): this {
-    return this.#set('ref', (socket) => socket.ref());
+  /** @internal */
+  protected override destroyNow(...args: [error?: Error]): this {
+    this.#dial?.close();
+    this.#scout?.destroy();
+    this.#link?.close();
+    this.#dial = undefined;
+    return super.destroyNow(...args);
   }
 
-  unref(): this {
-    return this.#set('ref', (socket) => socket.unref());
-  }
-
-  /** Emits `timeout` after this long without activity, also while connecting. The value 0 turns the timeout off. */
-  setTimeout(timeoutMs: number, listener?: () => void): this {
-    clearTimeout(this.#timeout);
-    if (listener !== undefined) this[timeoutMs > 0 ? 'once' : 'off']('timeout', listener);
-    if (timeoutMs > 0 && this.connecting) {
-      this.#timeout = setTimeout(() => this.emit('timeout'), timeoutMs).unref();
+  /** @internal */
+  override emit(event: string | symbol, ...args: unknown[]): boolean {
+    if (event === 'connect' && this.#dial !== undefined) {
+      const instance = this.#dial.connected();
+      const { silences } = this.#route.router;
+      this.#dial = undefined;
+      this.#link = instance && new Link(this, instance, silences, (error) => this.#lose(error));
+    } else if (event === 'close' && this.#isCloseEmitted) {
+      this.#isCloseEmitted = false;
+      return false;
     }
-    return this.#set('timeout', (socket) => socket.setTimeout(timeoutMs));
+    return super.emit(event, ...args);
   }
 
   /** @internal */
-  override _read(): void {
-    this.#link?.socket.resume();
+  override push(chunk: unknown, encoding?: BufferEncoding): boolean {
+    if (chunk !== null) this.#link?.heard();
+    return super.push(chunk, encoding);
   }
 
   /** @internal */
-  override _writev(chunks: { chunk: Buffer }[], callback: Callback): void {
-    this.#whenConnected((link) => {
-      link.setWaiting(true);
-      link.socket.cork();
-      for (const [index, { chunk }] of chunks.entries()) {
-        link.socket.write(chunk, index === chunks.length - 1 ? callback : undefined);
-      }
-      link.socket.uncork();
-    }, callback);
+  override _write(...args: Parameters<Socket['_write']>): void {
+    this.#link?.wrote();
+    super._write(...args);
   }
 
   /** @internal */
-  override _final(callback: Callback): void {
-    this.#whenConnected(({ socket }) => socket.end(callback), callback);
+  override _writev(...args: Parameters<NonNullable<Socket['_writev']>>): void {
+    this.#link?.wrote();
+    super._writev?.(...args);
   }
 
-  /** @internal */
-  override _destroy(error: Error | null, callback: Callback): void {
-    clearTimeout(this.#timeout);
-    this.#destroyed.abort(error ?? undefined);
-    this.#link?.socket.destroy();
-    callback(error);
-  }
-
-  #adopt(link: Link): void {
-    const { socket } = link;
-    if (this.destroyed) return void socket.destroy();
-    this.#link = link;
-    clearTimeout(this.#timeout);
-    for (const apply of this.#settings.values()) apply(socket);
-    socket.on('data', (chunk: Buffer) => {
-      link.setWaiting(false);
-      if (!this.push(chunk)) socket.pause();
-    });
-    socket.on('end', () => {
-      this.push(null);
-      // Like `net.Socket`, close at the end of the data even if nobody reads.
-      this.read(0);
-    });
-    socket.on('timeout', () => this.emit('timeout'));
-    socket.on('error', (error) => this.destroy(error));
-    this.emit('connect');
-    this.emit('ready');
-  }
-
-  /** Runs `work` with the connection. If there will be none, calls `onFailure` instead. */
-  #whenConnected(work: (link: Link) => void, onFailure: Callback): void {
-    if (this.#link !== undefined) return work(this.#link);
-    const { signal } = this.#destroyed;
-    const fail = (): void => onFailure(signal.reason as Error);
-    signal.addEventListener('abort', fail);
-    this.once('connect', () => {
-      if (this.destroyed) return;
-      signal.removeEventListener('abort', fail);
-      this.#whenConnected(work, onFailure);
+  /**
+   * A TLS socket keeps the handle that it was given, and a handle can make only one attempt. So if TLS is already on
+   * top, and a second attempt may be needed, a scout connection first finds an address that accepts.
+   */
+  #try(instance: ServiceInstance): void {
+    const { address, port } = instance;
+    const dial = this.#dial;
+    this.#scout?.destroy();
+    if (!isUnderTls(this) || (isIP(address) !== 0 && dial?.hasAlternative !== true)) {
+      return this.attemptAt(instance);
+    }
+    const scout = connect({ host: address, port });
+    this.#scout = scout;
+    scout.on('error', (error) => dial?.failed(error));
+    scout.on('connect', () => {
+      this.attemptAt({ address: scout.remoteAddress ?? address, port });
+      scout.destroy();
     });
   }
 
-  #set(name: string, apply: (socket: Socket) => void): this {
-    if (this.#link === undefined) this.#settings.set(name, apply);
-    else apply(this.#link.socket);
-    return this;
+  #lose(error: Error): void {
+    if (!isUnderTls(this)) return void this.destroy(error);
+    // The TLS socket repeats this error, but ends only at `close`. Until then, each of its writes would fail with a
+    // second error, and libraries such as ioredis listen for only one.
+    this.emit('error', error);
+    this.destroy();
+    this.emit('close', true);
+    this.#isCloseEmitted = true;
   }
 }
