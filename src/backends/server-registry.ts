@@ -67,6 +67,9 @@ export async function openServerRegistry(
     view,
     source: serverSource({ product: backend.product, view, ask, self: name }),
     host: { log },
+    // Only Consul lists the instances of a failed node. Its agents gossip on port 8301 by default.
+    gossipAddressOf:
+      backend.product === 'Consul' ? ({ address }) => ({ ip: address, port: 8301 }) : undefined,
     typed: new TypedInstances(log),
     tools: { node: name, zone, random, roundRobin: new RoundRobin(), coordinates: () => nowhere },
     registrations,

@@ -9,6 +9,7 @@ import { ReadOnlyMap } from '../streams/read-only-map.ts';
 import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
 import { optionError, refuseUnknown } from '../node/options/option-values.ts';
+import type { GossipAddresses } from './gossip-addresses.ts';
 import { lifetimes, lifetimesOf } from './serving/lifetime.ts';
 import type { Lifetime } from './serving/lifetime.ts';
 import { serve } from './serving/serve.ts';
@@ -102,6 +103,10 @@ class TwoRegistries implements DualRegistry, RegistryWithPartitions {
 
   get reachability(): Registry['reachability'] {
     return this.#read.reachability;
+  }
+
+  get gossipAddressOf(): GossipAddresses['gossipAddressOf'] {
+    return (this.#read as GossipAddresses).gossipAddressOf;
   }
 
   get isReady(): boolean {
