@@ -33,6 +33,7 @@ interface Machine {
   readonly address: Address;
   readonly probes: Socket[];
   hasAnswered: boolean;
+  hasRefused: boolean;
   unanswered: number;
   /** Time is counted in ticks, so that a blocked event loop cannot make a machine look gone. */
   ticksSinceProbe: number;
@@ -69,7 +70,7 @@ export class MachineWatch {
     const address = this.#registry.gossipAddressOf?.(instance);
     if (address === undefined) return undefined;
     const counts = { unanswered: 0, ticksSinceProbe: 0, ticksSinceAsked: 0 };
-    const machine = { address, probes: [], hasAnswered: false, ...counts };
+    const machine = { address, probes: [], hasAnswered: false, hasRefused: false, ...counts };
     this.#machines.set(key, machine);
     this.#timer ??= setInterval(() => this.#tick(), this.#tickMs).unref();
     probe(machine);
@@ -97,6 +98,7 @@ export class MachineWatch {
 /**
  * Connects, and hangs up at once. The kernel refuses, or an agent that has restarted hangs up too. An accepted
  * connection alone is no answer, because the kernel also accepts for a process that is frozen, with all its services.
+ * After a refusal it is one, because an agent that starts may listen well before it can hang up.
  */
 function probe(machine: Machine): void {
   const { address, probes } = machine;
@@ -106,7 +108,9 @@ function probe(machine: Machine): void {
     for (const socket of probes.splice(0)) socket.destroy();
   };
   const socket = connect({ host: address.ip, port: address.port });
+  if (machine.hasRefused) socket.on('connect', answered);
   socket.on('end', answered).on('error', (error) => {
+    machine.hasRefused ||= errorCode(error) === 'ECONNREFUSED';
     if (errorCode(error) === 'ECONNREFUSED' || errorCode(error) === 'ECONNRESET') answered();
   });
   socket.end().resume().unref();

@@ -1,5 +1,7 @@
 /** Decides which instances a socket tries, and when it gives one up. */
 
+import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
+
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { Chooser, FailedAttempt } from '../chooser.ts';

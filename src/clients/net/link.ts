@@ -1,6 +1,8 @@
 /** An established connection. It is watched only while it waits for its instance, because it may idle for hours. */
 
 import type { Socket } from 'node:net';
+// Like the timers of a plain socket, this one is hidden from a test's fake timers.
+import { clearInterval, setInterval } from 'node:timers';
 
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -61,6 +63,8 @@ export class Link extends InFlight {
   }
 
   #poll(): void {
+    // A socket that was sent to a child process has lost its handle, and is never destroyed.
+    if (this.#socket.pending) return this.close();
     const { bytesRead, bytesWritten } = this.#socket;
     const [hasRead, hasWritten] = [bytesRead !== this.#read, bytesWritten !== this.#written];
     if (!hasRead && !hasWritten) return;

@@ -21,6 +21,8 @@ export abstract class RedialingSocket extends Socket {
   #closing: Endpoint | undefined;
   /** The attempt that waits for the previous handle to close. */
   #next: Endpoint | undefined;
+  /** Whether an attempt has been given up since the socket began to connect. */
+  #isRedial = false;
   #isRef = true;
   /** The program's timeout. Node.js would restart it with each attempt. */
   #timeout: { readonly ms: number; dueAt: number | undefined } | undefined;
@@ -48,6 +50,7 @@ export abstract class RedialingSocket extends Socket {
   protected attemptAt(endpoint: Endpoint): void {
     if (this.#endpoint !== undefined) {
       this.#closing = this.#endpoint;
+      this.#isRedial = true;
       this._destroy(null, () => undefined);
       this.prepareHandle();
     }
@@ -61,6 +64,7 @@ export abstract class RedialingSocket extends Socket {
     };
     this.#endpoint = current;
     super.connect({ host: current.address, port: current.port, lookup });
+    if (!this.#isRedial) return;
     const dueAt = this.#timeout?.dueAt;
     this.#rearm(dueAt === undefined ? 0 : Math.max(1, Math.ceil(dueAt - performance.now())));
   }
@@ -69,7 +73,8 @@ export abstract class RedialingSocket extends Socket {
   override emit(event: string | symbol, ...args: unknown[]): boolean {
     if (event === 'connect' && this.#endpoint !== undefined) {
       this.#endpoint = undefined;
-      this.#rearm(this.#timeout?.ms ?? 0);
+      if (this.#isRedial) this.#rearm(this.#timeout?.ms ?? 0);
+      this.#isRedial = false;
     } else if (event === 'timeout' && this.#timeout !== undefined) {
       this.#timeout.dueAt = undefined;
     } else if (event === 'close' && this.#closing !== undefined && args[0] !== true) {
