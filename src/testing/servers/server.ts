@@ -11,6 +11,7 @@ import type { SimulatedNode } from '../simulated-node.ts';
 import { resolveServerOptions } from './server-options.ts';
 import type { ServerNodeOptions } from './server-options.ts';
 import { simulatedRuntime } from './simulated-runtime.ts';
+import type { TcpEnd } from './tcp-end.ts';
 import { currentProcess, VirtualProcess } from './virtual-process.ts';
 import type { ProcessWorld } from './virtual-process.ts';
 
@@ -128,6 +129,10 @@ export class Server<App> {
     const process = new VirtualProcess(this.#world(), random);
     const current: ServerProcess<App> = { process };
     this.#current = current;
+    // Clients probe the gossip port to tell a dead process from a paused one.
+    const { tcp } = process.world;
+    const gossip = { process, isLoopback: false, accepted: (end: TcpEnd) => end.close('fin') };
+    tcp?.network.listen(tcp.machine, this.#parts.address.port, gossip);
     process.run(() => {
       this.#boot(current).catch((error: unknown) => {
         // A stop may interrupt the start-up, whose next call to the node then throws.

@@ -40,6 +40,15 @@ class VirtualSocket implements EndListener {
     this.#onClosed = onClosed;
     this.#socket = socket;
     this.#end = end;
+    // A socket by name already has a native handle, and may have a write that waits for `connect`.
+    (Reflect.get(socket, '_handle') as { close(): void } | null)?.close();
+    const _writeGeneric = (
+      isMany: boolean,
+      data: never,
+      encoding: BufferEncoding,
+      done: Done,
+    ): void => (isMany ? socket._writev?.(data, done) : socket._write(data, encoding, done));
+    Object.assign(socket, { _handle: null, _writeGeneric });
     // `net.connect({ timeout })` has already started a real timer.
     const { timeout = 0 } = socket;
     if (timeout > 0) socket.setTimeout(0);
@@ -62,11 +71,11 @@ class VirtualSocket implements EndListener {
       _read: () => this.#end.read(),
       _write: (chunk: Buffer | string, encoding, done) => this.#write([{ chunk, encoding }], done),
       _writev: (chunks, done) => this.#write(chunks, done),
-      _final: (done) =>
-        this.#whenConnected(() => {
-          this.#end.shutDown();
-          done();
-        }),
+      _final: (done) => {
+        if (this.#socket.connecting) return this.#onceConnected(() => this.#socket._final(done));
+        this.#end.shutDown();
+        done();
+      },
       _destroy: (error, done) => this.#destroy(error, done),
     };
   }
@@ -127,18 +136,18 @@ class VirtualSocket implements EndListener {
         typeof chunk === 'string' ? Buffer.from(chunk, encoding) : chunk,
       ),
     );
-    this.#whenConnected(() => {
-      this.#idleTimer?.refresh();
-      this.#end.write(data, () => {
-        this.#bytesSent += data.length;
-        done();
-      });
+    if (this.#socket.connecting)
+      return this.#onceConnected(() => this.#socket._write(data, 'binary', done));
+    this.#idleTimer?.refresh();
+    this.#end.write(data, () => {
+      this.#bytesSent += data.length;
+      done();
     });
   }
 
-  #whenConnected(work: () => void): void {
-    if (this.#socket.connecting) this.#socket.once('connect', work);
-    else work();
+  /** `work` must go through the socket's methods, because a socket by name may have another connection by then. */
+  #onceConnected(work: () => void): void {
+    this.#socket.once('connect', work);
   }
 
   #setTimeout(ms: number, listener: (() => void) | undefined): Socket {
