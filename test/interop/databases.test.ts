@@ -2,14 +2,17 @@
 // @module-tag long
 
 import type { Socket } from 'node:net';
+import * as tls from 'node:tls';
 
-import { connect } from 'folkmoot/net';
+import { connect, createSocket } from 'folkmoot/net';
 import { createRegistry } from 'folkmoot/registry';
 import { AbstractConnector, Redis } from 'ioredis';
+import type { RedisOptions } from 'ioredis';
 import pg from 'pg';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 import { embed } from '../integration/node/embedded.ts';
+import { certificates } from '../support/certificates.ts';
 import { postgresFolder, redisProgram, startPostgres, startRedis } from '../support/databases.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -78,4 +81,95 @@ it.skipIf(redisProgram === undefined)('ioredis follows Redis to another server',
   expect(await waiting).toContain(`${second.port}`);
   redis.disconnect();
   await waitFor(() => redis.status === 'end');
+});
+
+/** Runs `work` in eight loops until `stop` is called. `reached` waits until a result has come 20 times. */
+function underLoad(work: () => Promise<unknown>) {
+  const counts = new Map<unknown, number>();
+  let isOver = false;
+  const loop = async (): Promise<void> => {
+    const result = await work().catch(() => 'failed');
+    counts.set(result, (counts.get(result) ?? 0) + 1);
+    return isOver ? undefined : loop();
+  };
+  const loops = Array.from({ length: 8 }, loop);
+  const stop = (): Promise<unknown> => {
+    isOver = true;
+    return Promise.all(loops);
+  };
+  return { reached: (result: unknown) => waitFor(() => (counts.get(result) ?? 0) >= 20), stop };
+}
+
+describe.each(['plain', 'TLS'])('the recipes of the manual (%s)', (how) => {
+  const isTls = how === 'TLS';
+  const large = 'x'.repeat(1e6);
+
+  it.skipIf(postgresFolder === undefined)(
+    'keep pg working when PostgreSQL is killed under load',
+    async () => {
+      await using node = await embed('app');
+      const registry = await createRegistry(node);
+      await using first = await startPostgres();
+      await using second = await startPostgres();
+      await registry.register('db', { id: 'first', address, port: first.port });
+      const stream = () => createSocket(registry, 'db', { waitMs: 5_000 });
+      const settings = { host: 'localhost', user: 'postgres', stream };
+      const pool = new pg.Pool({ ...settings, ssl: isTls && { ca: certificates.ca } });
+      pool.on('error', () => undefined);
+      const query = `SELECT concat(inet_server_port(), ' ', ssl) AS place, length($1::text)
+      FROM pg_stat_ssl WHERE pid = pg_backend_pid()`;
+      const load = underLoad(async () => (await pool.query(query, [large])).rows[0].place);
+      await load.reached(`${first.port} ${isTls ? 't' : 'f'}`);
+      await first.crash();
+      await registry.register('db', { id: 'second', address, port: second.port });
+      await load.reached(`${second.port} ${isTls ? 't' : 'f'}`);
+      await load.stop();
+      await pool.end();
+
+      const refusalOf = (given: pg.ClientConfig) =>
+        new pg.Client({ ...given, ssl: true }).connect().catch(String);
+      const refusal = await refusalOf({ host: address, port: second.port });
+      expect(refusal).toContain('certificate');
+      expect(await refusalOf(settings)).toBe(refusal);
+    },
+  );
+
+  it.skipIf(redisProgram === undefined)(
+    'keep ioredis working when Redis is killed under load',
+    async () => {
+      await using node = await embed('app');
+      const registry = await createRegistry(node);
+      class ByName extends AbstractConnector {
+        readonly #tls: RedisOptions['tls'];
+
+        constructor(given: unknown) {
+          const options = given as RedisOptions & { disconnectTimeout: number };
+          super(options.disconnectTimeout);
+          this.#tls = options.tls;
+        }
+
+        async connect() {
+          const socket = createSocket(registry, 'cache').connect();
+          return (this.stream = this.#tls ? tls.connect({ ...this.#tls, socket }) : socket);
+        }
+      }
+      const secure = isTls && { tls: { ca: certificates.ca, servername: 'localhost' } };
+      const redis = new Redis({ Connector: ByName, ...secure }).on('error', () => undefined);
+      const load = underLoad(async () => {
+        await redis.set('large', large);
+        return /tcp_port:(\d+)/.exec(await redis.info('server'))?.[1];
+      });
+      // The dead servers stay registered, so the later connections have to fail over.
+      for (let count = 0; count < 3; count += 1) {
+        await using server = await startRedis(isTls);
+        await registry.register('cache', { id: `cache-${count}`, address, port: server.port });
+        await load.reached(`${server.port}`);
+      }
+      await using last = await startRedis(isTls);
+      await registry.register('cache', { address, port: last.port });
+      await load.reached(`${last.port}`);
+      await load.stop();
+      expect(await redis.quit()).toBe('OK');
+    },
+  );
 });

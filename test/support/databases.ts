@@ -1,11 +1,20 @@
 /** Real PostgreSQL and Redis servers on loopback, each in a temporary folder. */
 
 import { execFile } from 'node:child_process';
-import { chownSync, existsSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
+import {
+  chownSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 
+import { certificates } from './certificates.ts';
 import { Child } from './child.ts';
 import { freePort } from './ports.ts';
 import { findProgram } from './programs.ts';
@@ -26,14 +35,24 @@ export interface Database extends AsyncDisposable {
   crash(): Promise<void>;
 }
 
-export async function startRedis(): Promise<Database> {
+export async function startRedis(isTls = false): Promise<Database> {
   const [port, folder] = [await freePort(ip), mkdtempSync(join(tmpdir(), 'folkmoot-redis-'))];
-  const args = ['--bind', ip, '--port', `${port}`, '--dir', folder, '--save', ''];
+  const args = ['--bind', ip, '--port', `${isTls ? 0 : port}`, '--dir', folder, '--save', ''];
+  if (isTls) {
+    writeCertificate(folder);
+    args.push('--tls-port', `${port}`, '--tls-auth-clients', 'no');
+    args.push(
+      '--tls-cert-file',
+      join(folder, 'server.crt'),
+      '--tls-key-file',
+      join(folder, 'server.key'),
+    );
+  }
   const child = new Child({ command: redisProgram ?? '', args });
   return started(child, { port, folder, ready: 'Ready to accept connections', signal: 'SIGKILL' });
 }
 
-/** The user `postgres` needs no password. */
+/** The user `postgres` needs no password. Clients may use TLS. */
 export async function startPostgres(): Promise<Database> {
   const [port, folder] = [await freePort(ip), mkdtempSync(join(tmpdir(), 'folkmoot-postgres-'))];
   if (nobody !== undefined) chownSync(folder, nobody, nobody);
@@ -46,9 +65,20 @@ export async function startPostgres(): Promise<Database> {
   const [command = '', ...rest] = [...prefix, program('initdb'), ...init];
   await promisify(execFile)(command, rest, { cwd: folder });
   const args = ['-D', folder, '-h', ip, '-p', `${port}`, '-k', folder, '-c', 'fsync=off'];
+  args.push('-c', 'ssl=on');
+  writeCertificate(folder, nobody);
   const child = new Child({ prefix, command: program('postgres'), args });
   // SIGKILL would leave the server's other processes and its shared memory behind.
   return started(child, { port, folder, ready: 'ready to accept connections', signal: 'SIGQUIT' });
+}
+
+/** Writes the certificate for `localhost` that the tests' certificate authority has signed. */
+function writeCertificate(folder: string, owner?: number): void {
+  const { cert, key } = certificates.server;
+  for (const [name, pem] of Object.entries({ 'server.crt': cert, 'server.key': key })) {
+    writeFileSync(join(folder, name), pem, { mode: 0o600 });
+    if (owner !== undefined) chownSync(join(folder, name), owner, owner);
+  }
 }
 
 async function started(

@@ -1,21 +1,22 @@
-/** `connect` of `folkmoot/net`, with real sockets. */
+/** `connect` and `createSocket` of `folkmoot/net`, with real sockets. */
 
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import * as http2 from 'node:http2';
-import { createConnection as connectByAddress, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import * as tls from 'node:tls';
-import { Worker } from 'node:worker_threads';
 
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { connect } from '../../../src/clients/net/index.ts';
+import { connect, createSocket } from '../../../src/clients/net/index.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { certificates } from '../../support/certificates.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
 import { freePort } from '../../support/ports.ts';
+import { slowAcceptor } from '../../support/slow-acceptor.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 const ip = '127.0.0.1';
@@ -36,23 +37,14 @@ async function listen(server: Server, given: Partial<ServiceInstance> = {}) {
 const echo = () => listen(createServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket)));
 const refusing = async () => instanceAt({ port: await freePort(ip) });
 
-/** An instance that answers no attempt to connect. Linux drops the attempts while the accept queue is full. */
-async function vanished(): Promise<ServiceInstance> {
-  const program = `
-    const server = require('node:net').createServer().listen({ host: '${ip}', port: 0, backlog: 1 }, () => {
-      require('node:worker_threads').parentPort.postMessage(server.address().port);
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
-    });`;
-  const worker = new Worker(program, { eval: true, execArgv: [] });
-  const [port] = (await once(worker, 'message')) as [number];
-  const queued = [connectByAddress(port, ip), connectByAddress(port, ip)];
-  onTestFinished(async () => {
-    for (const socket of queued) socket.destroy();
-    await worker.terminate();
-  });
-  await Promise.all(queued.map((socket) => once(socket, 'connect')));
-  return instanceAt({ port, node: 'vanished' });
+/** An instance that answers no attempt to connect, until it is released. */
+async function slow(node = 'vanished') {
+  const server = await slowAcceptor();
+  onTestFinished(async () => server[Symbol.asyncDispose]());
+  return { ...server, instance: instanceAt({ port: server.port, node }) };
 }
+
+const vanished = async () => (await slow()).instance;
 
 function registryOf(...instances: ServiceInstance[]) {
   const fake = new FakeRegistry();
@@ -173,6 +165,176 @@ describe('a socket to a service', () => {
   ])('is refused for the name %j with the options %j', (name, options, option) => {
     expect(() => connect(registryOf().registry, name as string, options)).toThrow(option);
   });
+});
+
+describe('a socket that a library connects', () => {
+  it('chooses its instance at connect(), and again after it has closed', async () => {
+    const { fake, registry } = registryOf();
+    const socket = createSocket(registry, 'log');
+    await nextTurn();
+    for (const { instance } of [await echo(), await echo()]) {
+      fake.set([instance]);
+      await new Promise((resolve) => void socket.connect(5432, 'localhost', resolve));
+      expect([socket.instance, socket.remotePort]).toEqual([instance, instance.port]);
+      await once(socket.end().resume(), 'close');
+    }
+  });
+
+  it('fails with the code of the last attempt, and lists all attempts', async () => {
+    const socket = createSocket(registryOf(await refusing(), await refusing()).registry, 'log');
+    const [error] = await once(socket.connect(), 'error');
+    expect(error).toMatchObject({ code: 'ECONNREFUSED', details: { failures: { length: 2 } } });
+  });
+
+  it("is destroyed by another socket's failure to connect", async () => {
+    const socket = createSocket(registryOf((await echo()).instance).registry, 'log').connect();
+    const foreign = Object.assign(new Error('refused'), {
+      syscall: 'connect',
+      address: ip,
+      port: 1,
+    });
+    socket.once('connectionAttempt', () => process.nextTick(() => socket.destroy(foreign)));
+    expect(await once(socket, 'error')).toEqual([foreign]);
+  });
+
+  it('skips an instance with a host name that refuses', async () => {
+    const instances = [await refusing(), (await echo()).instance];
+    const { registry } = registryOf(...instances.map((one) => ({ ...one, address: 'localhost' })));
+    expect(await text(createSocket(registry, 'log').connect().end('hello'))).toBe('hello');
+  });
+
+  it('may come from `connect`, long before the library calls connect()', async () => {
+    const socket = connect(registryOf((await echo()).instance).registry, 'log');
+    await waitFor(() => !socket.connecting);
+    await once(socket.connect(), 'connect');
+    expect(await text(socket.end('hello'))).toBe('hello');
+  });
+
+  it('reports a failure of `connect` only when it is used, and tries again at connect()', async () => {
+    const { fake, registry } = registryOf();
+    const [listened, connected] = [connect(registry, 'log'), connect(registry, 'log')];
+    await waitFor(() => listened.closed && connected.closed);
+    expect(await once(listened, 'error')).toMatchObject([{ code: 'ERR_NO_INSTANCE' }]);
+    fake.add((await echo()).instance);
+    expect(await text(connected.connect().end('hello'))).toBe('hello');
+  });
+});
+
+describe.skipIf(process.platform !== 'linux')(
+  'a socket to an instance that is slow to accept',
+  () => {
+    it('keeps waiting by default, also after the other instance has refused', async () => {
+      const server = await slow();
+      const { fake } = registryOf(server.instance, await refusing());
+      const isSilent = async () => (await nextTurn(), attempts < 3);
+      fake.reachability = { quietMs: 10, isSilent };
+      const socket = createSocket(fake.asRegistry(), 'log').connect();
+      let attempts = 0;
+      socket.on('connectionAttempt', () => (attempts += 1));
+      await waitFor(() => attempts === 3);
+      server.release();
+      expect(await text(socket.end('hello'))).toBe('hello');
+    });
+
+    it('outlasts the default timeout, but not one that was set', { tags: 'long' }, async () => {
+      const server = await slow();
+      const { registry } = registryOf(server.instance);
+      const patient = createSocket(registry, 'log').connect();
+      const limited = createSocket(registry, 'log', { connectTimeoutMs: 3_100 }).connect();
+      const [error] = await once(limited, 'error');
+      expect(error).toMatchObject({ cause: { code: 'ERR_TIMEOUT' } });
+      expect(patient.connecting).toBe(true);
+      patient.destroy();
+    });
+
+    it("does not restart the program's timeout with each attempt", async () => {
+      const instances = await Promise.all(Array.from({ length: 4 }, vanished));
+      const options = { connectTimeoutMs: 200, attemptsMax: 4 };
+      const socket = createSocket(registryOf(...instances).registry, 'log', options);
+      await once(socket.connect().setTimeout(300), 'timeout');
+      expect([socket.connecting, socket.timeout]).toEqual([true, 300]);
+      socket.destroy();
+    });
+
+    it('moves on with TLS on top', async () => {
+      const good = await listen(tls.createServer(certificates.server, (peer) => peer.end('hello')));
+      const { registry } = registryOf(await vanished(), good.instance);
+      const socket = connect(registry, 'log', { connectTimeoutMs: 200 });
+      expect(await text(tls.connect({ socket, ca: certificates.ca }))).toBe('hello');
+    });
+  },
+);
+
+describe('TLS on top of a socket to a service', () => {
+  async function secured(onPeer: (peer: tls.TLSSocket) => void) {
+    const server = await listen(tls.createServer(certificates.server, onPeer));
+    const { fake, registry } = registryOf(server.instance);
+    const socket = tls.connect({
+      socket: connect(registry, 'log', { silenceMs: 10 }),
+      ca: certificates.ca,
+    });
+    const errors: unknown[] = [];
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => errors.push(code));
+    const closed = new Promise((resolve) => void socket.on('close', resolve));
+    await once(socket, 'secureConnect');
+    return { ...server, fake, socket, errors, closed };
+  }
+
+  it('reports one error if the server dies during a write', async () => {
+    const { socket, sockets, errors, closed } = await secured((peer) => {
+      peer.once('data', () => sockets[0]?.resetAndDestroy());
+    });
+    socket.write(Buffer.alloc(16e6));
+    await closed;
+    expect([errors.length, sockets.length]).toEqual([1, 1]);
+  });
+
+  it('reports one error if the instance is lost during a write', async () => {
+    const { socket, fake, instance, errors, closed } = await secured((peer) => peer.pause());
+    socket.write(Buffer.alloc(16e6));
+    fake.set([{ ...instance, nodeStatus: 'failed' }]);
+    await closed;
+    await nextTurn();
+    expect(errors).toEqual(['ERR_INSTANCE_LOST']);
+  });
+
+  it.skipIf(process.platform !== 'linux')(
+    'passes setKeepAlive and unref to the connection',
+    async () => {
+      const { socket } = await secured((peer) => peer.resume());
+      const countHandles = () =>
+        process.getActiveResourcesInfo().filter((kind) => kind === 'TCPSocketWrap').length;
+      const before = countHandles();
+      socket.setKeepAlive(true, 30_000).unref();
+      expect(countHandles()).toBe(before - 1);
+      const hex = (port = 0) => port.toString(16).toUpperCase().padStart(4, '0');
+      // In this table, the timer 02 of an established connection is the keep-alive timer.
+      const line = new RegExp(
+        `:${hex(socket.localPort)} \\w+:${hex(socket.remotePort)} 01 \\S+ 02:`,
+      );
+      await waitFor(() => line.test(readFileSync('/proc/net/tcp', 'utf8')));
+      socket.destroy();
+    },
+  );
+});
+
+it('hands short writes to the kernel at once, so that destroy() loses none', async () => {
+  const { instance, sockets } = await listen(createServer());
+  const socket = connect(registryOf(instance).registry, 'log');
+  await once(socket, 'connect');
+  for (const word of ['one ', 'two ', 'three']) socket.write(word);
+  socket.destroy();
+  expect(await text(await waitFor(() => sockets[0]))).toBe('one two three');
+});
+
+it("lets node:http2 turn Nagle's algorithm off", async () => {
+  const { instance } = await listen(http2.createServer((_, response) => response.end('hello')));
+  const socket = connect(registryOf(instance).registry, 'log');
+  const setNoDelay = vi.spyOn(socket, 'setNoDelay');
+  const session = http2.connect('http://log.service.folkmoot', { createConnection: () => socket });
+  expect(await text(session.request())).toBe('hello');
+  expect(setNoDelay).toHaveBeenCalledWith();
+  session.destroy();
 });
 
 it.each(['http', 'https'])(

@@ -1,11 +1,17 @@
 /** When a silent request makes its client ping the instance's node, and when the request is ended. */
 
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 import { InFlight } from '../../../src/clients/in-flight.ts';
 import { SilenceWatch } from '../../../src/clients/silence-watch.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
+import { freePort } from '../../support/ports.ts';
+import { waitFor } from '../../support/wait-for.ts';
 
 const instance = instanceAt({ port: 1, node: 'a' });
 const failed = { ...instance, nodeStatus: 'failed' } as const;
@@ -180,4 +186,26 @@ describe('the node of a silent instance', () => {
     await vi.advanceTimersByTimeAsync(200);
     expect([watch.isAvoided(instance), other.unreachables]).toEqual([false, 0]);
   });
+});
+
+it('does not move a request while the machine of a silent node refuses the gossip port', async () => {
+  const fake = new FakeRegistry();
+  fake.set([instance]);
+  let pings = 0;
+  const isSilent = async () => {
+    await waitFor(() => watch.isAvoided(instance));
+    // Like a real ping, this takes longer than a refusal that was asked for earlier.
+    await once(connect(address.port, address.ip), 'error');
+    await nextTurn();
+    return (pings += 1) < 5;
+  };
+  const address = { ip: '127.0.0.1', port: await freePort('127.0.0.1') };
+  const registry = { ...fake.asRegistry(), gossipAddressOf: () => address };
+  const reachability = { quietMs: 10, isSilent };
+  const watch = new SilenceWatch({ ...registry, reachability }, 1_000, () => Date.now());
+  const asked = new Asked(instance);
+  watch.add(asked);
+  await waitFor(() => pings >= 5);
+  watch.close();
+  expect([asked.unreachables, asked.errors]).toEqual([0, []]);
 });
