@@ -153,7 +153,7 @@ describe.each(['plain', 'TLS'])('the recipes of the manual (%s)', (how) => {
           return (this.stream = this.#tls ? tls.connect({ ...this.#tls, socket }) : socket);
         }
       }
-      const secure = isTls && { tls: { ca: certificates.ca, servername: 'localhost' } };
+      const secure = isTls ? { tls: { ca: certificates.ca, servername: 'localhost' } } : {};
       const redis = new Redis({ Connector: ByName, ...secure }).on('error', () => undefined);
       const load = underLoad(async () => {
         await redis.set('large', large);

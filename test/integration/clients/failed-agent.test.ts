@@ -22,6 +22,7 @@ import { waitFor } from '../../support/wait-for.ts';
 import { at, embed } from '../node/embedded.ts';
 
 const ip = '127.0.0.1';
+const toBytes = (words: string): Buffer => Buffer.from(words);
 const options = { silenceMs: 250 };
 
 /** An HTTP and a gRPC server that answer only when they are told to. */
@@ -32,7 +33,7 @@ async function patientServers() {
   const rpc = new Server();
   const ask = (_: unknown, answer: (error: null, text: string) => void) =>
     answers.push(() => answer(null, 'rows'));
-  rpc.register('/db/Ask', ask, Buffer.from, String, 'unary');
+  rpc.register('/db/Ask', ask, toBytes, String, 'unary');
   const rpcPort = await new Promise((resolve) => {
     rpc.bindAsync(`${ip}:0`, ServerCredentials.createInsecure(), (_, port) => resolve(port));
   });
@@ -71,7 +72,7 @@ function askAll(registry: ServiceReader): Promise<string>[] {
     }).then(text),
     text(socket).then((response) => response.slice(-4)),
     new Promise<string>((resolve, reject) => {
-      client.makeUnaryRequest('/db/Ask', Buffer.from, String, 'query', (error, answer) =>
+      client.makeUnaryRequest('/db/Ask', toBytes, String, 'query', (error, answer) =>
         error ? reject(error) : resolve(answer ?? ''),
       );
     }),

@@ -192,7 +192,7 @@ it('holds for a server that reads, stalls, refuses, resets or half-closes', asyn
       const scene: Scene = drawn.server === 'refuses' ? { ...drawn, form: 'createSocket' } : drawn;
       const plain = await context.run('caller', observe, scene, false);
       expect(await context.run('caller', observe, scene, true)).toEqual(plain);
-      for (const entry of plain.log as unknown[][]) seen.add(`${entry[0]}`).add(`${entry[1]}`);
+      for (const entry of plain.log as string[][]) seen.add(`${entry[0]}`).add(`${entry[1]}`);
     }),
     { numRuns: 300 },
   );
@@ -222,7 +222,7 @@ it.skipIf(process.platform !== 'linux')(
     const slowScenes = fc.record({
       ...openings,
       early: fc.array(fc.constantFrom<Call>(...mild, 'write', 'destroy'), { maxLength: 4 }),
-      atConnect: fc.constant([]),
+      atConnect: fc.constant<Call[]>([]),
     });
     await fc.assert(
       fc.asyncProperty(slowScenes, async (opening) => {
