@@ -236,7 +236,7 @@ describe.skipIf(process.platform !== 'linux')(
       expect(await text(socket.end('hello'))).toBe('hello');
     });
 
-    it('outlasts the default timeout, but not one that was set', { tags: 'long' }, async () => {
+    it('outlasts the default timeout, but not one that was set', async () => {
       const server = await slow();
       const { registry } = registryOf(server.instance);
       const patient = createSocket(registry, 'log').connect();
