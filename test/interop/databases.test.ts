@@ -7,7 +7,6 @@ import * as tls from 'node:tls';
 import { connect, createSocket } from 'folkmoot/net';
 import { createRegistry } from 'folkmoot/registry';
 import { AbstractConnector, Redis } from 'ioredis';
-import type { RedisOptions } from 'ioredis';
 import pg from 'pg';
 import { describe, expect, it } from 'vitest';
 
@@ -140,10 +139,10 @@ describe.each(['plain', 'TLS'])('the recipes of the manual (%s)', (how) => {
       await using node = await embed('app');
       const registry = await createRegistry(node);
       class ByName extends AbstractConnector {
-        readonly #tls: RedisOptions['tls'];
+        readonly #tls: tls.ConnectionOptions | undefined;
 
         constructor(given: unknown) {
-          const options = given as RedisOptions & { disconnectTimeout: number };
+          const options = given as { disconnectTimeout: number; tls?: tls.ConnectionOptions };
           super(options.disconnectTimeout);
           this.#tls = options.tls;
         }

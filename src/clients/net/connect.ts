@@ -7,9 +7,10 @@ import { BoundedMap } from '../bounded-map.ts';
 import { demandRegistry, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions, ServiceReader } from '../client-options.ts';
 import { Router } from '../router.ts';
+import { ChoosingSocket } from './choosing-socket.ts';
 import type { Route } from './dial.ts';
 import { EarlySocket } from './early-socket.ts';
-import { ServiceSocket } from './service-socket.ts';
+import type { ServiceSocket } from './service-socket.ts';
 
 /** Maximum number of different sets of options whose `Router` is kept for one registry. */
 const routersMax = 64;
@@ -61,7 +62,7 @@ export function createSocket(
   name: string,
   options: ConnectOptions = {},
 ): ServiceSocket {
-  return new ServiceSocket(routeOf(registry, name, options));
+  return new ChoosingSocket(routeOf(registry, name, options));
 }
 
 /**

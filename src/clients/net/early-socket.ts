@@ -3,7 +3,7 @@
 import { errorCode } from '../../model/error-message.ts';
 import type { FailedAttempt } from '../chooser.ts';
 import type { Route } from './dial.ts';
-import { ServiceSocket } from './service-socket.ts';
+import { ChoosingSocket } from './choosing-socket.ts';
 
 type Done = (error?: Error | null) => void;
 
@@ -13,7 +13,7 @@ const signsOfUse = ['error', 'connect', 'ready', 'data', 'readable', 'close'];
  * A socket that connects at once. A library such as `pg` expects a socket that has not begun: it calls `connect()` at
  * any later time, and listens only from then on. So what happens while nobody uses the socket is reported later.
  */
-export class EarlySocket extends ServiceSocket {
+export class EarlySocket extends ChoosingSocket {
   #isConnectUnheard = false;
 
   constructor(route: Route) {

@@ -4,4 +4,4 @@ export { connect, createSocket } from './connect.ts';
 
 export type { ServiceReader } from '../client-options.ts';
 export type { ConnectOptions } from './connect.ts';
-export type { ServiceSocket } from './service-socket.ts';
+export type { ServiceSocket, ServiceSocketMembers } from './service-socket.ts';

@@ -31,22 +31,22 @@ export abstract class RedialingSocket extends Socket {
     keepStreamState(this.prototype);
   }
 
-  /** @internal Called in place of `destroy` when an attempt has failed. */
+  /** Called in place of `destroy` when an attempt has failed. */
   protected abstract attemptFailed(error: Error): void;
 
-  /** @internal Whether the current handle has been used for an attempt. */
+  /** Whether the current handle has been used for an attempt. */
   protected get isAttempting(): boolean {
     return this.#endpoint !== undefined;
   }
 
-  /** @internal Gives the socket a handle, and the state `connecting`. The look-up never answers, so nothing is sent. */
+  /** Gives the socket a handle, and the state `connecting`. The look-up never answers, so nothing is sent. */
   protected prepareHandle(): void {
     this.#endpoint = undefined;
     super.connect({ port: 0, lookup: () => undefined });
     if (!this.#isRef) super.unref();
   }
 
-  /** @internal Ends the current attempt, if there is one, and connects to `endpoint`. */
+  /** Ends the current attempt, if there is one, and connects to `endpoint`. */
   protected attemptAt(endpoint: Endpoint): void {
     if (this.#endpoint !== undefined) {
       this.#closing = this.#endpoint;
@@ -69,7 +69,6 @@ export abstract class RedialingSocket extends Socket {
     this.#rearm(dueAt === undefined ? 0 : Math.max(1, Math.ceil(dueAt - performance.now())));
   }
 
-  /** @internal */
   override emit(event: string | symbol, ...args: unknown[]): boolean {
     if (event === 'connect' && this.#endpoint !== undefined) {
       this.#endpoint = undefined;
@@ -86,7 +85,6 @@ export abstract class RedialingSocket extends Socket {
     return super.emit(event, ...args);
   }
 
-  /** @internal */
   override destroy(...args: [error?: Error]): this {
     const [error] = args;
     const endpoint = this.#closing ?? this.#endpoint;
@@ -98,26 +96,23 @@ export abstract class RedialingSocket extends Socket {
     return this;
   }
 
-  /** @internal Destroys the socket, whatever the error is. */
+  /** Destroys the socket, whatever the error is. */
   protected destroyNow(...args: [error?: Error]): this {
     this.#endpoint = this.#next = this.#timeout = undefined;
     return super.destroy(...args);
   }
 
-  /** @internal */
   override setTimeout(ms: number, listener?: () => void): this {
     super.setTimeout(ms, listener);
     this.#timeout = ms > 0 ? { ms, dueAt: performance.now() + ms } : undefined;
     return this;
   }
 
-  /** @internal */
   override ref(): this {
     this.#isRef = true;
     return super.ref();
   }
 
-  /** @internal */
   override unref(): this {
     this.#isRef = false;
     return super.unref();

@@ -174,7 +174,7 @@ describe('a socket that a library connects', () => {
     await nextTurn();
     for (const { instance } of [await echo(), await echo()]) {
       fake.set([instance]);
-      await new Promise((resolve) => void socket.connect(5432, 'localhost', resolve));
+      await new Promise<void>((resolve) => void socket.connect(5432, 'localhost', resolve));
       expect([socket.instance, socket.remotePort]).toEqual([instance, instance.port]);
       await once(socket.end().resume(), 'close');
     }

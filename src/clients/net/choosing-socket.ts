@@ -1,0 +1,119 @@
+/** The socket that `createSocket` returns. */
+
+import { connect, isIP } from 'node:net';
+import type { Socket } from 'node:net';
+
+import type { ServiceInstance } from '../../registry/api.ts';
+import type { FailedAttempt } from '../chooser.ts';
+import { Dial } from './dial.ts';
+import type { Route } from './dial.ts';
+import { Link } from './link.ts';
+import { isUnderTls } from './node-internals.ts';
+import { RedialingSocket } from './redialing-socket.ts';
+
+export class ChoosingSocket extends RedialingSocket {
+  readonly #route: Route;
+  #dial: Dial | undefined;
+  #scout: Socket | undefined;
+  #link: Link | undefined;
+  /** Whether `close` was emitted before the handle had closed. */
+  #isCloseEmitted = false;
+
+  constructor(route: Route) {
+    super();
+    this.#route = route;
+  }
+
+  get instance(): ServiceInstance | undefined {
+    return this.#link?.instance;
+  }
+
+  override connect(...args: unknown[]): this {
+    const listener = args.at(-1);
+    if (typeof listener === 'function') this.once('connect', listener as () => void);
+    if (!this.destroyed && (this.#dial ?? this.#link) !== undefined) return this;
+    this.#link = undefined;
+    this.prepareHandle();
+    this.#dial = new Dial(this.#route, {
+      canMove: () => !this.isAttempting || !isUnderTls(this),
+      attempt: (instance) => this.#try(instance),
+      fail: (error) => this.destroyNow(error),
+      errorOf: (failures) => this.errorOf(failures, this.#route),
+    });
+    return this;
+  }
+
+  protected errorOf(failures: readonly FailedAttempt[], { chooser }: Route): Error {
+    return chooser.unreached(failures);
+  }
+
+  protected attemptFailed(error: Error): void {
+    this.#dial?.failed(error);
+  }
+
+  protected override destroyNow(...args: [error?: Error]): this {
+    this.#dial?.close();
+    this.#scout?.destroy();
+    this.#link?.close();
+    this.#dial = undefined;
+    return super.destroyNow(...args);
+  }
+
+  override emit(event: string | symbol, ...args: unknown[]): boolean {
+    if (event === 'connect' && this.#dial !== undefined) {
+      const instance = this.#dial.connected();
+      const { silences } = this.#route.router;
+      this.#dial = undefined;
+      this.#link = instance && new Link(this, instance, silences, (error) => this.#lose(error));
+    } else if (event === 'close' && this.#isCloseEmitted) {
+      this.#isCloseEmitted = false;
+      return false;
+    }
+    return super.emit(event, ...args);
+  }
+
+  override push(chunk: unknown, encoding?: BufferEncoding): boolean {
+    if (chunk !== null) this.#link?.heard();
+    return super.push(chunk, encoding);
+  }
+
+  override _write(...args: Parameters<Socket['_write']>): void {
+    this.#link?.wrote();
+    super._write(...args);
+  }
+
+  override _writev(...args: Parameters<NonNullable<Socket['_writev']>>): void {
+    this.#link?.wrote();
+    super._writev?.(...args);
+  }
+
+  /**
+   * A TLS socket keeps the handle that it was given, and a handle can make only one attempt. So if TLS is already on
+   * top, and a second attempt may be needed, a scout connection first finds an address that accepts.
+   */
+  #try(instance: ServiceInstance): void {
+    const { address, port } = instance;
+    const dial = this.#dial;
+    this.#scout?.destroy();
+    if (!isUnderTls(this) || (isIP(address) !== 0 && dial?.hasAlternative !== true)) {
+      return this.attemptAt(instance);
+    }
+    const scout = connect({ host: address, port });
+    this.#scout = scout;
+    scout.on('error', (error) => dial?.failed(error));
+    scout.on('connect', () => {
+      this.attemptAt({ address: scout.remoteAddress ?? address, port });
+      scout.destroy();
+    });
+  }
+
+  #lose(error: Error): void {
+    if (!isUnderTls(this)) return void this.destroy(error);
+    // The TLS socket repeats this error, but ends only at `close`. Until then, each of its writes would fail with a
+    // second error, and libraries such as ioredis listen for only one.
+    this.emit('error', error);
+    this.destroy();
+    this.emit('close', true);
+    this.#isCloseEmitted = true;
+  }
+}
