@@ -134,7 +134,7 @@ export class Server<App> {
     // Clients probe the gossip port to tell a dead process from a paused one.
     const { tcp } = process.world;
     const gossip = { process, isLoopback: false, accepted: (end: TcpEnd) => end.close('fin') };
-    tcp?.network.listen(tcp.machine, this.#parts.address.port, gossip);
+    tcp?.network.listen(tcp.machine, this.#parts.address().port, gossip);
     process.run(() => {
       this.#boot(current).catch((error: unknown) => {
         // A stop may interrupt the start-up, whose next call to the node then throws.
