@@ -7,6 +7,7 @@ import { createActor } from 'xstate';
 import { localNodeMachine } from '../machines/local-machine.ts';
 import type { LocalNodeEvent, LocalNodeState } from '../machines/local-machine.ts';
 import { FolkmootError } from '../model/error.ts';
+import { currentAndChanges } from '../streams/current-value.ts';
 
 export class Lifecycle {
   readonly #actor = createActor(localNodeMachine);
@@ -28,7 +29,7 @@ export class Lifecycle {
   }
 
   get state$(): Observable<LocalNodeState> {
-    return this.#state.asObservable();
+    return currentAndChanges(this.#state);
   }
 
   /** Whether the node has left the cluster gracefully. It stays `true` after shutdown. */

@@ -7,6 +7,7 @@ import type { ActorRefFrom } from 'xstate';
 
 import { freezeMachine, thawsAt } from '../../machines/freeze-machine.ts';
 import type { FreezeEvent, FreezeOptions } from '../../machines/freeze-machine.ts';
+import { currentAndChanges } from '../../streams/current-value.ts';
 import type { Freeze } from '../api.ts';
 import type { Clock } from '../clock.ts';
 
@@ -53,7 +54,7 @@ export class FreezeGuard {
 
   /** Emits the current state first, then each change. */
   get freeze$(): Observable<Freeze> {
-    return this.#freeze.asObservable();
+    return currentAndChanges(this.#freeze);
   }
 
   /** The latest state that `freeze$` has emitted. */
