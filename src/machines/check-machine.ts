@@ -10,6 +10,7 @@ import { judgeResult, reasonOf } from '../model/check-result.ts';
 import { seededRandom } from '../model/random.ts';
 import type { CheckStatus } from '../model/service.ts';
 import { timerMsMax } from '../model/timer.ts';
+import { restored } from './restored.ts';
 
 /** Maximum delay of a check's timers, unless the machine's input sets `delayMsMax`. */
 export const checkDelayMsMax = timerMsMax;
@@ -115,6 +116,8 @@ const configured = setup({
     run: fromPromise<CheckOutcome, CheckRunInput>(() =>
       Promise.reject(new Error('the check has no run')),
     ),
+    /** Each state with timers invokes this actor, and enters itself again to restart them after a restore. */
+    restored,
   },
   delays: {
     interval: ({ context }) => jittered(context),
@@ -163,6 +166,7 @@ const activity = configured.createStateConfig({
   states: {
     choosing: { always: [{ guard: 'isReportedTo', target: 'listening' }, { target: 'round' }] },
     listening: {
+      invoke: { src: 'restored', onDone: { target: 'listening', reenter: true } },
       on: {
         report: {
           target: 'listening',
@@ -184,6 +188,7 @@ const activity = configured.createStateConfig({
     // Each round runs the check once. The next round starts when the run has ended and the interval has passed.
     round: {
       type: 'parallel',
+      invoke: { src: 'restored', onDone: { target: 'round', reenter: true } },
       onDone: { target: 'round', reenter: true },
       states: {
         pace: {
@@ -291,6 +296,7 @@ const verdict = configured.createStateConfig({
       },
     },
     critical: {
+      invoke: { src: 'restored', onDone: { target: 'critical', reenter: true } },
       on: {
         judged: [
           { guard: 'isHeldDown', actions: 'count' },

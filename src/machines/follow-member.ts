@@ -1,10 +1,11 @@
 /** An XState machine that mirrors one member of a running node. Users can invoke or spawn it in their machines. */
 
-import { assign, enqueueActions, fromCallback, setup } from 'xstate';
+import { assign, enqueueActions, fromCallback, raise, setup } from 'xstate';
 import type { Subscribable } from 'xstate';
 import type { Member } from '../model/member.ts';
 import { lifecycleStateOf } from '../model/status-change.ts';
 import type { LifecycleState, StatusChange } from '../model/status-change.ts';
+import { restored } from './restored.ts';
 
 /** The parts of a node that `followMember` needs. The result of `createNode` has all of them. */
 export interface FollowedNode {
@@ -24,7 +25,7 @@ export interface FollowedMemberContext {
 export type FollowedMemberEvent =
   | { readonly type: 'changed'; readonly change: StatusChange }
   | { readonly type: 'updated'; readonly member: Member | undefined }
-  /** Sent when the actor starts, if the member's status has changed since the actor was created. */
+  /** Sent when the actor starts, if the member has changed since the actor was created or persisted. */
   | { readonly type: 'found'; readonly member: Member | undefined }
   | { readonly type: 'closed' };
 
@@ -48,6 +49,7 @@ const configured = setup({
   actors: {
     /** Forwards the local node's events about the followed member. The input is the member's last known record. */
     news: fromCallback<FollowedMemberEvent, Member | undefined>(() => {}),
+    restored,
   },
   guards: {
     is: ({ context }, state: LifecycleState) => lifecycleStateOf(context.member) === state,
@@ -86,7 +88,16 @@ export function followMember(node: FollowedNode, name: string) {
       id: 'member',
       initial: 'none',
       context: () => ({ member: node.members.get(name), change: undefined }),
-      invoke: { src: 'news', input: ({ context }) => context.member },
+      invoke: [
+        { src: 'news', input: ({ context }) => context.member },
+        // A restored `news` compares with the member of its first start, not with the one in the snapshot.
+        {
+          src: 'restored',
+          onDone: {
+            actions: raise(() => ({ type: 'found' as const, member: node.members.get(name) })),
+          },
+        },
+      ],
       on: {
         changed: [
           { guard: becomes('none'), target: '.none', actions: ['remember', 'tell'] },
@@ -97,7 +108,15 @@ export function followMember(node: FollowedNode, name: string) {
           { guard: becomes('failed'), target: '.failed', actions: ['remember', 'tell'] },
         ],
         updated: { actions: 'remember' },
-        found: { target: '.none', actions: 'remember' },
+        found: [
+          {
+            guard: ({ context, event }) =>
+              lifecycleStateOf(event.member) !== lifecycleStateOf(context.member),
+            target: '.none',
+            actions: 'remember',
+          },
+          { actions: 'remember' },
+        ],
         closed: '.closed',
       },
       states: {
@@ -160,8 +179,7 @@ function newsOf(node: FollowedNode, name: string) {
   return fromCallback<FollowedMemberEvent, Member | undefined>(({ input: before, sendBack }) => {
     const report = (event: FollowedMemberEvent): void => sendBack(event);
     const member = node.members.get(name);
-    if (lifecycleStateOf(member) !== lifecycleStateOf(before)) report({ type: 'found', member });
-    else if (member !== before) report({ type: 'updated', member });
+    if (member !== before) report({ type: 'found', member });
     const changes = node.status$.subscribe({
       next: (change) => {
         if (change.member.name === name) report({ type: 'changed', change });

@@ -1,0 +1,132 @@
+/** Each exported machine goes on from a persisted snapshot, in each of its states. */
+
+import { describe, expect, it } from 'vitest';
+import { createActor, fromPromise } from 'xstate';
+import type { AnyStateMachine, Snapshot } from 'xstate';
+
+import * as machines from '../../../src/machines/index.ts';
+import type {
+  CheckMachineInput,
+  CheckOutcome,
+  CheckRunInput,
+} from '../../../src/machines/index.ts';
+import { MemberView } from '../../../src/streams/member-view.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { arrival, claim, fact } from '../journal/facts.ts';
+
+const { checkMachine, followMember, statusOfCheck } = machines;
+
+const stored = (actor: { getPersistedSnapshot(): unknown }) =>
+  JSON.parse(JSON.stringify(actor.getPersistedSnapshot())) as Snapshot<unknown>;
+
+const input: CheckMachineInput = {
+  intervalMs: 10_000,
+  timeoutMs: 5_000,
+  jitter: 0,
+  rise: 1,
+  fall: 1,
+  initialStatus: 'critical',
+  deregisterCriticalAfterMs: undefined,
+  ttlMs: undefined,
+  resumed: undefined,
+  seed: 1,
+};
+const never = new Promise<never>(() => undefined);
+const ending = (status: CheckOutcome['status']) => async () => ({ status, output: '' });
+
+/** Runs a check with `before` for a moment, and then restores it with `after`. */
+async function restore(
+  before: {
+    run?: () => Promise<CheckOutcome>;
+    turn?: () => Promise<void>;
+  } & Partial<CheckMachineInput>,
+  after: () => Promise<CheckOutcome>,
+) {
+  const { run = () => never, turn = async () => undefined, ...changes } = before;
+  const options = { input: { ...input, ...changes }, clock: new ManualClock() };
+  const actors = {
+    run: fromPromise<CheckOutcome, CheckRunInput>(run),
+    turn: fromPromise<void, CheckRunInput>(turn),
+  };
+  const first = createActor(checkMachine.provide({ actors }), options).start();
+  await options.clock.advance(1);
+  const clock = new ManualClock();
+  const machine = checkMachine.provide({ actors: { run: fromPromise(after) } });
+  const actor = createActor(machine, { ...options, clock, snapshot: stored(first) }).start();
+  return { actor, clock, status: () => statusOfCheck(actor.getSnapshot()) };
+}
+
+describe('a restored check', () => {
+  it.each([
+    ['waiting for its turn', { turn: () => never }],
+    ['running', {}],
+    ['retrying', { run: ending('critical'), startRuns: 5 }],
+    ['passing', { run: ending('passing') }],
+    ['warning', { run: ending('warning') }],
+    ['critical', { run: ending('critical') }],
+  ])('runs at once and then at its interval, if it was %s', async (_, before) => {
+    const { actor, clock, status } = await restore(before, ending('passing'));
+    await clock.advance(1);
+    const { results } = actor.getSnapshot().context;
+    expect(status()).toBe('passing');
+    await clock.advance(3 * input.intervalMs);
+    expect(actor.getSnapshot().context.results).toBe(results + 3);
+  });
+
+  it('keeps its status until a run has timed out', async () => {
+    const { clock, status } = await restore({ resumed: 'passing' }, () => never);
+    await clock.advance(input.timeoutMs - 1);
+    expect(status()).toBe('passing');
+    await clock.advance(1);
+    expect(status()).toBe('critical');
+  });
+
+  it('turns critical when no report comes within its TTL', async () => {
+    const { clock, status } = await restore({ resumed: 'passing', ttlMs: 60_000 }, () => never);
+    await clock.advance(59_999);
+    expect(status()).toBe('passing');
+    await clock.advance(1);
+    expect(status()).toBe('critical');
+  });
+
+  it('expires when it stays critical', async () => {
+    const run = ending('critical');
+    const { actor, clock } = await restore({ run, deregisterCriticalAfterMs: 25_000 }, run);
+    await clock.advance(25_000);
+    expect(actor.getSnapshot().value).toBe('expired');
+  });
+});
+
+describe('a restored follower of a member', () => {
+  it('shows what the member has become meanwhile, and follows it on', () => {
+    const view = new MemberView();
+    view.apply(arrival());
+    const first = createActor(followMember(view, 'web')).start();
+    view.apply([fact({ kind: 'node-suspected', at: 2, incarnation: 1, from: 'db' })]);
+    const snapshot = stored(first);
+    view.apply([fact({ kind: 'node-refuted', at: 3, ...claim(2) })]);
+    const actor = createActor(followMember(view, 'web'), { snapshot }).start();
+    expect(actor.getSnapshot().value).toBe('alive');
+    expect(actor.getSnapshot().context.member).toBe(view.members.get('web'));
+    view.close();
+    expect(actor.getSnapshot().value).toBe('closed');
+  });
+});
+
+describe('a machine that only reacts to events', () => {
+  const others = Object.entries(machines).filter(
+    ([name]) => name.endsWith('Machine') && name !== 'checkMachine',
+  ) as [string, AnyStateMachine][];
+
+  // XState restores the state and the context. Timers and actors are all that it could lose.
+  it.each(others)('%s has no timer or actor, and is restored in each state', (_, machine) => {
+    const { context } = createActor(machine, { input: {} }).getSnapshot();
+    for (const [value, state] of Object.entries(machine.states)) {
+      expect([state.after, state.invoke, state.states]).toEqual([[], [], {}]);
+      const first = createActor(machine, { snapshot: machine.resolveState({ value, context }) });
+      const actor = createActor(machine, { snapshot: stored(first) }).start();
+      expect(actor.getSnapshot().value).toBe(value);
+      expect(actor.getSnapshot().context).toEqual(context);
+    }
+  });
+});
