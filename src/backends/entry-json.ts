@@ -12,6 +12,8 @@ import type {
 } from '../model/service.ts';
 import { isServiceAddress, weightMax } from '../model/service.ts';
 import { isOfNode, withNodeHealth, writtenChecks } from '../model/service-node-check.ts';
+import { definedFields } from '../model/every-field.ts';
+import type { OptionalKey } from '../model/every-field.ts';
 import { timerMsMax } from '../model/timer.ts';
 import type { Entry } from './backend.ts';
 
@@ -105,6 +107,9 @@ export function isOfNewerProcess(text: string, { node, epoch }: Entry): boolean 
   return stored?.node === node && stored.epoch > epoch;
 }
 
+/** The optional fields of a record, except `nodeHealth`, which is stored as a check. */
+export type LaterField = Exclude<OptionalKey<ServiceRecord>, 'nodeHealth'>;
+
 /** Reads the optional fields of a stored service. Entries written before Folkmoot 0.3.0 do not have them. */
 export function laterFields(stored: Json): Partial<ServiceRecord> {
   const { warningWeight, restartGraceMs, enableTagOverride } = stored;
@@ -114,14 +119,15 @@ export function laterFields(stored: Json): Partial<ServiceRecord> {
     const { address, port = 0 } = objectOf(tagged);
     if (isText(address) && isPort(port)) taggedAddresses.set(name, { address, port });
   }
-  return {
-    ...(taggedAddresses.size > 0 && { taggedAddresses }),
-    ...(isWhole(warningWeight, weightMax) && { warningWeight }),
-    ...(isWhole(restartGraceMs, timerMsMax) && restartGraceMs > 0 && { restartGraceMs }),
-    ...(enableTagOverride === true && { enableTagOverride }),
-    ...(isText(maintenanceReason) && { maintenanceReason }),
-    ...(isText(nodeMaintenanceReason) && { nodeMaintenanceReason }),
-  };
+  return definedFields<Pick<ServiceRecord, LaterField>>({
+    taggedAddresses: taggedAddresses.size > 0 ? taggedAddresses : undefined,
+    warningWeight: isWhole(warningWeight, weightMax) ? warningWeight : undefined,
+    restartGraceMs:
+      isWhole(restartGraceMs, timerMsMax) && restartGraceMs > 0 ? restartGraceMs : undefined,
+    enableTagOverride: enableTagOverride === true || undefined,
+    maintenanceReason: isText(maintenanceReason) ? maintenanceReason : undefined,
+    nodeMaintenanceReason: isText(nodeMaintenanceReason) ? nodeMaintenanceReason : undefined,
+  });
 }
 
 /** Reads the optional fields of a stored check. */

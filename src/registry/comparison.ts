@@ -138,7 +138,29 @@ function fieldsBetween(a: ServiceInstance, b: ServiceInstance): Difference['fiel
   );
 }
 
-function comparedFields(instance: ServiceInstance) {
+/** The fields by which instances are matched, that each registry sets itself, or that affect no look-up. */
+type NotCompared =
+  | 'service'
+  | 'address'
+  | 'port'
+  | 'node'
+  | 'id'
+  | 'givenAddress'
+  | 'nodeStatus'
+  | 'isStale'
+  | 'epoch'
+  | 'version'
+  | 'time'
+  | 'checks'
+  | 'nodeHealth'
+  | 'enableTagOverride'
+  | 'restartGraceMs'
+  | 'maintenanceReason'
+  | 'nodeMaintenanceReason';
+
+function comparedFields(
+  instance: ServiceInstance,
+): Record<Exclude<keyof ServiceInstance, NotCompared>, unknown> {
   const { mode, status, tags, meta, weight, zone } = instance;
   const warningWeight = instance.warningWeight === weight ? undefined : instance.warningWeight;
   const taggedAddresses = { ...instance.taggedAddresses };

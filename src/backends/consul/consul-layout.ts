@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { Entry } from '../backend.ts';
 import { checkDetails, laterFields, ttlOf } from '../entry-json.ts';
+import type { LaterField } from '../entry-json.ts';
 import type {
   CheckOutput,
   CheckStatus,
@@ -190,7 +191,7 @@ export function fromConsul(instance: ConsulInstance): Entry {
         enableTagOverride: Service.EnableTagOverride,
         restartGraceMs: Number(own.get('restart-grace')),
         ...reasonsOf(all, isOurs),
-      }),
+      } satisfies Record<LaterField, unknown>),
     }),
     epoch: isOurs ? epoch : 0,
     version: Math.max(Service.ModifyIndex, ...all.map(({ ModifyIndex }) => ModifyIndex)),
@@ -213,11 +214,13 @@ function givenAddresses({ TaggedAddresses, Address, Port }: ConsulInstance['Serv
   );
 }
 
+type Reasons = Record<'maintenanceReason' | 'nodeMaintenanceReason', unknown>;
+
 /**
  * Reads the maintenance reasons from the `Notes` field of Consul's maintenance checks. If Folkmoot wrote the check, the
  * field holds the service's mode, followed by the reasons. If other software wrote it, the whole field is the reason.
  */
-function reasonsOf(checks: readonly ConsulCheck[], isOurs: boolean): object {
+function reasonsOf(checks: readonly ConsulCheck[], isOurs: boolean): Reasons {
   const reasons = checks
     .filter(({ CheckID }) => isMaintenance(CheckID))
     .map(({ CheckID, Notes }): object => {
@@ -226,7 +229,7 @@ function reasonsOf(checks: readonly ConsulCheck[], isOurs: boolean): object {
       if (Object.keys(details).length > 0 || text === 'draining') return details;
       return { maintenanceReason: isOurs && text === 'maintenance' ? '' : text };
     });
-  return Object.assign({}, ...reasons) as object;
+  return Object.assign({}, ...reasons) as Reasons;
 }
 
 function isMaintenance(id: string): boolean {

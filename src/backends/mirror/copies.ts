@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 
+import type { OnlyFields } from '../../model/every-field.ts';
 import type { CheckSummary } from '../../model/service.ts';
 import { isOfNode, writtenChecks } from '../../model/service-node-check.ts';
 import { timerMsMax } from '../../model/timer.ts';
@@ -69,9 +70,26 @@ function copyId(mirror: string, { node, id }: ServiceInstance): string {
   return prefix + createHash('sha256').update(original).digest('hex');
 }
 
+/** The fields that `checksOf` copies, that the target sets itself, or that only the original's node can honour. */
+type NotCopied =
+  | 'id'
+  | 'checks'
+  | 'nodeHealth'
+  | 'givenAddress'
+  | 'status'
+  | 'nodeStatus'
+  | 'isStale'
+  | 'epoch'
+  | 'version'
+  | 'time'
+  | 'restartGraceMs'
+  | 'maintenanceReason'
+  | 'nodeMaintenanceReason';
+
 function copyOf(instance: ServiceInstance, id: string): ServiceInput {
-  const { service, address, port, tags, meta, weight, zone, mode, node } = instance;
-  const { taggedAddresses, warningWeight, enableTagOverride } = instance;
+  const { service, address, port, tags, meta, weight, zone, mode, node, ...more } = instance;
+  const { taggedAddresses, warningWeight, enableTagOverride, ...rest } = more;
+  rest satisfies OnlyFields<typeof rest, NotCopied>;
   const isHashed = !id.endsWith(`/${node}/${instance.id}`);
   return {
     service,

@@ -30,14 +30,31 @@ export function keysOfOffer(offer: ServiceOfNode): readonly string[] {
   return [...keysOfHealth(offer), `service/${offer.service}`, `offers/${offer.node}`];
 }
 
-function offerOf(instance: ServiceInstance): readonly unknown[] {
+/** The fields that no response shows, that never change, or whose changes wake the queries through the node's record. */
+type NotShown =
+  | 'node'
+  | 'id'
+  | 'zone'
+  | 'restartGraceMs'
+  | 'status'
+  | 'epoch'
+  | 'version'
+  | 'time'
+  | 'nodeHealth'
+  | 'nodeMaintenanceReason';
+
+type HealthField = 'mode' | 'maintenanceReason' | 'checks' | 'nodeStatus' | 'isStale';
+
+function offerOf(
+  instance: ServiceInstance,
+): Record<Exclude<keyof ServiceInstance, HealthField | NotShown>, unknown> {
   const { service, address, givenAddress, port, taggedAddresses, tags, meta } = instance;
   const { weight, warningWeight, enableTagOverride } = instance;
-  const place = [address, givenAddress, port, taggedAddresses];
-  return [service, place, tags, meta, weight, warningWeight, enableTagOverride];
+  const place = { address, givenAddress, port, taggedAddresses };
+  return { service, ...place, tags, meta, weight, warningWeight, enableTagOverride };
 }
 
-function healthOf(instance: ServiceInstance): readonly unknown[] {
+function healthOf(instance: Pick<ServiceInstance, HealthField>): readonly unknown[] {
   const { mode, maintenanceReason, checks, nodeStatus, isStale } = instance;
   return [mode, maintenanceReason, checks, nodeStatus === 'failed' && isStale];
 }

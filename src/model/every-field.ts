@@ -1,0 +1,13 @@
+/** Makes the compiler name the code that copies or compares a record field by field, when the record gets a new field. */
+
+export type OptionalKey<T> = {
+  [Key in keyof T]-?: object extends Pick<T, Key> ? Key : never;
+}[keyof T];
+
+/** Builds a record from all its fields. An optional field must be given too, and is left out if it is `undefined`. */
+export function definedFields<T>(fields: { readonly [Key in keyof Required<T>]: T[Key] }): T {
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T;
+}
+
+/** Use it after `satisfies`, on the rest of a destructuring. The compiler names each field of it that is not `Known`. */
+export type OnlyFields<Rest, Known extends keyof Rest> = Record<Exclude<keyof Rest, Known>, never>;
