@@ -1,4 +1,4 @@
-/** A gate in front of a TCP server: a test shuts it, as a broken network would, and opens it again. */
+/** A gate in front of a TCP server: a test shuts it, as a broken network would, or makes it behave like a bad proxy. */
 
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
@@ -12,8 +12,11 @@ export class TcpGate implements AsyncDisposable {
   readonly port: number;
   /** The port of the server behind it. */
   readonly target: number;
-  readonly #sockets = new Set<Socket>();
+  /** How many connections it has taken so far. */
+  accepted = 0;
+  readonly #sockets = new Map<Socket, { usedAt: number }>();
   #server: Server | undefined;
+  #idleMs = 0;
 
   private constructor(port: number, target: number) {
     this.port = port;
@@ -40,8 +43,25 @@ export class TcpGate implements AsyncDisposable {
     this.#server = undefined;
     const closed = once(server, 'close');
     server.close();
-    for (const socket of this.#sockets) socket.destroy();
+    for (const socket of this.#sockets.keys()) socket.destroy();
     await closed;
+  }
+
+  /**
+   * Makes open connections go silent for good, as when the member behind a balancer hangs. New connections work. With
+   * `idleMs`, spares the connections that have carried data within that time. Returns the number of connections.
+   */
+  silence(idleMs = 0): number {
+    const now = performance.now();
+    const idle = [...this.#sockets].filter(([, { usedAt }]) => now - usedAt >= idleMs);
+    for (const [socket] of idle) socket.unpipe().resume();
+    return idle.length / 2;
+  }
+
+  /** Closes each connection that is idle for `idleMs`, as a proxy does. 0 ends that. */
+  closeIdleAfter(idleMs: number): void {
+    this.#idleMs = idleMs;
+    for (const socket of this.#sockets.keys()) socket.setTimeout(idleMs);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -49,12 +69,16 @@ export class TcpGate implements AsyncDisposable {
   }
 
   #pass(incoming: Socket): void {
+    this.accepted += 1;
     const outgoing = connect({ port: this.target, host: ip });
+    const use = { usedAt: performance.now() };
     for (const [end, other] of [
       [incoming, outgoing],
       [outgoing, incoming],
     ] as const) {
-      this.#sockets.add(end);
+      this.#sockets.set(end, use);
+      end.setTimeout(this.#idleMs).on('timeout', () => end.destroy());
+      end.on('data', () => (use.usedAt = performance.now()));
       end.on('error', () => end.destroy());
       end.on('close', () => {
         this.#sockets.delete(end);

@@ -3,11 +3,14 @@
  * gets a TTL check that this process renews. The agent deregisters the service when that check expires.
  */
 
+import type { Subscription } from 'rxjs';
+
 import { FolkmootError } from '../../model/error.ts';
 import type { CheckStatus } from '../../model/service.ts';
 import type { ServiceChange, ServiceInput } from '../../registry/api.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { ExtensionName } from '../../ports/rpc/server/extensions.ts';
+import { agentLosses } from './agent-heartbeat.ts';
 import type { OfferedCopy, CopyTarget } from './offers.ts';
 
 /** The name of the TTL check that this process renews for each copied service. */
@@ -28,6 +31,7 @@ export class AgentOffers implements CopyTarget {
   /** The services that the agent should have, by id. */
   readonly #inputs = new Map<string, ServiceInput>();
   readonly #timer: NodeJS.Timeout;
+  readonly #heartbeat: Subscription;
   #renewing: Promise<void> | undefined;
   /** The queue of calls to `#replace`. Each call replaces a service copy that a dead mirror process left behind. */
   #replaced: Promise<unknown> = Promise.resolve();
@@ -39,6 +43,10 @@ export class AgentOffers implements CopyTarget {
   constructor(client: RpcClient, ttlMs: number) {
     this.#client = client;
     this.#ttlMs = ttlMs;
+    this.#heartbeat = agentLosses(client).subscribe(() => {
+      // The agent may return as a newer version.
+      this.#isNarrow = false;
+    });
     this.#timer = setInterval(() => {
       // `#renewAll` never rejects, so the promise needs no error handler.
       this.#renewing ??= this.#renewAll().finally(() => {
@@ -76,6 +84,7 @@ export class AgentOffers implements CopyTarget {
     } catch {
       // Ignore the error, because any remaining services expire by their TTL.
     }
+    this.#heartbeat.unsubscribe();
     await this.#client.close();
   }
 

@@ -1,6 +1,7 @@
 /**
  * Elects the active mirror of a group. A mirror is a process that copies services to a target registry. Each mirror
- * registers itself in the target registry, so that the other mirrors can see it. The mirror that has run longest wins.
+ * registers itself in the target registry, so that the other mirrors can see it. Of the mirrors that can read
+ * their source, the one that has waited longest wins.
  */
 
 import type { ServiceInput, ServiceInstance } from '../../registry/api.ts';
@@ -10,9 +11,15 @@ export interface MirrorCandidate {
   readonly name: string;
   /** The name of the mirror's group. Mirrors in one group copy the same services, and only one of them is active. */
   readonly group: string;
-  /** When the mirror started, in milliseconds since the Unix epoch. */
+  /** When the mirror began to wait for its turn, in milliseconds since the Unix epoch. */
   readonly since: number;
 }
+
+/**
+ * What a mirror adds to `since` while it is cut off from its source. That puts it behind all others, also in the eyes of
+ * mirrors before 0.5.0. If all are cut off, their order stays the same.
+ */
+export const cutOffSince = 10 ** 15;
 
 /** A dummy port for the mirror's own registration. Agents before 0.3.0 reject a service that has no port. */
 const noPort = 1;
@@ -36,6 +43,13 @@ export function chosenMirror(
     (a, b) => a.since - b.since || (a.name < b.name ? -1 : Number(a.name > b.name)),
   );
   return first?.name;
+}
+
+/** Whether the mirror with this name says that it can read its source. */
+export function hasSource(target: readonly ServiceInstance[], name: string | undefined): boolean {
+  return target.some(
+    (one) => isCandidate(one) && nameOf(one) === name && Number(one.meta['since']) < cutOffSince,
+  );
 }
 
 /** Returns the names of all running mirrors, in any group. */

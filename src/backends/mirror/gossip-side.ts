@@ -1,11 +1,11 @@
 /** Adapts a gossip cluster so that it can be mirrored or compared with another registry. Uses an agent's RPC port. */
 
-import { Observable } from 'rxjs';
+import { Observable, tap } from 'rxjs';
 
-import { FolkmootError } from '../../model/error.ts';
 import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
 import { isNotReady } from '../../model/not-ready.ts';
+import { agentLosses, isLostConnection } from './agent-heartbeat.ts';
 import { AgentOffers } from './agent-offers.ts';
 import { holdMissing } from './hold-missing.ts';
 import type { Side } from './side.ts';
@@ -22,11 +22,29 @@ export async function gossipSide(
   const body = services === undefined ? {} : { services };
   // The cast is safe, because Folkmoot's agents answer this command with an `InstancesAnswer`.
   const ask = async () => (await client.ask('folkmoot-instances', body)) as InstancesAnswer;
+  const answer$ = askedAfter(client.follow('folkmoot-changes', null), ask);
   return {
-    snapshot$: holdMissing(askedAfter(client.follow('folkmoot-changes', null), ask), holdMs),
+    snapshot$: holdMissing(withLosses(answer$, agentLosses(client)), holdMs),
     offers: async (_name, ttlMs) => new AgentOffers(await connect(), ttlMs),
     [Symbol.asyncDispose]: () => client.close(),
   };
+}
+
+/** Emits the answers. When the agent is lost, repeats the last answer as outdated. */
+function withLosses(
+  answer$: Observable<InstancesAnswer>,
+  loss$: Observable<string>,
+): Observable<InstancesAnswer> {
+  return new Observable((subscriber) => {
+    let fresh: InstancesAnswer | undefined;
+    subscriber.add(
+      loss$.subscribe((outdated) => {
+        if (fresh !== undefined) subscriber.next({ ...fresh, outdated });
+        fresh = undefined;
+      }),
+    );
+    return answer$.pipe(tap((answer) => (fresh = answer))).subscribe(subscriber);
+  });
 }
 
 /**
@@ -57,8 +75,4 @@ function askedAfter<T>(signal$: Observable<unknown>, ask: () => Promise<T>): Obs
       complete: () => subscriber.complete(),
     });
   });
-}
-
-function isLostConnection(error: unknown): boolean {
-  return FolkmootError.is(error) && error.code === 'ERR_RPC_CONNECTION';
 }

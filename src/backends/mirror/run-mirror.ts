@@ -13,7 +13,8 @@ import {
 } from 'rxjs';
 import type { Observable } from 'rxjs';
 
-import { candidateInput, chosenMirror } from './candidates.ts';
+import { Candidacy } from './candidacy.ts';
+import { candidateInput, chosenMirror, hasSource } from './candidates.ts';
 import type { MirrorCandidate } from './candidates.ts';
 import { Copier } from './copier.ts';
 import { orphanedCopies, replacedCopies, wantedCopies } from './copies.ts';
@@ -47,26 +48,37 @@ const triesPerTtl = 3;
 
 /** Copies services until `stop$` emits. The copies are then removed or handed over to the next mirror. */
 export async function runMirror(options: MirrorOptions): Promise<void> {
-  const { sides, ttlMs, name, group, stop$, copied, warn } = options;
+  const { sides, ttlMs, name, group, since, stop$, copied, warn } = options;
   const { from, to } = sides;
   const candidateTtlMs = Math.round(ttlMs * candidateShare);
   await using offers = await to.offers(name, ttlMs);
   const copier = new Copier({ offers, warn, now: Date.now });
   {
     await using candidates = await to.offers(`${name}-candidate`, candidateTtlMs);
-    await candidates.register(candidateInput(options));
+    const candidate = { name, group, since };
+    const offer = await candidates.register(candidateInput(candidate));
+    const candidacy = new Candidacy(offer, candidate, candidateTtlMs);
     const again$ = interval(ttlMs / triesPerTtl).pipe(startWith(0));
-    const state$ = combineLatest([from.snapshot$, to.snapshot$, again$]);
-    await state$.pipe(takeUntil(stop$)).forEach(([source, target]) => {
-      const working = chosenMirror(target.instances, group);
-      const kept =
-        working === name
-          ? copier.keep(
-              wantedCopies(source.instances, target.instances, name),
-              orphanedCopies(target.instances),
-            )
-          : copier.drop(replacedCopies(target.instances, name, working));
-      void kept.then(() => copied({ working, copies: copier.size })); // Never rejects.
+    const source$ = from.snapshot$.pipe(startWith(undefined));
+    /** The last time at which no other mirror was able to do the work. */
+    let neededAt = Date.now();
+    const state$ = combineLatest([source$, to.snapshot$, again$]);
+    await state$.pipe(takeUntil(stop$)).forEach(([source, { instances: target }]) => {
+      const now = Date.now();
+      const working = chosenMirror(target, group);
+      const isWorking = working === name;
+      void candidacy.review({ hasSource: source?.outdated === '', isWorking, now }); // Never rejects.
+      if (source === undefined) return;
+      if (isWorking || !hasSource(target, working)) neededAt = now;
+      const copy = (): Promise<void> => {
+        if (isWorking) {
+          return copier.keep(wantedCopies(source.instances, target, name), orphanedCopies(target));
+        }
+        // What the active mirror has not replaced within a TTL no longer exists in the source.
+        if (now - neededAt >= ttlMs) return copier.keep(new Map());
+        return copier.drop(replacedCopies(target, name, working));
+      };
+      void copy().then(() => copied({ working, copies: copier.size })); // Never rejects.
     });
     offers.beginHandOver?.();
   }

@@ -14,6 +14,7 @@ import { runMirror } from '../../../src/backends/mirror/run-mirror.ts';
 import { refuseUnknown } from '../../../src/model/known-options.ts';
 import type { ServiceRegistry } from '../../../src/registry/service-registry.ts';
 import { connectRpc } from '../../../src/ports/rpc/index.ts';
+import { TcpGate } from '../../support/tcp-gate.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { embed } from '../node/embedded.ts';
 
@@ -25,15 +26,15 @@ async function agent(name: string, options: RegistryOptions = {}) {
   return { registry, serve, [Symbol.asyncDispose]: () => node.shutdown() };
 }
 
-async function mirror(source: string, target: string, ttlMs = 60_000) {
+async function mirror(source: string, target: string, ttlMs = 60_000, name = 'next', since = 1) {
   const [from, to] = await Promise.all([sideAt(source), sideAt(target)]);
   const stop$ = new Subject<void>();
   const warnings: string[] = [];
   const running = runMirror({
     sides: { from, to },
-    name: 'next',
+    name,
     group: 'all',
-    since: 1,
+    since,
     ttlMs,
     stop$,
     copied: () => undefined,
@@ -97,6 +98,31 @@ describe.concurrent('a mirror to an agent', () => {
     to.registry.watch('web').subscribe((change) => added.push(...change.added));
     await stopped;
     expect(added).toEqual([]);
+  });
+
+  it('gives way to the standby when its source is gone, and stands by when that is back', async () => {
+    await using from = await agent('from');
+    await using to = await agent('to');
+    const [source, target] = [await from.serve(), await to.serve()];
+    await using gate = await TcpGate.inFrontOf(Number(source.split(':')[1]));
+    const old = await from.registry.register('web', { id: 'old', port: 1 });
+    const ids = () =>
+      to.registry
+        .resolve('web')
+        .map(({ id }) => id)
+        .join();
+    await using _first = await mirror(`127.0.0.1:${gate.port}`, target, 3_000, 'first', 1);
+    await waitFor(() => ids() === 'mirror-first/from/old');
+    await using _second = await mirror(source, target, 3_000, 'second', 2);
+    await gate.shut();
+    await from.registry.register('web', { id: 'new', port: 2 });
+    await old.deregister();
+    await waitFor(() => ids() === 'mirror-second/from/new');
+    await gate.open();
+    const since = () =>
+      Number(to.registry.registrations.get('folkmoot-mirror/first')?.instance?.meta['since']);
+    await waitFor(() => since() <= Date.now());
+    expect(since()).toBeGreaterThan(2);
   });
 
   it('copies the fields of a wide record, and removes those that the original loses', async () => {

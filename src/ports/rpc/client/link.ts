@@ -1,6 +1,7 @@
 /** Holds the current connection of a client, and replaces that connection when it is lost. */
 
 import { FolkmootError } from '../../../model/error.ts';
+import { connectionError } from './dial.ts';
 import { RpcConnection } from './rpc-connection.ts';
 import type { ResolvedRpcOptions } from './rpc-options.ts';
 
@@ -10,6 +11,8 @@ export class Link {
   /** One callback per open stream. Closing the client calls every callback. */
   readonly #followers = new Set<() => void>();
   #connection: Promise<RpcConnection> | undefined;
+  /** The latest connection that was opened successfully. */
+  #opened: RpcConnection | undefined;
 
   constructor(options: ResolvedRpcOptions) {
     this.#options = options;
@@ -47,6 +50,11 @@ export class Link {
     return this.#connection;
   }
 
+  /** Ends the open connection as if it were lost. */
+  hangUp(reason: string): void {
+    this.#opened?.close(connectionError(this.#options.address, reason));
+  }
+
   async close(): Promise<void> {
     if (!this.#closing.signal.aborted) {
       const text = 'This RPC client is closed. Create a new one.';
@@ -57,9 +65,10 @@ export class Link {
     connection?.close(this.#closing.signal.reason as FolkmootError);
   }
 
-  #dial(signal: AbortSignal | undefined): Promise<RpcConnection> {
+  async #dial(signal: AbortSignal | undefined): Promise<RpcConnection> {
     const { signal: closing } = this.#closing;
     const either = signal === undefined ? closing : AbortSignal.any([closing, signal]);
-    return RpcConnection.dial(this.#options, either);
+    this.#opened = await RpcConnection.dial(this.#options, either);
+    return this.#opened;
   }
 }

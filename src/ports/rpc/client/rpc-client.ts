@@ -260,6 +260,11 @@ export class RpcClient implements AsyncDisposable {
     return coordinateOf(await this.request('get-coordinate', { Node: node }));
   }
 
+  /** @internal Ends a connection that has gone silent. With `reconnect`, requests and streams then use a new one. */
+  hangUp(reason: string): void {
+    this.#link.hangUp(reason);
+  }
+
   /** Closes the connection. Pending requests fail, and streams complete. Safe to call twice. */
   close(): Promise<void> {
     return this.#link.close();
