@@ -74,8 +74,8 @@ export interface Wanted extends Pick<Entry, 'node' | 'epoch'> {
  *
  * A method rejects with `ERR_BACKEND` if the server refuses the request. Any other error is temporary.
  *
- * If `follow` or `renew` fails, the connection counts as lost. All requests are then aborted, and both methods are
- * called again after a delay. If `put` or `remove` fails temporarily, that call is retried at the next renewal.
+ * If `follow` ends after it has worked for a while, it is called again at once. If that fails too, or if `renew` fails,
+ * the connection counts as lost. All requests are then aborted, and both methods are called again after a delay. If `put` or `remove` fails temporarily, that call is retried at the next renewal.
  */
 export interface Backend {
   /** The name of the server software, such as `Consul`, for use in messages. */
@@ -90,8 +90,8 @@ export interface Backend {
   /** Returns this machine's address. Services that have no address of their own use this address. */
   ownAddress(signal: AbortSignal): Promise<string>;
   /**
-   * Reads all entries, reports them to `sink`, and then reports changes until the signal is aborted. This method is
-   * called again after each lost connection. It may then either resume or read everything again.
+   * Reads all entries, reports them to `sink`, and then reports changes until the signal is aborted. It must reject if
+   * changes no longer arrive, even if the connection stays open.
    */
   follow(sink: Sink, signal: AbortSignal): Promise<void>;
   /** Creates or replaces an entry of this registry. If renewals stop, the entry must expire or be marked as dead. */

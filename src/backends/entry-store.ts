@@ -6,6 +6,7 @@ import { nameKey, recordStatus } from '../model/service.ts';
 import type { ServiceRecord } from '../model/service.ts';
 import type { KnownService } from '../registry/view/catalogue-store.ts';
 import type { Entries, Entry } from './backend.ts';
+import type { HoldWindow } from './hold-window.ts';
 
 export interface Stored {
   readonly key: string;
@@ -18,6 +19,8 @@ export interface Stored {
   readonly instead?: Entry | undefined;
 }
 
+type Window = Pick<HoldWindow, 'isOpen' | 'uptimeMs'>;
+
 export class EntryStore {
   readonly #byKey = new Map<string, Stored>();
   readonly #byNode = new Map<string, Set<string>>();
@@ -25,14 +28,16 @@ export class EntryStore {
   readonly #byService = new Map<string, Set<string>>();
   /** Maps each TTL in milliseconds to the keys of the entries that have this TTL. */
   readonly #byTtl = new Map<number, Set<string>>();
-  readonly #isHolding: () => boolean;
+  /** Maps the key of each held entry to the window's `uptimeMs` when the hold began. */
+  readonly #heldAt = new Map<string, number>();
+  readonly #window: Window;
 
   /**
-   * Creates an empty store. While `isHolding()` returns true, the store keeps entries that the server has deleted or
+   * Creates an empty store. While `window` is open, the store keeps entries that the server has deleted or
    * marked as dead. Call `release` to stop keeping them.
    */
-  constructor(isHolding: () => boolean) {
-    this.#isHolding = isHolding;
+  constructor(window: Window) {
+    this.#window = window;
   }
 
   get size(): number {
@@ -87,12 +92,14 @@ export class EntryStore {
     return changed;
   }
 
-  /** Makes the store match the server again: drops each held entry, or replaces it with the server's entry. */
-  release(): ReadonlySet<string> {
+  /** Drops each entry that has been held since `heldAt` or longer, or replaces it with the server's entry. */
+  release(heldAt: number): ReadonlySet<string> {
     const changed = new Set<string>();
-    for (const { key, isHeld, instead } of this.#byKey.values()) {
-      if (isHeld && instead !== undefined) this.#put(key, instead, changed);
-      else if (isHeld) this.#drop(key, changed);
+    for (const [key, at] of this.#heldAt) {
+      if (at > heldAt) continue;
+      const instead = this.#byKey.get(key)?.instead;
+      if (instead === undefined) this.#delete(key, changed);
+      else this.#write(key, instead, changed);
     }
     return changed;
   }
@@ -100,6 +107,11 @@ export class EntryStore {
   #put(key: string, entry: Entry, changed: Set<string>): void {
     const before = this.#byKey.get(key);
     if (before !== undefined && isLoss(before, entry) && this.#hold(before, entry, changed)) return;
+    this.#write(key, entry, changed);
+  }
+
+  #write(key: string, entry: Entry, changed: Set<string>): void {
+    const before = this.#byKey.get(key);
     const known = knownOf(entry, before);
     this.#unlist(before);
     this.#byKey.set(key, { key, entry, known, isHeld: false });
@@ -113,26 +125,34 @@ export class EntryStore {
 
   #drop(key: string, changed: Set<string>): void {
     const stored = this.#byKey.get(key);
-    if (stored === undefined || this.#hold(stored, undefined, changed)) return;
+    if (stored !== undefined && !this.#hold(stored, undefined, changed)) this.#delete(key, changed);
+  }
+
+  #delete(key: string, changed: Set<string>): void {
+    const stored = this.#byKey.get(key);
+    if (stored === undefined) return;
     this.#unlist(stored);
     this.#byKey.delete(key);
     changed.add(stored.entry.node);
   }
 
   /**
-   * Keeps an entry that has vanished from the server, if `isHolding()` is true. Returns whether the entry was kept. An
+   * Keeps an entry that has vanished from the server, if the window is open. Returns whether the entry was kept. An
    * entry with `epoch` 0 is never kept. It comes from other software, which might not write the entry again.
    */
   #hold(stored: Stored, instead: Entry | undefined, changed: Set<string>): boolean {
     const { key, entry, isHeld } = stored;
-    if (entry.epoch === 0 || !entry.isAlive || !this.#isHolding()) return false;
+    if (entry.epoch === 0 || !entry.isAlive || !(isHeld || this.#window.isOpen)) return false;
     this.#byKey.set(key, { ...stored, isHeld: true, instead });
-    if (!isHeld) changed.add(entry.node);
+    if (isHeld) return true;
+    this.#heldAt.set(key, this.#window.uptimeMs);
+    changed.add(entry.node);
     return true;
   }
 
   #unlist(stored: Stored | undefined): void {
     if (stored === undefined) return;
+    this.#heldAt.delete(stored.key);
     unlist(this.#byNode, stored.entry.node, stored.key);
     unlist(this.#byTtl, stored.entry.ttlMs ?? Infinity, stored.key);
     unlist(this.#byService, nameKey(stored.entry.record.service), stored.key);

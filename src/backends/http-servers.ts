@@ -13,7 +13,7 @@ import { parseJson } from './entry-json.ts';
 const bodyBytesMax = 64 * 1024 * 1024;
 
 /** The default timeout of a request. If a request has a `waitMs`, its timeout is longer by that time. */
-const requestTimeoutMs = 10_000;
+export const requestTimeoutMs = 10_000;
 
 /** Time after which the client closes an idle connection. Idle connections count against a server's limit. */
 const idleMs = 10_000;
@@ -38,6 +38,8 @@ export interface HttpRequest {
   readonly body?: string;
   /** Maximum time that the server may wait before it responds, as in a blocking query. */
   readonly waitMs?: number;
+  /** Replaces the default timeout for this request. */
+  readonly timeoutMs?: number;
 }
 
 export interface ServerAnswer {
@@ -82,7 +84,8 @@ export class HttpServers {
   }
 
   /**
-   * Yields the lines of a streaming response until the signal is aborted.
+   * Yields the lines of a streaming response until the signal is aborted. The timeout applies to the first line too,
+   * because a proxy that buffers responses passes on nothing but the headers.
    *
    * @throws the error that `refused` returns, if the status is 300 or higher.
    */
@@ -98,11 +101,18 @@ export class HttpServers {
     const end = (): void => void response.destroy(signal.reason as Error);
     signal.addEventListener('abort', end);
     this.#streams.add(response);
+    const timer = setTimeout(() => {
+      response.destroy(new Error('a stream sends no data: a proxy may be buffering it'));
+    }, this.#timeoutMsOf(request));
     try {
       signal.throwIfAborted();
       if ((response.statusCode ?? 0) >= 300) throw refused(await read(response));
-      yield* linesOf(response);
+      for await (const line of linesOf(response)) {
+        clearTimeout(timer);
+        yield line;
+      }
     } finally {
+      clearTimeout(timer);
       signal.removeEventListener('abort', end);
       this.#streams.delete(response);
       response.destroy();
@@ -144,7 +154,7 @@ export class HttpServers {
     take: Take<T>,
   ): Promise<T> {
     this.#retryAfter(url, request).demandOver(url.host);
-    const timeoutMs = (this.#options.timeoutMs ?? requestTimeoutMs) + (request.waitMs ?? 0);
+    const timeoutMs = this.#timeoutMsOf(request) + (request.waitMs ?? 0);
     // Forward the abort with an event listener. `AbortSignal.any` would leak memory on each request, because `signal`
     // is long-lived.
     const ended = new AbortController();
@@ -152,6 +162,8 @@ export class HttpServers {
     signal.throwIfAborted();
     signal.addEventListener('abort', end);
     const timer = setTimeout(() => {
+      // The idle connections probably hang too. Each of them would cost another timeout.
+      closeIdle(this.#agentsOf(request));
       ended.abort(new Error(`${url.host} did not answer within ${timeoutMs} ms`));
     }, timeoutMs);
     try {
@@ -169,6 +181,14 @@ export class HttpServers {
     }
   }
 
+  #timeoutMsOf({ timeoutMs }: HttpRequest): number {
+    return timeoutMs ?? this.#options.timeoutMs ?? requestTimeoutMs;
+  }
+
+  #agentsOf({ waitMs = 0 }: HttpRequest): Agents {
+    return waitMs > 0 ? this.#waiting : this.#prompt;
+  }
+
   /**
    * The wait for one part of a server's API, such as `GET /v1/health`. Each part has its own wait, so that a limit on
    * reads does not stop the renewals, which would make live services expire.
@@ -181,8 +201,8 @@ export class HttpServers {
   }
 
   #once<T>(url: URL, request: HttpRequest, signal: AbortSignal, take: Take<T>): Promise<T> {
-    const { method, body, waitMs = 0, headers } = request;
-    const agents = waitMs > 0 ? this.#waiting : this.#prompt;
+    const { method, body, headers } = request;
+    const agents = this.#agentsOf(request);
     const isSecure = url.protocol === 'https:';
     const options: RequestOptions = {
       method,
@@ -218,6 +238,11 @@ interface Agents {
 function agentsOf(maxSockets: number): Agents {
   const options = { keepAlive: true, maxSockets, timeout: idleMs };
   return { http: new HttpAgent(options), https: new HttpsAgent(options) };
+}
+
+function closeIdle({ http, https }: Agents): void {
+  const pools = [...Object.values(http.freeSockets), ...Object.values(https.freeSockets)];
+  for (const socket of pools.flat()) socket?.destroy();
 }
 
 /** Thrown if a reused keep-alive connection is lost before the response arrives. */

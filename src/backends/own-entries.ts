@@ -13,10 +13,12 @@ import type { NodeLogger } from '../node/logger.ts';
 import { decodeServiceRecord } from '../wire/service-record.ts';
 import type { Backend, Entry } from './backend.ts';
 import type { ServerView } from './server-view.ts';
+import type { WritePatience } from './write-patience.ts';
 
 export interface OwnEntriesOptions {
   readonly backend: Backend;
   readonly view: ServerView;
+  readonly patience: WritePatience;
   readonly log: NodeLogger;
   /** The node name under which this registry writes its entries. */
   readonly node: string;
@@ -56,7 +58,7 @@ export class OwnEntries {
 
   /**
    * Writes an encoded record, or deletes the entry if `body` is `null`. Fails only if the server refuses the change. If
-   * there is no connection to the server, the change is queued.
+   * the server is unreachable or silent, the change is queued.
    */
   async put(id: string, body: Uint8Array | null): Promise<CommandResult> {
     const own = this.#own(id);
@@ -66,7 +68,7 @@ export class OwnEntries {
     own.version = this.#version;
     this.#show(own);
     try {
-      await this.#write(own);
+      await this.#options.patience.wait(this.#write(own));
       return { ok: true, value: { kind: 'put-services', version: own.version, complete: true } };
     } catch (error) {
       if (!FolkmootError.is(error)) throw error;
@@ -224,6 +226,7 @@ export class OwnEntries {
       try {
         await this.#writeOne(own, signal);
         own.written = version;
+        this.#options.patience.answered();
       } catch (error) {
         // Any error other than a `FolkmootError` is temporary. The write is retried after the next lease renewal.
         if (!FolkmootError.is(error)) return this.#noteFailure(own, signal, error);

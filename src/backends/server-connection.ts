@@ -19,6 +19,7 @@ import { OwnEntries } from './own-entries.ts';
 import { ServerLink } from './server-link.ts';
 import type { ResolvedServerOptions } from './server-options.ts';
 import { ServerView } from './server-view.ts';
+import { WritePatience } from './write-patience.ts';
 
 /** The sources of time and randomness. Tests replace them. */
 export interface ServerTools {
@@ -62,10 +63,12 @@ export class ServerConnection {
       log,
       ownChanged: () => this.#own.seen(),
     });
-    this.#link = new ServerLink({ backend, view: this.view, log, random, now, pause });
+    const patience = new WritePatience(clock);
+    this.#link = new ServerLink({ backend, view: this.view, patience, log, random, now, pause });
     this.#own = new OwnEntries({
       backend,
       view: this.view,
+      patience,
       log,
       node: name,
       epoch,

@@ -16,6 +16,7 @@ import type { Backend, Sink } from './backend.ts';
 import { connectionError } from './connection-error.ts';
 import type { OwnEntries } from './own-entries.ts';
 import type { ServerView } from './server-view.ts';
+import type { WritePatience } from './write-patience.ts';
 
 /** Minimum and maximum delay before reconnecting. */
 const reconnectMsMin = 100;
@@ -24,12 +25,16 @@ const reconnectMsMax = 10_000;
 /** Minimum interval between lease renewals, even if an entry on the server has a very short TTL. */
 const paceMsMin = 333;
 
+/** The time that a watch must last before its end is blamed on a proxy's timeout, rather than on the server. */
+const watchMsMin = 500;
+
 /** The time that a connection must last before the reconnect back-off is reset. */
 export const steadyMs = 10_000;
 
 export interface ServerLinkOptions {
   readonly backend: Backend;
   readonly view: ServerView;
+  readonly patience: WritePatience;
   readonly log: NodeLogger;
   readonly random: Random;
   now(this: void): number;
@@ -88,7 +93,7 @@ export class ServerLink {
     connected: () => void,
     refused: (error: FolkmootError) => void,
   ): Promise<void> {
-    const { now, log, view, backend, pause, random } = this.#options;
+    const { now, log, view, patience, backend, pause, random } = this.#options;
     const { signal } = this.#closing;
     let isOpen = false;
     for (let failures = 0; !signal.aborted; failures += 1) {
@@ -101,6 +106,7 @@ export class ServerLink {
       });
       if (signal.aborted) return;
       if (!isOpen && FolkmootError.is(this.#reason)) return refused(this.#reason);
+      patience.end();
       const reason = reasonOf(this.#reason);
       if (isOpen && !view.guard.freeze.isFrozen) {
         const text = `The connection to ${backend.product} is lost: ${reason}. The last known services are kept until the connection is back.`;
@@ -119,7 +125,6 @@ export class ServerLink {
 
   /** Connects and stays connected until the first failure. Returns the reason why the connection ended. */
   async #runSession(own: OwnEntries, current: () => void): Promise<unknown> {
-    const { backend, view } = this.#options;
     const session = new AbortController();
     const { signal } = session;
     // Each pending request adds a listener. Remove the limit on listeners, so that Node.js prints no warnings.
@@ -127,21 +132,59 @@ export class ServerLink {
     this.#session = session;
     try {
       await this.#renewOnce(own, signal);
-      view.heard(this.#paceMs);
-      const follow = async (): Promise<void> => {
+      this.#heard(this.#paceMs);
+      const follow = async (): Promise<never> => {
         await own.flush();
         signal.throwIfAborted();
-        await backend.follow(guarded(view, signal, current), signal);
+        return this.#follow(signal, current);
       };
       const ended = Promise.race([this.#renew(own, signal), this.#audit(own, signal), follow()]);
-      await abortable(ended, signal);
-      return new Error('the server ended the connection');
+      return await abortable(ended, signal);
     } catch (error) {
       return error;
     } finally {
       this.#session = undefined;
       session.abort();
     }
+  }
+
+  /**
+   * Follows the server's entries. Proxies close idle connections, so the end of a watch is not yet an outage. It becomes
+   * one only if the entries cannot be read again at once.
+   */
+  async #follow(session: AbortSignal, current: () => void): Promise<never> {
+    const { backend, view, now, log } = this.#options;
+    for (let isFirst = true; ; isFirst = false) {
+      const watch = new AbortController();
+      const end = (): void => watch.abort(session.reason);
+      setMaxListeners(0, watch.signal);
+      session.addEventListener('abort', end);
+      let currentAt = Infinity;
+      const sink = guarded(view, watch.signal, () => {
+        currentAt = now();
+        if (isFirst) current();
+        else view.current();
+      });
+      try {
+        await backend.follow(sink, watch.signal);
+        throw new Error('the server ended the connection');
+      } catch (error) {
+        if (session.aborted || now() - currentAt < watchMsMin) throw error;
+        log.debug(
+          { reason: reasonOf(error) },
+          `the services are read from ${backend.product} again`,
+        );
+        view.interrupted();
+      } finally {
+        session.removeEventListener('abort', end);
+        watch.abort();
+      }
+    }
+  }
+
+  #heard(paceMs: number): void {
+    this.#options.view.heard(paceMs);
+    this.#options.patience.answered();
   }
 
   /**
@@ -155,12 +198,12 @@ export class ServerLink {
 
   /** Renews the lease periodically. Renewals do not wait for writes, so the lease survives a slow write. */
   async #renew(own: OwnEntries, signal: AbortSignal): Promise<never> {
-    const { view, pause } = this.#options;
+    const { pause } = this.#options;
     await pause(this.#paceMs, signal);
     for (;;) {
       const paceMs = this.#paceMs;
       const renewed = this.#renewOnce(own, signal).then(() => {
-        view.heard(paceMs);
+        this.#heard(paceMs);
         void own.flush(); // Never rejects: `flush` logs its failures.
       });
       await Promise.all([renewed, pause(paceMs, signal)]);

@@ -12,13 +12,14 @@ import type { KnownService } from '../registry/view/catalogue-store.ts';
 import type { RegistryView } from '../registry/registry-parts.ts';
 import { ServiceIndex } from '../registry/view/service-index.ts';
 import type { InstanceState, Offer, ServiceChanges } from '../registry/view/service-index.ts';
+import { currentAndChanges } from '../streams/current-value.ts';
 import type { Entries, Entry, Sink } from './backend.ts';
 import { EntryStore } from './entry-store.ts';
 import type { Stored } from './entry-store.ts';
 import { HoldWindow } from './hold-window.ts';
 import type { HoldWindowOptions } from './hold-window.ts';
 
-export interface ServerViewOptions extends Omit<HoldWindowOptions, 'closed'> {
+export interface ServerViewOptions extends Omit<HoldWindowOptions, 'release'> {
   /** The node name under which this registry writes its entries. */
   readonly self: string;
   /** When this registry was opened, in milliseconds since the Unix epoch. */
@@ -34,7 +35,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly index = new ServiceIndex((node) => this.#offer(node));
   readonly #options: ServerViewOptions;
   readonly #window: HoldWindow;
-  readonly #store = new EntryStore(() => this.#window.isOpen);
+  readonly #store: EntryStore;
   /** This registry's own services, by id. Readers see this local state, even if the server has a different state. */
   readonly #own = new Map<string, KnownService>();
   readonly #byKey = new WeakMap<KnownService, KnownService>();
@@ -52,8 +53,9 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     this.#options = options;
     this.#window = new HoldWindow({
       ...options,
-      closed: () => this.#commit(this.#store.release()),
+      release: (heldAt) => this.#commit(this.#store.release(heldAt)),
     });
+    this.#store = new EntryStore(this.#window);
   }
 
   get changed$(): Observable<ServiceChanges> {
@@ -63,7 +65,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   get guard(): RegistryView['guard'] {
     return {
       freeze: this.#state,
-      freeze$: this.#freeze.asObservable(),
+      freeze$: currentAndChanges(this.#freeze),
       freezes: this.#freezes,
     };
   }
@@ -129,11 +131,15 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     this.#enter({ isFrozen: true, reason: 'disconnected', text, since, members });
   }
 
-  /** Marks the entries as up to date again, after the connection to the server is back. */
+  /** Records that a watch has ended, and that the entries are being read again. */
+  interrupted(): void {
+    this.#window.interrupted();
+  }
+
+  /** Marks the entries as up to date, after all of them have been read. */
   current(): void {
-    if (!this.#state.isFrozen) return;
     this.#window.back();
-    this.#enter(steady);
+    if (this.#state.isFrozen) this.#enter(steady);
   }
 
   /** Returns the server's entries that have this registry's node name, keyed by service id. */
@@ -178,6 +184,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   }
 
   #commit(nodes: ReadonlySet<string>): void {
+    if (nodes.size === 0) return;
     this.#refresh(nodes);
     const { self, ownChanged } = this.#options;
     if (nodes.has(self)) ownChanged();

@@ -20,7 +20,7 @@ export const etcdAccess = { ...etcdLogin, tls };
 export const zooKeeperAccess = { user: 'registry', password: 'of services', tls };
 
 /** A world with a server. Disposing of it ends that server. */
-export type ServerWorld = Required<World>;
+export type ServerWorld = Required<World> & { readonly gate: TcpGate };
 
 export async function consulWorld(consul: ConsulServer, token = consulToken): Promise<ServerWorld> {
   const gate = await TcpGate.inFrontOf(consul.port);
@@ -56,6 +56,7 @@ function worldOf(server: Server, gate: TcpGate, client: Client): ServerWorld {
   const { module, connect } = client;
   const options = { ...client.options, ttlMs: 2_000 };
   return {
+    gate,
     open: (name, more) => connect({ ...options, logger: false, name, ...more }),
     processSetting: async (name) => ({ module, open: connect.name, options: { ...options, name } }),
     server: {

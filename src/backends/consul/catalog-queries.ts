@@ -20,6 +20,7 @@ export interface CatalogQueryOptions {
   readonly client: ConsulClient;
   readonly sink: Sink;
   readonly datacenter: string | undefined;
+  readonly ttlMs: number;
   now(this: void): number;
   pause(this: void, ms: number, signal: AbortSignal): Promise<void>;
 }
@@ -82,12 +83,14 @@ export class CatalogQueries {
   }
 
   async #ask({ path, query }: Query, index: number, signal: AbortSignal): Promise<ConsulAnswer> {
-    const { client, datacenter: dc } = this.#options;
-    const blocking = index > 0 && { index: `${index}`, wait: `${waitMs}ms` };
-    // A blocking query can take `waitMs`, plus up to 1/16 more because Consul adds jitter.
+    const { client, datacenter: dc, ttlMs } = this.#options;
+    // Only the end of a blocking query shows that its connection is alive.
+    const blockMs = Math.min(waitMs, 2 * ttlMs);
+    const blocking = index > 0 && { index: `${index}`, wait: `${blockMs}ms` };
+    // A blocking query can take `blockMs`, plus up to 1/16 more because Consul adds jitter.
     // A non-blocking read gets a dummy wait time of 1 ms. The client uses a separate connection pool for requests with
     // a wait time, so the read cannot delay TTL renewals.
-    const longestMs = index > 0 ? Math.ceil(waitMs * (17 / 16)) : 1;
+    const longestMs = index > 0 ? Math.ceil(blockMs * (17 / 16)) : 1;
     const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
     const answer = await client.send(request, signal);
     if (answer.status < 300) return answer;

@@ -8,6 +8,8 @@ import { isDeepStrictEqual } from 'node:util';
 
 import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
 import { objectOf } from '../entry-json.ts';
+import { requestTimeoutMs } from '../http-servers.ts';
+import { requestTimeoutMsOf } from '../server-options.ts';
 import { isLoopback } from '../../model/address.ts';
 import { agentAddress } from './agent-address.ts';
 import { checksToWrite, isWrittenCheck, straysOf, wrongEntries } from './consul-audit.ts';
@@ -18,6 +20,9 @@ import { aliveCheckId, serviceId } from './consul-ids.ts';
 import { isSameButForResults, toConsul } from './consul-layout.ts';
 import type { ConsulRegistration } from './consul-layout.ts';
 import { ServiceWatches } from './service-watches.ts';
+
+/** What each renewal adds to the timeout of all, because they queue for a few connections. */
+const queuedMsEach = 10;
 
 export interface ConsulBackendOptions {
   readonly ttlMs: number;
@@ -58,13 +63,14 @@ export class ConsulBackend implements Backend {
   }
 
   follow(sink: Sink, signal: AbortSignal): Promise<void> {
-    const { datacenter, connectionsMax, services } = this.#options;
+    const { datacenter, connectionsMax, services, ttlMs } = this.#options;
     return new Promise((_resolve, reject) => {
       const watches = new ServiceWatches({
         client: this.#client,
         sink,
         signal,
         datacenter,
+        ttlMs,
         services,
         connectionsMax,
         now: () => performance.now(),
@@ -146,11 +152,14 @@ export class ConsulBackend implements Backend {
   }
 
   async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
+    // If a connection hangs, there must be time for a second attempt before the TTL ends.
+    const neededMs = requestTimeoutMsOf(this.#options.ttlMs) + queuedMsEach * entries.length;
+    const timeoutMs = Math.min(requestTimeoutMs, neededMs);
     const gone = await Promise.all(
       entries.map(async (entry) => {
         const id = serviceId(entry);
         const path = ['agent', 'check', 'pass', aliveCheckId(id)];
-        if (await this.#client.askIfKnown({ method: 'PUT', path }, signal)) return [];
+        if (await this.#client.askIfKnown({ method: 'PUT', path, timeoutMs }, signal)) return [];
         this.#registered.delete(id);
         return [entry];
       }),

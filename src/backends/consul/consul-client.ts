@@ -20,6 +20,7 @@ export interface ConsulRequest {
   readonly body?: object;
   /** The maximum time that Consul may wait for a change before it answers a blocking query. */
   readonly waitMs?: number;
+  readonly timeoutMs?: number;
 }
 
 export interface ConsulAnswer {
@@ -65,7 +66,7 @@ export class ConsulClient {
    * unavailable: status 429 (too many requests or connections) or 5xx (no reachable leader).
    */
   async send(request: ConsulRequest, signal: AbortSignal): Promise<ConsulAnswer> {
-    const { method = 'GET', path, query, body, waitMs } = request;
+    const { method = 'GET', path, query, body, waitMs, timeoutMs } = request;
     const sent = {
       method,
       path: `/v1/${path.map(encodeURIComponent).join('/')}`,
@@ -73,6 +74,7 @@ export class ConsulClient {
       ...(query !== undefined && { query }),
       ...(body !== undefined && { body: JSON.stringify(body) }),
       ...(waitMs !== undefined && { waitMs }),
+      ...(timeoutMs !== undefined && { timeoutMs }),
     };
     const { status, headers, text } = await this.#servers.send(sent, signal, isServed);
     const index = Number(headers['x-consul-index'] ?? 0);

@@ -17,10 +17,6 @@ const operationsMax = 128;
 /** Maximum time to wait for etcd to revoke the lease when the registry closes. */
 const closeMsMax = 1_000;
 
-export interface EtcdBackendOptions extends EtcdReaderOptions {
-  readonly ttlMs: number;
-}
-
 /** What this registry has written, or tried to write, to etcd for one service. */
 interface Written {
   /** The service's etcd keys, normally just one. If the service is renamed, its old key stays here until deleted. */
@@ -43,13 +39,13 @@ export class EtcdBackend implements Backend {
   readonly product = 'etcd';
   readonly renewMs: number;
   readonly #client: EtcdClient;
-  readonly #options: EtcdBackendOptions;
+  readonly #options: EtcdReaderOptions;
   readonly #reader: EtcdReader;
   /** The etcd keys that were written for each service, indexed by service id. */
   readonly #written = new Map<string, Written>();
   #lease: Promise<string> | undefined;
 
-  constructor(client: EtcdClient, options: EtcdBackendOptions) {
+  constructor(client: EtcdClient, options: EtcdReaderOptions) {
     this.#client = client;
     this.#options = options;
     this.#reader = new EtcdReader(client, options);

@@ -24,9 +24,15 @@ export interface KeyValue {
   readonly lease?: string;
 }
 
+export interface WatchEvent {
+  readonly type?: 'DELETE';
+  readonly kv: KeyValue;
+}
+
 /** A message from a watch. etcd omits fields that have their default value. */
 export interface WatchAnswer {
-  readonly events?: readonly { readonly type?: 'DELETE'; readonly kv: KeyValue }[];
+  readonly header?: { readonly revision?: string };
+  readonly events?: readonly WatchEvent[];
   readonly created?: boolean;
   readonly canceled?: boolean;
   readonly cancel_reason?: string;

@@ -1,15 +1,17 @@
 /** Reads all services from etcd at one revision, and watches for changes from that revision on. */
 
+import { setTimeout as pauseFor } from 'node:timers/promises';
+
 import type { Entry, Sink } from '../backend.ts';
 import { noInstanceReason } from '../entry-json.ts';
 import { TooLargeError } from '../http-servers.ts';
 import { pathNamesOf } from '../server-options.ts';
-import { cancellation } from './etcd-client.ts';
-import type { EtcdClient, KeyValue } from './etcd-client.ts';
+import type { EtcdClient, KeyValue, WatchEvent } from './etcd-client.ts';
 import { after, rangeOf, textOf } from './etcd-keys.ts';
 import type { Range } from './etcd-keys.ts';
 import { readEntry } from './etcd-layout.ts';
 import type { EtcdPrefixes } from './etcd-layout.ts';
+import { EtcdWatch } from './etcd-watch.ts';
 
 /** Maximum number of keys per read. The reader asks for fewer if the response would be too large. */
 const pageKeysMax = 500;
@@ -21,6 +23,7 @@ const pageKeysMax = 500;
 const watchesMax = 8;
 
 export interface EtcdReaderOptions {
+  readonly ttlMs: number;
   readonly prefixes: EtcdPrefixes;
   /** The services to follow, or `undefined` for all. */
   readonly services: readonly string[] | undefined;
@@ -37,10 +40,12 @@ export class EtcdReader {
   readonly #prefixes: EtcdPrefixes;
   readonly #followed: readonly string[];
   readonly #watched: readonly Range[];
+  readonly #verifyMs: number;
 
-  constructor(client: EtcdClient, { prefixes, services }: EtcdReaderOptions) {
+  constructor(client: EtcdClient, { prefixes, services, ttlMs }: EtcdReaderOptions) {
     this.#client = client;
     this.#prefixes = prefixes;
+    this.#verifyMs = ttlMs / 2;
     const below = services === undefined ? [''] : pathNamesOf(services).map((name) => `${name}/`);
     below.sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
     const layouts = [prefixes.services, prefixes.grpc];
@@ -54,10 +59,11 @@ export class EtcdReader {
         : layouts.map((prefix) => rangeOf(`${prefix}${below[0]}`, `${prefix}${last}`));
   }
 
-  /** Checks that etcd has a leader, by sending a small read. Without a leader, the read fails. */
-  async probe(signal: AbortSignal): Promise<void> {
+  /** Returns etcd's current revision, by sending a small read. Without a leader, the read fails. */
+  async probe(signal: AbortSignal): Promise<number> {
     const range = { key: this.#watched[0]?.key, keys_only: true };
-    await this.#client.ask('kv/range', range, signal);
+    const { header } = (await this.#client.ask('kv/range', range, signal)) as RangeAnswer;
+    return Number(header.revision);
   }
 
   async follow(sink: Sink, signal: AbortSignal): Promise<void> {
@@ -78,28 +84,28 @@ export class EtcdReader {
       waiting -= 1;
       if (waiting === 0) sink.current();
     };
-    await Promise.race(
-      this.#watched.map((range) => {
-        const watch = { ...range, start_revision: `${revision + 1}`, fragment: true };
-        return this.#watch(watch, { sink, created }, signal);
-      }),
-    );
+    const changed = ({ type, kv }: WatchEvent): void => {
+      const key = textOf(kv.key);
+      if (!this.#followed.some((prefix) => key.startsWith(prefix))) return;
+      sink.entry(key, type === 'DELETE' ? undefined : this.#entryOf(kv, sink));
+    };
+    const watches = this.#watched.map((range) => new EtcdWatch(this.#client, range, revision));
+    await Promise.race([
+      ...watches.map((watch) => watch.run({ created, changed }, signal)),
+      this.#verify(watches, signal),
+    ]);
   }
 
-  async #watch(
-    watch: object,
-    { sink, created }: { readonly sink: Sink; readonly created: () => void },
-    signal: AbortSignal,
-  ): Promise<void> {
-    for await (const answer of this.#client.watch(watch, signal)) {
-      // It is safe to throw here, because the registry then reconnects and reads everything again.
-      if (answer.canceled === true) throw cancellation(answer);
-      if (answer.created === true) created();
-      for (const { type, kv } of answer.events ?? []) {
-        const key = textOf(kv.key);
-        if (!this.#followed.some((prefix) => key.startsWith(prefix))) continue;
-        sink.entry(key, type === 'DELETE' ? undefined : this.#entryOf(kv, sink));
-      }
+  /** Rejects when one of the watches no longer reports the changes of its range. */
+  async #verify(watches: readonly EtcdWatch[], signal: AbortSignal): Promise<never> {
+    for (;;) {
+      await pauseFor(this.#verifyMs, undefined, { signal });
+      const known = Math.max(...watches.map(({ revision }) => revision));
+      // Only the renewals decide whether the connection is lost.
+      const revision = await this.probe(signal).catch(() => undefined);
+      if (revision === undefined) continue;
+      if (revision < known) throw new Error('etcd has gone back to an earlier revision');
+      await Promise.all(watches.map((watch) => watch.verify(revision, signal)));
     }
   }
 

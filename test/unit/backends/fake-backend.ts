@@ -7,6 +7,8 @@ export class FakeServer {
   readonly entries = new Map<string, Entry>();
   readonly #sinks = new Map<Sink, (error: Error) => void>();
   isDown = false;
+  /** While this is pending, it answers no write. */
+  hang: Promise<void> | undefined;
   /** What it refuses, if anything. */
   refuse: (entry: Entry) => Error | undefined = () => undefined;
   /** What was asked of it, in order. */
@@ -15,6 +17,11 @@ export class FakeServer {
   /** Breaks all connections. */
   fail(): void {
     this.isDown = true;
+    this.endWatches();
+  }
+
+  /** Ends the watches, as a proxy ends idle connections. */
+  endWatches(): void {
     for (const reject of this.#sinks.values()) reject(new Error('cut'));
     this.#sinks.clear();
   }
@@ -48,12 +55,14 @@ export class FakeServer {
       },
       put: async (entry) => {
         demandUp(`put ${keyOf(entry)}`);
+        if (this.hang !== undefined) await this.hang;
         const refusal = this.refuse(entry);
         if (refusal !== undefined) throw refusal;
         this.set(entry);
       },
       remove: async (entry) => {
         demandUp(`remove ${keyOf(entry)}`);
+        if (this.hang !== undefined) await this.hang;
         this.delete(keyOf(entry));
       },
       renew: async (entries) => {

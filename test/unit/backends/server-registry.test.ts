@@ -1,10 +1,13 @@
 /** What a registry on any server does about lost connections, lost entries and its own past. */
 
+import { firstValueFrom } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
 import type { Entry } from '../../../src/backends/backend.ts';
 import { resolveServerOptions } from '../../../src/backends/server-options.ts';
 import { openServerRegistry } from '../../../src/backends/server-registry.ts';
+import { patienceMs } from '../../../src/backends/write-patience.ts';
+import { Deferred } from '../../../src/model/deferred.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import type { Registry } from '../../../src/registry/api.ts';
 import { keptWarnings } from '../../support/kept-log.ts';
@@ -179,6 +182,72 @@ describe('a registry on a server', () => {
     await pass(clock, 2 * ttlMs);
     expect(registry.resolve('log')).toMatchObject([{ node: 'b', isStale: true }]);
     await registry.close();
+  });
+
+  it('neither freezes nor holds anything back when a proxy ends its idle watches', async () => {
+    const server = new FakeServer();
+    server.set(entryOf('b'));
+    const { registry, clock } = await open(server);
+    for (let round = 0; round < 3; round += 1) {
+      await pass(clock, 10_000);
+      server.endWatches();
+    }
+    await pass(clock, 500);
+    server.delete('b/log');
+    expect(registry.resolve('log')).toEqual([]);
+    expect(await registry.stats()).toMatchObject({ freezes: 0 });
+    await registry.close();
+  });
+
+  it('holds what vanishes between two watches for a TTL', async () => {
+    const server = new FakeServer();
+    server.set(entryOf('b'));
+    const { registry, clock } = await open(server);
+    await pass(clock, 1_000);
+    server.entries.clear();
+    server.endWatches();
+    await pass(clock, ttlMs - 1_000);
+    expect(registry.resolve('log')).toMatchObject([{ isStale: true }]);
+    await pass(clock, ttlMs / 3 + 1_000);
+    expect(registry.resolve('log')).toEqual([]);
+    await registry.close();
+  });
+
+  it('drops a dead instance although outages come more often than its grace period lasts', async () => {
+    const server = new FakeServer();
+    server.set(entryOf('b'));
+    const { registry, clock } = await open(server);
+    const counts: number[] = [];
+    for (let round = 0; round < 3; round += 1) {
+      server.fail();
+      await pass(clock, 500);
+      server.entries.clear();
+      server.isDown = false;
+      await pass(clock, 8_000);
+      counts.push(registry.resolve('log').length);
+    }
+    expect([counts[0], counts[2]]).toEqual([1, 0]);
+    await registry.close();
+  });
+
+  it('waits only once for a server that hangs, and writes when the server answers', async () => {
+    const server = new FakeServer();
+    const { registry, clock } = await open(server);
+    const back = new Deferred();
+    server.hang = back.promise;
+    const registering = registry.register({ service: 'log', port: 1 });
+    await waitFor(() => server.log.includes('put a/log'));
+    clock.pass(patienceMs);
+    await (await registering).update({ port: 2 });
+    back.resolve();
+    await waitFor(() => server.entries.get('a/log')?.record.port === 2);
+    await registry.close();
+  });
+
+  it('still tells a late subscriber whether it was frozen when it closed', async () => {
+    const { registry } = await open(new FakeServer());
+    await registry.close();
+    expect(await firstValueFrom(registry.freeze$)).toEqual({ isFrozen: false });
   });
 
   it('repairs the entries that a restored backup brings back, and logs repeats once with a count', async () => {

@@ -1,0 +1,59 @@
+/** A registry behind a bad balancer, on each real store. */
+// @module-tag long
+
+import { describe, expect, it } from 'vitest';
+
+import { consulPeer, ConsulServer } from '../support/consul-server.ts';
+import { etcdPeer, EtcdServer } from '../support/etcd-server.ts';
+import { consulWorld, etcdWorld, zooKeeperWorld } from '../support/server-worlds.ts';
+import type { ServerWorld } from '../support/server-worlds.ts';
+import { waitFor } from '../support/wait-for.ts';
+import { hasZooKeeper, ZooKeeperServer } from '../support/zookeeper-server.ts';
+
+const ttlMs = 4_000;
+
+/** Starts a server. Returns a function that opens another way to it. */
+type Start = () => Promise<() => Promise<ServerWorld>>;
+
+const starting =
+  <S>(start: () => Promise<S>, world: (server: S) => Promise<ServerWorld>): Start =>
+  async () => {
+    const server = await start();
+    return () => world(server);
+  };
+
+const stores = [
+  ['etcd', etcdPeer?.status === 'ready', starting(() => EtcdServer.start(), etcdWorld)],
+  ['Consul', consulPeer?.status === 'ready', starting(() => ConsulServer.start(), consulWorld)],
+  ['ZooKeeper', hasZooKeeper, starting(() => ZooKeeperServer.start(), zooKeeperWorld)],
+] as const;
+
+for (const [name, isReady, start] of stores) {
+  describe.skipIf(!isReady).concurrent(`a reader on ${name}`, () => {
+    it('notices that its watches have gone silent, and then that a proxy closes them', async () => {
+      const way = await start();
+      await using direct = await way();
+      await using balanced = await way();
+      await using owner = await direct.open('owner', { ttlMs });
+      const old = await owner.register('web', { id: 'old', port: 1 });
+      await using reader = await balanced.open('reader', { ttlMs });
+      const ids = () =>
+        reader
+          .resolve('web')
+          .map(({ id }) => id)
+          .join();
+      // Renewals keep their connection busy. ZooKeeper has no other.
+      await waitFor(() => balanced.gate.silence(name === 'ZooKeeper' ? 0 : ttlMs / 2.5) > 0);
+      const next = await owner.register('web', { id: 'new', port: 2 });
+      await old.deregister();
+      await waitFor(() => ids() === 'new', { deadlineMs: 60_000 });
+
+      const { accepted } = balanced.gate;
+      balanced.gate.closeIdleAfter(ttlMs / 4);
+      await waitFor(() => balanced.gate.accepted > accepted + 4, { deadlineMs: 60_000 });
+      await next.deregister();
+      await waitFor(() => ids() === '', { deadlineMs: 60_000 });
+      expect(reader.resolve('web', { healthy: false })).toEqual([]);
+    });
+  });
+}
