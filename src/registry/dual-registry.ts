@@ -6,6 +6,7 @@ import { Subject, tap } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import { ReadOnlyMap } from '../streams/read-only-map.ts';
+import { within } from '../system/within.ts';
 import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
 import { optionError, refuseUnknown } from '../node/options/option-values.ts';
@@ -19,7 +20,6 @@ import type {
   Registry,
   ResolveOptions,
   Served,
-  ServiceChange,
   ServiceInput,
   ServiceInstance,
   ServiceMeta,
@@ -34,6 +34,8 @@ import type { Partitions, PartitionsOptions, RegistryWithPartitions } from './pa
 import { ServicePartitions } from './partitions/service-partitions.ts';
 import type { PartitionsHost } from './partitions/service-partitions.ts';
 import type { ServiceDefinition } from './service-definition.ts';
+import { ShadowRegistration } from './shadow-registration.ts';
+import { shadowWaitMs, TwoRegistrations } from './two-registrations.ts';
 
 export interface DualRegistryOptions {
   /** The registry that answers all lookups. A registration fails if this registry refuses it. */
@@ -81,7 +83,9 @@ class TwoRegistries implements DualRegistry, RegistryWithPartitions {
   readonly #shadow: Registry;
   readonly #partitionsHost: PartitionsHost;
   readonly #disagreements = new Subject<Disagreement>();
-  readonly #registrations = new Map<string, Registration>();
+  readonly #registrations = new Map<string, TwoRegistrations>();
+  /** The deregistrations that the shadow has not finished, by id. A new service with that id waits for them. */
+  readonly #leaving = new Map<string, Promise<void>>();
   readonly registrations: ReadonlyMap<string, Registration> = new ReadOnlyMap(this.#registrations);
   readonly disagreement$ = this.#disagreements.asObservable();
   readonly follow: Registry['follow'];
@@ -143,12 +147,27 @@ class TwoRegistries implements DualRegistry, RegistryWithPartitions {
         : registry.register(target as string, options);
     const first = await registerIn(this.#read);
     const { service, id } = first;
-    const second = await this.#inShadow(service, 'register', () => registerIn(this.#shadow));
-    const registration = new TwoRegistrations(first, second, {
+    // An earlier registration with this id has expired in `read`, or has given way there.
+    void this.#registrations.get(id)?.leaveShadow(); // Never rejects.
+    const leaving = this.#leaving.get(id);
+    const second = new ShadowRegistration({
+      clock: systemClock,
+      register: async () => {
+        await leaving;
+        return registerIn(this.#shadow);
+      },
+      failed: (call, error) => this.#disagreements.next({ service, call, differences: [], error }),
+    });
+    const registration: TwoRegistrations = new TwoRegistrations(first, second, {
       inShadow: (call, work) => this.#inShadow(service, call, work),
-      ended: () => this.#registrations.delete(id),
+      leaving: (left) => {
+        this.#leaving.set(id, left);
+        void left.then(() => this.#leaving.get(id) === left && this.#leaving.delete(id));
+      },
+      ended: () => this.#registrations.get(id) === registration && this.#registrations.delete(id),
     });
     this.#registrations.set(id, registration);
+    await within(shadowWaitMs, second.catchUp());
     return registration;
   }
 
@@ -204,7 +223,10 @@ class TwoRegistries implements DualRegistry, RegistryWithPartitions {
 
   async maintenance(isOn: boolean, reason?: string): Promise<void> {
     await this.#read.maintenance(isOn, reason);
-    await this.#inShadow('', 'maintenance', () => this.#shadow.maintenance(isOn, reason));
+    const inShadow = this.#inShadow('', 'maintenance', () =>
+      this.#shadow.maintenance(isOn, reason),
+    );
+    await within(shadowWaitMs, inShadow);
   }
 
   async drain(options?: DrainOptions): Promise<void> {
@@ -235,16 +257,11 @@ class TwoRegistries implements DualRegistry, RegistryWithPartitions {
     return this.close();
   }
 
-  async #inShadow<T>(
-    service: string,
-    call: string,
-    work: () => Promise<T>,
-  ): Promise<T | undefined> {
+  async #inShadow(service: string, call: string, work: () => Promise<void>): Promise<void> {
     try {
-      return await work();
+      await work();
     } catch (error) {
       this.#disagreements.next({ service, call, differences: [], error });
-      return undefined;
     }
   }
 
@@ -265,69 +282,5 @@ class TwoRegistries implements DualRegistry, RegistryWithPartitions {
     }
     if (differences.length === 0 && error === undefined) return;
     this.#disagreements.next({ service, call, differences, error });
-  }
-}
-
-interface RegistrationTools {
-  inShadow(this: void, call: string, work: () => Promise<void>): Promise<void>;
-  ended(this: void): void;
-}
-
-/** A service that is registered in both registries. `#second` is `undefined` if the shadow registration failed. */
-class TwoRegistrations implements Registration {
-  readonly #first: Registration;
-  readonly #second: Registration | undefined;
-  readonly #tools: RegistrationTools;
-
-  constructor(first: Registration, second: Registration | undefined, tools: RegistrationTools) {
-    this.#first = first;
-    this.#second = second;
-    this.#tools = tools;
-  }
-
-  get service(): string {
-    return this.#first.service;
-  }
-
-  get id(): string {
-    return this.#first.id;
-  }
-
-  get instance(): ServiceInstance | undefined {
-    return this.#first.instance;
-  }
-
-  update(change: ServiceChange): Promise<void> {
-    return this.#both('update', (registration) => registration.update(change));
-  }
-
-  maintenance(isOn: boolean, reason?: string): Promise<void> {
-    return this.#both('maintenance', (registration) => registration.maintenance(isOn, reason));
-  }
-
-  drain(options?: DrainOptions): Promise<void> {
-    return this.#both('drain', (registration) => registration.drain(options));
-  }
-
-  report(...given: Parameters<Registration['report']>): Promise<void> {
-    return this.#both('report', (registration) => registration.report(...given));
-  }
-
-  async deregister(): Promise<void> {
-    await this.#both('deregister', (registration) => registration.deregister());
-    this.#tools.ended();
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    return this.deregister();
-  }
-
-  /** Runs `work` on both registrations concurrently, so that a drain does not take twice as long. */
-  async #both(call: string, work: (registration: Registration) => Promise<void>): Promise<void> {
-    const second = this.#second;
-    await Promise.all([
-      work(this.#first),
-      second === undefined ? undefined : this.#tools.inShadow(call, () => work(second)),
-    ]);
   }
 }

@@ -19,7 +19,6 @@ import { parseInteger } from '../../model/parse-option.ts';
 import { optionError, parseChoice, refuseUnknown } from '../../node/options/option-values.ts';
 import type {
   DrainOptions,
-  Registration,
   ServiceChange,
   ServiceInput,
   ServiceInstance,
@@ -27,12 +26,15 @@ import type {
 } from '../api.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import { callQueue } from '../../node/call-queue.ts';
+import { systemClock } from '../clock.ts';
 import { checkIdOf } from '../options/check-ids.ts';
 import type { CheckIds } from '../options/check-ids.ts';
 import type { CheckInput } from '../options/check-input.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 import { checkStatuses } from '../options/check-options.ts';
 import { CheckReports } from './check-reports.ts';
+import { comeBackMs } from './come-back.ts';
+import type { IsWell, Returning } from './come-back.ts';
 import { modeStateOf, ownModeOf, parseMaintenance } from './own-mode.ts';
 import type { OwnMode } from './own-mode.ts';
 import type { AskRegistrar } from './registrar-client.ts';
@@ -70,6 +72,8 @@ export interface RegistrationSetting {
   checksChanged(registration: LocalRegistration): void;
   /** Called when the service is no longer registered. */
   ended(registration: LocalRegistration): void;
+  /** Lists an expired registration again. Returns false if the registry is closed, or has another with this id. */
+  readmit(registration: LocalRegistration): boolean;
   /** Resolves after `ms` milliseconds, and keeps the process alive until then. */
   pause(ms: number, signal: AbortSignal | undefined): Promise<void>;
 }
@@ -109,7 +113,7 @@ export interface Attachment {
   handOver(signal: AbortSignal | undefined): Promise<void>;
 }
 
-export class LocalRegistration implements Registration {
+export class LocalRegistration implements Returning {
   readonly service: string;
   readonly id: string;
   readonly #setting: RegistrationSetting;
@@ -132,6 +136,8 @@ export class LocalRegistration implements Registration {
   });
   #deregistration: Promise<void> | undefined;
   #attachment: Attachment | undefined;
+  #isWell: IsWell | undefined;
+  #hasComeBack = false;
 
   constructor(input: ServiceInput, setting: RegistrationSetting) {
     this.#setting = setting;
@@ -148,6 +154,11 @@ export class LocalRegistration implements Registration {
 
   get isDraining(): boolean {
     return this.#mode.isDraining;
+  }
+
+  /** Whether the service was registered again after an expiry, without the program having asked for it. */
+  get hasComeBack(): boolean {
+    return this.#hasComeBack;
   }
 
   get specs(): readonly CheckSpec[] {
@@ -338,6 +349,7 @@ export class LocalRegistration implements Registration {
 
   /** Deregisters the service without updating the saved state. With `awaitSpread`, also waits for the broadcast. */
   async remove(awaitSpread: boolean): Promise<void> {
+    this.#isWell = undefined;
     this.#deregistration ??= this.#remove(awaitSpread).catch((error: unknown) => {
       this.#deregistration = undefined;
       throw error;
@@ -353,11 +365,53 @@ export class LocalRegistration implements Registration {
     });
   }
 
+  comeBackWhen(isWell: IsWell): void {
+    this.#isWell = isWell;
+  }
+
+  /** Called when `check` has been critical for too long, and the registrar has deregistered the service. */
+  expire(check: string): void {
+    this.end();
+    this.#comeBackLater(check);
+  }
+
   /** Marks the registration as ended, after a deregistration, an expiry or a failed start. */
   end(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     this.#setting.ended(this);
+  }
+
+  #comeBackLater(check: string): void {
+    if (this.#isWell === undefined) return;
+    const { service, id } = this;
+    systemClock.after(comeBackMs, () => {
+      this.#comeBack(check).catch((error: unknown) => {
+        this.#setting.log.warn(
+          { service, id, err: error },
+          'a service could not be registered again',
+        );
+        this.#comeBackLater(check);
+      });
+    });
+  }
+
+  async #comeBack(check: string): Promise<void> {
+    if ((await this.#isWell?.()) !== true) return this.#comeBackLater(check);
+    await this.#inOrder(async () => {
+      if (this.#isWell === undefined || !this.#setting.readmit(this)) return;
+      this.#hasEnded = false;
+      this.#hasComeBack = true;
+      try {
+        // The check that expired has to pass again, whatever its initial status is.
+        const starts = [{ name: check, status: 'critical' }] as const;
+        await this.#register(this.#input, this.#resolved, { starts });
+      } catch (error) {
+        this.end();
+        throw error;
+      }
+    });
+    await this.#setting.changed(false);
   }
 
   async #remove(awaitSpread: boolean): Promise<void> {

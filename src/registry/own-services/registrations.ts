@@ -101,6 +101,11 @@ export class Registrations {
     const registration = new LocalRegistration(input, { ...this.#setting(), resolve });
     const { id, service } = registration;
     const known = this.get(id);
+    if (known?.hasComeBack === true) {
+      // A program may answer `expired$` by registering the service again itself. Its registration wins.
+      await known.remove(false);
+      return this.register(input, resolve, resumed);
+    }
     if (known !== undefined) {
       const message = `This node already has a service ${known.service} with the id '${id}'. Give the new ${service} another id, or update the existing service.`;
       throw new FolkmootError('ERR_STATE', message, { state: 'registered', id });
@@ -126,7 +131,7 @@ export class Registrations {
   expire({ id, check }: Expiry): void {
     const registration = this.get(id);
     if (registration === undefined) return;
-    registration.end();
+    registration.expire(check);
     this.#changed(false).catch((error: unknown) => {
       this.#options.log.warn({ id, err: error }, 'the end of a service could not be saved');
     });
@@ -212,6 +217,11 @@ export class Registrations {
         if (!registration.specs.some(({ probe }) => probe.kind === 'alias')) return;
         this.#aliased.add(registration);
         this.#aliasedChanged.next();
+      },
+      readmit: (registration) => {
+        const isFree = !this.#isClosed && !this.#byId.has(registration.id);
+        if (isFree) this.#byId.set(registration.id, registration);
+        return isFree;
       },
       ended: (registration) => {
         if (registration === this.#node) this.#node = undefined;

@@ -1,5 +1,6 @@
 /** Manages the lifecycle of a server's service, from its registration to the shutdown of the server. */
 
+import { backOffMs } from '../../model/back-off.ts';
 import { Deferred } from '../../model/deferred.ts';
 import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
@@ -8,7 +9,10 @@ import { abortable } from '../../node/abort.ts';
 import type { StopOptions } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import { stopTimeoutOf } from '../../node/stopping.ts';
+import { within } from '../../system/within.ts';
 import type { Registration, Served } from '../api.ts';
+import { systemClock } from '../clock.ts';
+import { comeBackWhen } from '../own-services/come-back.ts';
 import { healthAnswer } from './health.ts';
 import type { HealthAnswer } from './health.ts';
 import type { Lifetime, RunningServer, ServingStatus } from './lifetime.ts';
@@ -16,6 +20,11 @@ import type { ServeOptions } from './serve-options.ts';
 
 /** Maximum time to wait for clients to stop sending requests, if `drainGraceMs` is not set. */
 const graceMsMax = 1_000;
+
+/** Maximum time to wait for `health` while the server is deregistered. */
+const healthMsMax = 10_000;
+
+const retries = { firstMs: 1_000, maxMs: 30_000 };
 
 /** The server of a service. Other services may use the same server. */
 export interface SharedServer {
@@ -103,10 +112,10 @@ export class ServedService implements Served, RunningServer {
     return healthAnswer({ health: this.#parts.options.health, mode: this.mode, isOwnCheck });
   }
 
-  /** Registers the server. The server must already be listening. */
+  /** Registers the server, which must be listening. If a backend refuses, tries again until `forget` is called. */
   register(): Promise<void> {
     if (this.#isDraining) return Promise.resolve();
-    this.#registering ??= this.#register();
+    this.#registering ??= this.#register(0);
     return this.#registering;
   }
 
@@ -160,14 +169,36 @@ export class ServedService implements Served, RunningServer {
     return this.stop();
   }
 
-  async #register(): Promise<void> {
+  /** Whether the service should be registered. */
+  get #isWanted(): boolean {
+    return !this.#isDraining && this.#parts.server.services.has(this);
+  }
+
+  async #register(failures: number): Promise<void> {
     try {
       this.#registration = await this.#parts.register();
+      comeBackWhen(this.#registration, () => this.#isWell());
       this.#registered.resolve(this.#registration);
     } catch (error) {
       this.#registered.reject(error);
+      if (errorCode(error) === 'ERR_BACKEND') this.#registerLater(failures + 1);
       throw error;
     }
+  }
+
+  #registerLater(failures: number): void {
+    systemClock.after(backOffMs(failures, retries), () => {
+      if (!this.#isWanted || this.#deregistering !== undefined) return;
+      this.#registering = this.#quietly('register', () => this.#register(failures));
+    });
+  }
+
+  async #isWell(): Promise<boolean> {
+    let isWell = false;
+    const asked = this.health({ isOwnCheck: true }).then(({ code }) => (isWell = code !== 503));
+    // A `health` function that hangs once must not keep the server out for ever.
+    await within(healthMsMax, asked);
+    return isWell && this.#isWanted;
   }
 
   async #stop(): Promise<void> {

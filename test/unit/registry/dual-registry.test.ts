@@ -1,20 +1,25 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
+import { Deferred } from '../../../src/model/deferred.ts';
+import { FolkmootError } from '../../../src/model/error.ts';
 import type { Registry } from '../../../src/registry/api.ts';
 import { dualRegistry } from '../../../src/registry/dual-registry.ts';
 import type { Disagreement, DualRegistry } from '../../../src/registry/dual-registry.ts';
+import { waitFor } from '../../support/wait-for.ts';
 import { FakeServer } from '../backends/fake-backend.ts';
 import { openOn } from '../mirror/side-by-side.ts';
 
 describe('a dual registry', () => {
   let read: Registry;
   let shadow: Registry;
+  let store: FakeServer;
   let dual: DualRegistry;
   let said: Disagreement[];
 
   beforeEach(async () => {
     read = await openOn(new FakeServer(), 'a');
-    shadow = await openOn(new FakeServer(), 'b');
+    store = new FakeServer();
+    shadow = await openOn(store, 'b');
     dual = dualRegistry({ read, shadow });
     said = [];
     dual.disagreement$.subscribe((one) => said.push(one));
@@ -59,6 +64,34 @@ describe('a dual registry', () => {
     await log.update({ port: 2 });
     expect(dual.resolve('log')).toMatchObject([{ port: 2 }]);
     await expect(dual.register('log', { port: 1 })).rejects.toMatchObject({ code: 'ERR_STATE' });
+  });
+
+  it('goes on while the shadow hangs, which then catches up in order', async () => {
+    const back = new Deferred();
+    store.hang = back.promise;
+    const first = await dual.register('log', { port: 1 });
+    await first.deregister();
+    const second = await dual.register('log', { port: 2 });
+    await second.update({ tags: ['v2'] });
+    back.resolve();
+    await waitFor(() => store.entries.get('b/log')?.record.tags.length === 1);
+    expect(shadow.resolve('log')).toMatchObject([{ port: 2, tags: ['v2'] }]);
+    expect(said).toEqual([]);
+  });
+
+  it('registers again what the shadow has refused, with all later changes', async () => {
+    store.refuse = () => new FolkmootError('ERR_BACKEND', 'no', {});
+    const log = await dual.register('log', { port: 1, checks: [{ name: 'beat', ttlMs: 60_000 }] });
+    await log.update({ tags: ['v2'] });
+    await log.update({ port: 2 });
+    await log.report('beat', 'warning');
+    await log.maintenance(true);
+    expect(said).toMatchObject([{ call: 'register', error: { code: 'ERR_BACKEND' } }]);
+    store.refuse = () => undefined;
+    await waitFor(() => store.entries.get('b/log')?.record.mode === 'maintenance');
+    expect(shadow.resolve('log', { healthy: false })).toMatchObject([
+      { port: 2, tags: ['v2'], status: 'warning' },
+    ]);
   });
 
   it('refuses a value that is not a registry', () => {

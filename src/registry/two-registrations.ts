@@ -1,0 +1,100 @@
+/** A service that is registered in both registries of a dual registry. */
+
+import { within } from '../system/within.ts';
+import type { DrainOptions, Registration, ServiceChange, ServiceInstance } from './api.ts';
+import { comeBackWhen } from './own-services/come-back.ts';
+import type { IsWell, Returning } from './own-services/come-back.ts';
+import type { ShadowRegistration } from './shadow-registration.ts';
+
+/** How long a call waits for the shadow. A healthy shadow has answered by then, and a slow one catches up later. */
+export const shadowWaitMs = 250;
+
+interface RegistrationTools {
+  inShadow(this: void, call: string, work: () => Promise<void>): Promise<void>;
+  /** Called when the deregistration in the shadow begins. */
+  leaving(this: void, left: Promise<void>): void;
+  ended(this: void): void;
+}
+
+type Work = (registration: Registration) => Promise<void>;
+
+export class TwoRegistrations implements Returning {
+  readonly #first: Registration;
+  readonly #second: ShadowRegistration;
+  readonly #tools: RegistrationTools;
+  /** All updates so far, merged. The shadow may have missed any of them. */
+  #changes: ServiceChange = {};
+  #left: Promise<void> | undefined;
+
+  constructor(first: Registration, second: ShadowRegistration, tools: RegistrationTools) {
+    this.#first = first;
+    this.#second = second;
+    this.#tools = tools;
+  }
+
+  get service(): string {
+    return this.#first.service;
+  }
+
+  get id(): string {
+    return this.#first.id;
+  }
+
+  get instance(): ServiceInstance | undefined {
+    return this.#first.instance;
+  }
+
+  async update(change: ServiceChange): Promise<void> {
+    await this.#first.update(change);
+    // The mode stays out of the merged changes, because `maintenance` and `drain` set it too.
+    const { mode, ...fields } = change;
+    const given = Object.entries(fields).filter(([, value]) => value !== undefined);
+    this.#changes = { ...this.#changes, ...Object.fromEntries(given) };
+    const work: Work = (one) => one.update({ ...this.#changes, ...(mode && { mode }) });
+    await this.#follow(mode === undefined ? 'fields' : 'mode', 'update', work);
+  }
+
+  async maintenance(isOn: boolean, reason?: string): Promise<void> {
+    await this.#first.maintenance(isOn, reason);
+    await this.#follow('maintenance', 'maintenance', (one) => one.maintenance(isOn, reason));
+  }
+
+  /** Drains both at once, so that the clients of both have the same grace period. */
+  async drain(options?: DrainOptions): Promise<void> {
+    const drained = this.#second.set('drain', 'drain', (one) => one.drain(options));
+    await this.#first.drain(options);
+    await within(shadowWaitMs, drained);
+  }
+
+  async report(...given: Parameters<Registration['report']>): Promise<void> {
+    await this.#first.report(...given);
+    await this.#follow(`check ${given[0]}`, 'report', (one) => one.report(...given));
+  }
+
+  comeBackWhen(isWell: IsWell): void {
+    comeBackWhen(this.#first, isWell);
+    void this.#second.set('return', 'register', (one) => comeBackWhen(one, isWell)); // Never rejects.
+  }
+
+  async deregister(): Promise<void> {
+    await Promise.all([this.#first.deregister(), within(shadowWaitMs, this.leaveShadow())]);
+    this.#tools.ended();
+  }
+
+  /** Deregisters the service in the shadow. Never rejects. */
+  leaveShadow(): Promise<void> {
+    if (this.#left !== undefined) return this.#left;
+    const leave = async (): Promise<void> => (await this.#second.end())?.deregister();
+    this.#left = this.#tools.inShadow('deregister', leave);
+    this.#tools.leaving(this.#left);
+    return this.#left;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    return this.deregister();
+  }
+
+  #follow(what: string, call: string, work: Work): Promise<void> {
+    return within(shadowWaitMs, this.#second.set(what, call, work));
+  }
+}
