@@ -1,43 +1,103 @@
 # Alert rules for the metrics of Folkmoot: in prometheus.yml, name this file under rule_files.
 #
 # Each node reports the whole cluster as it sees it. `max` over the nodes therefore counts nothing twice.
+# The target labels `cluster`, `namespace` and `job` tell one cluster from another.
+# `changes(…[15m]) >= 5` finds trouble that is too short for `for`, but has begun three times.
 groups:
   - name: folkmoot
     rules:
+      # If a target has its own label `service`, as with the Prometheus Operator, Folkmoot's is `exported_service`.
+      - record: service_status:folkmoot_service_instances:max
+        expr: >
+          max by (cluster, namespace, job, service, status) (
+            label_replace(
+              max without (service) (folkmoot_service_instances{exported_service!=""}),
+              "service", "$1", "exported_service", "(.*)"
+            )
+            or folkmoot_service_instances{exported_service=""}
+          )
+
+      - record: service:folkmoot_service_instances:usable
+        expr: >
+          max by (cluster, namespace, job, service) (
+            label_replace(
+              sum without (status, service) (folkmoot_service_instances{exported_service!="",status=~"passing|warning"}),
+              "service", "$1", "exported_service", "(.*)"
+            )
+            or sum without (status) (folkmoot_service_instances{exported_service="",status=~"passing|warning"})
+          )
+
+      # A service has no series once its last instance has stopped. It then counts as down for a day.
+      - record: service:folkmoot_service_instances:down
+        expr: >
+          (service:folkmoot_service_instances:usable or 0 * max_over_time(service:folkmoot_service_instances:usable[1d]))
+          == bool 0
+
       - alert: FolkmootServiceDown
         expr: >
-          max by (service) (
-            sum by (instance, service) (folkmoot_service_instances{status=~"passing|warning"})
-          ) == 0
+          service:folkmoot_service_instances:down == 1
+          or changes(service:folkmoot_service_instances:down[15m]) >= 5
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: No instance of the service {{ $labels.service }} can be used.
+          summary: No instance of the service {{ $labels.service }} can be used, now or again and again.
 
+      # A new instance is critical until it has started, so a rolling deploy delays this alert by up to an hour.
       - alert: FolkmootServiceInstanceCritical
-        expr: max by (service) (folkmoot_service_instances{status="critical"}) > 0
+        expr: >
+          max by (cluster, namespace, job, service) (
+            (
+              service_status:folkmoot_service_instances:max{status="critical"} > 0
+              or changes(service_status:folkmoot_service_instances:max{status="critical"}[15m]) >= 5
+            )
+            unless on (cluster, namespace, job, service)
+              changes(service_status:folkmoot_service_instances:max{status="maintenance"}[10m]) > 0
+            unless on (cluster, namespace, job) changes(folkmoot_members{status="left"}[10m]) > 0
+            or min_over_time(service_status:folkmoot_service_instances:max{status="critical"}[50m]) > 0
+              and service_status:folkmoot_service_instances:max offset 50m
+              and service_status:folkmoot_service_instances:max
+          )
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} instances of the service {{ $labels.service }} are critical.'
+          summary: Instances of the service {{ $labels.service }} are critical, now or again and again.
 
       - alert: FolkmootMembersFailed
-        expr: max(folkmoot_members{status="failed"}) > 0
+        expr: >
+          max by (cluster, namespace, job) (
+            folkmoot_members{status="failed"} > 0 or changes(folkmoot_members{status="failed"}[15m]) >= 5
+          )
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} members have failed: folkmoot members -status=failed, folkmoot why NAME.'
+          summary: 'Members have failed, now or again and again: folkmoot members -status=failed, folkmoot why NAME.'
 
+      # Nodes are scraped at different moments, so their counts differ during a deploy. The first part therefore asks
+      # for a gap that has lasted, among nodes that are not new. The second part finds short, frequent partitions.
       - alert: FolkmootNodesDisagree
-        expr: max(folkmoot_members{status="alive"}) - min(folkmoot_members{status="alive"}) > 0
-        for: 5m
+        expr: >
+          max by (cluster, namespace, job) (
+            min_over_time(folkmoot_members{status="alive"}[3m]) and folkmoot_members and folkmoot_members offset 3m
+          )
+          - min by (cluster, namespace, job) (
+            max_over_time(folkmoot_members{status="alive"}[3m]) and folkmoot_members and folkmoot_members offset 3m
+          ) > 0
+          or
+          max by (cluster, namespace, job) (
+            avg_over_time(folkmoot_members{status="failed"}[15m]) and folkmoot_members and folkmoot_members offset 15m
+          )
+          - min by (cluster, namespace, job) (
+            avg_over_time(folkmoot_members{status="failed"}[15m]) and changes(folkmoot_members{status="failed"}[15m]) >= 5
+              and folkmoot_members and folkmoot_members offset 15m
+          ) > 0.25
+        for: 2m
         labels:
           severity: critical
         annotations:
-          summary: Some nodes see {{ $value }} fewer live members than others. Is the network partitioned?
+          summary: Some nodes see fewer live members than others. Is the network partitioned?
 
       - alert: FolkmootProbesFail
         expr: >
@@ -49,7 +109,7 @@ groups:
           summary: '{{ $value | humanizePercentage }} of the probes by {{ $labels.instance }} get no answer.'
 
       - alert: FolkmootNodeUnhealthy
-        expr: min_over_time(folkmoot_health_score[5m]) > 0
+        expr: min_over_time(folkmoot_health_score[5m]) > 0 or changes(folkmoot_health_score[15m]) >= 5
         for: 5m
         labels:
           severity: warning
@@ -64,28 +124,35 @@ groups:
           summary: The protocol's thread of {{ $labels.instance }} was lost and started again. Its log says why.
 
       - alert: FolkmootWrongKey
-        expr: rate(folkmoot_messages_dropped_total{reason=~"undecryptable|not-encrypted"}[5m]) > 0
+        expr: >
+          rate(folkmoot_messages_dropped_total{reason=~"undecryptable|not-encrypted"}[5m]) > 0
+          or rate(folkmoot_messages_dropped_total{reason=~"undecryptable|not-encrypted"}[15m]) > 0
+            and changes(folkmoot_messages_dropped_total[1h]) >= 3
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: '{{ $labels.instance }} gets messages that are not encrypted with a key of its own.'
 
+      # A freeze ends by itself, after a minute at most by default. So this rule cannot wait for it to last.
       - alert: FolkmootRegistryFrozen
-        expr: max(folkmoot_registry_frozen) > 0
-        for: 5m
+        expr: max by (cluster, namespace, job) (max_over_time(folkmoot_registry_frozen[5m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: Services of failed members are kept, because too many failed at once.
+          summary: A registry has frozen, because too many members failed at once, or because its process was paused.
 
+      # A block is one sample however long it lasts, so a quantile would miss the long and rare ones. This rule fires
+      # for a fifth of the time spent blocked, for three blocks above half a second, and for one above five seconds.
       - alert: FolkmootEventLoopBlocked
         expr: >
-          histogram_quantile(
-            0.99, sum by (instance, le) (rate(folkmoot_event_loop_lag_seconds_bucket[5m]))
-          ) > 0.5
+          rate(folkmoot_event_loop_lag_seconds_sum[5m]) > 0.2
+          or increase(folkmoot_event_loop_lag_seconds_count[15m])
+            - ignoring (le) increase(folkmoot_event_loop_lag_seconds_bucket{le="0.5"}[15m]) > 2.5
+          or increase(folkmoot_event_loop_lag_seconds_count[15m])
+            - ignoring (le) increase(folkmoot_event_loop_lag_seconds_bucket{le=~"5|5.0"}[15m]) > 0.5
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: The main thread of {{ $labels.instance }} is late by {{ $value | humanizeDuration }}.
+          summary: The main thread of {{ $labels.instance }} is blocked often, or was blocked for long.

@@ -42,14 +42,8 @@ describe.skipIf(record?.status !== 'ready')(`promtool ${record?.reason ?? ''}`, 
     expect(promtool(['check', 'metrics'], text)).toBe('');
   });
 
-  it('accepts the alert rules, and sees each fire when it should', () => {
-    const cases = fileURLToPath(new URL('alerts.test.yml', import.meta.url));
+  it('accepts the alert rules', () => {
     expect(promtool(['check', 'rules', join(packaging, 'alerts.yml')])).toContain('SUCCESS');
-    expect(promtool(['test', 'rules', cases])).toContain('SUCCESS');
-    const untried = [...alerts.matchAll(/alert: (?<name>\w+)/g)]
-      .map(({ groups }) => groups?.['name'] ?? '')
-      .filter((name) => !readFileSync(cases, 'utf8').includes(`alertname: ${name}\n`));
-    expect(untried).toEqual([]);
   });
 
   it('understands every query of the dashboard', () => {

@@ -1,0 +1,259 @@
+/** Each shipped alert, judged by `promtool` on what nodes have reported in a scene, beside a second, healthy cluster. */
+// @module-tag long
+
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { metricsText } from 'folkmoot/metrics';
+import { beforeAll, describe, expect, it } from 'vitest';
+
+import { valuesIn } from '../../support/metric-lines.ts';
+import { peerRecords } from '../../support/peer-records.ts';
+import { at as addressOf, embed } from '../node/embedded.ts';
+import { prolonged, scrapeMs, seriesOf, startRecorder } from './recording.ts';
+import type { Recorder, Recording } from './recording.ts';
+
+const promtool = peerRecords.find(({ id }) => id === 'promtool');
+const packaging = fileURLToPath(new URL('../../../packaging/prometheus/', import.meta.url));
+const rules = join(packaging, 'alerts.yml');
+const asked = new RegExp(
+  `^(${readFileSync(rules, 'utf8')
+    .match(/\bfolkmoot_\w+/g)
+    ?.join('|')})$`,
+);
+
+/** The labels that the Prometheus Operator gives a target. */
+const operator = { job: 'shop', namespace: 'shop', service: 'folkmoot-agent' };
+
+interface Scene {
+  /** These alerts fire, and no others except `mayFire`, which depend on the moments of the scrapes. */
+  readonly fires: readonly string[];
+  readonly mayFire?: readonly string[];
+  /** The alerts that still fire at the end, because their cause has not ended. */
+  readonly stays?: readonly string[];
+  play(recorder: Recorder): Promise<void>;
+}
+
+interface Trouble {
+  begin(recorder: Recorder): unknown;
+  /** Called before each node is scraped, while the trouble lasts. */
+  goOn?(recorder: Recorder): unknown;
+  end?(recorder: Recorder): unknown;
+}
+
+/** For 18 minutes, each trouble lasts `minutes` of each `everyMinutes`. */
+function spells(
+  ...all: readonly (readonly [Trouble, minutes: number, everyMinutes: number])[]
+): Scene['play'] {
+  return async (recorder) => {
+    for (let at = 0; at < 18; at += 0.5) {
+      for (const [trouble, minutes, everyMinutes] of all) {
+        if (at % everyMinutes === 0) await trouble.begin(recorder);
+        if (at % everyMinutes === minutes) await trouble.end?.(recorder);
+      }
+      const lasting = all.filter(([, minutes, everyMinutes]) => at % everyMinutes < minutes);
+      await recorder.pass(0.5, async () => {
+        for (const [trouble] of lasting) await trouble.goOn?.(recorder);
+      });
+    }
+  };
+}
+
+const failingApi: Trouble = {
+  begin: ({ ill }) => ill.add('n1 api'),
+  end: ({ ill }) => ill.clear(),
+};
+const crash: Trouble = {
+  begin: ({ cluster }) => cluster.crash('n2'),
+  end: ({ cluster }) => cluster.restart('n2'),
+};
+const deadThread: Trouble = { begin: ({ cluster }) => cluster.crash('n3', { thread: true }) };
+const partition: Trouble = {
+  begin: ({ cluster }) => cluster.faults.isolate(['n5']),
+  end: ({ cluster }) => cluster.faults.heal(),
+};
+const stalls: Trouble = {
+  begin: () => undefined,
+  goOn: ({ cluster }) => cluster.faults.pause('n2', 5_000),
+};
+const blocks = (ms: number, times = 1): Trouble => ({
+  begin: async ({ cluster }) => {
+    for (let count = 0; count < times; count += 1) {
+      cluster.faults.pause('n4', ms);
+      await cluster.run(ms + 100);
+    }
+  },
+});
+
+/** Replaces one node after the other, and then all of them again. At all times, one instance is warming up. */
+function deploying(
+  replace: (recorder: Recorder, name: string) => Promise<string> | string,
+): Scene['play'] {
+  return async (recorder) => {
+    const { cluster, names, setting, pass } = recorder;
+    setting.warmUpMs = 90_000;
+    for (let count = 0; count < 12; count += 1) {
+      const name = names.splice(1, 1).join();
+      await cluster.call(name, (registry) => registry.drain());
+      await pass(0.5, (slot) => slot === 2 && cluster.stop(name));
+      await pass(1, async (slot) => {
+        if (slot === 1 && names.length < 5) names.push(await replace(recorder, name));
+      });
+    }
+  };
+}
+
+const split = {
+  fires: ['NodesDisagree', 'MembersFailed', 'NodeUnhealthy', 'ServiceInstanceCritical'],
+  mayFire: ['RegistryFrozen', 'ProbesFail', 'ServiceDown'],
+};
+const stalled = {
+  fires: ['ProbesFail', 'RegistryFrozen', 'EventLoopBlocked'],
+  mayFire: ['NodeUnhealthy'],
+};
+
+const scenes: Readonly<Record<string, Scene>> = {
+  'a rolling deploy that keeps the names': {
+    fires: [],
+    play: deploying(async ({ cluster }, name) => (await cluster.restart(name), name)),
+  },
+  'a rolling deploy with new names': { fires: [], play: deploying(({ cluster }) => cluster.add()) },
+  'the last instance stops gracefully': {
+    fires: ['ServiceDown'],
+    stays: ['ServiceDown'],
+    play: ({ cluster }) => cluster.stop('n1'),
+  },
+  'trouble on single nodes, long and rare': {
+    fires: ['ServiceDown', 'ServiceInstanceCritical', 'EngineRestarted', 'EventLoopBlocked'],
+    play: spells([failingApi, 17, 18], [deadThread, 0, 18], [blocks(6_000), 0, 18]),
+  },
+  'trouble on single nodes, short and frequent': {
+    fires: ['ServiceDown', 'ServiceInstanceCritical', 'EngineRestarted', 'EventLoopBlocked'],
+    play: spells([failingApi, 0.5, 2], [deadThread, 0, 3], [blocks(1_000), 0, 1]),
+  },
+  'many brief blocks add up': {
+    fires: ['EventLoopBlocked'],
+    play: spells([blocks(400, 25), 0, 0.5]),
+  },
+  'a member is dead for long': {
+    fires: ['MembersFailed', 'ServiceInstanceCritical'],
+    play: spells([crash, 17, 18]),
+  },
+  'a member crashes often': {
+    fires: ['MembersFailed', 'ServiceInstanceCritical'],
+    play: spells([crash, 1, 3]),
+  },
+  'a long partition': { ...split, play: spells([partition, 17, 18]) },
+  'frequent partitions': { ...split, play: spells([partition, 1.5, 3]) },
+  'a member stalls for long': { ...stalled, play: spells([stalls, 17, 18]) },
+  'a member stalls often': { ...stalled, play: spells([stalls, 1.5, 2]) },
+};
+
+async function record(play: Scene['play']): Promise<Recording> {
+  const recorder = await startRecorder(5);
+  await recorder.pass(1);
+  await play(recorder);
+  await recorder.pass(2);
+  return prolonged(recorder.recording, 40);
+}
+
+/** Evaluates each expression at the end of the recording, and returns what differs from the expected samples. */
+function judge(
+  series: readonly object[],
+  minutes: number,
+  expected: Record<string, object[]>,
+): string {
+  const folder = mkdtempSync(join(tmpdir(), 'folkmoot-alerts-'));
+  const promql_expr_test = Object.entries(expected).map(([expr, exp_samples]) => {
+    return { expr, eval_time: `${Math.floor(minutes) - 1}m`, exp_samples };
+  });
+  const interval = `${scrapeMs}ms`;
+  const tests = [{ interval, input_series: series, promql_expr_test }];
+  const file = join(folder, 'test.yml');
+  // YAML includes JSON.
+  writeFileSync(
+    file,
+    JSON.stringify({ rule_files: [rules], evaluation_interval: interval, tests }),
+  );
+  const run = spawnSync(promtool?.binary ?? '', ['test', 'rules', file], { encoding: 'utf8' });
+  rmSync(folder, { recursive: true });
+  return run.status === 0 ? '' : `${run.status} ${run.stdout}${run.stderr}`;
+}
+
+it('each alert has a scene', () => {
+  const names = [...readFileSync(rules, 'utf8').matchAll(/alert: Folkmoot(\w+)/g)].map(
+    ([, name]) => name,
+  );
+  const tried = new Set(['WrongKey', ...Object.values(scenes).flatMap(({ fires }) => fires)]);
+  expect(names.filter((name = '') => !tried.has(name))).toEqual([]);
+});
+
+describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? ''}`, () => {
+  let healthy: Recording;
+
+  beforeAll(async () => {
+    const recorder = await startRecorder(2);
+    await recorder.pass(2);
+    healthy = prolonged(recorder.recording, 40);
+  });
+
+  it.each(Object.entries(scenes))('name the trouble, and end with it: %s', async (_, scene) => {
+    const recording = await record(scene.play);
+    const series = [
+      ...seriesOf(recording, { job: 'plain' }, asked),
+      ...seriesOf(recording, operator, asked),
+      ...seriesOf(healthy, { job: 'healthy' }, asked),
+    ];
+    const samples = (names: readonly string[] = []) =>
+      names.flatMap((name) =>
+        ['plain', 'shop'].map((job) => ({
+          labels: `{alertname="Folkmoot${name}",job="${job}"}`,
+          value: 1,
+        })),
+      );
+    const firing = 'ALERTS{alertstate="firing"}';
+    const certain = `ALERTS{alertstate="firing",alertname!~"Folkmoot(${scene.mayFire?.join('|') ?? ''})"}`;
+    const differences = judge(series, (recording.length * scrapeMs) / 60_000, {
+      [`group by (alertname, job) (count_over_time(${certain}[2h]))`]: samples(scene.fires),
+      [`group by (alertname, job) (${firing})`]: samples(scene.stays),
+    });
+    expect(differences).toBe('');
+  });
+
+  // These nodes use real sockets, because the simulator does not count the streams that a node refuses.
+  it.each([1, 10])('name a wrong key that is tried every %i minutes', async (everyMinutes) => {
+    await using node = await embed('n1', { encryptKey: Buffer.alloc(32, 1) });
+    await using stranger = await embed('stranger', { encryptKey: Buffer.alloc(32, 2) });
+    const recording: Recording[number][] = [];
+    for (let minute = 0; minute < 40; minute += everyMinutes) {
+      await expect(stranger.join([addressOf(node)])).rejects.toThrow('different keys');
+      const scrape = new Map([['n1', valuesIn((await metricsText(node)).text)]]);
+      recording.push(...prolonged([scrape], everyMinutes));
+    }
+    const series = seriesOf(recording, operator, /dropped/);
+    const differences = judge(series, 40, {
+      'group by (alertname) (ALERTS{alertstate="firing"})': [
+        { labels: '{alertname="FolkmootWrongKey"}', value: 1 },
+      ],
+    });
+    expect(differences).toBe('');
+  });
+
+  it('name the service that has stopped, and the dashboard counts it', async () => {
+    const recording = await record(({ cluster }) => cluster.stop('n1'));
+    const { panels } = JSON.parse(
+      readFileSync(join(packaging, 'grafana-dashboard.json'), 'utf8'),
+    ) as {
+      panels: { title: string; targets: { expr: string }[] }[];
+    };
+    const panel = panels.find(({ title }) => title === 'Services without a usable instance');
+    const differences = judge(seriesOf(recording, operator, asked), 20, {
+      'group by (service) (ALERTS)': [{ labels: '{service="api"}', value: 1 }],
+      [`${panel?.targets[0]?.expr.replaceAll('$job', '.*')}`]: [{ labels: '{}', value: 1 }],
+    });
+    expect(differences).toBe('');
+  });
+});
