@@ -52,6 +52,10 @@ export class GatedAgent {
     return () => this.#gate.open();
   }
 
+  silence(): void {
+    this.#gate.silence();
+  }
+
   async end(signal: NodeJS.Signals): Promise<Repair> {
     this.#agent.signal(signal);
     await waitFor(() => this.#agent.hasEnded, {

@@ -3,6 +3,7 @@
 import type { Subject } from '../subject.ts';
 import { consul } from './consul.ts';
 import { etcd } from './etcd.ts';
+import { mirrorFromGossip } from './mirror-from-gossip.ts';
 import { mirror } from './mirror.ts';
 import { observer } from './observer.ts';
 import { shared } from './shared.ts';
@@ -15,4 +16,5 @@ export const subjects: Readonly<Record<string, Subject>> = {
   shared,
   observer,
   mirror,
+  'mirror-from-gossip': mirrorFromGossip,
 };

@@ -103,6 +103,11 @@ class MirrorStage implements Stage {
     return this.sides.target.cut();
   }
 
+  silenceTarget(): void {
+    this.#witness.excuse('', 'all mirrors were cut off from their target');
+    this.sides.target.silence();
+  }
+
   killTarget(): Promise<Repair> {
     this.#witness.excuse('', 'the agent that had the copies was killed');
     return this.sides.target.end('SIGKILL');
@@ -130,14 +135,7 @@ class MirrorStage implements Stage {
   async #start(): Promise<void> {
     const { gate, target } = this.sides;
     const sides = [`-from=etcd://127.0.0.1:${gate.port}?tls=true`, '-to=gossip'];
-    const args = [
-      script,
-      'mirror',
-      ...sides,
-      `-ttl=${ttlMs}ms`,
-      `-rpc-addr=${target.gatedAddress}`,
-    ];
-    const mirror = new Child({ command: process.execPath, args, env });
+    const mirror = startMirror(sides, ttlMs, target);
     this.#mirrors.add(mirror);
     void mirror.ended.then(() => {
       if (this.#mirrors.has(mirror))
@@ -148,6 +146,11 @@ class MirrorStage implements Stage {
       deadlineMs: 60_000,
     });
   }
+}
+
+export function startMirror(sides: readonly string[], ttl: number, agent: GatedAgent): Child {
+  const args = [script, 'mirror', ...sides, `-ttl=${ttl}ms`, `-rpc-addr=${agent.gatedAddress}`];
+  return new Child({ command: process.execPath, args, env });
 }
 
 /** The name of a mirror, and that of the one which works as far as it knows. */
@@ -174,6 +177,8 @@ export const mirror: Subject<MirrorStage> = {
     'wipe-source': { lasts: true, strike: (stage) => stage.killSource(false) },
     'pause-source': { lasts: true, strike: ({ sides }) => pauseChild(sides.source.child) },
     'cut-source': { lasts: true, strike: (stage) => stage.cutSource() },
+    'silence-source': { strike: ({ sides }) => void sides.gate.silence() },
+    'silence-target': { strike: (stage) => stage.silenceTarget() },
     'kill-target': { lasts: true, strike: (stage) => stage.killTarget() },
     'cut-target': { lasts: true, strike: (stage) => stage.cutTarget() },
   },

@@ -8,8 +8,10 @@ import { promisify } from 'node:util';
 
 import type { Registry } from 'folkmoot/registry';
 
+import { pause } from '../../../bench/pause.ts';
 import type { Child } from '../../support/child.ts';
 import type { ServerWorld } from '../../support/server-worlds.ts';
+import type { TcpGate } from '../../support/tcp-gate.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { disposing } from '../disposing.ts';
 import type { View } from '../history.ts';
@@ -81,6 +83,18 @@ export class ServerStage<Server extends Operated> implements Stage {
     return async () => void (await Promise.all(gates.map((gate) => gate.mend())));
   }
 
+  /** Nothing repairs this: the registry itself has to notice, and to connect again. */
+  silence(name: string, idleMs: number): void {
+    if (name !== reader) this.#witness.excuse(name, 'its owner was cut off from the server');
+    this.proxy(name, 0);
+    this.#gateOf(name)?.silence(idleMs);
+  }
+
+  /** A proxy closes the idle connections of this registry, also after the repair. Only `silence` ends that. */
+  proxy(name: string, idleMs: number): void {
+    this.#gateOf(name)?.closeIdleAfter(idleMs);
+  }
+
   /** Takes the owners' right to write away, so that they cannot renew what they offer. */
   refuseOwners(refuse: () => Promise<Repair>): Promise<Repair> {
     this.#witness.excuse('', 'its owner was refused by the server');
@@ -122,6 +136,10 @@ export class ServerStage<Server extends Operated> implements Stage {
     await this.server.deleteEntry(instance.charAt(0), `at-${this.#witness.portOf(instance)}`);
   }
 
+  #gateOf(name: string): TcpGate | undefined {
+    return this.#clients.get(name)?.world.gate;
+  }
+
   get #backup(): string {
     return join(this.#folder, 'data');
   }
@@ -157,6 +175,18 @@ export const serverFaults = {
   'delete-entry': {
     targets: instancesOf(serverShape),
     strike: (stage, instance) => stage.deleteEntry(instance),
+  },
+  silence: { targets: [...owners, reader], strike: (stage, name) => stage.silence(name, 0) },
+  // Renewals use their connection three times in a TTL, so only watches are idle for longer.
+  'silence-watches': {
+    strike: async (stage) => {
+      await pause(ttlMs / 2);
+      stage.silence(reader, ttlMs / 2.5);
+    },
+  },
+  'short-proxy': {
+    targets: [...owners, reader],
+    strike: (stage, name) => stage.proxy(name, ttlMs / 2),
   },
   'cut-reader': { lasts: true, strike: (stage) => stage.cut([reader]) },
   'cut-owner': { lasts: true, targets: owners, strike: (stage, name) => stage.cutOwner(name) },
