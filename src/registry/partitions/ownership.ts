@@ -10,6 +10,7 @@ import { nameKey } from '../../model/service.ts';
 import { abortable } from '../../node/abort.ts';
 import { lifetimesOf } from '../serving/lifetime.ts';
 import type { Registry } from '../api.ts';
+import { unlessOutage } from '../outage.ts';
 import { LocalRegistration } from '../own-services/local-registration.ts';
 import { encodeClaim } from './claim.ts';
 import { Keeper } from './keeper.ts';
@@ -161,7 +162,9 @@ export class Ownership {
     if (this.#subscription.closed) return;
     this.#handedOver ??= new Deferred();
     this.#schedule();
-    await abortable(this.#handedOver.promise, signal);
+    // While the registry's server is away, no other instance can learn of the drain, or take anything over.
+    const [read] = this.#options.registries;
+    await abortable(unlessOutage(read as Registry, this.#handedOver.promise), signal);
   }
 
   async #drain(deadline: AbortSignal): Promise<void> {
