@@ -7,6 +7,7 @@ import { NodesThen, TimeInput } from './nodes-then.tsx';
 import { Mark, Rows, search, Search, Tags, When, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
+import { worstNodeFirst } from './summaries.ts';
 import type { NodeSummary } from './summaries.ts';
 
 export function Nodes(props: ViewProps): JSX.Element {
@@ -30,7 +31,7 @@ function NodesNow({ cluster, route }: ViewProps): JSX.Element {
         <Search route={route} label="Search by name, address, tag or status" />
       </div>
       <Rows
-        items={found.toSorted(worstFirst)}
+        items={found.toSorted(worstNodeFirst)}
         columns={['Status', 'Node', 'Address', 'Since', 'Services', 'Trouble', 'Tags']}
         caption="Nodes, the worst first"
         none="No node matches the search."
@@ -38,14 +39,6 @@ function NodesNow({ cluster, route }: ViewProps): JSX.Element {
       />
     </>
   );
-}
-
-const order = ['failed', 'suspect', 'leaving', 'alive', 'left'];
-
-function worstFirst(a: NodeSummary, b: NodeSummary): number {
-  const rank = ({ node, trouble }: NodeSummary): number =>
-    order.indexOf(node.status) - (trouble === '' ? 0 : 0.5);
-  return rank(a) - rank(b) || (a.node.name < b.node.name ? -1 : 1);
 }
 
 export function tagText([key, value]: readonly [string, string]): string {

@@ -13,6 +13,10 @@ export interface NodeSummary {
   readonly services: number;
   /** Describes the problems of the node or its services. Empty if there are none. */
   readonly trouble: string;
+  /** The number of its instances that are critical although they should be serving. */
+  readonly critical: number;
+  /** Whether it has a problem that is not planned maintenance or a drain. */
+  readonly hasFault: boolean;
 }
 
 export function summaryOfService(
@@ -31,10 +35,24 @@ export function summaryOfNode(
   own: ShownInstance | undefined,
 ): NodeSummary {
   const services = instances.length;
+  const serving = [...instances, ...(own ? [own] : [])].filter(({ mode }) => mode === 'serving');
+  const critical = serving.filter(({ status }) => status === 'critical').length;
+  const counts = { services, critical, hasFault: serving.some((one) => troubleOf(one) !== '') };
   // The status `failed` already explains why the node's services are down.
-  if (node.status === 'failed') return { node, services, trouble: '' };
+  if (node.status === 'failed') return { node, ...counts, trouble: '' };
   const ofNode = own === undefined ? '' : troubleOf(own);
-  return { node, services, trouble: ofNode || troublesText(instances, ({ service }) => service) };
+  return { node, ...counts, trouble: ofNode || troublesText(instances, ({ service }) => service) };
+}
+
+/** Sorts nodes: failed, then with the most critical instances, suspect, with warnings, and planned absences last. */
+export function worstNodeFirst(a: NodeSummary, b: NodeSummary): number {
+  return rankOf(a) - rankOf(b) || b.critical - a.critical || (a.node.name < b.node.name ? -1 : 1);
+}
+
+function rankOf({ node: { status }, critical, hasFault, trouble }: NodeSummary): number {
+  const isPlanned = status === 'leaving' || trouble !== '';
+  const worst = [status === 'failed', critical > 0, status === 'suspect', hasFault, isPlanned];
+  return [...worst, status === 'alive', true].indexOf(true);
 }
 
 /** Returns a key that identifies an instance within its service. */
