@@ -16,6 +16,7 @@ import { processNow } from '../../system/process-now.ts';
 import { decodeServiceRecord } from '../../wire/service-record.ts';
 import { observedRegistry } from './observed-registry.ts';
 import type { ObservedRegistry } from './observed-registry.ts';
+import { currentAndChanges } from '../../system/current-value.ts';
 import { ObserverLink } from './observer-link.ts';
 import { resolveObserverOptions } from './observer-options.ts';
 import type { ObserverOptions } from './observer-options.ts';
@@ -77,7 +78,7 @@ export async function createObserver(options: ObserverOptions = {}): Promise<Clu
     status$,
     suspicion$,
     registry: observedRegistry(services, link, resolved),
-    source$: link.source.asObservable(),
+    source$: currentAndChanges(link.source),
     close,
     [Symbol.asyncDispose]: close,
   };
