@@ -3,7 +3,8 @@
 import { within } from '../system/within.ts';
 import type { DrainOptions, Registration, ServiceChange, ServiceInstance } from './api.ts';
 import { comeBackWhen } from './own-services/come-back.ts';
-import type { IsWell, Returning } from './own-services/come-back.ts';
+import type { IsWell } from './own-services/come-back.ts';
+import { given } from './own-services/service-input.ts';
 import type { ShadowRegistration } from './shadow-registration.ts';
 
 /** How long a call waits for the shadow. A healthy shadow has answered by then, and a slow one catches up later. */
@@ -18,7 +19,7 @@ interface RegistrationTools {
 
 type Work = (registration: Registration) => Promise<void>;
 
-export class TwoRegistrations implements Returning {
+export class TwoRegistrations implements Registration {
   readonly #first: Registration;
   readonly #second: ShadowRegistration;
   readonly #tools: RegistrationTools;
@@ -48,8 +49,7 @@ export class TwoRegistrations implements Returning {
     await this.#first.update(change);
     // The mode stays out of the merged changes, because `maintenance` and `drain` set it too.
     const { mode, ...fields } = change;
-    const given = Object.entries(fields).filter(([, value]) => value !== undefined);
-    this.#changes = { ...this.#changes, ...Object.fromEntries(given) };
+    this.#changes = { ...this.#changes, ...given(fields) };
     const work: Work = (one) => one.update({ ...this.#changes, ...(mode && { mode }) });
     await this.#follow(mode === undefined ? 'fields' : 'mode', 'update', work);
   }
@@ -66,12 +66,13 @@ export class TwoRegistrations implements Returning {
     await within(shadowWaitMs, drained);
   }
 
-  async report(...given: Parameters<Registration['report']>): Promise<void> {
-    await this.#first.report(...given);
-    await this.#follow(`check ${given[0]}`, 'report', (one) => one.report(...given));
+  async report(...report: Parameters<Registration['report']>): Promise<void> {
+    await this.#first.report(...report);
+    await this.#follow(`check ${report[0]}`, 'report', (one) => one.report(...report));
   }
 
-  comeBackWhen(isWell: IsWell): void {
+  /** Each registration expires, and comes back, by its own checks. */
+  set isWell(isWell: IsWell) {
     comeBackWhen(this.#first, isWell);
     void this.#second.set('return', 'register', (one) => comeBackWhen(one, isWell)); // Never rejects.
   }

@@ -1,20 +1,40 @@
 /** Brings back the service of a running server, after `deregisterCriticalAfterMs` has deregistered it. */
 
+import type { NodeLogger } from '../../node/logger.ts';
 import type { Registration } from '../api.ts';
+import { systemClock } from '../clock.ts';
 
 /** Tells whether a server is well enough to be registered again. Never rejects. */
 export type IsWell = () => Promise<boolean>;
 
 /** A registration that can outlast its expiry. */
 export interface Returning extends Registration {
-  /** After each expiry, registers the service again as soon as `isWell` says so. `deregister` ends that. */
-  comeBackWhen(isWell: IsWell): void;
+  /** While this is set, the service is registered again after an expiry, as soon as it is well. `deregister` unsets it. */
+  isWell: IsWell | undefined;
 }
 
 /** The time between two questions to a server that is deregistered. */
-export const comeBackMs = 1_000;
+const askEveryMs = 1_000;
 
-/** Calls {@link Returning.comeBackWhen}, unless the registration comes from a mock registry. */
+/** Sets {@link Returning.isWell}, unless the registration comes from a mock registry. */
 export function comeBackWhen(registration: Registration, isWell: IsWell): void {
-  (registration as Partial<Returning>).comeBackWhen?.(isWell);
+  if ('isWell' in registration) registration.isWell = isWell;
+}
+
+/** Calls `comeBack` when the expired registration is well again, until that succeeds. */
+export function awaitRecovery(
+  registration: Returning,
+  comeBack: () => Promise<void>,
+  log: NodeLogger,
+): void {
+  if (registration.isWell === undefined) return;
+  const ask = async (): Promise<void> => {
+    try {
+      if ((await registration.isWell?.()) === true) return await comeBack();
+    } catch (error) {
+      log.warn({ id: registration.id, err: error }, 'a service could not be registered again');
+    }
+    return awaitRecovery(registration, comeBack, log);
+  };
+  systemClock.after(askEveryMs, () => void ask()); // Never rejects.
 }

@@ -10,7 +10,6 @@ import type { CheckOutcome } from '../../machines/check-machine.ts';
 import { checkStatusOf } from '../../model/check-result.ts';
 import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
-import { isObject } from '../../model/is-object.ts';
 import { nodeRecordService } from '../../model/service.ts';
 import type { CheckStatus, ServiceMode } from '../../model/service.ts';
 import { abortable, admitSignal } from '../../node/abort.ts';
@@ -26,18 +25,17 @@ import type {
 } from '../api.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import { callQueue } from '../../node/call-queue.ts';
-import { systemClock } from '../clock.ts';
 import { checkIdOf } from '../options/check-ids.ts';
 import type { CheckIds } from '../options/check-ids.ts';
 import type { CheckInput } from '../options/check-input.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 import { checkStatuses } from '../options/check-options.ts';
 import { CheckReports } from './check-reports.ts';
-import { comeBackMs } from './come-back.ts';
 import type { IsWell, Returning } from './come-back.ts';
 import { modeStateOf, ownModeOf, parseMaintenance } from './own-mode.ts';
 import type { OwnMode } from './own-mode.ts';
 import type { AskRegistrar } from './registrar-client.ts';
+import { given, watchesMain, withMeta } from './service-input.ts';
 import { overridden, startsOf } from './saved-service.ts';
 import type { SavedService } from './saved-service.ts';
 import { changeableOptions } from '../options/service-options.ts';
@@ -136,8 +134,9 @@ export class LocalRegistration implements Returning {
   });
   #deregistration: Promise<void> | undefined;
   #attachment: Attachment | undefined;
-  #isWell: IsWell | undefined;
-  #hasComeBack = false;
+  isWell: IsWell | undefined;
+  /** Whether the service was registered again after an expiry, without the program having asked for it. */
+  hasComeBack = false;
 
   constructor(input: ServiceInput, setting: RegistrationSetting) {
     this.#setting = setting;
@@ -154,11 +153,6 @@ export class LocalRegistration implements Returning {
 
   get isDraining(): boolean {
     return this.#mode.isDraining;
-  }
-
-  /** Whether the service was registered again after an expiry, without the program having asked for it. */
-  get hasComeBack(): boolean {
-    return this.#hasComeBack;
   }
 
   get specs(): readonly CheckSpec[] {
@@ -349,7 +343,7 @@ export class LocalRegistration implements Returning {
 
   /** Deregisters the service without updating the saved state. With `awaitSpread`, also waits for the broadcast. */
   async remove(awaitSpread: boolean): Promise<void> {
-    this.#isWell = undefined;
+    this.isWell = undefined;
     this.#deregistration ??= this.#remove(awaitSpread).catch((error: unknown) => {
       this.#deregistration = undefined;
       throw error;
@@ -365,14 +359,19 @@ export class LocalRegistration implements Returning {
     });
   }
 
-  comeBackWhen(isWell: IsWell): void {
-    this.#isWell = isWell;
-  }
-
-  /** Called when `check` has been critical for too long, and the registrar has deregistered the service. */
-  expire(check: string): void {
-    this.end();
-    this.#comeBackLater(check);
+  /** Registers an expired service again. `check` has to pass again first, whatever its initial status is. */
+  async comeBack(check: string): Promise<void> {
+    await this.#inOrder(async () => {
+      if (this.isWell === undefined || !this.#setting.readmit(this)) return;
+      this.#hasEnded = false;
+      this.hasComeBack = true;
+      const starts = [{ name: check, status: 'critical' }] as const;
+      await this.#register(this.#input, this.#resolved, { starts }).catch((error: unknown) => {
+        this.end();
+        throw error;
+      });
+    });
+    await this.#setting.changed(false);
   }
 
   /** Marks the registration as ended, after a deregistration, an expiry or a failed start. */
@@ -380,38 +379,6 @@ export class LocalRegistration implements Returning {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     this.#setting.ended(this);
-  }
-
-  #comeBackLater(check: string): void {
-    if (this.#isWell === undefined) return;
-    const { service, id } = this;
-    systemClock.after(comeBackMs, () => {
-      this.#comeBack(check).catch((error: unknown) => {
-        this.#setting.log.warn(
-          { service, id, err: error },
-          'a service could not be registered again',
-        );
-        this.#comeBackLater(check);
-      });
-    });
-  }
-
-  async #comeBack(check: string): Promise<void> {
-    if ((await this.#isWell?.()) !== true) return this.#comeBackLater(check);
-    await this.#inOrder(async () => {
-      if (this.#isWell === undefined || !this.#setting.readmit(this)) return;
-      this.#hasEnded = false;
-      this.#hasComeBack = true;
-      try {
-        // The check that expired has to pass again, whatever its initial status is.
-        const starts = [{ name: check, status: 'critical' }] as const;
-        await this.#register(this.#input, this.#resolved, { starts });
-      } catch (error) {
-        this.end();
-        throw error;
-      }
-    });
-    await this.#setting.changed(false);
   }
 
   async #remove(awaitSpread: boolean): Promise<void> {
@@ -523,19 +490,4 @@ export class LocalRegistration implements Returning {
     const message = `Cannot ${what} ${this.service} (${this.id}): it is deregistered. Register it again.`;
     throw new FolkmootError('ERR_STATE', message, { state: 'deregistered' });
   }
-}
-
-/** Metadata that is not an object stays as it is, so that the validation refuses it. */
-function withMeta(input: ServiceInput, added: ServiceMeta | undefined): ServiceInput {
-  if (added === undefined || !isObject(input.meta ?? {})) return input;
-  return { ...input, meta: { ...input.meta, ...added } };
-}
-
-function watchesMain({ specs }: ResolvedService): boolean {
-  return specs.some(({ probe }) => probe.kind === 'event-loop');
-}
-
-/** Removes fields that are `undefined`, so that they do not overwrite the current values. */
-function given(change: ServiceChange): ServiceChange {
-  return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
 }

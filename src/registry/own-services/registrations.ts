@@ -13,6 +13,7 @@ import { ReadOnlyMap } from '../../streams/read-only-map.ts';
 import type { DrainOptions, Registration, ServiceInput, ServiceInstance } from '../api.ts';
 import { CheckIds } from '../options/check-ids.ts';
 import type { CheckFunction } from '../options/check-options.ts';
+import { awaitRecovery } from './come-back.ts';
 import { LocalRegistration } from './local-registration.ts';
 import type { ResumedState, RegistrationSetting } from './local-registration.ts';
 import { parseMaintenance } from './own-mode.ts';
@@ -131,7 +132,8 @@ export class Registrations {
   expire({ id, check }: Expiry): void {
     const registration = this.get(id);
     if (registration === undefined) return;
-    registration.expire(check);
+    registration.end();
+    awaitRecovery(registration, () => registration.comeBack(check), this.#options.log);
     this.#changed(false).catch((error: unknown) => {
       this.#options.log.warn({ id, err: error }, 'the end of a service could not be saved');
     });

@@ -34,7 +34,7 @@ interface Scene {
   readonly mayFire?: readonly string[];
   /** The alerts that still fire at the end, because their cause has not ended. */
   readonly stays?: readonly string[];
-  play(recorder: Recorder): Promise<void>;
+  play(this: void, recorder: Recorder): Promise<void>;
 }
 
 interface Trouble {
@@ -89,9 +89,7 @@ const blocks = (ms: number, times = 1): Trouble => ({
 });
 
 /** Replaces one node after the other, and then all of them again. At all times, one instance is warming up. */
-function deploying(
-  replace: (recorder: Recorder, name: string) => Promise<string> | string,
-): Scene['play'] {
+function deploying(replace: (recorder: Recorder, name: string) => string): Scene['play'] {
   return async (recorder) => {
     const { cluster, names, setting, pass } = recorder;
     setting.warmUpMs = 90_000;
@@ -99,8 +97,8 @@ function deploying(
       const name = names.splice(1, 1).join();
       await cluster.call(name, (registry) => registry.drain());
       await pass(0.5, (slot) => slot === 2 && cluster.stop(name));
-      await pass(1, async (slot) => {
-        if (slot === 1 && names.length < 5) names.push(await replace(recorder, name));
+      await pass(1, (slot) => {
+        if (slot === 1 && names.length < 5) names.push(replace(recorder, name));
       });
     }
   };
@@ -118,7 +116,7 @@ const stalled = {
 const scenes: Readonly<Record<string, Scene>> = {
   'a rolling deploy that keeps the names': {
     fires: [],
-    play: deploying(async ({ cluster }, name) => (await cluster.restart(name), name)),
+    play: deploying(({ cluster }, name) => (cluster.restart(name), name)),
   },
   'a rolling deploy with new names': { fires: [], play: deploying(({ cluster }) => cluster.add()) },
   'the last instance stops gracefully': {
