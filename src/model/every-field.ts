@@ -8,6 +8,3 @@ export type OptionalKey<T> = {
 export function definedFields<T>(fields: { readonly [Key in keyof Required<T>]: T[Key] }): T {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T;
 }
-
-/** Use it after `satisfies`, on the rest of a destructuring. The compiler names each field of it that is not `Known`. */
-export type OnlyFields<Rest, Known extends keyof Rest> = Record<Exclude<keyof Rest, Known>, never>;

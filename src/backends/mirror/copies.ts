@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 
-import type { OnlyFields } from '../../model/every-field.ts';
+import { definedFields } from '../../model/every-field.ts';
 import type { CheckSummary } from '../../model/service.ts';
 import { isOfNode, writtenChecks } from '../../model/service-node-check.ts';
 import { timerMsMax } from '../../model/timer.ts';
@@ -72,7 +72,7 @@ function copyId(mirror: string, { node, id }: ServiceInstance): string {
 
 /** The fields that `checksOf` copies, that the target sets itself, or that only the original's node can honour. */
 type NotCopied =
-  | 'id'
+  | 'node'
   | 'checks'
   | 'nodeHealth'
   | 'givenAddress'
@@ -86,12 +86,13 @@ type NotCopied =
   | 'maintenanceReason'
   | 'nodeMaintenanceReason';
 
+type Copy = Omit<ServiceInstance, NotCopied> & Pick<ServiceInput, 'checks'>;
+
 function copyOf(instance: ServiceInstance, id: string): ServiceInput {
-  const { service, address, port, tags, meta, weight, zone, mode, node, ...more } = instance;
-  const { taggedAddresses, warningWeight, enableTagOverride, ...rest } = more;
-  rest satisfies OnlyFields<typeof rest, NotCopied>;
+  const { service, address, port, tags, meta, weight, zone, mode, node } = instance;
+  const { taggedAddresses, warningWeight, enableTagOverride } = instance;
   const isHashed = !id.endsWith(`/${node}/${instance.id}`);
-  return {
+  return definedFields<Copy>({
     service,
     id,
     address,
@@ -101,9 +102,9 @@ function copyOf(instance: ServiceInstance, id: string): ServiceInput {
     weight,
     zone,
     mode,
-    ...(taggedAddresses !== undefined && { taggedAddresses }),
-    ...(warningWeight !== undefined && { warningWeight }),
-    ...(enableTagOverride !== undefined && { enableTagOverride }),
+    taggedAddresses,
+    warningWeight,
+    enableTagOverride,
     // Give the copied checks the longest possible TTL. They do not need to expire, because the mirror reports every
     // status change.
     checks: checksOf(instance).map(({ name, status }) => ({
@@ -111,7 +112,7 @@ function copyOf(instance: ServiceInstance, id: string): ServiceInput {
       ttlMs: timerMsMax,
       initialStatus: status,
     })),
-  };
+  });
 }
 
 /** Returns the checks for a copied service: the original's checks, plus one for the original node's health. */
