@@ -7,7 +7,7 @@ import { createActor } from 'xstate';
 import { localNodeMachine } from '../machines/local-machine.ts';
 import type { LocalNodeEvent, LocalNodeState } from '../machines/local-machine.ts';
 import { FolkmootError } from '../model/error.ts';
-import { currentAndChanges } from '../streams/current-value.ts';
+import { currentAndChanges } from '../system/current-value.ts';
 
 export class Lifecycle {
   readonly #actor = createActor(localNodeMachine);
