@@ -42,8 +42,9 @@ for (const [name, isReady, start] of stores) {
           .resolve('web')
           .map(({ id }) => id)
           .join();
-      // Renewals keep their connection busy. ZooKeeper has no other.
-      await waitFor(() => balanced.gate.silence(name === 'ZooKeeper' ? 0 : ttlMs / 2.5) > 0);
+      // Renewals keep their connection busy, so only the watches become idle. ZooKeeper has one connection for both.
+      const [idleMs, watches] = name === 'ZooKeeper' ? [0, 1] : [ttlMs / 2.5, 2];
+      await waitFor(() => balanced.gate.silence(idleMs) >= watches);
       const next = await owner.register('web', { id: 'new', port: 2 });
       await old.deregister();
       await waitFor(() => ids() === 'new', { deadlineMs: 60_000 });
