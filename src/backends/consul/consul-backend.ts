@@ -152,9 +152,11 @@ export class ConsulBackend implements Backend {
   }
 
   async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
-    // If a connection hangs, there must be time for a second attempt before the TTL ends.
-    const neededMs = requestTimeoutMsOf(this.#options.ttlMs) + queuedMsEach * entries.length;
-    const timeoutMs = Math.min(requestTimeoutMs, neededMs);
+    const { ttlMs } = this.#options;
+    const neededMs = requestTimeoutMsOf(ttlMs) + queuedMsEach * entries.length;
+    // Give up on a hung connection early, but only if that leaves time for a second attempt before the TTL ends.
+    const timeoutMs =
+      neededMs < Math.min(requestTimeoutMs, ttlMs - this.renewMs) ? neededMs : requestTimeoutMs;
     const gone = await Promise.all(
       entries.map(async (entry) => {
         const id = serviceId(entry);
