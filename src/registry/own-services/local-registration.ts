@@ -10,7 +10,6 @@ import type { CheckOutcome } from '../../machines/check-machine.ts';
 import { checkStatusOf } from '../../model/check-result.ts';
 import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
-import { isObject } from '../../model/is-object.ts';
 import { nodeRecordService } from '../../model/service.ts';
 import type { CheckStatus, ServiceMode } from '../../model/service.ts';
 import { abortable, admitSignal } from '../../node/abort.ts';
@@ -19,7 +18,6 @@ import { parseInteger } from '../../model/parse-option.ts';
 import { optionError, parseChoice, refuseUnknown } from '../../node/options/option-values.ts';
 import type {
   DrainOptions,
-  Registration,
   ServiceChange,
   ServiceInput,
   ServiceInstance,
@@ -33,9 +31,11 @@ import type { CheckInput } from '../options/check-input.ts';
 import type { CheckFunction } from '../options/check-options.ts';
 import { checkStatuses } from '../options/check-options.ts';
 import { CheckReports } from './check-reports.ts';
+import type { IsWell, Returning } from './come-back.ts';
 import { modeStateOf, ownModeOf, parseMaintenance } from './own-mode.ts';
 import type { OwnMode } from './own-mode.ts';
 import type { AskRegistrar } from './registrar-client.ts';
+import { given, watchesMain, withMeta } from './service-input.ts';
 import { overridden, startsOf } from './saved-service.ts';
 import type { SavedService } from './saved-service.ts';
 import { changeableOptions } from '../options/service-options.ts';
@@ -70,6 +70,8 @@ export interface RegistrationSetting {
   checksChanged(registration: LocalRegistration): void;
   /** Called when the service is no longer registered. */
   ended(registration: LocalRegistration): void;
+  /** Lists an expired registration again. Returns false if the registry is closed, or has another with this id. */
+  readmit(registration: LocalRegistration): boolean;
   /** Resolves after `ms` milliseconds, and keeps the process alive until then. */
   pause(ms: number, signal: AbortSignal | undefined): Promise<void>;
 }
@@ -109,7 +111,7 @@ export interface Attachment {
   handOver(signal: AbortSignal | undefined): Promise<void>;
 }
 
-export class LocalRegistration implements Registration {
+export class LocalRegistration implements Returning {
   readonly service: string;
   readonly id: string;
   readonly #setting: RegistrationSetting;
@@ -132,6 +134,9 @@ export class LocalRegistration implements Registration {
   });
   #deregistration: Promise<void> | undefined;
   #attachment: Attachment | undefined;
+  isWell: IsWell | undefined;
+  /** Whether the service was registered again after an expiry, without the program having asked for it. */
+  hasComeBack = false;
 
   constructor(input: ServiceInput, setting: RegistrationSetting) {
     this.#setting = setting;
@@ -338,6 +343,7 @@ export class LocalRegistration implements Registration {
 
   /** Deregisters the service without updating the saved state. With `awaitSpread`, also waits for the broadcast. */
   async remove(awaitSpread: boolean): Promise<void> {
+    this.isWell = undefined;
     this.#deregistration ??= this.#remove(awaitSpread).catch((error: unknown) => {
       this.#deregistration = undefined;
       throw error;
@@ -351,6 +357,21 @@ export class LocalRegistration implements Registration {
     await this.#inOrder(async () => {
       if (!this.#hasEnded) await this.#makeKnown();
     });
+  }
+
+  /** Registers an expired service again. `check` has to pass again first, whatever its initial status is. */
+  async comeBack(check: string): Promise<void> {
+    await this.#inOrder(async () => {
+      if (this.isWell === undefined || !this.#setting.readmit(this)) return;
+      this.#hasEnded = false;
+      this.hasComeBack = true;
+      const starts = [{ name: check, status: 'critical' }] as const;
+      await this.#register(this.#input, this.#resolved, { starts }).catch((error: unknown) => {
+        this.end();
+        throw error;
+      });
+    });
+    await this.#setting.changed(false);
   }
 
   /** Marks the registration as ended, after a deregistration, an expiry or a failed start. */
@@ -469,19 +490,4 @@ export class LocalRegistration implements Registration {
     const message = `Cannot ${what} ${this.service} (${this.id}): it is deregistered. Register it again.`;
     throw new FolkmootError('ERR_STATE', message, { state: 'deregistered' });
   }
-}
-
-/** Metadata that is not an object stays as it is, so that the validation refuses it. */
-function withMeta(input: ServiceInput, added: ServiceMeta | undefined): ServiceInput {
-  if (added === undefined || !isObject(input.meta ?? {})) return input;
-  return { ...input, meta: { ...input.meta, ...added } };
-}
-
-function watchesMain({ specs }: ResolvedService): boolean {
-  return specs.some(({ probe }) => probe.kind === 'event-loop');
-}
-
-/** Removes fields that are `undefined`, so that they do not overwrite the current values. */
-function given(change: ServiceChange): ServiceChange {
-  return Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined));
 }

@@ -13,6 +13,7 @@ import { ReadOnlyMap } from '../../streams/read-only-map.ts';
 import type { DrainOptions, Registration, ServiceInput, ServiceInstance } from '../api.ts';
 import { CheckIds } from '../options/check-ids.ts';
 import type { CheckFunction } from '../options/check-options.ts';
+import { awaitRecovery } from './come-back.ts';
 import { LocalRegistration } from './local-registration.ts';
 import type { ResumedState, RegistrationSetting } from './local-registration.ts';
 import { parseMaintenance } from './own-mode.ts';
@@ -101,6 +102,11 @@ export class Registrations {
     const registration = new LocalRegistration(input, { ...this.#setting(), resolve });
     const { id, service } = registration;
     const known = this.get(id);
+    if (known?.hasComeBack === true) {
+      // A program may answer `expired$` by registering the service again itself. Its registration wins.
+      await known.remove(false);
+      return this.register(input, resolve, resumed);
+    }
     if (known !== undefined) {
       const message = `This node already has a service ${known.service} with the id '${id}'. Give the new ${service} another id, or update the existing service.`;
       throw new FolkmootError('ERR_STATE', message, { state: 'registered', id });
@@ -127,6 +133,7 @@ export class Registrations {
     const registration = this.get(id);
     if (registration === undefined) return;
     registration.end();
+    awaitRecovery(registration, () => registration.comeBack(check), this.#options.log);
     this.#changed(false).catch((error: unknown) => {
       this.#options.log.warn({ id, err: error }, 'the end of a service could not be saved');
     });
@@ -212,6 +219,11 @@ export class Registrations {
         if (!registration.specs.some(({ probe }) => probe.kind === 'alias')) return;
         this.#aliased.add(registration);
         this.#aliasedChanged.next();
+      },
+      readmit: (registration) => {
+        const isFree = !this.#isClosed && !this.#byId.has(registration.id);
+        if (isFree) this.#byId.set(registration.id, registration);
+        return isFree;
       },
       ended: (registration) => {
         if (registration === this.#node) this.#node = undefined;
