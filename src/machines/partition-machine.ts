@@ -18,7 +18,7 @@ export type PartitionState =
   | 'replaced'
   /** The instance takes no more requests, and calls `sync` for the last time. */
   | 'handing-over'
-  /** The instance takes no requests, but keeps its data, because too few others hold the partition. */
+  /** The instance takes no requests, but keeps its data, until enough others hold the partition and have been sent it. */
   | 'dormant'
   /** `release` is running, or waits for a retry. */
   | 'releasing';
@@ -31,9 +31,11 @@ export type PartitionEvent =
   | { readonly type: 'unassigned' }
   /**
    * This instance is not an owner, and all owners hold the partition. `isEnough` says that there are as many owners as
-   * `copies`.
+   * `copies`, and that `sync` has reached them.
    */
   | { readonly type: 'covered'; readonly isEnough: boolean }
+  /** The instance has found data of the partition on its disk. */
+  | { readonly type: 'stored' }
   /** The call that the state waits for has started. */
   | { readonly type: 'started' }
   /** That call has succeeded. */
@@ -56,9 +58,9 @@ export const partitionMachine = setup({
   id: 'partition',
   initial: 'absent',
   states: {
-    absent: { on: { assigned: 'wanted' } },
+    absent: { on: { assigned: 'wanted', stored: 'dormant' } },
     wanted: { on: { started: 'acquiring', unassigned: 'absent', covered: 'absent' } },
-    // An aborted `acquire` may leave a part of the data behind, which `release` must delete.
+    // An aborted `acquire` may leave data behind, which must be synced and then released.
     acquiring: { on: { succeeded: 'held', unassigned: 'dormant', covered: 'dormant' } },
     held: { on: { unassigned: 'surplus', covered: 'surplus' } },
     surplus: { on: { assigned: 'held', covered: 'replaced' } },

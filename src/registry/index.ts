@@ -11,6 +11,8 @@ export { checkDefaults } from './options/check-input.ts';
 export { createRegistry } from './create-registry.ts';
 export { defineService } from './define-service.ts';
 export { dualRegistry } from './dual-registry.ts';
+export { giveUpPartitions, planRestart } from './partitions/service-partitions.ts';
+export { partitionStatusOf } from './partitions/status.ts';
 export { registryDefaults } from './options/registry-options.ts';
 
 export type { CatalogueLimits } from '../catalogue/settings.ts';
@@ -46,6 +48,12 @@ export type {
 } from './api.ts';
 export type { PartitionState } from '../machines/partition-machine.ts';
 export type { CheckResult } from '../model/check-result.ts';
+export type {
+  PartitionCondition,
+  PartitionReport,
+  PartitionServer,
+  PartitionStatus,
+} from '../model/partition-status.ts';
 export type { Follower, Following, PeerHandler } from '../node/follow.ts';
 export type { Health } from './serving/health.ts';
 export type { GrpcServer, ServeOptions } from './serving/serve-options.ts';
@@ -56,9 +64,11 @@ export type { Disagreement, DualRegistry, DualRegistryOptions } from './dual-reg
 export type {
   HoldersChange,
   OwnOptions,
+  PartitionOrigin,
   Partitions,
   PartitionsOptions,
   PartitionTransition,
+  PlanRestartOptions,
   RegistryWithPartitions,
 } from './partitions/api.ts';
 export type { RegistryLimits, RegistryOptions } from './options/registry-options.ts';

@@ -307,16 +307,13 @@ describe('a graceful stop', () => {
 });
 
 describe('a disagreement', () => {
-  it.each([
-    { count: 32, copies: 2, option: 'count' },
-    { count: 16, copies: 3, option: 'copies' },
-  ])('about $option is an error that names the nodes', async ({ option, ...layout }) => {
+  it('about count is an error that names the nodes', async () => {
     const { cluster, at, calls } = await partitionedCluster({ owning: ['a', 'b'], others: ['c'] });
-    const wrong = at('c').registry.partitions('log', layout);
+    const wrong = at('c').registry.partitions('log', { count: 32, copies: 2 });
     const error = {
       code: 'ERR_OPTION',
       message: expect.stringContaining('a has count 16 and copies 2; b has count 16') as string,
-      details: { option, nodes: ['a', 'b'] },
+      details: { option: 'count', nodes: ['a', 'b'] },
     };
     await expect(cluster.call('c', ({ functions }) => wrong.own(functions))).rejects.toMatchObject(
       error,

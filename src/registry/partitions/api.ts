@@ -17,11 +17,11 @@ export interface RegistryWithPartitions extends Registry {
   partitions(service: string, options: PartitionsOptions): Partitions;
 }
 
-/** The options of `registry.partitions`. All servers and clients of a service must give the same `count` and `copies`. */
+/** The options of `registry.partitions`. All servers and clients of a service must give the same `count`. */
 export interface PartitionsOptions {
   /** The number of partitions, from 1 to 4,096. */
   readonly count: number;
-  /** The number of instances that should hold each partition, from 1 to 16. Default 1. */
+  /** The number of instances that should hold each partition, from 1 to 16. The highest value of any server applies. Default 1. */
   readonly copies?: number;
   /**
    * How long an instance keeps its partitions after it has failed, vanished, turned critical or entered maintenance, in
@@ -29,6 +29,17 @@ export interface PartitionsOptions {
    */
   readonly graceMs?: number;
 }
+
+/** Where the data of an `acquire` comes from. */
+export type PartitionOrigin =
+  /** From the instances in `from`. */
+  | 'holders'
+  /** From this instance's own disk alone. */
+  | 'stored'
+  /** From nowhere, because the cluster is new. */
+  | 'new'
+  /** From nowhere, although the partition has had data. */
+  | 'lost';
 
 /**
  * The functions that move the data of partitions. For one partition, at most one of them runs at a time. A call that
@@ -41,22 +52,45 @@ export interface OwnOptions {
    */
   acquire(
     partition: number,
-    context: { readonly from: readonly ServiceInstance[]; readonly signal: AbortSignal },
+    context: {
+      readonly from: readonly ServiceInstance[];
+      /** Folkmoot always gives it. */
+      readonly origin?: PartitionOrigin;
+      readonly signal: AbortSignal;
+    },
   ): unknown;
   /**
-   * Sends the holders in `to` the writes that they lack. Called whenever the other holders of a partition change, and a
-   * last time when this instance has stopped taking the partition's requests. Default: nothing is sent.
+   * Sends the holders in `to` the writes that they lack. Called after `acquire`, whenever the other holders of a
+   * partition change, and before `release`, even if no `acquire` has finished. Default: nothing is sent.
    */
   sync?(
     partition: number,
     context: { readonly to: readonly ServiceInstance[]; readonly signal: AbortSignal },
   ): unknown;
-  /** Deletes a partition's data. Called only when `copies` other instances own and hold the partition. */
+  /** Deletes a partition's data. Called only when `copies` other instances own and hold the partition, and `sync` has reached them. */
   release(partition: number, context: { readonly signal: AbortSignal }): unknown;
+  /** The partitions that are on this instance's disk. Each is synced to its holders, or served if it has none. Needs `sync`. */
+  readonly stored?: Iterable<number>;
+  /** The `count` with which the disk was written. `own` rejects if it is not the current one. */
+  readonly storedCount?: number | undefined;
+  /**
+   * Whether a partition of which no running instance has a copy may start empty. With `if-new`, it may only if at least
+   * `copies` nodes have met, and none has ever had data. `never` also tells the others that the cluster is not new.
+   * Default `always`.
+   */
+  readonly startEmpty?: 'always' | 'if-new' | 'never';
   /** For how many partitions each of these functions may run at a time. Default 4. */
   readonly concurrency?: number;
   /** The `id` of the registration that holds the partitions. Default: this process's first instance of the service. */
   readonly id?: string;
+}
+
+/** The options of `planRestart`. */
+export interface PlanRestartOptions {
+  /** How long the others wait for this instance after its stop has begun, in milliseconds. 0 calls the plan off. Default 60,000. */
+  readonly withinMs?: number;
+  /** Ends the wait for the plan to be published. */
+  readonly signal?: AbortSignal;
 }
 
 /** What `holders$` emits. */
@@ -97,7 +131,7 @@ export interface Partitions extends Disposable {
    * or after this call. Resolves when the registry is ready. From then on, a drain or a graceful stop of the instance
    * first hands its partitions over.
    *
-   * @throws FolkmootError `ERR_OPTION` for an invalid option, or if running instances have another `count` or `copies`.
+   * @throws FolkmootError `ERR_OPTION` for an invalid option, or if the disk or most running instances have another `count`.
    * `ERR_STATE` if `own` was already called for the instance, or the registry is closed.
    */
   own(options: OwnOptions): Promise<void>;
@@ -109,7 +143,7 @@ export interface Partitions extends Disposable {
   readonly holders$: Observable<HoldersChange>;
   /** Emits each change of {@link stateOf}. */
   readonly transition$: Observable<PartitionTransition>;
-  /** An error that names the nodes whose instances have another `count` or `copies`; `undefined` if there are none. */
+  /** An error that names the nodes whose instances have another `count`, or run 0.4.0 with another `copies`; `undefined` if there are none. */
   readonly conflict: FolkmootError | undefined;
   /** Give this to an HTTP client in place of the registry. The client then sends a request to the holders of its key. */
   readonly routing: Pick<

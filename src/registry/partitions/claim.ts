@@ -1,37 +1,93 @@
 /**
  * Encodes which partitions an instance holds as one value of its metadata, so that every backend and every release of
- * Folkmoot carries it. The value is `count.copies.held.surplus`. A reader ignores further fields.
+ * Folkmoot carries it. The value is `count.copies.held.surplus`. Since 0.5.0, further fields follow, each of which begins
+ * with a letter that names it. A reader ignores the fields that it does not know.
  */
 
+import { timerMsMax } from '../../model/timer.ts';
 import type { Layout } from './placement.ts';
 
-/** Maximum number of partitions. With this many, a claim takes at most 1,400 bytes of a service's record. */
+/** Maximum number of partitions. With this many, each list of a claim takes at most 700 bytes of a service's record. */
 export const countMax = 4_096;
+/** Maximum number of copies of a partition. */
+export const copiesMax = 16;
+/** A claim that would be longer leaves out the lists that only the status reads. */
+const detailedLengthMax = 2_200;
 
-/** What an instance publishes. Both lists are sorted, and no partition is in both. */
+/** What an instance publishes. All lists are sorted, and no partition is both held and surplus. */
 export interface Claim extends Layout {
   /** The partitions that the instance holds and owns. */
   readonly held: readonly number[];
   /** The partitions that the instance holds, but will give up. */
   readonly surplus: readonly number[];
+  /** The partitions of which the instance has a copy that it does not serve, or has not synced since its start. */
+  readonly stored: ReadonlySet<number>;
+  /** The partitions that the instance is about to acquire. */
+  readonly wanted: ReadonlySet<number>;
+  /** The partitions that the instance cannot acquire, so that another instance should own them. */
+  readonly declined: ReadonlySet<number>;
+  /** The partitions for which a call keeps failing. */
+  readonly failing: ReadonlySet<number>;
+  /** The first of these calls and its error code, such as `acquire-ENOSPC`. */
+  readonly failure: string;
+  /** Whether the instance takes the cluster for a new one. */
+  readonly age: 'unknown' | 'new' | 'old';
+  /** If the instance drains, for how long it keeps its partitions. */
+  readonly restartMs: number;
+  /** See `authorOf`. Empty in a claim of 0.4.0. */
+  readonly author: readonly string[];
 }
 
 const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 const claimPattern = /^([1-9]\d{0,8})\.([1-9]\d{0,8})\.([bg][\w-]*)\.([bg][\w-]*)(?:\.|$)/;
 
-export function encodeClaim({ count, copies, held, surplus }: Claim): string {
-  return [count, copies, encodeSet(held), encodeSet(surplus)].join('.');
+export function encodeClaim(claim: Claim): string {
+  const { count, copies, held, surplus, age, restartMs } = claim;
+  const field = (name: string, text: string): string => (text === '' ? '' : `.${name}${text}`);
+  const list = (name: string, set: ReadonlySet<number>): string =>
+    field(name, set.size === 0 ? '' : encodeSet([...set]));
+  const needed =
+    [count, copies, encodeSet(held), encodeSet(surplus)].join('.') +
+    field('i', claim.author.join('-')) +
+    field('a', age === 'unknown' ? '' : age) +
+    field('r', restartMs === 0 ? '' : String(restartMs)) +
+    field('e', claim.failure) +
+    list('s', claim.stored) +
+    list('d', claim.declined);
+  const detailed = needed + list('w', claim.wanted) + list('f', claim.failing);
+  return detailed.length > detailedLengthMax ? needed : detailed;
 }
 
 /** Returns `undefined` if the text is not a claim. Numbers that are not partitions are dropped. */
 export function decodeClaim(text: string): Claim | undefined {
   const match = claimPattern.exec(text);
   if (match === null) return undefined;
-  const [, countText = '', copies = '', heldText = '', surplusText = ''] = match;
-  const count = Number(countText);
-  const held = new Set(decodeSet(heldText).filter((partition) => partition < count));
-  const surplus = decodeSet(surplusText).filter((one) => one < count && !held.has(one));
-  return { count, copies: Number(copies), held: [...held], surplus };
+  const [start, countText = '', copiesText = '', heldText = '', surplusText = ''] = match;
+  const [count, copies] = [Number(countText), Number(copiesText)];
+  if (count > countMax || copies > copiesMax) return undefined;
+  const further = text.slice(start.length).split('.');
+  const field = (name: string, pattern: RegExp): string =>
+    further.find((one) => one.startsWith(name) && pattern.test(one.slice(1)))?.slice(1) ?? '';
+  const partitionsIn = (set: string): number[] => decodeSet(set).filter((one) => one < count);
+  const list = (name: string): Set<number> => new Set(partitionsIn(field(name, /^[bg][\w-]*$/)));
+  const held = new Set(partitionsIn(heldText));
+  const age = field('a', /^\w+$/);
+  return {
+    count,
+    copies,
+    held: [...held],
+    surplus: partitionsIn(surplusText).filter((one) => !held.has(one)),
+    stored: list('s'),
+    wanted: list('w'),
+    declined: list('d'),
+    failing: list('f'),
+    failure: field('e', /^[\w-]{1,64}$/),
+    age: age === 'new' || age === 'old' ? age : 'unknown',
+    restartMs: Math.min(timerMsMax, Number(field('r', /^\d+$/))),
+    author: field('i', /^[\w-]+$/)
+      .split('-')
+      .filter(Boolean),
+  };
 }
 
 /** Uses the shorter of two forms: `b` and a bitmap, or `g` and the gaps between the numbers. */

@@ -2,18 +2,7 @@
 
 import type { ServiceInstance } from '../api.ts';
 import { rendezvousHash } from '../lookup/rendezvous.ts';
-import type { Claim } from './claim.ts';
-import type { Candidate } from './placement.ts';
-
-/** An instance that takes part in placement. Immutable: a change of the instance creates a new object. */
-export interface Peer extends Candidate {
-  /** The instance's identity, as one string. */
-  readonly key: string;
-  readonly instance: ServiceInstance;
-  readonly claim: Claim;
-  /** Whether the instance should get requests: it is neither critical nor in maintenance. */
-  readonly isUsable: boolean;
-}
+import type { Peer } from './peers.ts';
 
 /** One instance's copy of one partition. */
 export interface Copy {

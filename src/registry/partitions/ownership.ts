@@ -9,17 +9,18 @@ import { partitionsMetaKey } from '../../model/partitions-meta.ts';
 import { nameKey } from '../../model/service.ts';
 import { abortable } from '../../node/abort.ts';
 import { lifetimesOf } from '../serving/lifetime.ts';
+import type { ServingStatus } from '../serving/lifetime.ts';
 import type { Registry } from '../api.ts';
 import { LocalRegistration } from '../own-services/local-registration.ts';
 import { encodeClaim } from './claim.ts';
+import type { Self } from './duties.ts';
 import { Keeper } from './keeper.ts';
 import type { KeeperOptions } from './keeper.ts';
-import { identify } from './partition-view.ts';
+import { authorOf, identify } from './peers.ts';
 
-export interface OwnershipOptions extends KeeperOptions {
+export interface OwnershipOptions extends Omit<KeeperOptions, 'wake'> {
   /** The registry that the view reads, and then any other registry that gets the same registrations. */
   readonly registries: readonly Registry[];
-  readonly count: number;
   readonly id: string | undefined;
 }
 
@@ -42,6 +43,11 @@ export class Ownership {
   /** Set while a drain waits for the hand-over. */
   #handedOver: Deferred | undefined;
   #cancelReview: (() => void) | undefined;
+  #hasJoined = false;
+  #hasFirstPartitions = false;
+  #restartMs = 0;
+  /** Set while `planRestart` waits until the plan is published. */
+  #planned: Deferred | undefined;
 
   constructor(options: OwnershipOptions) {
     const { registries, service, view } = options;
@@ -52,6 +58,7 @@ export class Ownership {
         this.#schedule();
         options.changed(transition);
       },
+      wake: () => this.#schedule(),
     });
     const schedule = (): void => this.#schedule();
     this.#subscription.add(view.changed$.subscribe(schedule));
@@ -59,14 +66,25 @@ export class Ownership {
       this.#subscription.add(registry.watch(service, { healthy: false }).subscribe(schedule));
     }
     // `serve` drains its own service. An instance from `register` needs somebody to drain it.
+    const status = (): ServingStatus => (this.#isStarting ? 'starting' : 'ready');
     const server = {
-      status: 'ready',
+      get status() {
+        return status();
+      },
       stopBy: (deadline: AbortSignal) => this.#drain(deadline),
-    } as const;
+    };
     for (const lifetime of registries.flatMap(lifetimesOf)) {
       this.#subscription.add(lifetime.addServer(server));
     }
     this.#schedule();
+  }
+
+  /** Lets a drain keep the partitions for `restartMs`. Resolves when the instance has published that. */
+  async planRestart(restartMs: number, signal: AbortSignal | undefined): Promise<void> {
+    this.#restartMs = restartMs;
+    this.#planned ??= new Deferred();
+    this.#schedule();
+    await abortable(this.#planned.promise, signal);
   }
 
   /** Aborts all calls, and withdraws the claim. */
@@ -75,11 +93,19 @@ export class Ownership {
     this.#cancelReview?.();
     this.keeper.review(undefined);
     this.#handedOver?.resolve();
+    this.#planned?.resolve();
     for (const registration of this.#published.keys()) {
       // This fails if the service is deregistered, which has withdrawn the claim too.
       registration.attach(undefined).catch(() => undefined);
     }
     this.#published.clear();
+  }
+
+  /** An instance that is not usable acquires nothing. It does not count as starting, because its checks may wait for that. */
+  get #isStarting(): boolean {
+    if (this.#hasFirstPartitions) return false;
+    const instance = this.#registrations()[0]?.instance;
+    return instance?.mode === 'serving' && instance.status !== 'critical';
   }
 
   #schedule(): void {
@@ -93,22 +119,50 @@ export class Ownership {
   #review(): void {
     const { count, copies } = this.#options;
     const registrations = this.#registrations();
-    const [own] = registrations;
-    const instance = own?.instance;
-    const isDraining = own?.isDraining ?? false;
-    this.keeper.review(instance && { key: identify(instance).key, isDraining });
+    const self = this.#selfIn(registrations[0]);
+    this.keeper.review(self);
     if (this.#subscription.closed) return;
-    const text = encodeClaim({ count, copies, ...this.keeper.claim });
+    this.#hasFirstPartitions ||= this.#hasJoined && !this.keeper.isAcquiring;
+    const claim = { count, copies, restartMs: this.#restartMs, ...this.keeper.claim };
     for (const known of this.#published.keys()) {
       if (!registrations.includes(known)) this.#published.delete(known);
     }
+    let isPublished = true;
     for (const registration of registrations) {
-      if (registration?.instance !== undefined) void this.#publish(registration, text); // Never rejects.
+      if (registration?.instance === undefined) continue;
+      const text = encodeClaim({ ...claim, author: authorOf(registration.instance) });
+      void this.#publish(registration, text); // Never rejects.
+      if (registration === registrations[0]) {
+        isPublished = this.#published.get(registration)?.text === text;
+      }
     }
-    if (!isDraining || this.#toHandOver().length === 0) {
+    if (isPublished) {
+      this.#planned?.resolve();
+      this.#planned = undefined;
+    }
+    if (self?.isDraining !== true || this.keeper.toHandOver.length === 0) {
       this.#handedOver?.resolve();
       this.#handedOver = undefined;
     }
+  }
+
+  /** Also calls off a planned restart that would leave a partition with too few holders. */
+  #selfIn(registration: LocalRegistration | undefined): Self | undefined {
+    if (registration?.instance === undefined) return undefined;
+    const { service, view, log } = this.#options;
+    const { key } = identify(registration.instance);
+    const { isDraining } = registration;
+    this.#hasJoined ||= view.seats.all.has(key);
+    const isRestarting = isDraining && this.#restartMs > 0;
+    const self = { key, isDraining, isRestarting, hasJoined: this.#hasJoined };
+    const partitions = isRestarting ? this.keeper.neededFrom(self) : [];
+    if (partitions.length === 0) return self;
+    log.warn(
+      { service, partitions },
+      'handing over in spite of a planned restart: copies are missing',
+    );
+    this.#restartMs = 0;
+    return { ...self, isRestarting: false };
   }
 
   /** This process's instance in each registry. */
@@ -151,12 +205,6 @@ export class Ownership {
     }
   }
 
-  /** The partitions that a drain waits for. The last server has nobody to wait for. */
-  #toHandOver(): readonly number[] {
-    if (this.#options.view.owners[0]?.length === 0) return [];
-    return this.keeper.inStates(['held', 'surplus', 'replaced', 'handing-over', 'releasing']);
-  }
-
   async #handOver(signal: AbortSignal | undefined): Promise<void> {
     if (this.#subscription.closed) return;
     this.#handedOver ??= new Deferred();
@@ -170,7 +218,7 @@ export class Ownership {
       one?.drain({ graceMs: 0, signal: deadline }),
     );
     await Promise.allSettled(drains);
-    const partitions = this.#toHandOver();
+    const partitions = this.keeper.toHandOver;
     if (partitions.length === 0) return;
     log.warn({ service, partitions }, 'stopping without having handed all partitions over');
   }

@@ -4,17 +4,14 @@ import { Subject, Subscription } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import { FolkmootError } from '../../model/error.ts';
-import { partitionsMetaKey } from '../../model/partitions-meta.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { Registry, ServiceInstance } from '../api.ts';
 import type { Clock } from '../clock.ts';
-import { isCopy } from '../comparison.ts';
-import { identityOf } from '../lookup/identity.ts';
-import { decodeClaim } from './claim.ts';
 import { HolderTable } from './holder-table.ts';
-import type { Peer } from './holder-table.ts';
-import { place } from './placement.ts';
-import type { Candidate, Layout } from './placement.ts';
+import { byLayout, dataOf, hasFailed, isLegacy, peerOf } from './peers.ts';
+import type { Peer } from './peers.ts';
+import type { Layout } from './placement.ts';
+import { Seats } from './seats.ts';
 
 export interface PartitionViewOptions extends Layout {
   readonly registry: Pick<Registry, 'watch' | 'freeze' | 'freeze$'>;
@@ -24,34 +21,26 @@ export interface PartitionViewOptions extends Layout {
   readonly log: NodeLogger;
 }
 
-/** An instance's place among the owners. It outlasts the instance by `graceMs`. */
-export interface Seat extends Candidate {
-  /** The instance as it was last seen. */
-  peer: Peer;
-  /** When the instance failed, vanished or became unusable; `undefined` while it is usable. */
-  awaySince: number | undefined;
-}
-
 /** Maximum number of nodes that the message of a conflict names. */
 const namedNodesMax = 10;
 
 export class PartitionView {
   readonly holders: HolderTable;
-  /** Set while some instance has another `count` or `copies`. Such instances are otherwise ignored. */
+  readonly seats: Seats;
+  /** Set while some instance has another layout. Such instances are otherwise ignored. */
   conflict: FolkmootError | undefined;
   readonly #options: PartitionViewOptions;
-  readonly #peers = new WeakMap<ServiceInstance, Peer | undefined>();
-  readonly #seats = new Map<string, Seat>();
+  /** The instances that have another layout. */
+  #others: readonly Peer[] = [];
   readonly #changed = new Subject<readonly number[]>();
   readonly #subscription = new Subscription();
-  /** Computed on demand, because a client needs only the holders. */
-  #owners: readonly (readonly Seat[])[] | undefined;
   #cancelExpiry: (() => void) | undefined;
 
   constructor(options: PartitionViewOptions) {
     const { registry, service, count } = options;
     this.#options = options;
     this.holders = new HolderTable(count);
+    this.seats = new Seats(options);
     this.#subscription.add(registry.freeze$.subscribe(() => this.#reseat([])));
     this.#subscription.add(
       registry.watch(service, { healthy: false }).subscribe({
@@ -70,17 +59,23 @@ export class PartitionView {
     return this.#options.registry.freeze.isFrozen;
   }
 
-  /** The owners of each partition. */
-  get owners(): readonly (readonly Seat[])[] {
-    return (this.#owners ??= place([...this.#seats.values()], this.#options));
+  /** Whether the instances with another layout are the running service, and not a stray registration beside it. */
+  get isOutvoted(): boolean {
+    const running = this.#others.filter(({ claim }) => dataOf(claim).length > 0);
+    // A claim without an author may have been copied from anywhere, so it needs a second one.
+    const isCredible = running.length > 1 || running.some(({ claim }) => !isLegacy(claim));
+    return isCredible && running.length > this.holders.peers.size;
   }
 
-  /** Whether an instance that held the partition is away, and may still return within its grace period. */
-  isHolderAway(partition: number, except: string): boolean {
-    for (const { peer, awaySince } of this.#seats.values()) {
-      if (awaySince === undefined || peer.key === except) continue;
-      if (peer.claim.held.includes(partition) || peer.claim.surplus.includes(partition))
+  /** Whether another instance is opening its copy of a partition, or is away with one and may still return. */
+  isCopyExpected(partition: number, except: string): boolean {
+    for (const { key, claim } of this.holders.peers.values()) {
+      if (key !== except && claim.stored.has(partition) && !claim.declined.has(partition))
         return true;
+    }
+    for (const { peer, awaySince } of this.seats.all.values()) {
+      if (awaySince === undefined || peer.key === except) continue;
+      if (dataOf(peer.claim).includes(partition)) return true;
     }
     return false;
   }
@@ -92,34 +87,21 @@ export class PartitionView {
   }
 
   #update(instances: readonly ServiceInstance[]): void {
-    const { count, copies } = this.#options;
-    const peers = new Map<string, Peer>();
-    const others: Peer[] = [];
-    for (const instance of instances) {
-      if (!this.#peers.has(instance)) this.#peers.set(instance, peerOf(instance));
-      const peer = this.#peers.get(instance);
-      if (peer === undefined) continue;
-      if (peer.claim.count !== count || peer.claim.copies !== copies) others.push(peer);
-      else if (isFresher(instance, peers.get(peer.key)?.instance)) peers.set(peer.key, peer);
-    }
+    const live = instances.flatMap((one) => peerOf(one) ?? []).filter((peer) => !hasFailed(peer));
+    const { peers, others } = byLayout(live, this.#options);
+    const before = this.holders.peers;
+    this.#others = others;
     this.#noteConflict(others);
-    this.#reseat(this.holders.update(peers));
+    const changed = this.holders.update(peers);
+    this.#noteLosses([...before.values()].filter((peer) => peers.get(peer.key) !== peer));
+    this.#reseat(changed);
   }
 
   /** Brings the seats up to date with the listed instances and the time, and announces the change. */
   #reseat(changed: readonly number[]): void {
-    const { clock, graceMs } = this.#options;
-    const { peers } = this.holders;
+    const { clock } = this.#options;
     const now = clock.now();
-    for (const peer of peers.values()) this.#seat(peer);
-    let expiresAt = Infinity;
-    for (const [key, seat] of this.#seats) {
-      if (peers.get(key)?.isUsable === true) continue;
-      seat.awaySince ??= now;
-      if (this.isFrozen) continue;
-      if (now >= seat.awaySince + graceMs) this.#unseat(key);
-      else expiresAt = Math.min(expiresAt, seat.awaySince + graceMs);
-    }
+    const expiresAt = this.seats.update(this.holders.peers, now, this.isFrozen);
     this.#cancelExpiry?.();
     if (expiresAt !== Infinity) {
       this.#cancelExpiry = clock.after(Math.ceil(expiresAt - now), () => this.#reseat([]));
@@ -127,22 +109,21 @@ export class PartitionView {
     this.#changed.next(changed);
   }
 
-  #seat(peer: Peer): void {
-    const { key, node, id, weight, zone } = peer;
-    const seat = this.#seats.get(key);
-    if (seat !== undefined) seat.peer = peer;
-    if (peer.instance.mode === 'draining') return this.#unseat(key);
-    if (!peer.isUsable) return;
-    if (seat?.weight === weight && seat.zone === zone) {
-      seat.awaySince = undefined;
-      return;
+  /** Warns of the partitions whose last copy was on one of these instances, which have changed or gone. */
+  #noteLosses(former: readonly Peer[]): void {
+    const { service, log } = this.#options;
+    const peers = [...this.holders.peers.values()];
+    const isLost = (partition: number): boolean =>
+      this.holders.copiesOf(partition).length === 0 &&
+      !peers.some(({ claim }) => claim.stored.has(partition));
+    for (const { node, claim, instance } of former) {
+      // The orderly stop of a whole service is no loss.
+      if (instance.mode === 'draining' && peers.every((peer) => peer.instance.mode === 'draining'))
+        continue;
+      const partitions = [...new Set(dataOf(claim).filter(isLost))];
+      if (partitions.length === 0) continue;
+      log.warn({ service, node, partitions }, 'partitions have lost their last copy');
     }
-    this.#seats.set(key, { node, id, weight, zone, peer, awaySince: undefined });
-    this.#owners = undefined;
-  }
-
-  #unseat(key: string): void {
-    if (this.#seats.delete(key)) this.#owners = undefined;
   }
 
   #noteConflict(others: readonly Peer[]): void {
@@ -153,27 +134,6 @@ export class PartitionView {
     if (conflict === undefined) return;
     log.error({ service, err: conflict }, 'instances disagree about their partitions');
   }
-}
-
-/** An instance's identity: what placement hashes, and one string for it. */
-export function identify(instance: ServiceInstance): Pick<Peer, 'node' | 'id' | 'key'> {
-  const [node, id] = identityOf(instance);
-  return { node, id, key: JSON.stringify([node, id]) };
-}
-
-/** Returns `undefined` for an instance that has failed, or that takes no part in placement. */
-function peerOf(instance: ServiceInstance): Peer | undefined {
-  const { meta, weight, zone, mode, status, nodeStatus, isStale } = instance;
-  const claim = decodeClaim(meta[partitionsMetaKey] ?? '');
-  if (claim === undefined || (nodeStatus === 'failed' && !isStale)) return undefined;
-  const isUsable = mode !== 'maintenance' && status !== 'critical';
-  return { ...identify(instance), weight, zone, instance, claim, isUsable };
-}
-
-/** Two records have one identity if one is a mirror's copy, or was left behind by an earlier process. */
-function isFresher(a: ServiceInstance, b: ServiceInstance | undefined): boolean {
-  if (b === undefined) return true;
-  return isCopy(a) === isCopy(b) ? a.epoch > b.epoch : isCopy(b);
 }
 
 function conflictError(own: PartitionViewOptions, others: readonly Peer[]): FolkmootError {

@@ -10,6 +10,7 @@ import { optionError } from '../../model/option-error.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import { nameKey } from '../../model/service.ts';
 import { timerMsMax } from '../../model/timer.ts';
+import { admitSignal } from '../../node/abort.ts';
 import { lifetimeOf } from '../serving/lifetime.ts';
 import type { Registry, ServiceInstance } from '../api.ts';
 import type { Clock } from '../clock.ts';
@@ -21,8 +22,10 @@ import type {
   Partitions,
   PartitionsOptions,
   PartitionTransition,
+  PlanRestartOptions,
 } from './api.ts';
-import { countMax } from './claim.ts';
+import { copiesMax, countMax } from './claim.ts';
+import { parseOwnOptions } from './own-options.ts';
 import { Ownership } from './ownership.ts';
 import { PartitionView } from './partition-view.ts';
 import { routingOf } from './routing.ts';
@@ -36,10 +39,8 @@ export interface PartitionsHost {
   readonly owning: Set<{ readonly service: string; readonly id: string | undefined }>;
 }
 
-/** Maximum number of copies of a partition. */
-const copiesMax = 16;
 const graceMsDefault = 10_000;
-const concurrencyDefault = 4;
+const restartMsDefault = 60_000;
 
 export class ServicePartitions implements Partitions {
   readonly service: string;
@@ -97,7 +98,7 @@ export class ServicePartitions implements Partitions {
   }
 
   ownersOfPartition(partition: number): readonly ServiceInstance[] {
-    return (this.#view.owners[this.#parse(partition)] ?? []).map(({ peer }) => peer.instance);
+    return (this.#view.seats.owners[this.#parse(partition)] ?? []).map(({ peer }) => peer.instance);
   }
 
   holds(partition: number): boolean {
@@ -111,15 +112,15 @@ export class ServicePartitions implements Partitions {
   }
 
   async own(options: OwnOptions): Promise<void> {
-    const { id, concurrency } = parseOwnOptions(options);
+    const settings = parseOwnOptions(options, this.count);
     const { registries, clock } = this.#host;
     const lifetime = lifetimeOf(registries[0]);
-    const giveBack = this.#reserve(id);
+    const giveBack = this.#reserve(settings.id);
     try {
       // An instance that does not know the holders yet would take every partition for a new one.
       await registries[0].ready();
       if (this.#isClosed || lifetime.isOver) throw this.#closedError();
-      if (this.conflict !== undefined) throw this.conflict;
+      if (this.conflict !== undefined && this.#view.isOutvoted) throw this.conflict;
     } catch (error) {
       giveBack();
       throw error;
@@ -130,8 +131,7 @@ export class ServicePartitions implements Partitions {
       service,
       count,
       copies,
-      id,
-      concurrency,
+      ...settings,
       clock,
       view: this.#view,
       calls: options,
@@ -139,6 +139,27 @@ export class ServicePartitions implements Partitions {
       changed: (transition) => this.#transitions.next(transition),
     });
     this.#cleanUps.push(giveBack, lifetime.addFollower({ stop: async () => this.close() }));
+    this.#ownership.keeper.start();
+  }
+
+  /** @throws FolkmootError `ERR_STATE` unless `own` has succeeded, and the partitions are open. */
+  get ownership(): Ownership {
+    if (this.#isClosed) throw this.#closedError();
+    if (this.#ownership !== undefined) return this.#ownership;
+    const message = `This process does not own partitions of ${this.service}. Call own first.`;
+    throw new FolkmootError('ERR_STATE', message, { state: 'reading' });
+  }
+
+  giveUp(numbers: readonly number[] = [...Array(this.count).keys()]): readonly number[] {
+    const { keeper } = this.ownership;
+    if (!Array.isArray(numbers)) throw optionError('numbers', numbers, 'Give an array, as [0, 7].');
+    const lost = numbers
+      .map((partition) => this.#parse(partition))
+      .filter((one) => this.#view.holders.copiesOf(one).length === 0 && keeper.giveUp(one));
+    const { log } = lifetimeOf(this.#host.registries[0]);
+    if (lost.length > 0)
+      log.warn({ service: this.service, partitions: lost }, 'giving up partitions');
+    return lost;
   }
 
   close(): void {
@@ -157,7 +178,7 @@ export class ServicePartitions implements Partitions {
   #holders(partition: number): readonly ServiceInstance[] {
     const { holders, conflict } = this.#view;
     // If no instance agrees, this process is the one that is wrong, and "no holders" would hide that.
-    if (conflict !== undefined && holders.peers.size === 0) throw conflict;
+    if (conflict !== undefined && holders.peers.size === 0 && !this.#isOwning) throw conflict;
     return holders.holdersOf(partition);
   }
 
@@ -189,17 +210,40 @@ export class ServicePartitions implements Partitions {
   }
 }
 
-function parseOwnOptions(options: OwnOptions): { id: string | undefined; concurrency: number } {
-  const known = ['acquire', 'sync', 'release', 'concurrency', 'id'] as const;
-  const given = fieldsOf('options', options, { known, example: '{ acquire, release }' });
-  for (const name of ['acquire', 'sync', 'release'] as const) {
-    if (typeof given[name] === 'function' || (name === 'sync' && given.sync === undefined))
-      continue;
-    throw optionError(name, given[name], 'Give a function.');
-  }
-  const { id, concurrency = concurrencyDefault } = given;
-  if (id !== undefined && typeof id !== 'string') {
-    throw optionError('id', id, 'Give the id with which the instance is registered.');
-  }
-  return { id, concurrency: parseInteger('concurrency', concurrency, { min: 1, max: countMax }) };
+/**
+ * Lets the next drain or graceful stop of this process's instance keep its data. The other instances then wait for its
+ * return, and move nothing. If a partition lacks its other copies by then, the instance hands over as usual.
+ *
+ * @throws FolkmootError `ERR_OPTION` for an invalid argument. `ERR_STATE` before `own`, or after `close`.
+ */
+export async function planRestart(
+  partitions: Partitions,
+  options: PlanRestartOptions = {},
+): Promise<void> {
+  const known = ['withinMs', 'signal'] as const;
+  const { withinMs = restartMsDefault } = fieldsOf('options', options, {
+    known,
+    example: '{ withinMs: 60_000 }',
+  });
+  const restartMs = parseInteger('withinMs', withinMs, { min: 0, max: timerMsMax });
+  admitSignal(options.signal);
+  await implementationOf(partitions).ownership.planRestart(restartMs, options.signal);
+}
+
+/**
+ * Accepts the loss of partitions that have no holder, by default of all of them. They start empty, whatever `startEmpty`
+ * says. Call it on any one server. Returns the partitions that it has given up.
+ *
+ * @throws FolkmootError `ERR_OPTION` for an invalid argument. `ERR_STATE` before `own`, or after `close`.
+ */
+export function giveUpPartitions(
+  partitions: Partitions,
+  numbers?: readonly number[],
+): readonly number[] {
+  return implementationOf(partitions).giveUp(numbers);
+}
+
+function implementationOf(partitions: Partitions): ServicePartitions {
+  if (partitions instanceof ServicePartitions) return partitions;
+  throw optionError('partitions', partitions, 'Give the result of registry.partitions.');
 }

@@ -8,9 +8,11 @@ import type { PartitionEvent, PartitionState } from '../../../src/machines/index
 
 const covered: PartitionEvent = { type: 'covered', isEnough: true };
 const events: readonly PartitionEvent[] = [
-  ...(['assigned', 'unassigned', 'started', 'succeeded', 'failed'] as const).map((type) => ({
-    type,
-  })),
+  ...(['assigned', 'unassigned', 'stored', 'started', 'succeeded', 'failed'] as const).map(
+    (type) => ({
+      type,
+    }),
+  ),
   covered,
   { type: 'covered', isEnough: false },
 ];

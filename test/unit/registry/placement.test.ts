@@ -110,28 +110,58 @@ describe('placement', () => {
 });
 
 describe('a claim', () => {
+  const none = new Set<number>();
+  const lists = { stored: none, wanted: none, declined: none, failing: none };
+  /** What a claim of 0.4.0 lacks. */
+  const plain = { ...lists, failure: '', age: 'unknown', restartMs: 0, author: [] } as const;
+
   it('is read as it was written', () => {
     const partitions = fc.uniqueArray(fc.nat(countMax - 1), { maxLength: 300, size: 'max' });
     const property = fc.property(partitions, fc.constantFrom(8, 400, countMax), (drawn, count) => {
       const sorted = [...new Set(drawn.map((one) => one % count))].sort((a, b) => a - b);
       const held = sorted.filter((one) => one % 3 !== 0);
-      const claim = { count, copies: 2, held, surplus: sorted.filter((one) => one % 3 === 0) };
+      const each = (nth: number) => new Set(sorted.filter((one) => one % nth === 0));
+      const claim = {
+        count,
+        copies: 2,
+        held,
+        surplus: [...each(3)],
+        stored: each(2),
+        wanted: each(5),
+        declined: each(7),
+        failing: each(11),
+        failure: 'acquire-ENOSPC',
+        age: 'new',
+        restartMs: 60_000,
+        author: ['1x', '2y'],
+      } as const;
       expect(decodeClaim(encodeClaim(claim))).toEqual(claim);
     });
     fc.assert(property, seeded);
   });
 
   it('keeps its format, and takes at most 1,400 bytes', () => {
-    expect(encodeClaim({ count: 64, copies: 2, held: [0, 1, 2, 7], surplus: [40] })).toBe(
+    expect(encodeClaim({ ...plain, count: 64, copies: 2, held: [0, 1, 2, 7], surplus: [40] })).toBe(
       '64.2.bHC.goB',
     );
     const all = Array.from({ length: countMax }, (_, partition) => partition);
     const [held, surplus] = [all.filter((one) => one % 2), all.filter((one) => one % 2 === 0)];
-    expect(encodeClaim({ count: countMax, copies: 16, held, surplus }).length).toBeLessThan(1_400);
+    expect(
+      encodeClaim({ ...plain, count: countMax, copies: 16, held, surplus }).length,
+    ).toBeLessThan(1_400);
+  });
+
+  it('takes at most 2,900 bytes with all its lists', () => {
+    const half = Array.from({ length: countMax / 2 }, (_, at) => 2 * at);
+    const set = new Set(half);
+    const full = { stored: set, wanted: set, declined: set, failing: set };
+    const claim = { ...plain, ...full, count: countMax, copies: 16, held: half, surplus: half };
+    expect(encodeClaim(claim).length).toBeLessThan(2_900);
   });
 
   it('from other software lists each partition at most once, or is no claim', () => {
     expect(decodeClaim('4.1.b__.b__.later')).toEqual({
+      ...plain,
       count: 4,
       copies: 1,
       held: [0, 1, 2, 3],

@@ -1,0 +1,98 @@
+/** Reads the claims of a service's instances, and decides which instances share their partitions with each other. */
+
+import { partitionsMetaKey } from '../../model/partitions-meta.ts';
+import type { ServiceInstance } from '../api.ts';
+import { isCopy } from '../comparison.ts';
+import { identityOf } from '../lookup/identity.ts';
+import { rendezvousHash } from '../lookup/rendezvous.ts';
+import { decodeClaim } from './claim.ts';
+import type { Claim } from './claim.ts';
+import type { Candidate, Layout } from './placement.ts';
+
+/** An instance that takes part in placement. Immutable: a change of the instance creates a new object. */
+export interface Peer extends Candidate {
+  /** The instance's identity, as one string. */
+  readonly key: string;
+  readonly instance: ServiceInstance;
+  readonly claim: Claim;
+  /** Whether the instance should get requests: it is neither critical nor in maintenance. */
+  readonly isUsable: boolean;
+}
+
+/** Instances are immutable, so each is decoded once. */
+const decoded = new WeakMap<ServiceInstance, Peer | undefined>();
+
+/** An instance's identity: what placement hashes, and one string for it. */
+export function identify(instance: ServiceInstance): Pick<Peer, 'node' | 'id' | 'key'> {
+  const [node, id] = identityOf(instance);
+  return { node, id, key: JSON.stringify([node, id]) };
+}
+
+/**
+ * Marks a claim as this instance's, so that a copy of its metadata on another instance counts for nothing. One of the two
+ * parts is enough, because a gateway between registries may change either the name or the address.
+ */
+export function authorOf(instance: ServiceInstance): readonly string[] {
+  return [identityOf(instance), [instance.address, String(instance.port)]].map((parts) =>
+    Math.floor(rendezvousHash(parts) * 36 ** 5).toString(36),
+  );
+}
+
+/** Returns `undefined` for an instance without a claim of its own. */
+export function peerOf(instance: ServiceInstance): Peer | undefined {
+  const text = instance.meta[partitionsMetaKey];
+  if (text === undefined) return undefined;
+  if (!decoded.has(instance)) decoded.set(instance, decodePeer(instance, text));
+  return decoded.get(instance);
+}
+
+function decodePeer(instance: ServiceInstance, text: string): Peer | undefined {
+  const { weight, zone, mode } = instance;
+  const claim = decodeClaim(text);
+  if (claim === undefined) return undefined;
+  const isOwn = authorOf(instance).some((part, at) => part === claim.author[at]);
+  if (!isOwn && !isLegacy(claim)) return undefined;
+  const isUsable = mode !== 'maintenance' && instance.status !== 'critical';
+  return { ...identify(instance), weight, zone, instance, claim, isUsable };
+}
+
+/** Whether the claim comes from 0.4.0, which names no author. */
+export function isLegacy(claim: Claim): boolean {
+  return claim.author.length === 0;
+}
+
+export function hasFailed({ instance }: Peer): boolean {
+  return instance.nodeStatus === 'failed' && !instance.isStale;
+}
+
+/** Whether nothing suggests that an instance, and with it its copies, might be gone. */
+export function isCertain({ instance, isUsable }: Peer): boolean {
+  return isUsable && instance.nodeStatus === 'alive' && !instance.isStale;
+}
+
+/** The partitions of which an instance has data. */
+export function dataOf({ held, surplus, stored }: Claim): readonly number[] {
+  return [...held, ...surplus, ...stored];
+}
+
+/** Divides peers into those that agree with a layout, by identity, and the others. */
+export function byLayout(
+  all: readonly Peer[],
+  { count, copies }: Layout,
+): { readonly peers: ReadonlyMap<string, Peer>; readonly others: readonly Peer[] } {
+  const peers = new Map<string, Peer>();
+  const others: Peer[] = [];
+  for (const peer of all) {
+    const { claim, instance, key } = peer;
+    // An instance of 0.4.0 ignores everybody with another `copies`, so nobody can count on it.
+    if (claim.count !== count || (isLegacy(claim) && claim.copies !== copies)) others.push(peer);
+    else if (isFresher(instance, peers.get(key)?.instance)) peers.set(key, peer);
+  }
+  return { peers, others };
+}
+
+/** Two records have one identity if one is a mirror's copy, or was left behind by an earlier process. */
+function isFresher(a: ServiceInstance, b: ServiceInstance | undefined): boolean {
+  if (b === undefined) return true;
+  return isCopy(a) === isCopy(b) ? a.epoch > b.epoch : isCopy(b);
+}

@@ -1,0 +1,185 @@
+/** Computes the operator's view of a service's partitions from what its instances publish. */
+
+import { partitionsMetaKey } from '../../model/partitions-meta.ts';
+import { partitionConditions } from '../../model/partition-status.ts';
+import type {
+  PartitionCondition,
+  PartitionReport,
+  PartitionServer,
+  PartitionStatus,
+} from '../../model/partition-status.ts';
+import type { Registry, ServiceInstance } from '../api.ts';
+import { byNodeAndId } from '../view/instance-list.ts';
+import { byLayout, dataOf, hasFailed, isCertain, peerOf } from './peers.ts';
+import type { Peer } from './peers.ts';
+import type { Layout } from './placement.ts';
+
+/** What one instance has to do with one partition. */
+interface Part {
+  readonly peer: Peer;
+  readonly isHolder: boolean;
+  readonly isSurplus: boolean;
+}
+
+/**
+ * Which partitions of a service have no holder, have too few copies, are moving or are stuck, and which servers may stop.
+ * Any registry can tell. Returns `undefined` if no instance of the service owns partitions.
+ */
+export function partitionStatusOf(
+  registry: Pick<Registry, 'resolve' | 'freeze'>,
+  service: string,
+): PartitionStatus | undefined {
+  const instances = registry.resolve(service, { healthy: false });
+  return statusOfInstances(instances, registry.freeze.isFrozen);
+}
+
+/** `instances` are all instances of one service, healthy or not. */
+export function statusOfInstances(
+  instances: readonly ServiceInstance[],
+  isFrozen: boolean,
+): PartitionStatus | undefined {
+  const all = instances.flatMap((one) => peerOf(one) ?? []).sort(byNodeAndId);
+  const [first] = all;
+  if (first === undefined) return undefined;
+  const layout = commonLayout(all);
+  const { peers: listed, others } = byLayout(all, layout);
+  const peers = [...listed.values()];
+  const live = peers.filter((peer) => !hasFailed(peer));
+  const copies = Math.max(...(live.length > 0 ? live : peers).map(({ claim }) => claim.copies));
+  const parts = partsOf(peers, layout.count);
+  const partitions = parts.map((ofOne, partition) => reportOf(partition, ofOne, copies));
+  const countOf = (condition: PartitionCondition): number =>
+    partitions.filter(({ conditions }) => conditions.includes(condition)).length;
+  const copied = instances.filter((one) => partitionsMetaKey in one.meta && !peerOf(one));
+  return {
+    service: first.instance.service,
+    count: layout.count,
+    copies,
+    counts: {
+      'no-holder': countOf('no-holder'),
+      'under-replicated': countOf('under-replicated'),
+      stuck: countOf('stuck'),
+      moving: countOf('moving'),
+    },
+    servers: peers.map((peer) =>
+      serverOf(peer, isFrozen ? 'the registry is frozen' : obstacleOf(peer, parts, copies)),
+    ),
+    partitions,
+    ignored: [
+      ...others.map(({ node, id, claim }) => ({
+        node,
+        id,
+        reason: `it has count ${claim.count} and copies ${claim.copies}`,
+      })),
+      ...copied.map(({ node, id }) => ({ node, id, reason: 'its claim is not its own' })),
+    ],
+  };
+}
+
+/** The layout of most instances. Those without data, or on failed nodes, count for less. */
+function commonLayout(peers: readonly Peer[]): Layout {
+  const votes = new Map<string, { readonly layout: Layout; weight: number }>();
+  for (const peer of peers) {
+    const { claim } = peer;
+    const key = `${claim.count} ${claim.copies}`;
+    const vote = votes.get(key) ?? { layout: claim, weight: 0 };
+    vote.weight += 1 + Number(dataOf(claim).length > 0) + Number(!hasFailed(peer));
+    votes.set(key, vote);
+  }
+  return [...votes.values()].reduce((a, b) => (b.weight > a.weight ? b : a)).layout;
+}
+
+function partsOf(peers: readonly Peer[], count: number): readonly (readonly Part[])[] {
+  const parts = Array.from({ length: count }, (): Part[] => []);
+  for (const peer of peers) {
+    const { claim } = peer;
+    const [held, surplus] = [new Set(claim.held), new Set(claim.surplus)];
+    const concerned = [...dataOf(claim), ...claim.wanted, ...claim.declined, ...claim.failing];
+    for (const partition of new Set(concerned)) {
+      const isSurplus = surplus.has(partition);
+      parts[partition]?.push({ peer, isSurplus, isHolder: isSurplus || held.has(partition) });
+    }
+  }
+  return parts;
+}
+
+function reportOf(partition: number, parts: readonly Part[], copies: number): PartitionReport {
+  const live = parts.filter(({ peer }) => !hasFailed(peer));
+  const holders = live.filter(({ peer, isHolder }) => isHolder && peer.isUsable);
+  const leaving = live.filter(({ isSurplus }) => isSurplus);
+  const arriving = live.filter(({ peer }) => peer.claim.wanted.has(partition));
+  const stored = live.filter(({ peer }) => peer.claim.stored.has(partition));
+  const failing = live.filter(({ peer }) => isFailing(peer, partition));
+  const hasSource = stored.length > 0 || live.some(({ isHolder }) => isHolder);
+  const applies: Record<PartitionCondition, boolean> = {
+    'no-holder': holders.length === 0,
+    'under-replicated': holders.length > 0 && holders.length < copies,
+    stuck: failing.length > 0,
+    moving:
+      failing.length === 0 && hasSource && leaving.length + arriving.length + stored.length > 0,
+  };
+  const reasons = parts.flatMap((part) => reasonOf(partition, part, hasSource) ?? []);
+  if (!hasSource) reasons.unshift('no running server has a copy');
+  if (applies['under-replicated'] && reasons.length === 0) {
+    reasons.push('a server is away, or there are too few');
+  }
+  const conditions = partitionConditions.filter((condition) => applies[condition]);
+  const namesOf = (some: readonly Part[]): readonly string[] => some.map(({ peer }) => peer.node);
+  return {
+    partition,
+    conditions,
+    reason: conditions.length === 0 ? '' : reasons.join('; '),
+    holders: namesOf(holders),
+    arriving: namesOf(arriving),
+    leaving: namesOf(leaving),
+    stored: namesOf(stored),
+    failing: namesOf(failing),
+  };
+}
+
+function isFailing({ claim }: Peer, partition: number): boolean {
+  return claim.failing.has(partition) || claim.declined.has(partition);
+}
+
+function reasonOf(partition: number, part: Part, hasSource: boolean): string | undefined {
+  const { peer, isHolder, isSurplus } = part;
+  const { node, claim } = peer;
+  if (hasFailed(peer)) return `${node} has failed`;
+  if (isFailing(peer, partition)) {
+    const [call, code] = claim.failure.split('-');
+    const gaveWay = claim.declined.has(partition) ? ', which gives way' : '';
+    return `${call || 'a call'} fails${code ? ` with ${code}` : ''} on ${node}${gaveWay}`;
+  }
+  if (isHolder && !peer.isUsable) return `${node} is ${stateOf(peer)}`;
+  if (isSurplus) return `${node} hands it over`;
+  if (claim.wanted.has(partition)) return `${node} ${hasSource ? 'acquires' : 'waits for'} it`;
+  return claim.stored.has(partition) ? `${node} has it on disk` : undefined;
+}
+
+function stateOf(peer: Peer): PartitionServer['state'] {
+  const { mode, status } = peer.instance;
+  if (hasFailed(peer)) return 'failed';
+  if (mode === 'draining') return peer.claim.restartMs > 0 ? 'restarting' : 'draining';
+  if (mode === 'maintenance') return 'in maintenance';
+  return status === 'critical' ? 'critical' : 'serving';
+}
+
+/** Why the sudden end of a server's node would leave a partition with more than one copy missing, or with none. */
+function obstacleOf(server: Peer, parts: readonly (readonly Part[])[], copies: number): string {
+  const { node, claim } = server;
+  const isOtherCopy = ({ peer, isHolder }: Part): boolean =>
+    isHolder && peer.node !== node && isCertain(peer) && peer.instance.mode === 'serving';
+  const needed = [...new Set(dataOf(claim))].filter(
+    (one) => (parts[one] ?? []).filter(isOtherCopy).length < Math.max(1, copies - 1),
+  );
+  if (needed.length > 0) return `too few other servers hold ${needed.length} of its partitions`;
+  // A draining server syncs a partition before it lists it as stored.
+  if (claim.stored.size === 0 || server.instance.mode === 'draining') return '';
+  return `it has not finished syncing ${claim.stored.size} of its stored partitions`;
+}
+
+function serverOf(peer: Peer, obstacle: string): PartitionServer {
+  const { node, id, claim } = peer;
+  const holds = claim.held.length + claim.surplus.length;
+  return { node, id, state: stateOf(peer), holds, canStop: obstacle === '', reason: obstacle };
+}

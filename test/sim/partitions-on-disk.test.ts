@@ -1,0 +1,259 @@
+/** Partitions whose data lies on disks: restarts of all servers, lost and full disks, and what the operator sees. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import { describe, expect, it } from 'vitest';
+
+import { Deferred } from '../../src/model/deferred.ts';
+import { giveUpPartitions, planRestart, readinessOf } from '../../src/registry/index.ts';
+import { diskCluster } from './disk-cluster.ts';
+import type { DiskSetting } from './disk-cluster.ts';
+
+const abc = ['a', 'b', 'c'];
+const abcd = [...abc, 'd'];
+const allWell = { 'no-holder': 0, 'under-replicated': 0, stuck: 0, moving: 0 };
+
+describe('after a stop and start of all servers', () => {
+  it.each(['abcd', 'dcba'])('the holders have every record, in the order %s', async (order) => {
+    const { cluster, write, stop, restart, expectKept } = await diskCluster({ nodes: abcd });
+    write('confirmed');
+    await stop(abcd);
+    await restart(order);
+    await cluster.run(5_000);
+    expectKept('confirmed');
+  });
+
+  it('a program without stored loses nothing while it loads its files', async () => {
+    const setting: DiskSetting = { nodes: abcd, tellsStored: false };
+    const { cluster, all, read, write, stop, restart } = await diskCluster(setting);
+    write('confirmed');
+    await stop(abcd);
+    const loaded = new Deferred();
+    setting.open = (name) => 'cd'.includes(name) && loaded.promise;
+    await restart('cdab');
+    loaded.resolve();
+    await cluster.run(10_000);
+    expect(all.filter((one) => abcd.every((name) => read(name, one).length === 0))).toEqual([]);
+  });
+
+  it.each([true, false])(
+    'a stop during loading loses nothing (stored: %s)',
+    async (tellsStored) => {
+      const setting: DiskSetting = { nodes: ['a', 'b'], copies: 1, tellsStored };
+      const { cluster, all, read, write, stop, restart } = await diskCluster(setting);
+      write('confirmed');
+      await stop('ab');
+      setting.open = (name, signal) => name === 'b' && pause(7_000, undefined, { signal });
+      await restart('ba');
+      await cluster.stop('b', { timeoutMs: 60_000 });
+      const having = (names: string[]) =>
+        all.filter((one) => names.some((n) => read(n, one).length));
+      expect(having(tellsStored ? ['a'] : ['a', 'b'])).toEqual(all);
+    },
+  );
+
+  it('a changed count is refused', async () => {
+    const { cluster, at } = await diskCluster({ nodes: ['a'] });
+    const own = (count: number, disk: object) =>
+      cluster.call('a', () => {
+        const calls = { acquire() {}, sync() {}, release() {} };
+        return at('a')
+          .registry.partitions('other', { count })
+          .own({ ...calls, ...disk });
+      });
+    await expect(own(8, { stored: [3, 11] })).rejects.toThrow(/count is 8.* has partition 11/);
+    await expect(own(24, { stored: [3], storedCount: 12 })).rejects.toThrow(/with count 12/);
+    await expect(own(8, { stored: ['3.log'] })).rejects.toThrow(/stored/);
+    await expect(own(8, { stored: [], sync: undefined })).rejects.toThrow(/sync/);
+  });
+});
+
+describe('a partition that must not start empty', () => {
+  const ifNew = () => ({ startEmpty: 'if-new' }) as const;
+
+  it('starts in a new cluster, however slowly the servers create it', async () => {
+    const open = (name: string) => pause(name === 'a' ? 10 : 1_000);
+    const { cluster, calls, status } = await diskCluster({ nodes: abcd, own: ifNew, open });
+    await cluster.run(10_000);
+    expect(status('a').counts).toEqual(allWell);
+    expect(calls.filter((call) => call.endsWith('lost'))).toEqual([]);
+  });
+
+  it('waits for its data if a fresh server starts first, and that server is ready', async () => {
+    const setting: DiskSetting = { nodes: abc, own: ifNew };
+    const { cluster, at, write, stop, restart, status, expectKept } = await diskCluster(setting);
+    write('confirmed');
+    await stop(abc);
+    cluster.add('fresh');
+    await cluster.run(30_000);
+    expect(status('fresh').counts).toEqual({ ...allWell, 'no-holder': 12 });
+    expect(readinessOf(at('fresh').registry).status).toBe('ready');
+    setting.own = (name) => (name === 'a' ? { startEmpty: 'never' } : ifNew());
+    await restart('a');
+    expect(status('fresh').counts['no-holder']).toBe(12);
+    await restart('bc');
+    await cluster.run(5_000);
+    expectKept('confirmed');
+  });
+
+  it('has no holder after the loss of all its copies, until an operator gives it up', async () => {
+    const { cluster, all, calls, warnings, holdersOf, status } = await diskCluster({
+      nodes: abcd,
+      own: ifNew,
+    });
+    const doomed = all.filter((one) => holdersOf(one).every((name) => 'cd'.includes(name)));
+    expect(doomed).not.toEqual([]);
+    for (const name of 'cd') cluster.crash(name);
+    await cluster.run(120_000);
+    expect(status('a').counts).toEqual({ ...allWell, 'no-holder': doomed.length });
+    expect(status('a').partitions[doomed[0]!]?.reason).toMatch(/no running server has a copy/);
+    expect(warnings).toContainEqual(
+      expect.objectContaining({ text: 'partitions have lost their last copy', partitions: doomed }),
+    );
+    calls.length = 0;
+    expect(await cluster.call('b', (app) => giveUpPartitions(app.partitions))).toEqual(doomed);
+    await cluster.run(5_000);
+    expect(status('a').counts).toEqual(allWell);
+    expect(calls.filter((call) => call === 'b acquire lost')).toHaveLength(doomed.length);
+  });
+});
+
+describe('a server with a full disk', () => {
+  it('gives way to the next, is shown as stuck, and gets its share when it has room', async () => {
+    const setting: DiskSetting = { nodes: abc };
+    const { cluster, at, write, status, expectKept, diskOf } = await diskCluster(setting);
+    write('confirmed');
+    setting.open = (name) => name === 'd' && Promise.reject(new Error('ENOSPC: no space'));
+    cluster.add('d');
+    await cluster.run(2_000);
+    const stoppedAt = cluster.now;
+    await cluster.stop('a');
+    expect(cluster.now - stoppedAt).toBeLessThan(20_000);
+    expectKept('confirmed');
+    const stuck = status('b').partitions.filter(({ conditions }) => conditions.includes('stuck'));
+    expect(new Set(stuck.map(({ reason }) => reason))).toEqual(
+      new Set(['acquire fails with ENOSPC on d, which gives way']),
+    );
+    expect(readinessOf(at('d').registry).status).toBe('starting');
+    setting.open = undefined;
+    await cluster.run(40_000);
+    expect(diskOf('d').size).toBe(stuck.length);
+    expect(status('b').counts).toEqual(allWell);
+    expect(readinessOf(at('d').registry).status).toBe('ready');
+    expectKept('confirmed');
+  });
+});
+
+describe('an outage that turns most servers critical', () => {
+  it('moves nothing, also while they recover one by one and one restarts', async () => {
+    const nodes = [...abcd, 'e', 'f'];
+    const service = { checks: [{ name: 'db', ttlMs: 3_600_000 }] };
+    const { cluster, calls, write, expectKept } = await diskCluster({ nodes, service, count: 36 });
+    const report = async (names: Iterable<string>, status: 'passing' | 'critical', gapMs = 0) => {
+      for (const name of names) {
+        await cluster.call(name, (app) => app.registration.report('db', status));
+        await cluster.run(gapMs);
+      }
+    };
+    await report(nodes, 'passing');
+    await cluster.run(10_000);
+    write('confirmed');
+    calls.length = 0;
+    await report(nodes, 'critical', 1_600);
+    cluster.crash('a');
+    cluster.restart('a');
+    await cluster.run(60_000);
+    await report(nodes, 'passing', 1_600);
+    await cluster.run(20_000);
+    expect(new Set(calls)).toEqual(new Set(['a acquire holders']));
+    expectKept('confirmed');
+  });
+});
+
+describe('a planned restart', () => {
+  it('keeps the files, moves nothing, and holds back the next stop until it is over', async () => {
+    const { cluster, calls, write, status, expectKept } = await diskCluster({ nodes: abc });
+    const canStop = () => status('b').servers.map((one) => `${one.node} ${one.canStop}`);
+    write('confirmed');
+    calls.length = 0;
+    await cluster.call('a', (app) => planRestart(app.partitions));
+    await cluster.stop('a');
+    await cluster.run(40_000);
+    expect(canStop()).toEqual(['b false', 'c false']);
+    write('meanwhile');
+    cluster.restart('a');
+    await cluster.run(5_000);
+    expect(new Set(calls)).toEqual(new Set(['a acquire holders']));
+    expect(canStop()).toEqual(['a true', 'b true', 'c true']);
+    expectKept('meanwhile');
+  });
+
+  it('ends when the server stays away for too long', async () => {
+    const { cluster, write, expectKept } = await diskCluster({ nodes: abc });
+    write('confirmed');
+    await cluster.call('a', (app) => planRestart(app.partitions, { withinMs: 20_000 }));
+    await cluster.stop('a');
+    await cluster.run(25_000);
+    expectKept('confirmed');
+  });
+
+  it('hands over if the server has the only copy', async () => {
+    const { cluster, write, expectKept } = await diskCluster({ nodes: abc, copies: 1 });
+    write('confirmed');
+    await cluster.call('a', (app) => planRestart(app.partitions));
+    await cluster.stop('a');
+    expectKept('confirmed', 1);
+  });
+});
+
+describe('a rolling deploy', () => {
+  it('waits until the new server has its first partitions', async () => {
+    const setting: DiskSetting = { nodes: ['a', 'b'] };
+    const { cluster, at, status } = await diskCluster(setting);
+    const copied = new Deferred();
+    setting.open = () => copied.promise;
+    cluster.add('c');
+    await cluster.run(5_000);
+    expect(readinessOf(at('c').registry).status).toBe('starting');
+    expect(status('a').counts.moving).toBeGreaterThan(0);
+    copied.resolve();
+    await cluster.run(1_000);
+    expect(readinessOf(at('c').registry).status).toBe('ready');
+  });
+
+  it.each([3, 1])('changes copies from 2 to %i', async (copies) => {
+    const setting: DiskSetting = { nodes: abcd };
+    const { cluster, write, stop, restart, status, expectKept } = await diskCluster(setting);
+    write('confirmed');
+    setting.copies = copies;
+    for (const name of abcd) {
+      await stop(name);
+      await restart(name);
+      expect(status(name).copies).toBe(name === 'd' ? copies : Math.max(2, copies));
+    }
+    await cluster.run(5_000);
+    expectKept('confirmed', copies);
+  });
+});
+
+describe('a stray claim', () => {
+  it.each(['8.1.g.g', '8.1.b_D.g', 'a copy of the claim of c'])(
+    'stops no server, and moves nothing: %s',
+    async (stray) => {
+      const { cluster, at, write, stop, restart, status, expectKept } = await diskCluster({
+        nodes: abc,
+      });
+      write('confirmed');
+      const key = 'folkmoot-partitions';
+      const claim = stray.includes('.') ? stray : at('c').registration.instance!.meta[key]!;
+      await cluster.call('b', ({ registry }) =>
+        registry.register('log', { id: 'probe', port: 81, meta: { [key]: claim } }),
+      );
+      await cluster.run(1_000);
+      await stop('a');
+      await restart('a');
+      await cluster.run(5_000);
+      expectKept('confirmed');
+      expect(status('a')).toMatchObject({ counts: allWell, ignored: [{ id: 'probe' }] });
+    },
+  );
+});
