@@ -6,6 +6,7 @@ import { filter } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
+import type { PartitionStatus } from '../model/partition-status.ts';
 import { nodeRecordService } from '../model/service.ts';
 import type { CheckOutput } from '../model/service.ts';
 import { admitSignal } from '../node/abort.ts';
@@ -41,6 +42,7 @@ import { OwnRegistrations } from './own-services/own-registrations.ts';
 import type { Partitions, PartitionsOptions, RegistryWithPartitions } from './partitions/api.ts';
 import { ServicePartitions } from './partitions/service-partitions.ts';
 import type { PartitionsHost } from './partitions/service-partitions.ts';
+import { statusOfInstances } from './partitions/status.ts';
 import { PreparedQuery } from './lookup/prepared-query.ts';
 import { Reader } from './lookup/reader.ts';
 import type { ReadTarget } from './lookup/reader.ts';
@@ -194,6 +196,11 @@ export class ServiceRegistry implements RegistryWithPartitions {
 
   partitions(service: string, options: PartitionsOptions): Partitions {
     return new ServicePartitions(this.#partitionsHost, service, options);
+  }
+
+  /** Like `partitionStatusOf`. Used by the metrics, `folkmoot doctor` and `folkmoot top`. */
+  partitionStatus(service: string): PartitionStatus | undefined {
+    return statusOfInstances(this.listed(service), this.freeze.isFrozen);
   }
 
   stop(options?: StopOptions): Promise<void> {
