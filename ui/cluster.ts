@@ -2,6 +2,7 @@
  * The cluster as the agent reported it. Unchanged objects keep their identity, so their rows are not rendered again.
  */
 
+import type { PartitionCounts } from '../src/model/partition-status.ts';
 import { nameKey, nodeRecordService } from '../src/model/service.ts';
 import type {
   AllMessage,
@@ -29,6 +30,8 @@ export class ShownCluster {
   readonly nodes = new Map<string, ShownNode>();
   /** Node-level checks and maintenance, by node name. Nodes that have neither are absent. */
   readonly nodeRecords = new Map<string, ShownInstance>();
+  /** The state of the partitions, by the lower-case name of their service. */
+  readonly partitions = new Map<string, PartitionCounts>();
   /** The history, oldest entry first. */
   steps: readonly ShownStep[] = [];
   #stepsMax = stepsMax;
@@ -56,6 +59,11 @@ export class ShownCluster {
       this.#nodeSummaries.delete(node.name);
     }
     for (const instance of message.instances) this.#add(instance);
+    for (const [service, counts] of message.partitions) {
+      if (counts === null) this.partitions.delete(service);
+      else this.partitions.set(service, counts);
+      this.#services.delete(service);
+    }
   }
 
   /** The current time on the agent's clock. */
@@ -76,7 +84,7 @@ export class ShownCluster {
       const known = this.#services.get(key);
       if (known !== undefined) return known;
       const all = [...instances.values()];
-      const summary = summaryOfService(all[0]?.service ?? key, all);
+      const summary = summaryOfService(all[0]?.service ?? key, all, this.partitions.get(key));
       this.#services.set(key, summary);
       return summary;
     });
@@ -113,6 +121,7 @@ export class ShownCluster {
     this.observer = observer;
     this.datacenter = datacenter;
     for (const map of [this.nodes, this.nodeRecords, this.#byService, this.#byNode]) map.clear();
+    this.partitions.clear();
     this.#services.clear();
     this.#nodeSummaries.clear();
     // Keep the known history only if the new entries overlap it. They do not after an agent restart or a long gap.

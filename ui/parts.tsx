@@ -21,6 +21,9 @@ const tones: Readonly<Record<string, readonly [tone: string, sign: string]>> = {
   critical: ['bad', '■'],
   down: ['bad', '■'],
   failed: ['bad', '■'],
+  'no-holder': ['bad', '■'],
+  'under-replicated': ['warn', '▲'],
+  stuck: ['warn', '▲'],
 };
 
 interface MarkProps {

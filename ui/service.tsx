@@ -3,9 +3,11 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 
+import { nameKey } from '../src/model/service.ts';
 import { troubleOf } from '../src/model/service-summary.ts';
 import type { ShownInstance } from '../src/ports/ui/protocol.ts';
 import { Outputs } from './outputs.tsx';
+import { Partitions } from './partitions.tsx';
 import { Mark, Rows, search, Search, Tags, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
@@ -16,6 +18,7 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
   const words = wordsOf(route);
   const all = cluster.instancesOf(service);
   const usable = all.filter(({ isUsable }) => isUsable).length;
+  const counts = cluster.partitions.get(nameKey(service));
   const found = search(all, words, (one) =>
     [one.node, one.id, one.address, one.zone, statusOf(one), ...one.tags].join(' '),
   );
@@ -39,6 +42,7 @@ export function Service({ cluster, route }: ViewProps): JSX.Element {
         none={all.length === 0 ? 'No instance is registered.' : 'No instance matches the search.'}
         row={(instance) => <InstanceRows key={placeOf(instance)} instance={instance} />}
       />
+      {counts !== undefined && <Partitions service={service} counts={counts} />}
     </>
   );
 }

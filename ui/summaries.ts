@@ -1,5 +1,7 @@
 /** Computes the summary row of each service and each node. */
 
+import { withPartitions } from '../src/model/partition-status.ts';
+import type { PartitionCounts } from '../src/model/partition-status.ts';
 import { conditionOf, troubleOf, troublesText } from '../src/model/service-summary.ts';
 import type { ServiceCondition } from '../src/model/service-summary.ts';
 import type { ShownInstance, ShownNode } from '../src/ports/ui/protocol.ts';
@@ -18,10 +20,12 @@ export interface NodeSummary {
 export function summaryOfService(
   service: string,
   instances: readonly ShownInstance[],
+  partitions: PartitionCounts | undefined,
 ): ServiceOverview {
   const usable = instances.filter(({ isUsable }) => isUsable).length;
   const tags = new Set(instances.flatMap((instance) => instance.tags));
-  return { ...conditionOf(service, instances, usable), tags: [...tags].toSorted() };
+  const condition = withPartitions(conditionOf(service, instances, usable), partitions);
+  return { ...condition, tags: [...tags].toSorted() };
 }
 
 /** `own` holds the checks and the maintenance state of the node itself. */

@@ -42,15 +42,7 @@ export async function openSides(
   names: Both<string>,
   services: readonly string[] | undefined,
 ): Promise<Both<Side> & AsyncDisposable> {
-  // Import on demand, because only `compare` and `mirror` need the registry backends.
-  const { openSide } = await import('../../backends/mirror/open-side.ts');
-  const { environment } = context;
-  const tools = {
-    environment,
-    services,
-    connectAgent: () => context.connect({ reconnect: true }),
-  };
-  const open = (name: string) => openSide(name, { ...tools, logger: loggerOf(context, name) });
+  const open = (name: string): Promise<Side> => openOneSide(context, name, services);
   const [from, to] = await Promise.allSettled([open(names.from), open(names.to)]);
   if (from.status === 'fulfilled' && to.status === 'fulfilled') {
     const sides = { from: from.value, to: to.value };
@@ -58,6 +50,21 @@ export async function openSides(
   }
   await closeAll([from, to].flatMap((side) => (side.status === 'fulfilled' ? side.value : [])));
   throw from.status === 'rejected' ? from.reason : (to as PromiseRejectedResult).reason;
+}
+
+export async function openOneSide(
+  context: CommandContext,
+  name: string,
+  services: readonly string[] | undefined,
+): Promise<Side> {
+  // Import on demand, because few subcommands need the registry backends.
+  const { openSide } = await import('../../backends/mirror/open-side.ts');
+  return openSide(name, {
+    environment: context.environment,
+    services,
+    connectAgent: () => context.connect({ reconnect: true }),
+    logger: loggerOf(context, name),
+  });
 }
 
 async function closeAll(sides: readonly Side[]): Promise<void> {

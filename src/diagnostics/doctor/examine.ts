@@ -11,7 +11,7 @@ import type { FolkmootNode, NodeStats } from '../../index.ts';
 import { internalsOf } from '../../node/internals.ts';
 import { receiveBufferBytesDefault } from '../../node/options/profiles.ts';
 import { restingCost } from '../../node/observing/sizing.ts';
-import type { Registry } from '../../registry/api.ts';
+import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { advertiseFinding } from './advertise.ts';
 import { cutOffFindings } from './cut-off.ts';
 import type { Disputes } from './disputes.ts';
@@ -30,6 +30,7 @@ import {
   restartFindings,
   wireFindings,
 } from './own-findings.ts';
+import { partitionFindings } from './partition-findings.ts';
 import { peerFindings } from './peer-findings.ts';
 import { callByTcp, testPeer } from './peer-tests.ts';
 import { diskFindings, shortageFindings } from './resource-findings.ts';
@@ -39,7 +40,7 @@ import type { NodeUsage } from './size-findings.ts';
 
 export interface Subject {
   readonly node: FolkmootNode;
-  readonly registry: Registry | undefined;
+  readonly registry: ServiceRegistry | undefined;
   readonly disputes: Disputes;
   /** How many members to test. */
   readonly count: number;
@@ -86,6 +87,7 @@ export async function examine(subject: Subject): Promise<Examination> {
     ...(await diskFindings(shortages, after)),
     ...sizeFindings(usageOf(subject, after)),
     ...(registry === undefined ? [] : freezeFindings(registry.freeze)),
+    ...(registry === undefined ? [] : partitionFindings(registry)),
   ];
   const verdict = worstOf(findings);
   return { node: node.name, address, peers: peers.map(nameOf), verdict, findings };

@@ -20,6 +20,10 @@ export function dataRoutes(sources: UiSources): ReadonlyMap<string, DataRoute> {
     ['why', async (query) => reasonsFor(query.get('node') ?? '', sources)],
     ['steps', async (query) => stepsBefore(query, sources)],
     ['at', async (query) => membersAt(Number(query.get('time')), sources)],
+    [
+      'partitions',
+      async (query) => sources.registry.partitionStatus(query.get('service') ?? '') ?? null,
+    ],
     ['places', () => places.read()],
   ]);
 }

@@ -4,12 +4,14 @@ import { Timeline } from '../../journal/timeline.ts';
 import { nameKey, nodeRecordService } from '../../model/service.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { statusOfInstances } from '../../registry/partitions/status.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import type {
   AllMessage,
   ChangesMessage,
   InstanceKey,
   ShownInstance,
+  ShownPartitions,
   ShownStep,
 } from './protocol.ts';
 import { keyOf, shownInstance, shownNode } from './shown.ts';
@@ -31,6 +33,8 @@ export class Picture {
   readonly #touchedServices = new Set<string>();
   /** The instances last sent to the web page, by service. Instances are immutable, so `===` detects changes. */
   readonly #told = new Map<string, ReadonlySet<ServiceInstance>>();
+  /** The services that the web page knows to have partitions. */
+  readonly #partitioned = new Set<string>();
 
   readonly #timeline: Timeline;
   #latest: readonly ShownStep[];
@@ -62,6 +66,7 @@ export class Picture {
       datacenter,
       nodes: [...node.members.values()].map(shownNode),
       instances: instances.map(shownInstance),
+      partitions: this.#partitionsOf(this.#services),
       steps: this.#latest,
       freeze: this.#freeze,
     };
@@ -79,6 +84,7 @@ export class Picture {
       now: now(),
       nodes: members.flatMap(([, member]) => (member === undefined ? [] : [shownNode(member)])),
       goneNodes: members.flatMap(([name, member]) => (member === undefined ? [name] : [])),
+      partitions: this.#partitionsOf([...this.#touchedServices]),
       ...this.#instanceChanges(),
       steps,
       freeze: this.#freeze,
@@ -97,6 +103,15 @@ export class Picture {
 
   #instancesOf(service: string): readonly ServiceInstance[] {
     return this.#sources.registry.listed(service);
+  }
+
+  #partitionsOf(services: readonly string[]): readonly ShownPartitions[] {
+    return services.flatMap((service): ShownPartitions[] => {
+      const status = statusOfInstances(this.#instancesOf(service), false);
+      if (status === undefined) return this.#partitioned.delete(service) ? [[service, null]] : [];
+      this.#partitioned.add(service);
+      return [[service, status.counts]];
+    });
   }
 
   #instanceChanges(): Pick<ChangesMessage, 'instances' | 'goneInstances'> {

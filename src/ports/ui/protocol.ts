@@ -2,6 +2,7 @@
 
 import type { Coordinate } from '../../coordinates/coordinate.ts';
 import type { MemberStatus } from '../../model/member.ts';
+import type { PartitionCounts } from '../../model/partition-status.ts';
 import type { CheckStatus, CheckSummary, ServiceMode } from '../../model/service.ts';
 
 /** Key-value pairs. An object would be unsafe, because keys come from the network and may be `__proto__`. */
@@ -42,6 +43,9 @@ export interface ShownInstance {
 /** Identifies an instance. */
 export type InstanceKey = readonly [service: string, node: string, id: string];
 
+/** A service by its lower-case name, and the state of its partitions; `null` if it has none any more. */
+export type ShownPartitions = readonly [service: string, counts: PartitionCounts | null];
+
 /** One entry of the history: a sentence about what happened to a node. */
 export interface ShownStep {
   /** The position of this entry in the history. The position is also the entry's id. */
@@ -62,6 +66,7 @@ export interface AllMessage {
   readonly datacenter: string;
   readonly nodes: readonly ShownNode[];
   readonly instances: readonly ShownInstance[];
+  readonly partitions: readonly ShownPartitions[];
   /** The latest history entries, oldest first. */
   readonly steps: readonly ShownStep[];
   /** The reason for the registry's freeze, or `''`. A frozen registry keeps the services of failed nodes. */
@@ -79,6 +84,7 @@ export interface ChangesMessage {
   readonly goneNodes: readonly string[];
   readonly instances: readonly ShownInstance[];
   readonly goneInstances: readonly InstanceKey[];
+  readonly partitions: readonly ShownPartitions[];
   readonly steps: readonly ShownStep[];
   readonly freeze: string;
 }

@@ -4,6 +4,7 @@ import { capabilityKey } from '../../catalogue/capability.ts';
 import { formatAddress } from '../../model/address.ts';
 import { endpointOf } from '../../model/endpoint.ts';
 import type { Member } from '../../model/member.ts';
+import { partitionsMetaKey } from '../../model/partitions-meta.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { isHealthy } from '../../registry/lookup/selection.ts';
 import type { InstanceKey, ShownInstance, ShownNode } from './protocol.ts';
@@ -31,7 +32,7 @@ export function shownInstance(instance: ServiceInstance): ShownInstance {
     address: endpointOf(instance),
     taggedAddresses: tagged.map(([name, address]) => [name, endpointOf(address)]),
     tags,
-    meta: Object.entries(meta),
+    meta: Object.entries(meta).filter(([key]) => key !== partitionsMetaKey),
     zone,
     mode,
     maintenanceReason,

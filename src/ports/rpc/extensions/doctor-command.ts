@@ -7,14 +7,14 @@ import { peersDefault, peersMax } from '../../../diagnostics/doctor/limits.ts';
 import { receiveVisits } from '../../../diagnostics/doctor/visit.ts';
 import { parseInteger } from '../../../model/parse-option.ts';
 import type { FolkmootNode } from '../../../node/api.ts';
-import type { Registry } from '../../../registry/api.ts';
+import type { ServiceRegistry } from '../../../registry/service-registry.ts';
 import type { RpcExtension } from '../server/extensions.ts';
 import { fieldsOf } from './request-body.ts';
 
 /** Creates the command `folkmoot-doctor`. Also makes this node answer the connection tests of other members. */
 export function doctorCommand(
   node: FolkmootNode,
-  registry: () => Registry | undefined,
+  registry: () => ServiceRegistry | undefined,
   isAgent = false,
 ): RpcExtension {
   const disputes = new Disputes(node);

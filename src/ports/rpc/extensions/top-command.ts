@@ -16,6 +16,7 @@ import type { Observable } from 'rxjs';
 import { Timeline } from '../../../journal/timeline.ts';
 import type { TimelineStep } from '../../../journal/timeline.ts';
 import type { MemberStatus } from '../../../model/member.ts';
+import { withPartitions } from '../../../model/partition-status.ts';
 import { nameKey } from '../../../model/service.ts';
 import { byCondition, conditionOf } from '../../../model/service-summary.ts';
 import type { ServiceCondition, ServiceLevel } from '../../../model/service-summary.ts';
@@ -122,7 +123,10 @@ function topServices$(registry: ServiceRegistry): Observable<TopServices> {
   const conditionFor = ({ service, healthy }: ServiceSummary): ServiceCondition => {
     const condition =
       known.get(nameKey(service)) ??
-      conditionOf(service, registry.resolve(service, { healthy: false }), healthy);
+      withPartitions(
+        conditionOf(service, registry.resolve(service, { healthy: false }), healthy),
+        registry.partitionStatus(service)?.counts,
+      );
     known.set(nameKey(service), condition);
     return condition;
   };

@@ -1,0 +1,50 @@
+/** Formats the tables of `folkmoot partitions`. */
+
+import { countsText, troublesOf } from '../../model/partition-status.ts';
+import type { PartitionStatus } from '../../model/partition-status.ts';
+import { columns } from './columns.ts';
+import { printable } from './printable.ts';
+
+/** Maximum number of partitions that one row names. The JSON has them all. */
+const namedMax = 8;
+
+export function partitionsText(statuses: readonly PartitionStatus[]): string {
+  return statuses.map((status) => `${sectionsOf(status).join('\n\n')}\n`).join('\n');
+}
+
+function sectionsOf(status: PartitionStatus): readonly string[] {
+  const { service, count, copies, counts, servers, ignored } = status;
+  const state = countsText(counts) || 'all in place';
+  const serverRows = [
+    ...servers.map((server) => [
+      nameOf(server, service),
+      server.state,
+      String(server.holds),
+      server.canStop ? 'yes' : `no: ${server.reason}`,
+    ]),
+    ...ignored.map((one) => [nameOf(one, service), 'ignored', '-', `unknown: ${one.reason}`]),
+  ];
+  const troubleRows = troublesOf(status).map(({ partitions, conditions, reason }) => [
+    numbersText(partitions),
+    conditions.join(', '),
+    reason,
+  ]);
+  return [
+    `${printable(service)}: ${count} partitions, ${copies} ${copies === 1 ? 'copy' : 'copies'} each; ${state}`,
+    ...table(['Server', 'State', 'Holds', 'Can stop'], serverRows),
+    ...table(['Partitions', 'Condition', 'Why'], troubleRows),
+  ];
+}
+
+function table(head: readonly string[], rows: readonly (readonly string[])[]): readonly string[] {
+  return rows.length === 0 ? [] : [columns([head, ...rows.map((row) => row.map(printable))])];
+}
+
+function nameOf({ node, id }: { node: string; id: string }, service: string): string {
+  return id === service ? node : `${node} (${id})`;
+}
+
+function numbersText(partitions: readonly number[]): string {
+  const more = partitions.length - namedMax;
+  return partitions.slice(0, namedMax).join(',') + (more > 0 ? ` and ${more} more` : '');
+}

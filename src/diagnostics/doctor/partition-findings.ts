@@ -1,0 +1,32 @@
+/** The findings of `folkmoot doctor` about partitioned services. */
+
+import { countsText, troublesOf } from '../../model/partition-status.ts';
+import type { PartitionStatus } from '../../model/partition-status.ts';
+import type { ServiceRegistry } from '../../registry/service-registry.ts';
+import type { Finding } from './examination.ts';
+import { listed } from './words.ts';
+
+export function partitionFindings(
+  registry: Pick<ServiceRegistry, 'services' | 'partitionStatus'>,
+): readonly Finding[] {
+  const statuses = [...registry.services.keys()].map((name) => registry.partitionStatus(name));
+  return statuses.flatMap((status) => (status === undefined ? [] : [findingOf(status)]));
+}
+
+function findingOf(status: PartitionStatus): Finding {
+  const { service, count, counts, ignored } = status;
+  const check = 'partitions';
+  const text = `${service} has ${count} partitions: ${countsText(counts) || 'all in place'}`;
+  const faults = counts['no-holder'] + counts['under-replicated'] + counts.stuck + ignored.length;
+  if (faults === 0) return { check, verdict: 'ok', text };
+  const reasons = [
+    ...ignored.map(({ node, reason }) => `${node} is ignored, because ${reason}`),
+    ...new Set(troublesOf(status).map(({ reason }) => reason)),
+  ];
+  return {
+    check,
+    verdict: counts['no-holder'] > 0 ? 'fail' : 'warn',
+    text: text + listed(reasons, String),
+    remedy: `folkmoot partitions ${service} lists them; stop no server that it does not allow to stop`,
+  };
+}

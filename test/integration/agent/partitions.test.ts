@@ -1,0 +1,128 @@
+/** The status of partitions on the command line, in the metrics and on the web page: all give the same answer. */
+
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+
+import { createNode, formatAddress } from 'folkmoot';
+import { serveConsulHttp } from 'folkmoot/consul-http';
+import { metricsText } from 'folkmoot/metrics';
+import { createRegistry, partitionStatusOf } from 'folkmoot/registry';
+import { serveRpc } from 'folkmoot/rpc';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+
+import { chromium, expectSeen, openBrowser, paleTexts } from '../../support/browser.ts';
+import { Crew } from '../../support/crew.ts';
+import { waitFor } from '../../support/wait-for.ts';
+
+const program = fileURLToPath(new URL('../../../dist/agent/main.js', import.meta.url));
+const crew = new Crew();
+let isFull = true;
+let agent: Awaited<ReturnType<typeof startAgent>>;
+
+/** It owns no partitions, and has not been told their count. */
+async function startAgent() {
+  const node = crew.add(await createNode({ name: 'agent', bind: '127.0.0.1:0' }));
+  const registry = await createRegistry(node);
+  const rpc = await serveRpc(node, { listen: '127.0.0.1:0' });
+  const http = await serveConsulHttp(node, { listen: '127.0.0.1:0' });
+  return { node, registry, rpc: formatAddress(rpc.address), http: formatAddress(http.address) };
+}
+
+async function startServer(name: string, acquire: () => unknown): Promise<void> {
+  const seeds = [formatAddress(agent.node.address)];
+  const node = crew.add(await createNode({ name, bind: '127.0.0.1:0', seeds, logger: false }));
+  const registry = await createRegistry(node);
+  await registry.partitions('log', { count: 10, copies: 2 }).own({ acquire, release() {} });
+  await registry.register('log', { port: 80 });
+}
+
+function run(line: string): Promise<{ code: unknown; text: string }> {
+  const env = { ...process.env, FOLKMOOT_RPC_ADDR: agent.rpc };
+  return new Promise((resolve) => {
+    execFile(process.execPath, [program, ...line.split(' ')], { env }, (error, out, err) =>
+      resolve({ code: error?.code ?? 0, text: out + err }),
+    );
+  });
+}
+
+const status = () => partitionStatusOf(agent.registry, 'log');
+
+beforeAll(async () => {
+  agent = await startAgent();
+  await startServer('a', () => undefined);
+  await waitFor(() => status()?.servers[0]?.holds === 10);
+  await startServer('b', () => isFull && Promise.reject(new Error('ENOSPC: no space left')));
+  await waitFor(() => status()?.counts.stuck === 10);
+});
+
+afterAll(() => crew[Symbol.asyncDispose]());
+
+describe('while a server with a full disk leaves each partition with one copy', () => {
+  it('folkmoot partitions says so, as a table and as JSON', async () => {
+    const [table, json] = await Promise.all([
+      run('partitions'),
+      run('partitions -format=json LOG'),
+    ]);
+    expect(table.text).toContain(
+      'log: 10 partitions, 2 copies each; 10 under-replicated, 10 stuck',
+    );
+    expect(table.text).toMatch(/^a +serving +10 +no: too few other servers hold 10 of/m);
+    expect(table.text).toMatch(/^0,1,.* +under-replicated, stuck +acquire fails with ENOSPC on b/m);
+    const { counts, servers } = status()!;
+    expect(JSON.parse(json.text)).toMatchObject([{ service: 'log', counts, servers }]);
+  });
+
+  it.each([
+    ['partitions -can-stop=a', 'a must not stop: too few other servers'],
+    ['partitions -can-stop=typo log', 'No node named typo owns partitions'],
+    ['partitions web', 'No instance of web owns partitions'],
+  ])('folkmoot %s fails', async (line, text) => {
+    expect(await run(line)).toEqual({ code: 1, text: expect.stringContaining(text) as string });
+  });
+
+  it('top, doctor and the metrics say so', async () => {
+    const [top, doctor] = await Promise.all([run('top'), run('doctor -peers=1')]);
+    expect(top.text).toMatch(/degraded +log +2\/2 +partitions: 10 under-replicated, 10 stuck/);
+    expect(doctor.text).toMatch(/warn +partitions +log has 10 partitions: 10 under-.*ENOSPC/);
+    expect((await metricsText(agent.node)).text).toContain(
+      'folkmoot_partitions{partitioned_service="log",condition="under-replicated"} 10',
+    );
+  });
+});
+
+describe('when the disk has room again', () => {
+  it.skipIf(chromium === undefined)('the map on the web page follows', async () => {
+    const browser = await openBrowser();
+    crew.add({ [Symbol.asyncDispose]: () => browser.close() });
+    const page = await browser.newPage();
+    const cells = () =>
+      page.$$eval('td.strip', (strips) =>
+        strips.map((strip) => [
+          strip.querySelectorAll('.holders').length,
+          strip.querySelectorAll('.failing').length,
+        ]),
+      );
+    await page.goto(`http://${agent.http}/ui/#/services`);
+    await expectSeen(page, 'degraded', 'log', 'partitions: 10 under-replicated, 10 stuck');
+    await page.goto(`http://${agent.http}/ui/#/services/log`);
+    await expectSeen(page, 'Partitions', 'no: too few other', 'acquire fails with ENOSPC on b');
+    expect(await cells()).toEqual([
+      [10, 0],
+      [0, 10],
+    ]);
+    expect(await paleTexts(page)).toEqual([]);
+    isFull = false;
+    await expectSeen(page, '10 partitions, 2 copies each: all in place');
+    expect(await cells()).toEqual([
+      [10, 0],
+      [10, 0],
+    ]);
+  });
+
+  it('folkmoot partitions -can-stop waits until the other server has all copies', async () => {
+    const waiting = run('partitions -can-stop=a -wait=1m log');
+    isFull = false;
+    expect(await waiting).toEqual({ code: 0, text: 'a can stop.\n' });
+    expect(status()?.counts['under-replicated']).toBe(0);
+  });
+});

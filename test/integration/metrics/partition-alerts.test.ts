@@ -1,0 +1,106 @@
+/** The alert rules for partitions fire in their scenes, and stay silent in a rolling deploy and in a healthy cluster. */
+// @module-tag long
+
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+
+import { metrics } from '../../../src/diagnostics/metrics/table.ts';
+import type { Reading } from '../../../src/diagnostics/metrics/reading.ts';
+import { planRestart } from '../../../src/registry/index.ts';
+import { diskCluster } from '../../sim/disk-cluster.ts';
+import type { DiskSetting } from '../../sim/disk-cluster.ts';
+import { peerRecords } from '../../support/peer-records.ts';
+
+const promtool = peerRecords.find(({ id }) => id === 'promtool');
+const rules = fileURLToPath(
+  new URL('../../../packaging/prometheus/partition-alerts.yml', import.meta.url),
+);
+const metric = metrics.find(({ name }) => name === 'folkmoot_partitions')!;
+const minutes = 14;
+
+type Stage = Awaited<ReturnType<typeof diskCluster>>;
+type Scene = (stage: Stage, minute: number, setting: DiskSetting) => unknown;
+
+const scenes: Record<string, readonly [alerts: readonly string[], scene: Scene]> = {
+  'a slow rolling deploy': [
+    [],
+    async ({ cluster }, minute) => {
+      // The scrapes never see a moment in which all servers are back.
+      const [back, next] = [`${'bcd'[(minute + 2) % 3]}`, `${'bcd'[minute % 3]}`];
+      if (minute > 0) cluster.restart(back);
+      await cluster.run(5_000);
+      await cluster.call(next, (app) => planRestart(app.partitions, { withinMs: 120_000 }));
+      await cluster.stop(next);
+    },
+  ],
+  'the loss of both copies': [
+    ['FolkmootPartitionsWithoutHolder'],
+    ({ cluster }, minute) => minute === 0 && ['c', 'd'].map((name) => cluster.crash(name)),
+  ],
+  'full disks': [
+    ['FolkmootPartitionsStuck', 'FolkmootPartitionsUnderReplicated'],
+    ({ cluster }, minute, setting) => {
+      setting.open = () => Promise.reject(new Error('ENOSPC'));
+      if (minute === 0) cluster.crash('d');
+    },
+  ],
+};
+
+/** The series that the node `a` exports during a scene, with one sample a minute. */
+async function record(scene: Scene): Promise<{ series: string; values: string }[]> {
+  const setting: DiskSetting = {
+    nodes: ['a', 'b', 'c', 'd'],
+    count: 24,
+    own: () => ({ startEmpty: 'if-new' }),
+  };
+  const stage = await diskCluster(setting);
+  const series = new Map<string, unknown[]>();
+  for (let minute = 0; minute < minutes; minute += 1) {
+    await scene(stage, minute, setting);
+    await stage.cluster.run(50_000);
+    const reading = { services: { partitions: [stage.status('a')] } } as unknown as Reading;
+    for (const { labels, value } of metric.read(reading)) {
+      const key = metric.labels.map((label, at) => `${label}="${labels[at]}"`).join();
+      series.set(key, [...(series.get(key) ?? []), value]);
+    }
+  }
+  // The Prometheus Operator adds the label `service`. The second cluster is well.
+  return [...series].flatMap(([key, values]) => [
+    { series: `${metric.name}{namespace="one",service="pods",${key}}`, values: values.join(' ') },
+    { series: `${metric.name}{namespace="two",service="pods",${key}}`, values: `0x${minutes}` },
+  ]);
+}
+
+it.skipIf(promtool?.status !== 'ready').each(Object.entries(scenes))(
+  'the right alerts fire for %s',
+  async (_, [alerts, scene]) => {
+    const samples = alerts.map((name) => ({
+      labels: `{alertname="${name}",namespace="one",partitioned_service="log"}`,
+      value: 1,
+    }));
+    const query = {
+      expr: 'max by (alertname, namespace, partitioned_service) (max_over_time(ALERTS{alertstate="firing"}[1h]))',
+      eval_time: `${minutes - 1}m`,
+      exp_samples: samples,
+    };
+    const tests = [
+      { interval: '1m', input_series: await record(scene), promql_expr_test: [query] },
+    ];
+    const folder = mkdtempSync(join(tmpdir(), 'folkmoot-alerts-'));
+    try {
+      const file = join(folder, 'tests.yml');
+      // YAML includes JSON.
+      writeFileSync(file, JSON.stringify({ rule_files: [rules], tests }));
+      const said = execFileSync(promtool?.binary ?? '', ['test', 'rules', file], {
+        encoding: 'utf8',
+      });
+      expect(said).toContain('SUCCESS');
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  },
+);

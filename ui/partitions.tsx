@@ -1,0 +1,153 @@
+/** The partitions of one service: a map of which server has which, and a list of those that are not well. */
+
+import type { JSX } from 'preact';
+
+import { countsText, troublesOf } from '../src/model/partition-status.ts';
+import type {
+  PartitionCounts,
+  PartitionReport,
+  PartitionServer,
+  PartitionStatus,
+} from '../src/model/partition-status.ts';
+import { Mark, Rows } from './parts.tsx';
+import { linkTo } from './route.ts';
+import { placeOf } from './summaries.ts';
+import { useAnswer } from './use-answer.ts';
+
+interface PartitionsProps {
+  readonly service: string;
+  /** The agent sends a new object after each change of the service. */
+  readonly counts: PartitionCounts;
+}
+
+/** What a server does with a partition. The first that applies is shown. */
+const roles = ['failing', 'leaving', 'holders', 'arriving', 'stored'] as const;
+const roleTexts = {
+  failing: 'stuck',
+  leaving: 'leaving',
+  holders: 'held',
+  arriving: 'arriving',
+  stored: 'on disk',
+};
+
+export function Partitions({ service, counts }: PartitionsProps): JSX.Element {
+  const { value: status, error } = useAnswer<PartitionStatus | null>(
+    'partitions',
+    { service },
+    0,
+    counts,
+  );
+  return (
+    <section class="partitions">
+      <h2>Partitions</h2>
+      {error !== undefined && <p class="none">{error}</p>}
+      {status && <Details status={status} />}
+    </section>
+  );
+}
+
+function Details({ status }: { readonly status: PartitionStatus }): JSX.Element {
+  const { service, count, copies, counts, servers, ignored } = status;
+  const troubles = troublesOf(status);
+  return (
+    <>
+      <p class="sum">
+        {count} partitions, {copies} {copies === 1 ? 'copy' : 'copies'} each:{' '}
+        {countsText(counts) || 'all in place'}
+      </p>
+      {ignored.map((one) => (
+        <p key={placeOf(one)} class="sum">
+          {one.node} is ignored, because {one.reason}.
+        </p>
+      ))}
+      <Rows
+        items={servers}
+        columns={['Server', 'Holds', 'Can stop', 'Partitions']}
+        caption={`Partitions of ${service} by server`}
+        none="No server takes part."
+        row={(server) => <ServerRow key={placeOf(server)} server={server} status={status} />}
+      />
+      <p class="sum legend">
+        {roles.map((role) => (
+          <span key={role}>
+            <svg viewBox="0 0 1 4" preserveAspectRatio="none" aria-hidden="true">
+              <Cell role={role} at={0} />
+            </svg>{' '}
+            {roleTexts[role]}
+          </span>
+        ))}
+      </p>
+      {troubles.length > 0 && (
+        <Rows
+          items={troubles}
+          columns={['Status', 'Numbers', 'Reason']}
+          caption={`Partitions of ${service} that are not well, the worst first`}
+          none=""
+          row={({ conditions, partitions, reason }) => (
+            <tr key={partitions[0]}>
+              <td class="status">
+                {conditions.map((condition) => (
+                  <div key={condition}>
+                    <Mark is={condition} />
+                  </div>
+                ))}
+              </td>
+              <th scope="row">{partitions.join(', ')}</th>
+              <td class="trouble">{reason}</td>
+            </tr>
+          )}
+        />
+      )}
+    </>
+  );
+}
+
+interface ServerRowProps {
+  readonly server: PartitionServer;
+  readonly status: PartitionStatus;
+}
+
+function ServerRow({ server, status }: ServerRowProps): JSX.Element {
+  const { node, state, holds, canStop, reason } = server;
+  const cellOf = (report: PartitionReport): JSX.Element | undefined => {
+    const role = roles.find((one) => report[one].includes(node));
+    return role && <Cell key={report.partition} role={role} at={report.partition} />;
+  };
+  return (
+    <tr>
+      <th scope="row">
+        <a href={linkTo(['nodes', node])}>{node}</a>
+        {state !== 'serving' && <span class="also"> {state}</span>}
+      </th>
+      <td>{holds}</td>
+      <td>{canStop ? 'yes' : `no: ${reason}`}</td>
+      <td class="strip">
+        <svg
+          viewBox={`0 0 ${status.count} 4`}
+          preserveAspectRatio="none"
+          role="img"
+          aria-label={`${node} holds ${holds} of ${status.count} partitions`}
+        >
+          {status.partitions.map(cellOf)}
+        </svg>
+      </td>
+    </tr>
+  );
+}
+
+/** The roles differ in shape too, for users who cannot tell the colours apart. */
+const shapes = {
+  failing: { y: 1, height: 2 },
+  leaving: { y: 0, height: 2 },
+  holders: { y: 0, height: 4 },
+  arriving: { y: 2, height: 2 },
+  stored: { y: 3, height: 1 },
+};
+
+function Cell({ role, at }: { role: (typeof roles)[number]; at: number }): JSX.Element {
+  return (
+    <rect class={role} x={at} width={0.85} {...shapes[role]}>
+      <title>{`${at}: ${roleTexts[role]}`}</title>
+    </rect>
+  );
+}
