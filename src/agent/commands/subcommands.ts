@@ -21,6 +21,7 @@ const loaders = new Map<string, () => Promise<Subcommand>>([
   ['services', async () => (await import('./services.ts')).servicesSubcommand],
   ['resolve', async () => (await import('./resolve.ts')).resolveSubcommand],
   ['watch', async () => (await import('./watch.ts')).watchSubcommand],
+  ['partitions', async () => (await import('./partitions.ts')).partitionsSubcommand],
   ['register', async () => (await import('./register.ts')).registerSubcommand],
   ['deregister', async () => (await import('./deregister.ts')).deregisterSubcommand],
   ['report', async () => (await import('./report.ts')).reportSubcommand],

@@ -4,7 +4,7 @@ import { FolkmootError } from '../../model/error.ts';
 import type { FolkmootNode, NodeStats } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
 import type { NodeInternals } from '../../node/internals.ts';
-import type { Registry } from '../../registry/api.ts';
+import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { LoopLag } from './loop-lag.ts';
 import type { MetricValues } from './metric.ts';
 import type { Reading, Services } from './reading.ts';
@@ -45,7 +45,7 @@ export class NodeMetrics {
       name: this.#node.name,
       members: this.#node.members.values(),
       stats: this.#stats,
-      services: servicesOf(openRegistry as Registry | undefined), // `openRegistry` holds no other type.
+      services: servicesOf(openRegistry as ServiceRegistry | undefined), // `openRegistry` holds no other type.
       requests,
       lag: this.#lag.read(),
     };
@@ -60,11 +60,12 @@ export function metricsOf(node: FolkmootNode): NodeMetrics {
   return internals.metrics as NodeMetrics; // `internals.metrics` only ever holds a `NodeMetrics`.
 }
 
-function servicesOf(registry: Registry | undefined): Services | undefined {
+function servicesOf(registry: ServiceRegistry | undefined): Services | undefined {
   if (registry === undefined) return undefined;
   const names = [...registry.services.keys()];
   return {
     instances: new Map(names.map((name) => [name, registry.resolve(name, { healthy: false })])),
     freeze: registry.freeze,
+    partitions: names.flatMap((name) => registry.partitionStatus(name) ?? []),
   };
 }

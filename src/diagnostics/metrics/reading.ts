@@ -2,6 +2,7 @@
 
 import type { HistogramCounts } from '../../model/histogram.ts';
 import type { Member } from '../../model/member.ts';
+import type { PartitionStatus } from '../../model/partition-status.ts';
 import type { NodeStats } from '../../node/api.ts';
 import type { RequestTally } from '../../node/observing/request-tally.ts';
 import type { Freeze, ServiceInstance } from '../../registry/api.ts';
@@ -22,4 +23,5 @@ export interface Services {
   /** All known instances, by service name. */
   readonly instances: ReadonlyMap<string, readonly ServiceInstance[]>;
   readonly freeze: Freeze;
+  readonly partitions: readonly PartitionStatus[];
 }

@@ -7,6 +7,7 @@ import type { HistogramCounts } from '../../model/histogram.ts';
 import type { NodeStats, SeedStats } from '../../node/api.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { MetricDescription, Sample } from './metric.ts';
+import { partitionsByCondition } from './partition-metrics.ts';
 import type { Reading, Services } from './reading.ts';
 
 export interface Metric extends MetricDescription {
@@ -193,6 +194,14 @@ export const metrics: readonly Metric[] = [
     help: 'Instances in the cluster: passing, warning, critical or maintenance',
     labels: ['service', 'status'],
     read: ({ services }) => (services === undefined ? [] : instancesByStatus(services)),
+  },
+  {
+    name: 'folkmoot_partitions',
+    type: 'gauge',
+    help: 'Partitions of a service: all, no-holder, under-replicated, stuck or moving',
+    // Not `service`, which the Prometheus Operator gives to every target.
+    labels: ['partitioned_service', 'condition'],
+    read: ({ services }) => partitionsByCondition(services?.partitions ?? []),
   },
   {
     name: 'folkmoot_checks',
