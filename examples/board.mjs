@@ -2,6 +2,7 @@
 //
 //   node board.mjs 127.0.0.1:7001
 //   node board.mjs 127.0.0.1:7002 127.0.0.1:7001   joins it from another terminal
+// Packages: folkmoot
 import { styleText } from 'node:util';
 import { createNode } from 'folkmoot';
 

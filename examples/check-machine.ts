@@ -1,4 +1,5 @@
 // Runs a custom health check in your own XState actor system. The check watches the free disk space.
+// Packages: folkmoot, xstate
 import { statfs } from 'node:fs/promises';
 import { checkMachine, statusOfCheck } from 'folkmoot/machines';
 import type { CheckOutcome } from 'folkmoot/machines';

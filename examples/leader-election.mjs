@@ -1,5 +1,6 @@
 // A leader election with a property test. --fault adds a bug to the election, and the test finds it:
 //   node leader-election.mjs --fault
+// Packages: folkmoot, fast-check
 import * as fc from 'fast-check';
 import { startCluster } from 'folkmoot/testing';
 import { schedules } from 'folkmoot/testing/fast-check';

@@ -2,6 +2,7 @@
 //
 //   node member-page.mjs 127.0.0.1:7001
 //   node member-page.mjs 127.0.0.1:7002 127.0.0.1:7001   joins it from another terminal
+// Packages: folkmoot, react, react-dom
 import { createServer } from 'node:http';
 import { createNode } from 'folkmoot';
 import { createElement, useSyncExternalStore } from 'react';

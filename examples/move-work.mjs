@@ -2,6 +2,7 @@
 //
 //   node move-work.mjs 127.0.0.1:7001                  a server that can work
 //   node move-work.mjs 127.0.0.1:7002 127.0.0.1:7001   gives it work while it is alive
+// Packages: folkmoot, xstate
 import { createNode } from 'folkmoot';
 import { followMember } from 'folkmoot/machines';
 import { createActor, raise, setup } from 'xstate';

@@ -23,6 +23,7 @@ services:
       FOLKMOOT_KEY: ${FOLKMOOT_KEY:?make one with folkmoot keygen}
     volumes:
       - ../../examples/replicated-log.mjs:/opt/folkmoot/replicated-log.mjs:ro
+      - ../../examples/replicated-log:/opt/folkmoot/replicated-log:ro
     ports:
       - 127.0.0.1::8080
     deploy:

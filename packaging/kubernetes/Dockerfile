@@ -3,6 +3,7 @@
 
 FROM folkmoot:0.5.0
 COPY replicated-log.mjs ./
+COPY replicated-log ./replicated-log
 STOPSIGNAL SIGTERM
 HEALTHCHECK NONE
 ENTRYPOINT ["node", "replicated-log.mjs"]

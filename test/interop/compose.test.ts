@@ -42,7 +42,7 @@ describe.skipIf('reason' in compose)('the Compose file, with docker-compose', ()
       join(build.context, build.dockerfile),
       ...volumes.filter(({ type }) => type === 'bind').map(({ source }) => source),
     ]);
-    expect(paths.map(existsSync)).toEqual([true, true, true]);
+    expect(paths.map(existsSync)).toEqual([true, true, true, true]);
   });
 
   it('says how to make the key that it lacks', () => {

@@ -1,11 +1,21 @@
 /** examples/partitioned-log.mjs as its reader runs it, copied out of the repository, and a load that checks it. */
 
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
+import { partitionStatusOf } from 'folkmoot/registry';
 import type { Partitions, RegistryWithPartitions } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
 import { request } from 'undici';
@@ -20,6 +30,7 @@ const patience = { deadlineMs: 120_000 };
 
 export class LogServers implements AsyncDisposable {
   readonly #folder = mkdtempSync(join(tmpdir(), 'folkmoot-partitioned-'));
+  readonly #registry: RegistryWithPartitions;
   readonly #partitions: Partitions;
   readonly #env: Readonly<Record<string, string>>;
   readonly #running = new Map<string, Child>();
@@ -28,16 +39,51 @@ export class LogServers implements AsyncDisposable {
     mkdirSync(join(this.#folder, 'node_modules'));
     symlinkSync(root, join(this.#folder, 'node_modules', 'folkmoot'));
     writeFileSync(join(this.#folder, 'log.mjs'), code);
+    const parts = 'partitioned-log';
+    cpSync(join(root, 'examples', parts), join(this.#folder, parts), { recursive: true });
+    this.#registry = registry;
     this.#partitions = registry.partitions('log', { count: 64, copies: 2 });
     this.#env = env;
   }
 
-  async start(names: readonly string[]): Promise<void> {
-    for (const NAME of names) {
-      const [args, env] = [[join(this.#folder, 'log.mjs')], { ...this.#env, NAME, PORT: '0' }];
-      this.#running.set(NAME, new Child({ command: process.execPath, args, env }));
-    }
-    await this.#settled();
+  folderOf(name: string): string {
+    return join(this.#folder, 'data', name);
+  }
+
+  filesOf(name: string): string[] {
+    return readdirSync(this.folderOf(name)).filter((file) => file.endsWith('.log'));
+  }
+
+  /** The highest resident memory of a server so far, in bytes. Only Linux tells it. */
+  peakMemoryOf(name: string): number {
+    const status = readFileSync(`/proc/${this.#running.get(name)?.process.pid}/status`, 'utf8');
+    return 1_024 * Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]);
+  }
+
+  async start(names: readonly string[], deadlineMs?: number): Promise<void> {
+    for (const name of names) this.#spawn(name);
+    await this.#settled(deadlineMs);
+  }
+
+  /** Starts servers that have no files, and expects that they wait for the partitions, and start none empty. */
+  async startWithoutData(names: readonly string[]): Promise<void> {
+    for (const name of names) this.#spawn(name);
+    await waitFor(() => {
+      const { partitions = [] } = partitionStatusOf(this.#registry, 'log') ?? {};
+      const waiting = partitions.filter(
+        (one) => one.holders.length === 0 && one.arriving.length === 2,
+      );
+      return waiting.length === this.#partitions.count;
+    }, patience);
+    assert.deepEqual(
+      names.flatMap((name) => this.filesOf(name)),
+      [],
+    );
+  }
+
+  async kill(names: readonly string[]): Promise<void> {
+    await Promise.all(names.map(async (name) => this.#running.get(name)?.kill()));
+    for (const name of names) this.#running.delete(name);
   }
 
   /** Stops all these servers at once, and expects that each has handed everything over. */
@@ -58,24 +104,36 @@ export class LogServers implements AsyncDisposable {
     rmSync(this.#folder, { recursive: true });
   }
 
-  /** Waits until all running servers are owners, and exactly its two owners hold each partition. */
-  async #settled(): Promise<void> {
+  #spawn(NAME: string): void {
+    const args = [join(this.#folder, 'log.mjs')];
+    const env = { ...this.#env, NAME, PORT: '0', DATA: this.folderOf(NAME) };
+    this.#running.set(NAME, new Child({ command: process.execPath, args, env }));
+  }
+
+  /** Waits until all running servers are owners, and exactly its two owners hold and store each partition. */
+  async #settled(deadlineMs = patience.deadlineMs): Promise<void> {
     const partitions = this.#partitions;
     const all = Array.from({ length: partitions.count }, (_, partition) => partition);
     const names = (instances: readonly { node: string }[]) =>
       instances.map(({ node }) => node).sort();
-    await waitFor(() => {
-      const owners = all.map((partition) => names(partitions.ownersOfPartition(partition)));
-      const holders = all.map((partition) => names(partitions.holdersOfPartition(partition)));
-      const logs = Array.from(this.#running.values(), (child) => child.text()).join('\n');
-      assert.deepEqual(
-        new Set(owners.flat()),
-        new Set(this.#running.keys()),
-        `not all own\n${logs}`,
-      );
-      assert.deepEqual(holders, owners, `not all owners hold\n${logs}`);
-      return true;
-    }, patience);
+    await waitFor(
+      () => {
+        const owners = all.map((partition) => names(partitions.ownersOfPartition(partition)));
+        const holders = all.map((partition) => names(partitions.holdersOfPartition(partition)));
+        const logs = Array.from(this.#running.values(), (child) => child.text()).join('\n');
+        assert.deepEqual(
+          new Set(owners.flat()),
+          new Set(this.#running.keys()),
+          `not all own\n${logs}`,
+        );
+        assert.deepEqual(holders, owners, `not all owners hold\n${logs}`);
+        const files = [...this.#running.keys()].flatMap((name) => this.filesOf(name));
+        assert.equal(files.length, owners.flat().length, `there are stray files\n${logs}`);
+        assert.equal(partitionStatusOf(this.#registry, 'log')?.counts.moving, 0);
+        return true;
+      },
+      { deadlineMs },
+    );
   }
 }
 

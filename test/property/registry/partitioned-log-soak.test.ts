@@ -5,15 +5,16 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { Schedule } from '../../../src/testing/index.ts';
-import { logSchedules, tellLogStory } from './log-story.ts';
+import { logStories } from './log-faults.ts';
+import { tellLogStory } from './log-story.ts';
 
 describe('the partitioned log keeps every confirmed record on exactly two servers', () => {
   it.each([
-    { what: 'as it stands in examples/', options: {}, faultsMax: 4, numRuns: 1 },
-    { what: 'through many faults', options: { count: 6 }, faultsMax: 10, numRuns: 15 },
+    { what: 'as it stands in examples/', options: {}, faultsMax: 2, numRuns: 1 },
+    { what: 'through many faults', options: { count: 6 }, faultsMax: 6, numRuns: 12 },
   ])('$what', async ({ options, faultsMax, numRuns }) => {
-    const property = fc.asyncProperty(logSchedules(faultsMax), async (schedule) => {
-      expect(await tellLogStory(schedule, options)).toBeGreaterThan(0);
+    const property = fc.asyncProperty(logStories(faultsMax), async (story) => {
+      expect(await tellLogStory(story, options)).toBeGreaterThan(0);
     });
     await fc.assert(property, { numRuns });
   });

@@ -57,8 +57,11 @@ export class Container {
       // This container has no process namespace, so it needs no init.
       '/opt/bin/folkmoot-under-tini': '#!/bin/sh\nexec folkmoot "$@"\n',
       [`${workFolder}/package.json`]: readFileSync(join(repository, 'package.json')),
-      [`${workFolder}/replicated-log.mjs`]: readFileSync(
-        join(repository, 'examples/replicated-log.mjs'),
+      ...Object.fromEntries(
+        ['', '/http', '/replication', '/store'].map((part) => [
+          `${workFolder}/replicated-log${part}.mjs`,
+          readFileSync(join(repository, `examples/replicated-log${part}.mjs`)),
+        ]),
       ),
       '/etc/hosts': `127.0.0.1 localhost\n${spec.host.ip} ${spec.hostName}\n`,
       ...spec.files,

@@ -1,0 +1,37 @@
+// The routes of a server: for clients, for a readiness probe, and for the other servers.
+import { randomUUID } from 'node:crypto';
+import { json, text } from 'node:stream/consumers';
+import { readinessOf } from 'folkmoot';
+
+export function handlerOf({ registry, store, replication }) {
+  // A route returns a status and a value.
+  const routes = {
+    'GET /ready': () => [readinessOf(registry).statusCode],
+    'GET /records': (query) => [200, store.read(Number(query.get('from')))],
+    'POST /records': async (_query, request) => {
+      // A record that is sent twice with the same id is kept once.
+      const id = request.headers['idempotency-key'] ?? randomUUID();
+      const counts = store.write({ id, body: await text(request) });
+      const isCopied = await replication.isCopied(counts);
+      return isCopied ? [201, { id }] : [503, 'no peer has a copy'];
+    },
+    'POST /sync': async (_query, request) => {
+      const { records, counts } = await json(request);
+      if (replication.isLeaving) return [503, 'this server is stopping'];
+      store.merge(records);
+      return [200, store.messageFor(counts)];
+    },
+  };
+
+  async function answer(request) {
+    const { pathname, searchParams } = new URL(request.url, 'http://log');
+    const route = `${request.method} ${pathname}`;
+    return routes[route]?.(searchParams, request) ?? [404, `no ${route}`];
+  }
+
+  return async (request, response) => {
+    const [status, value] = await answer(request).catch((error) => [400, error.message]);
+    response.writeHead(status, { 'content-type': 'application/json' });
+    response.end(JSON.stringify(value));
+  };
+}

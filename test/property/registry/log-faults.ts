@@ -1,0 +1,56 @@
+/** Draws what happens to the servers of the partitioned log, and to their disks. */
+
+import fc from 'fast-check';
+import type { Arbitrary } from 'fast-check';
+
+import { schedules } from '../../../src/testing/fast-check.ts';
+import type { Fault } from '../../../src/testing/index.ts';
+
+/** `server` and `order` count the servers that exist at that moment. */
+export type DiskFault =
+  | {
+      readonly kind: 'fill disk' | 'slow disk' | 'lose disk' | 'planned restart';
+      readonly server: number;
+    }
+  | {
+      readonly kind: 'restart all';
+      readonly how: 'one by one' | 'together' | 'power cut';
+      readonly stopOrder: readonly number[];
+      readonly startOrder: readonly number[];
+      readonly gapMs: number;
+    };
+
+export interface LogStory {
+  readonly nodes: readonly string[];
+  readonly seed: number;
+  readonly steps: readonly (Fault | DiskFault)[];
+}
+
+const order = fc.shuffledSubarray([0, 1, 2, 3, 4, 5], { minLength: 6 });
+
+const diskFault: Arbitrary<DiskFault> = fc.oneof(
+  fc.record({
+    kind: fc.constantFrom('fill disk', 'slow disk', 'lose disk', 'planned restart'),
+    server: fc.nat(5),
+  }),
+  fc.record({
+    kind: fc.constant('restart all'),
+    how: fc.constantFrom('one by one', 'together', 'power cut'),
+    stopOrder: order,
+    startOrder: order,
+    gapMs: fc.constantFrom(0, 1_000, 4_000, 15_000),
+  }),
+);
+
+/** The waits reach beyond the grace period of 10 s, so that some servers return within it and some too late. */
+export function logStories(faultsMax: number): Arbitrary<LogStory> {
+  const kinds = ['add', 'stop', 'crash', 'cut'] as const;
+  const drawn = schedules({ nodes: { min: 3, max: 4 }, kinds, faultsMax, waitSecondsMax: 20 });
+  const placed = fc.record({ fault: diskFault, at: fc.nat(30) });
+  const diskFaults = fc.array(placed, { minLength: 1, maxLength: faultsMax });
+  return fc.tuple(drawn, diskFaults).map(([{ nodes, seed, steps: faults }, more]) => {
+    const steps: (Fault | DiskFault)[] = [...faults];
+    for (const { fault, at } of more) steps.splice(at % (steps.length + 1), 0, fault);
+    return { nodes, seed, steps };
+  });
+}

@@ -1,0 +1,120 @@
+/** A disk that outlives a simulated process. It offers the part of `node:fs/promises` that the partitioned log uses. */
+
+import { basename } from 'node:path';
+
+interface DiskFile {
+  data: Buffer;
+  /** How much of `data` a power cut keeps. */
+  syncedBytes: number;
+  /** Whether the folder has been synced since the file was created. */
+  isListed: boolean;
+}
+
+export const folder = '/data';
+
+const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+const failure = (code: string) => Object.assign(new Error(code), { code });
+
+export class SimulatedDisk {
+  isFull = false;
+  /** How long a server takes to open a file for the first time after its start. */
+  loadingMs = 0;
+  /** A planted fault: `datasync` does nothing. */
+  ignoresSync = false;
+  readonly #files = new Map<string, DiskFile>();
+  readonly #removed: () => void;
+
+  constructor(removed: () => void) {
+    this.#removed = removed;
+  }
+
+  get partitions(): number[] {
+    return [...this.#files.keys()]
+      .filter((name) => name.endsWith('.log'))
+      .map((name) => parseInt(name));
+  }
+
+  /** Whether the record with this id would survive a power cut. */
+  has(partition: number, id: string): boolean {
+    const file = this.#files.get(`${partition}.log`);
+    return (
+      file?.isListed === true && file.data.subarray(0, file.syncedBytes).includes(`\t"${id}"\t`)
+    );
+  }
+
+  /** Loses what was not synced, except for a torn half. */
+  cutPower(): void {
+    for (const [name, file] of this.#files) {
+      if (!file.isListed) this.#files.delete(name);
+      file.data = file.data.subarray(0, Math.ceil((file.syncedBytes + file.data.length) / 2));
+    }
+  }
+
+  wipe(): void {
+    this.#files.clear();
+    this.#removed();
+  }
+
+  /** The file system as one process sees it. */
+  mount(): object {
+    const loaded = new Set<string>();
+    return {
+      mkdir: async () => undefined,
+      readdir: async () => [...this.#files.keys()],
+      rm: async (path: string) => {
+        this.#files.delete(basename(path));
+        this.#removed();
+      },
+      open: async (path: string, flags: string) => {
+        if (path === folder || path === '/') return this.#folderHandle(path);
+        const name = basename(path);
+        if (this.#files.has(name) && !loaded.has(name)) await pause(this.loadingMs);
+        loaded.add(name);
+        return this.#handleOf(this.#fileOf(name, flags));
+      },
+    };
+  }
+
+  #fileOf(name: string, flags: string): DiskFile {
+    const file = this.#files.get(name) ?? {
+      data: Buffer.alloc(0),
+      syncedBytes: 0,
+      isListed: false,
+    };
+    if (this.#files.has(name)) return file;
+    if (flags !== 'a') throw failure('ENOENT');
+    if (this.isFull) throw failure('ENOSPC');
+    this.#files.set(name, file);
+    return file;
+  }
+
+  #folderHandle(path: string): object {
+    const sync = async () => {
+      if (path === folder) for (const file of this.#files.values()) file.isListed = true;
+    };
+    return { sync, close: async () => undefined };
+  }
+
+  #handleOf(file: DiskFile): object {
+    const sync = async () => {
+      await pause(5);
+      if (!this.ignoresSync) file.syncedBytes = file.data.length;
+    };
+    return {
+      sync,
+      datasync: sync,
+      close: async () => undefined,
+      read: async (buffer: Buffer, _offset: number, length: number, position: number) => ({
+        bytesRead: file.data.subarray(position, position + length).copy(buffer),
+      }),
+      truncate: async (size: number) => {
+        file.data = file.data.subarray(0, size);
+        file.syncedBytes = Math.min(file.syncedBytes, size);
+      },
+      appendFile: async (bytes: Buffer) => {
+        file.data = Buffer.concat([file.data, this.isFull ? bytes.subarray(0, 12) : bytes]);
+        if (this.isFull) throw failure('ENOSPC');
+      },
+    };
+  }
+}
