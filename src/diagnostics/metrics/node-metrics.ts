@@ -67,5 +67,6 @@ function servicesOf(registry: ServiceRegistry | undefined): Services | undefined
     instances: new Map(names.map((name) => [name, registry.resolve(name, { healthy: false })])),
     freeze: registry.freeze,
     avoidances: registry.avoidances.counts,
+    partitions: names.flatMap((name) => registry.partitionStatus(name) ?? []),
   };
 }

@@ -2,6 +2,7 @@
 
 import type { HistogramCounts } from '../../model/histogram.ts';
 import type { Member } from '../../model/member.ts';
+import type { PartitionStatus } from '../../model/partition-status.ts';
 import type { NodeStats } from '../../node/api.ts';
 import type { RequestTally } from '../../node/observing/request-tally.ts';
 import type { Freeze, ServiceInstance } from '../../registry/api.ts';
@@ -25,4 +26,5 @@ export interface Services {
   readonly freeze: Freeze;
   /** How often this process's clients have avoided each instance. */
   readonly avoidances: Avoidances['counts'];
+  readonly partitions: readonly PartitionStatus[];
 }
