@@ -113,7 +113,9 @@ async function runProject(name, how) {
       ? ['--config', 'test/released/vitest.config.ts']
       : ['--project', name, ...(isAll ? [] : [`--tags-filter=${isLong ? 'long' : '!long'}`])];
   const reporter = join(root, 'scripts', 'sum-reporter.mjs');
-  const args = [...selection, '--reporter=default', `--reporter=${reporter}`];
+  // The titles of the properties are the list of what Folkmoot guarantees.
+  const shown = name === 'property' && isAll ? 'tree' : 'default';
+  const args = [...selection, `--reporter=${shown}`, `--reporter=${reporter}`];
   const ok = await runVitest(args, { ...how, nice: niceness[name], report, log });
   const seconds = Math.round((Date.now() - startedAt) / 1_000);
   return { name, seconds, ...readReport(name, report, ok) };

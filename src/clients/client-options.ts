@@ -5,6 +5,7 @@ import { duration, feature, integer, optional, readOptions } from '../model/opti
 import type { OptionTable, OptionValues } from '../model/option-table.ts';
 import { parseChoice } from '../model/parse-option.ts';
 import type { Registry, ResolveOptions } from '../registry/api.ts';
+import { strategies as registryStrategies } from '../model/strategies.ts';
 import type { Avoidances } from '../registry/lookup/avoidances.ts';
 import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
 import { parseOutlierDetection } from './outlier-options.ts';
@@ -89,15 +90,7 @@ const rankingOptions = {
   preferZone: { parse: optional(parseZonePreference) },
 };
 
-const strategies: readonly NonNullable<ClientOptions['strategy']>[] = [
-  'load-aware',
-  'random',
-  'round-robin',
-  'weighted',
-  'least-rtt',
-  'rendezvous',
-  'zone-first',
-];
+const strategies = ['load-aware', ...registryStrategies] as const;
 
 /** The options that a client passes on to the registry, which validates them. */
 const lookUpOptions = ['healthy', 'minHealthy', 'near', 'strategy', 'zone'] as const;

@@ -1,11 +1,11 @@
 /** The simulated world: machines, the network between them, and the loop that advances time. */
 
+import { DeadlineQueue } from '../core/deadline-queue.ts';
 import { Engine } from '../core/engine.ts';
 import type { Output } from '../core/output.ts';
 import { unmapIp } from '../model/address.ts';
 import { openPacket, sealPacket } from '../wire/packet.ts';
 import { CatalogueHistory } from './catalogue-history.ts';
-import { EventQueue } from './event-queue.ts';
 import type { LinkConditions } from './link.ts';
 import { SimulatedNetwork } from './network.ts';
 import { quantise } from './node-clock.ts';
@@ -63,7 +63,7 @@ export class Cluster implements World<SimulatedNode> {
   script: string | undefined;
   readonly #tethers: TetherLinks;
   readonly #streams: SimulatedStreams;
-  readonly #queue = new EventQueue<Occurrence<SimulatedNode>>(occurrencesMax);
+  readonly #queue = new DeadlineQueue<Occurrence<SimulatedNode>>();
   readonly #nodes = new Map<string, SimulatedNode>();
   readonly #hosts = new Map<string, SimulatedNode>();
   #now = 0;
@@ -135,12 +135,13 @@ export class Cluster implements World<SimulatedNode> {
   }
 
   plan(run: () => void): void {
-    this.schedule({ kind: 'plan', run, time: this.#now, sequence: 0 });
+    this.schedule({ kind: 'plan', run, time: this.#now });
   }
 
   schedule(occurrence: Occurrence<SimulatedNode>): void {
-    if (!this.#queue.push(occurrence))
+    if (this.#queue.size >= occurrencesMax)
       this.fail(`more than ${occurrencesMax} pending packets, streams and timers`);
+    this.#queue.arm(occurrence.time, occurrence);
   }
 
   /**
@@ -150,8 +151,8 @@ export class Cluster implements World<SimulatedNode> {
   runTo(time: number, isHeldUp: () => boolean = never): boolean {
     const queue = this.#queue;
     const until = quantise(time);
-    while (queue.nextTime <= until) {
-      const occurrence = queue.pop() as Occurrence<SimulatedNode>;
+    while (queue.next <= until) {
+      const occurrence = queue.takeDue(until) as Occurrence<SimulatedNode>;
       this.#now = occurrence.time;
       this.#steps += 1;
       this.#happen(occurrence);
@@ -223,7 +224,7 @@ export class Cluster implements World<SimulatedNode> {
   }
 
   #deliver(node: SimulatedNode, datagram: Datagram, delayMs: number): void {
-    this.schedule({ kind: 'datagram', node, datagram, time: this.#now + delayMs, sequence: 0 });
+    this.schedule({ kind: 'datagram', node, datagram, time: this.#now + delayMs });
   }
 
   #lose(node: SimulatedNode, to: string, reason: string): void {

@@ -76,7 +76,7 @@ export class Faults {
     if (forMs === undefined) return;
     const time = this.#cluster.now + forMs;
     const { epoch, pauses } = node;
-    this.#cluster.schedule({ kind: 'resume', node, epoch, pauses, time, sequence: 0 });
+    this.#cluster.schedule({ kind: 'resume', node, epoch, pauses, time });
   }
 
   resume(id: string): void {

@@ -4,7 +4,6 @@ import type { ExchangeFailure } from '../core/input.ts';
 import type { Address } from '../model/address.ts';
 import type { OpenedPacket } from '../wire/packet.ts';
 import type { Security } from '../wire/security.ts';
-import type { Scheduled } from './event-queue.ts';
 
 /** A datagram in transit. */
 export interface Datagram {
@@ -37,6 +36,11 @@ export interface SimulatedStream<Node = unknown> {
 export type ExchangeOutcome =
   | { readonly kind: 'replied'; readonly bytes: Uint8Array }
   | { readonly kind: 'failed'; readonly failure: ExchangeFailure };
+
+interface Scheduled {
+  /** Virtual milliseconds since the simulation began. */
+  readonly time: number;
+}
 
 interface AtNode<Node> extends Scheduled {
   readonly node: Node;

@@ -463,7 +463,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     const time = this.clock.timeOf(this.#running().deadline, this.world.now);
     if (time >= this.#wakeAt) return;
     this.#wakeAt = time;
-    this.world.schedule({ kind: 'wake', node: this, epoch: this.#epoch, time, sequence: 0 });
+    this.world.schedule({ kind: 'wake', node: this, epoch: this.#epoch, time });
   }
 
   #failOnProblem(): void {

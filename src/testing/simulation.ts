@@ -265,7 +265,7 @@ export class Simulation {
   /** Calls `run` after `afterMs` virtual ms, between two steps of the simulation. */
   at(afterMs: number, run: () => void): void {
     const time = this.now + Math.max(0, afterMs);
-    this.#cluster.schedule({ kind: 'plan', run, time, sequence: 0 });
+    this.#cluster.schedule({ kind: 'plan', run, time });
   }
 
   /** Lets `forMs` virtual ms pass. Throws {@link SimulationError} if an invariant is violated. */

@@ -69,7 +69,6 @@ export class SimulatedStreams {
       epoch,
       exchange,
       time,
-      sequence: 0,
     });
     const host = this.#hostAt(to.ip);
     if (host === undefined) {
@@ -140,7 +139,7 @@ export class SimulatedStreams {
       tether: output.tether,
     };
     const time = this.#world.now + afterMs + flightMs;
-    this.#world.schedule({ kind: 'connection', connection, time, sequence: 0 });
+    this.#world.schedule({ kind: 'connection', connection, time });
   }
 
   #end(
@@ -166,7 +165,7 @@ export class SimulatedStreams {
     end: { node: SimulatedNode; epoch: number; exchange: number; outcome: ExchangeOutcome },
   ): void {
     const time = this.#world.now + afterMs;
-    this.#world.schedule({ kind: 'exchange-ended', ...end, time, sequence: 0 });
+    this.#world.schedule({ kind: 'exchange-ended', ...end, time });
   }
 
   #flight(from: SimulatedNode, to: SimulatedNode): number | undefined {

@@ -79,7 +79,6 @@ export class TetherLinks {
       tether,
       hasParted,
       time,
-      sequence: 0,
     });
   }
 

@@ -6,8 +6,7 @@ import { resolveClientOptions } from '../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../src/clients/client-options.ts';
 import { randomInteger, seededRandom } from '../../src/model/random.ts';
 import type { ServiceInstance } from '../../src/registry/api.ts';
-import { EventQueue } from '../../src/testing/event-queue.ts';
-import type { Scheduled } from '../../src/testing/event-queue.ts';
+import { DeadlineQueue } from '../../src/core/deadline-queue.ts';
 import { FakeRegistry, instanceAt } from './fake-registry.ts';
 
 /** How an instance answers one request: after which time, and whether with an error. */
@@ -34,10 +33,6 @@ export interface Outcome {
   readonly asked: ReadonlyMap<number, number>;
 }
 
-interface Event extends Scheduled {
-  readonly run: () => void;
-}
-
 const host = 'log.service.folkmoot';
 
 export function simulateClient(load: Load): Outcome {
@@ -50,9 +45,9 @@ export function simulateClient(load: Load): Outcome {
   registry.random = random;
   const options = resolveClientOptions(load.options ?? {});
   const chooser = new Router(registry.asRegistry(), options, () => now).chooserOf(host) as Chooser;
-  const events = new EventQueue<Event>(Infinity);
+  const events = new DeadlineQueue<() => void>();
   const at = (time: number, run: () => void): void => {
-    events.push({ time, sequence: 0, run });
+    events.arm(time, run);
   };
   const times: number[] = [];
   const asked = new Map<number, number>();
@@ -79,9 +74,9 @@ export function simulateClient(load: Load): Outcome {
     if (instance !== undefined) ask(instance);
   };
   at(0, arrive);
-  for (let next = events.pop(); next !== undefined; next = events.pop()) {
-    now = next.time;
-    next.run();
+  while (events.size > 0) {
+    now = events.next;
+    events.takeDue(now)?.();
   }
   times.sort((a, b) => a - b);
   return { lost, p99: times[Math.floor(times.length * 0.99)] ?? 0, asked };

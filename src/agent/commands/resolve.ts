@@ -3,6 +3,7 @@
 import { Option } from 'commander';
 
 import type { ServiceInstance } from '../../registry/api.ts';
+import { strategies } from '../../model/strategies.ts';
 import { endpointOf } from '../../model/endpoint.ts';
 import { demandFormat, formatOption } from './flags.ts';
 import { askOwn, json, selectionBody, selectionOptions } from './own.ts';
@@ -41,7 +42,7 @@ export const resolveSubcommand: SubcommandSpec<ResolveFlags> = {
     new Option('--near <member>', 'sort by distance from this member; _agent is the agent itself'),
     new Option(
       '--strategy <name>',
-      'random, round-robin, weighted, least-rtt, rendezvous or zone-first; default: random, unless -near or -key is given',
+      `${strategies.slice(0, -1).join(', ')} or ${strategies.at(-1)}; default: random, unless -near or -key is given`,
     ),
     new Option('--key <text>', 'the key to map to an instance, for rendezvous'),
     formatOption(),

@@ -6,6 +6,7 @@ import type { ResolveOptions } from '../api.ts';
 import { selectionOf } from './selection.ts';
 import type { Selection } from './selection.ts';
 import { instancesMax } from '../options/service-values.ts';
+import { strategies } from '../../model/strategies.ts';
 import type { Strategy } from './strategy.ts';
 
 export interface ResolveRequest {
@@ -15,15 +16,6 @@ export interface ResolveRequest {
   readonly key: string;
   readonly minHealthy: number;
 }
-
-const strategies: readonly Strategy[] = [
-  'random',
-  'round-robin',
-  'weighted',
-  'least-rtt',
-  'rendezvous',
-  'zone-first',
-];
 
 export const selectionOptions = ['tag', 'zone', 'hasPort', 'healthy'] as const;
 const resolveOptions = [...selectionOptions, 'near', 'strategy', 'key', 'minHealthy'] as const;

@@ -1,5 +1,7 @@
 /** The strategies that order instances. */
 
+import type { strategies } from '../../model/strategies.ts';
+
 /**
  * The order in which `resolve` returns instances:
  *
@@ -12,5 +14,4 @@
  * - `zone-first`: instances in this node's zone first. Each of the two groups is shuffled. If `near` is given, each
  *   group is sorted by round-trip time instead.
  */
-export type Strategy =
-  'random' | 'round-robin' | 'weighted' | 'least-rtt' | 'rendezvous' | 'zone-first';
+export type Strategy = (typeof strategies)[number];

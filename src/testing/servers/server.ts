@@ -197,7 +197,7 @@ export class Server<App> {
       wallClock: () => machine.clock.wall(cluster.now),
       steadyClock: () => machine.clock.read(cluster.now),
       plan: (afterMs, run) => {
-        cluster.schedule({ kind: 'plan', run, time: cluster.now + afterMs, sequence: 0 });
+        cluster.schedule({ kind: 'plan', run, time: cluster.now + afterMs });
       },
       crashed,
     };

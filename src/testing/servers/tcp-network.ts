@@ -193,7 +193,7 @@ export class TcpNetwork {
   }
 
   #plan(afterMs: number, run: () => void): void {
-    this.#cluster.schedule({ kind: 'plan', run, time: this.#cluster.now + afterMs, sequence: 0 });
+    this.#cluster.schedule({ kind: 'plan', run, time: this.#cluster.now + afterMs });
   }
 
   #trace(from: TcpMachine, to: Destination, action: string, detail: string): void {

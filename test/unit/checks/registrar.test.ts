@@ -380,7 +380,7 @@ describe('runs', () => {
     expect(stage.running).toBe(32);
   });
 
-  it('of one check are never two, even if the end of the first takes longer than it may', async () => {
+  it('of the same check never overlap, even if a run outlasts its timeout', async () => {
     const stage = new Stage();
     stage.does = hanging(stage.clock, 8000);
     await stage.register([{ ...tcp, intervalMs: 1000, timeoutMs: 1000 }]);

@@ -8,8 +8,7 @@ import { resultOfStatus } from '../../../src/clients/trial.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import type { Random } from '../../../src/model/random.ts';
 import type { ServiceRecord } from '../../../src/model/service.ts';
-import { EventQueue } from '../../../src/testing/event-queue.ts';
-import type { Scheduled } from '../../../src/testing/event-queue.ts';
+import { DeadlineQueue } from '../../../src/core/deadline-queue.ts';
 import { FakeNode } from '../registry/fake-node.ts';
 
 export interface Scene {
@@ -67,9 +66,8 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
     const router = new Router(registry, resolveClientOptions(options), () => now, chance);
     return router.chooserOf('web.service.folkmoot') as Chooser;
   });
-  const events = new EventQueue<Scheduled & { run(): void }>(Infinity);
-  const after = (ms: number, run: () => void): void =>
-    void events.push({ time: now + ms, sequence: 0, run });
+  const events = new DeadlineQueue<() => void>();
+  const after = (ms: number, run: () => void): void => events.arm(now + ms, run);
   const lanes = new Map<number, { busy: number; queue: (() => void)[] }>();
   const calls: Call[] = [];
 
@@ -112,9 +110,9 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
   for (const [at, happen] of Object.entries(scene.events ?? {}))
     after(Number(at), () => happen(node));
   send(0);
-  for (let next = events.pop(); next !== undefined; next = events.pop()) {
-    now = next.time;
-    next.run();
+  while (events.size > 0) {
+    now = events.next;
+    events.takeDue(now)?.();
   }
   return calls;
 }

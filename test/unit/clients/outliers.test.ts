@@ -31,12 +31,15 @@ describe('of ten instances', () => {
   it.each([
     ['answers with errors', { afterMs: 5, isError: true }],
     ['does not answer', { afterMs: Infinity }],
-  ])('one %s: a tenth of the requests is lost, or one in some hundred', (_, ill) => {
-    const [plain, detected] = [fiveMinutes(ill), fiveMinutes(ill, true)];
-    expect(plain.lost).toBeGreaterThan(2_700);
-    expect(detected.lost).toBeLessThan(75);
-    expect(detected.p99).toBeLessThanOrEqual(30);
-  });
+  ])(
+    'one %s, and outlier detection cuts the lost requests from a tenth to almost none',
+    (_, ill) => {
+      const [plain, detected] = [fiveMinutes(ill), fiveMinutes(ill, true)];
+      expect(plain.lost).toBeGreaterThan(2_700);
+      expect(detected.lost).toBeLessThan(75);
+      expect(detected.p99).toBeLessThanOrEqual(30);
+    },
+  );
 
   it('one answers slowly: the 99th percentile is its time, or that of the others', () => {
     const slow = { afterMs: 800 };

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { ipToBytes } from '../../../src/model/address.ts';
 import type { Ping } from '../../../src/model/message.ts';
-import { openPacket } from '../../../src/wire/packet.ts';
 import { Harness, addressOf, alive } from './harness.ts';
 
 const others = ['b', 'c', 'd', 'e'];
@@ -14,9 +13,6 @@ function probing(changes: object = {}): { readonly node: Harness; readonly ping:
   if (ping === undefined) throw new Error('no probe was started');
   return { node, ping };
 }
-
-const kindsOf = (packet: Uint8Array) =>
-  openPacket(packet, { keyring: undefined, label: '' }).messages.map(({ kind }) => kind);
 
 const ack = (sequence: number) => ({ kind: 'ack', sequence, payload: null }) as const;
 const nack = (sequence: number) => ({ kind: 'nack', sequence }) as const;
