@@ -12,7 +12,7 @@ import { tellStory } from './tell.ts';
 const isQuick = ({ nodes, steps }: Story): boolean =>
   nodes <= 8 && steps.every(({ forMs }) => forMs <= 120_000);
 
-async function check(drawn: fc.Arbitrary<Story>, numRuns: number): Promise<void> {
+async function expectRecovery(drawn: fc.Arbitrary<Story>, numRuns: number): Promise<void> {
   const seen = { events: 0, firewalls: 0, slowestMs: 0 };
   const property = fc.asyncProperty(drawn, async (story) => {
     const { events, hadFirewall, tookMs } = await tellStory(story);
@@ -25,10 +25,10 @@ async function check(drawn: fc.Arbitrary<Story>, numRuns: number): Promise<void>
 }
 
 it('a cluster becomes whole again after restarts, moves, pauses and cuts', () =>
-  check(stories.filter(isQuick), 100));
+  expectRecovery(stories.filter(isQuick), 100));
 
 it(
   'a cluster of up to 30 becomes whole again after outages of up to an hour',
   { tags: 'long' },
-  () => check(stories, 300),
+  () => expectRecovery(stories, 300),
 );
