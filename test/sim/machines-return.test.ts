@@ -26,6 +26,7 @@ describe('a simulated server', () => {
     const cluster = await startCluster({ nodes: 3 }, () => null);
     expect(() => cluster.add('n4', { ip: '10.0.0.2' })).toThrow(/stop n2 first/);
     expect(() => cluster.add('n4', { ip: 'n2' })).toThrow(/Give an IP address/);
+    expect(() => cluster.crash('n2', { hots: true } as object)).toThrow(/Did you mean 'host'/);
     await cluster.stop('n2');
     cluster.add('n4', { ip: '10.0.0.2' });
     expect(() => cluster.restart('n2')).toThrow(/stop n4 first/);

@@ -76,7 +76,7 @@ export const metrics: readonly Metric[] = [
   ofThread(
     'gauge',
     'folkmoot_cut_off',
-    '1 while this node cannot reach most members, which is probably its own fault',
+    '1 while fewer than a third of the members answer this node, until it has given up on the silent ones',
     ({ isCutOff }) => Number(isCutOff === true),
   ),
   ofThread('counter', 'folkmoot_probes_total', 'Probes of other members', ({ probes }) => probes),

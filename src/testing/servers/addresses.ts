@@ -24,7 +24,11 @@ export class Addresses {
     if (isIP(ip) === 0) throw optionError('ip', ip, 'Give an IP address, such as 10.9.0.1.');
     for (const [other, taken] of this.#byName) {
       if (taken === ip && other !== name && this.#isRunning(other)) {
-        throw optionError('ip', ip, `Give another address, or stop ${other} first.`);
+        throw optionError(
+          'ip',
+          ip,
+          `${other} has that address now: give ${name} another, or stop ${other} first.`,
+        );
       }
     }
     this.#byName.set(name, ip);

@@ -2,6 +2,7 @@
 
 import { gossipPort } from '../../model/default-ports.ts';
 import { errorMessage } from '../../model/error-message.ts';
+import { refuseMistyped } from '../../model/known-options.ts';
 import type { FolkmootNode, StopOptions } from '../../node/api.ts';
 import { optionError } from '../../node/options/option-values.ts';
 import { receiveBufferBytesDefault } from '../../node/options/profiles.ts';
@@ -152,7 +153,9 @@ export class TestCluster<App> {
   }
 
   /** Ends the process of a server, like `kill -9`. Throws `ERR_STATE` if the server is not running. */
-  crash(name: string, { host, thread }: CrashOptions = {}): void {
+  crash(name: string, options: CrashOptions = {}): void {
+    refuseMistyped(options, ['host', 'thread']);
+    const { host, thread } = options;
     const reason = thread === true ? 'thread-lost' : 'crashed';
     this.#server(name).crash(host === true ? 'host-down' : reason);
   }
@@ -184,10 +187,11 @@ export class TestCluster<App> {
    * Starts a server that is down, or whose code has shut its node down. A new process runs the server's code again.
    * Throws `ERR_STATE` for any other server, and `ERR_OPTION` if a running server has the address.
    */
-  restart(name: string, { ip }: AddressOptions = {}): void {
+  restart(name: string, options: AddressOptions = {}): void {
+    refuseMistyped(options, ['ip']);
     const server = this.#server(name);
     if (server.canStart) {
-      this.#addresses.assign(name, ip);
+      this.#addresses.assign(name, options.ip);
       this.#tcp?.add(this.#addresses.machineOf(server.machine));
     }
     server.start();
