@@ -26,6 +26,9 @@ const unaskedTicksMax = 2 * ticksPerCheck;
 /** Maximum number of open probes for one machine. The oldest one is closed first. */
 const probesMax = 8;
 
+/** With these errors, this process or its machine lacks the resources to send a probe. */
+const unsentCodes = new Set<unknown>(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM', 'EADDRNOTAVAIL']);
+
 /** `unknown` means that the first probes are still under way. */
 export type MachineState = 'up' | 'unknown' | 'gone';
 
@@ -110,8 +113,10 @@ function probe(machine: Machine): void {
   const socket = connect({ host: address.ip, port: address.port });
   if (machine.hasRefused) socket.on('connect', answered);
   socket.on('end', answered).on('error', (error) => {
-    machine.hasRefused ||= errorCode(error) === 'ECONNREFUSED';
-    if (errorCode(error) === 'ECONNREFUSED' || errorCode(error) === 'ECONNRESET') answered();
+    const code = errorCode(error);
+    machine.hasRefused ||= code === 'ECONNREFUSED';
+    if (code === 'ECONNREFUSED' || code === 'ECONNRESET') answered();
+    else if (unsentCodes.has(code)) machine.unanswered = Math.max(0, machine.unanswered - 1);
   });
   socket.end().resume().unref();
   machine.unanswered += 1;

@@ -1,10 +1,10 @@
 /** When a silent request makes its client ping the instance's node, and when the request is ended. */
 
 import { once } from 'node:events';
-import { connect } from 'node:net';
+import { connect, Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import { InFlight } from '../../../src/clients/in-flight.ts';
 import { SilenceWatch } from '../../../src/clients/silence-watch.ts';
@@ -208,4 +208,28 @@ it('does not move a request while the machine of a silent node refuses the gossi
   await waitFor(() => pings >= 5);
   watch.close();
   expect([asked.unreachables, asked.errors]).toEqual([0, []]);
+});
+
+it('does not end a request while the client has no descriptor for a probe', async () => {
+  vi.useFakeTimers();
+  let code = 'EMFILE';
+  const dial = vi.spyOn(Socket.prototype, 'connect').mockImplementation(function (this: Socket) {
+    return this.destroy(Object.assign(new Error(code), { code }));
+  });
+  const fake = new FakeRegistry();
+  fake.set([failed]);
+  const registry = { ...fake.asRegistry(), gossipAddressOf: () => ({ ip: '127.0.0.1', port: 1 }) };
+  const watch = new SilenceWatch(registry, 1_000, () => Date.now());
+  onTestFinished(() => {
+    watch.close();
+    dial.mockRestore();
+    vi.useRealTimers();
+  });
+  const asked = new Asked(instance);
+  watch.add(asked);
+  await vi.advanceTimersByTimeAsync(30_000);
+  expect(asked.errors).toEqual([]);
+  code = 'EHOSTUNREACH';
+  await vi.advanceTimersByTimeAsync(3_000);
+  expect(asked.errors).toHaveLength(1);
 });
