@@ -8,7 +8,7 @@ import type { FailedAttempt } from '../chooser.ts';
 import { Dial } from './dial.ts';
 import type { Route } from './dial.ts';
 import { Link } from './link.ts';
-import { isUnderTls } from './node-internals.ts';
+import { isUnderTls, onActivity } from './node-internals.ts';
 import { RedialingSocket } from './redialing-socket.ts';
 
 export class ChoosingSocket extends RedialingSocket {
@@ -18,6 +18,11 @@ export class ChoosingSocket extends RedialingSocket {
   #link: Link | undefined;
   /** Whether `close` was emitted before the handle had closed. */
   #isCloseEmitted = false;
+
+  static {
+    // Under TLS, `push` is not called. Without this, an answered write could not be told from one that came last.
+    onActivity(this.prototype, (socket) => #link in socket && socket.#link?.listen());
+  }
 
   constructor(route: Route) {
     super();
@@ -73,7 +78,7 @@ export class ChoosingSocket extends RedialingSocket {
   }
 
   override push(chunk: unknown, encoding?: BufferEncoding): boolean {
-    if (chunk !== null) this.#link?.heard();
+    if (chunk !== null) this.#link?.listen();
     return super.push(chunk, encoding);
   }
 

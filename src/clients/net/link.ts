@@ -44,9 +44,13 @@ export class Link extends InFlight {
     this.#setWaiting(true);
   }
 
-  heard(): void {
-    this.#read = this.received;
-    this.#written = this.#socket.bytesWritten;
+  /** Ends the wait if data has arrived since the last call. */
+  listen(): void {
+    const { received } = this;
+    if (received === this.#read) return;
+    this.#read = received;
+    // `bytesWritten` adds up all queued writes, which is too slow to do at each read.
+    if (this.#socket.writableLength === 0) this.#written = this.#socket.bytesWritten;
     this.#setWaiting(false);
   }
 

@@ -1,6 +1,7 @@
 /**
  * The undocumented parts of `net.Socket` that a socket by name relies on. Node.js has no public way to let one socket
- * try several ports. `test/property/clients/differential-net.test.ts` fails if one of these parts changes.
+ * try several ports, or to see the reads of a TLS socket from below. `test/property/clients/differential-net.test.ts` or
+ * `test/unit/clients/connect.test.ts` fails if one of these parts changes.
  */
 
 import { Socket } from 'node:net';
@@ -21,4 +22,18 @@ export function keepStreamState(prototype: Socket): void {
   (prototype as Socket & Internals)._undestroy = function () {
     if (this.destroyed) (Socket.prototype as Socket & Internals)._undestroy.call(this);
   };
+}
+
+/**
+ * Calls `listener` when a socket, or a TLS socket on top of it, has read or is about to write. Node.js then follows the
+ * chain of `_parent` to restart the timeouts. A TCP socket is the end of that chain.
+ */
+export function onActivity(prototype: Socket, listener: (socket: Socket) => unknown): void {
+  Object.defineProperty(prototype, '_parent', {
+    get(this: Socket) {
+      listener(this);
+      return null;
+    },
+    set() {},
+  });
 }

@@ -289,6 +289,21 @@ describe('TLS on top of a socket to a service', () => {
     expect([errors.length, sockets.length]).toEqual([1, 1]);
   });
 
+  it('stays open when the instance is lost, unless a write has followed the last answer', async () => {
+    const answer = (peer: tls.TLSSocket) =>
+      peer.on('data', (data) => String(data) === 'PING' && peer.write('PONG'));
+    const [idle, asking] = [await secured(answer), await secured(answer)];
+    for (const { socket, fake, instance } of [idle, asking]) {
+      socket.write('PING');
+      await once(socket, 'data');
+      fake.set([{ ...instance, nodeStatus: 'failed' }]);
+    }
+    asking.socket.write('WAIT');
+    await asking.closed;
+    expect([idle.errors, asking.errors]).toEqual([[], ['ERR_INSTANCE_LOST']]);
+    idle.socket.destroy();
+  });
+
   it('reports one error if the instance is lost during a write', async () => {
     const { socket, fake, instance, errors, closed } = await secured((peer) => peer.pause());
     socket.write(Buffer.alloc(16e6));
@@ -325,6 +340,23 @@ it('hands short writes to the kernel at once, so that destroy() loses none', asy
   for (const word of ['one ', 'two ', 'three']) socket.write(word);
   socket.destroy();
   expect(await text(await waitFor(() => sockets[0]))).toBe('one two three');
+});
+
+it('does not add up its queued writes at each read', async () => {
+  const { instance, sockets } = await listen(createServer());
+  const socket = connect(registryOf(instance).registry, 'log');
+  await once(socket, 'connect');
+  const peer = await waitFor(() => sockets[0]);
+  socket.cork();
+  socket.write('queued');
+  const bytesWritten = vi.spyOn(socket, 'bytesWritten', 'get');
+  for (let count = 0; count < 200; count += 1) {
+    peer.write('+');
+    await once(socket, 'data');
+  }
+  // A timer reads it four times a second.
+  expect(bytesWritten.mock.calls.length).toBeLessThan(100);
+  socket.destroy();
 });
 
 it("lets node:http2 turn Nagle's algorithm off", async () => {
