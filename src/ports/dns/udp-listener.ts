@@ -91,7 +91,7 @@ export class UdpListener {
     if (!this.#hasSocketPerAddress || performance.now() - this.#scannedAt < scanMsMin) return;
     this.#scannedAt = performance.now();
     const { ip: wildcard } = this.#address;
-    const present = addressesUnder(wildcard);
+    const present = ownAddresses();
     if (present === undefined || !this.#sockets.has(wildcard)) return;
     const lost = [...this.#sockets.keys()].filter((ip) => ip !== wildcard && !present.has(ip));
     const added = [...present].filter((ip) => !this.#sockets.has(ip));
@@ -102,13 +102,11 @@ export class UdpListener {
   }
 }
 
-/** The addresses that a wildcard stands for, or `undefined` if they cannot be read, as without free descriptors. */
-function addressesUnder(wildcard: string): ReadonlySet<string> | undefined {
+/** The machine's addresses, or `undefined` if they cannot be read, as without free descriptors. */
+function ownAddresses(): ReadonlySet<string> | undefined {
   try {
     const ips = Object.entries(networkInterfaces()).flatMap(([name, list = []]) =>
-      list
-        .filter(({ family }) => family === 'IPv4' || wildcard === '::')
-        .map(({ address, scopeid }) => (scopeid ? `${address}%${name}` : address)),
+      list.map(({ address, scopeid }) => (scopeid ? `${address}%${name}` : address)),
     );
     return new Set(ips.slice(0, addressSocketsMax));
   } catch {

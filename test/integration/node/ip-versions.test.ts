@@ -17,6 +17,7 @@ const noIpv6 = fileURLToPath(new URL('../../support/no-ipv6.c', import.meta.url)
 const [ipv4, ipv6] = ['10.9.9.3', '[fd00:9::3]'];
 const addIpv4 = 'ip address add 10.9.9.3/24 dev eth0';
 const addIpv6 = 'ip address add fd00:9::3/64 dev eth0 nodad';
+const bindIpv6Only = 'echo 1 >/proc/sys/net/ipv6/bindv6only';
 
 /** Runs the program in a new network, after the shell commands `setUp`. */
 async function unanswered(setUp: readonly string[], hosts: readonly string[]): Promise<unknown> {
@@ -44,7 +45,10 @@ describe.runIf(hasNamespaces).concurrent('gossip, RPC, HTTP and DNS on 0.0.0.0 a
   });
 
   it('answer over IPv4 even if IPv6 sockets do not receive it', async () => {
-    const setUp = [addIpv4, 'echo 1 >/proc/sys/net/ipv6/bindv6only'];
-    expect(await unanswered(setUp, [ipv4])).toEqual([]);
+    expect(await unanswered([addIpv4, bindIpv6Only], [ipv4])).toEqual([]);
+  });
+
+  it('answer over both IP versions even if no socket receives both', async () => {
+    expect(await unanswered([addIpv4, addIpv6, bindIpv6Only], [ipv4, ipv6])).toEqual([]);
   });
 });
