@@ -1,14 +1,17 @@
 /** Validates the merged configuration by Serf's rules, and derives the settings of the agent. */
 
 import { formatAddress, isLoopback, sameAddress } from '../../model/address.ts';
+import { rpcPort } from '../../model/default-ports.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import { limitOptions } from '../../node/options/limits.ts';
 import type { LimitsInput } from '../../node/options/limits.ts';
 import { nodeOptions } from '../../node/options/node-options.ts';
 import type { NodeOptions } from '../../node/options/node-options.ts';
-import { parseKey, parseName, parseTags } from '../../node/options/option-values.ts';
+import { isWildcard, parseKey, parseName, parseTags } from '../../node/options/option-values.ts';
 import { snapshotOptions } from '../../node/options/snapshot-option.ts';
 import type { SnapshotInput } from '../../node/options/snapshot-option.ts';
+import { consulHttpPort } from '../../ports/consul-http/access.ts';
+import { dnsPort } from '../../ports/dns/dns-limits.ts';
 import { logLevels, parseLogLevel } from '../../ports/rpc/log-level.ts';
 import type { LogLevel } from '../../ports/rpc/log-level.ts';
 import type { RpcServerOptions } from '../../ports/rpc/server/rpc-server.ts';
@@ -53,6 +56,12 @@ export async function resolveConfig(
   if (config.validateNodeNames === true) refuseUnusualName(merged, config.nodeName ?? hostName);
   const join = resolveJoin(merged, warnings);
   const addresses = await resolveAddresses(merged, network);
+  refuseSharedAddress(merged, addresses);
+  if (addresses.advertise !== undefined && isWildcard(addresses.advertise.ip)) {
+    warnings.push(
+      `${merged.origin('advertise')}: other machines cannot reach this node at '${config.advertise}'. Give an address of this machine, or drop the setting.`,
+    );
+  }
   const name = named(merged, 'nodeName', () => parseName(config.nodeName ?? hostName));
   return {
     /** The options for the gossip node. The logger and the tags from a tags file are added later. */
@@ -171,12 +180,26 @@ function resolveKey({ config, origin }: MergedConfig): Uint8Array | undefined {
   }
 }
 
-function resolveRpc(merged: MergedConfig, { rpc: listen, bind }: AgentAddresses): RpcServerOptions {
-  const { rpcAuth = '', allowUnauthenticatedRpc } = merged.config;
-  if (listen.port !== 0 && sameAddress(listen, bind)) {
-    const text = `${formatAddress(listen)} is the address of gossip (-bind) already. Give RPC another port, such as 7373.`;
-    throw configError(merged.origin('rpcAddr'), text);
+/** Without this check, the agent would blame another process for a port that it has taken itself. */
+function refuseSharedAddress({ origin }: MergedConfig, addresses: AgentAddresses): void {
+  const taken = [{ by: 'gossip (-bind)', address: addresses.bind }];
+  for (const [name, by, address, usual] of [
+    ['rpcAddr', 'RPC', addresses.rpc, rpcPort],
+    ['dnsAddr', 'DNS', addresses.dns, dnsPort],
+    ['httpAddr', 'HTTP', addresses.http, consulHttpPort],
+  ] as const) {
+    if (address === undefined || address.port === 0) continue;
+    const other = taken.find((one) => sameAddress(one.address, address));
+    if (other !== undefined) {
+      const text = `${formatAddress(address)} is the address of ${other.by} already. Give ${by} another port, such as ${usual}.`;
+      throw configError(origin(name), text);
+    }
+    taken.push({ by, address });
   }
+}
+
+function resolveRpc(merged: MergedConfig, { rpc: listen }: AgentAddresses): RpcServerOptions {
+  const { rpcAuth = '', allowUnauthenticatedRpc } = merged.config;
   const isOpen = rpcAuth === '' && !isLoopback(listen.ip);
   if (isOpen && allowUnauthenticatedRpc !== true) {
     const text = `The RPC address ${formatAddress(listen)} can be reached from other machines, and no rpc_auth is set: whoever connects controls this node. Set rpc_auth (FOLKMOOT_RPC_AUTH), listen on 127.0.0.1, or allow it (-allow-unauthenticated-rpc).`;

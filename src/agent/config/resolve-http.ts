@@ -6,6 +6,7 @@ import type { ConsulApiOptions } from '../../ports/consul-http/open-consul-http.
 import { resolveServerTls } from '../../ports/consul-http/server-tls.ts';
 import type { ServerTls, ServerTlsOptions } from '../../ports/consul-http/server-tls.ts';
 import type { Address } from '../../model/address.ts';
+import { problemOf } from '../../model/option-error.ts';
 import { loadBytes } from '../../system/read-text.ts';
 import { configError, named } from './config-error.ts';
 import { configFileBytesMax } from './config-files.ts';
@@ -53,10 +54,14 @@ export async function resolveHttp(
 
 const tlsFiles = ['httpCertFile', 'httpKeyFile', 'httpCaFile'] as const;
 
+const tlsFileOf: Readonly<Record<string, (typeof tlsFiles)[number]>> = {
+  'tls.key': 'httpKeyFile',
+  'tls.ca': 'httpCaFile',
+};
+
 /** Reads the TLS certificates of the HTTP API. Returns `undefined` if none are configured. */
 async function resolveTls(merged: MergedConfig): Promise<ServerTls | undefined> {
-  const first = tlsFiles.find((name) => merged.config[name] !== undefined);
-  if (first === undefined) return undefined;
+  if (tlsFiles.every((name) => merged.config[name] === undefined)) return undefined;
   const load = async (name: (typeof tlsFiles)[number]): Promise<Buffer | undefined> => {
     const path = merged.config[name];
     try {
@@ -71,6 +76,15 @@ async function resolveTls(merged: MergedConfig): Promise<ServerTls | undefined> 
   const key = await load('httpKeyFile');
   const ca = await load('httpCaFile');
   const options = { cert, key, ...(ca !== undefined && { ca }) };
-  // The cast is safe: `resolveServerTls` itself throws if the certificate or the key is missing.
-  return named(merged, first, () => resolveServerTls(options as ServerTlsOptions));
+  try {
+    // The cast is safe: `resolveServerTls` itself throws if the certificate or the key is missing.
+    return resolveServerTls(options as ServerTlsOptions);
+  } catch (error) {
+    const problem = problemOf(error);
+    if (problem === undefined) throw error;
+    const name = tlsFileOf[problem.option] ?? 'httpCertFile';
+    const path = merged.config[name];
+    const fault = path === undefined ? 'it is not set' : `'${path}' cannot be used`;
+    throw configError(merged.origin(name), `${fault}. ${problem.remedy}`, error);
+  }
 }

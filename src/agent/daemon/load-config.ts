@@ -68,7 +68,10 @@ export class ConfigLoader {
 }
 
 function missingKey(files: readonly ConfigSource[], config: AgentConfig): readonly string[] {
-  const empty = files.filter(({ isEmpty }) => isEmpty).map(({ where }) => where);
+  // A template with an unset variable leaves an empty key.
+  const empty = files
+    .filter((file) => file.isEmpty === true || file.config.encryptKey === '')
+    .map(({ where }) => where);
   if (empty.length === 0 || (config.encryptKey ?? config.keyringFile) !== undefined) return [];
   return [
     `No key is set, so the agent runs unencrypted. If the key was in ${empty.join(' or ')}, restore that file and restart the agent.`,

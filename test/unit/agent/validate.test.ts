@@ -13,6 +13,9 @@ import { runProgram } from '../../../src/agent/program.ts';
 import { noHost } from './commands/cli.ts';
 import { network } from './config/resolve-stage.ts';
 
+// The program loads this command on demand. On a busy machine, that would use up the first test's time.
+await import('../../../src/agent/validate.ts');
+
 let folder = '';
 
 beforeEach(() => {
@@ -67,6 +70,11 @@ describe('validate', () => {
   ])('reads the file of -%s', async (flag, text) => {
     const result = await validate({ other: 'a letter\n' }, `-${flag}=${folder}/other`);
     expect(result).toEqual({ exitCode: 1, out: '', err: expect.stringContaining(text) });
+  });
+
+  it('warns of a wildcard as the advertised address', async () => {
+    const { err } = await validate({}, '-advertise=0.0.0.0');
+    expect(err).toContain("-advertise: other machines cannot reach this node at '0.0.0.0'.");
   });
 
   it('accepts a snapshot with members', async () => {
@@ -149,6 +157,27 @@ describe('a refusal', () => {
     expect(err).toMatch(/^==> a\.json: \w+: web: /);
   });
 
+  it.each([
+    [
+      { http_addr: '127.0.0.1:7373' },
+      'a.json: http_addr: 127.0.0.1:7373 is the address of RPC already.',
+    ],
+    [
+      { dns_addr: '127.0.0.1:8500', http_addr: '127.0.0.1' },
+      'a.json: http_addr: 127.0.0.1:8500 is the address of DNS already.',
+    ],
+    [{ start_join: ['10.0.0.1,10.0.0.2'] }, "a.json: start_join: '10.0.0.1,10.0.0.2' is not"],
+  ])('of %j comes before the start', async (file, text) => {
+    const result = await validate({ 'a.json': file });
+    expect(result).toMatchObject({ exitCode: 1, err: expect.stringContaining(text) });
+  });
+
+  it.each(['cert', 'key', 'ca'])('of a wrong %s names its own key and path', async (part) => {
+    const file = { http_addr: '127.0.0.1', [`http_${part}_file`]: join(folder, 'wrong') };
+    const { err } = await validate({ wrong: 'hush', 'a.json': file });
+    expect(err).toContain(`a.json: http_${part}_file: 'wrong' cannot be used. The file must be`);
+  });
+
   it('of a check names its own file, and not that of its service or of another check', async () => {
     for (const owner of [{}, { service_id: 'web' }]) {
       const files = {
@@ -177,6 +206,11 @@ describe('a part of a file that has no effect', () => {
       'b.json: registry: false is ignored. It cannot undo a.json: registry.',
     ],
     [{ 'a.json': { zone: 'a' }, 'b.json': { zone: '' } }, 'b.json: zone: "" is ignored'],
+    [
+      { 'a.json': { retry_join: ['10.0.0.1,10.0.0.2'] } },
+      "a.json: retry_join: '10.0.0.1,10.0.0.2' is not a valid address, and is skipped.",
+    ],
+    [{ 'a.json': { encrypt_key: '' } }, 'the agent runs unencrypted. If the key was in a.json'],
     [{ 'a.json': { handler_concurrency: 0 } }, 'a.json: handler_concurrency: 0 counts as not set'],
     [
       { 'a.json': { http_cert_file: 'cert.pem' } },
