@@ -67,8 +67,9 @@ export class OwnEntries {
     own.record = body === null ? null : this.#decoded(id, body);
     own.version = this.#version;
     this.#show(own);
+    const isWithdrawal = before !== null && own.record?.mode !== 'serving';
     try {
-      await this.#options.patience.wait(this.#write(own));
+      await this.#options.patience.wait(this.#write(own), isWithdrawal);
       return { ok: true, value: { kind: 'put-services', version: own.version, complete: true } };
     } catch (error) {
       if (!FolkmootError.is(error)) throw error;

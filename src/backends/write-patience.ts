@@ -9,17 +9,52 @@ import type { Clock } from '../registry/clock.ts';
 /** How long the server may answer nothing at all before callers stop waiting for it. */
 export const patienceMs = 2_000;
 
+/**
+ * The same for a write that takes an instance out of use. It is longer, because the caller is about to close its port or
+ * to exit, so a queued write would come late or never.
+ */
+export const withdrawalPatienceMs = 5_000;
+
 export class WritePatience {
+  readonly #offers: Patience;
+  readonly #withdrawals: Patience;
+
+  constructor(clock: Clock) {
+    this.#offers = new Patience(clock, patienceMs);
+    this.#withdrawals = new Patience(clock, withdrawalPatienceMs);
+  }
+
+  /** Waits for `write`, and throws its error. Resolves early if the server is silent. */
+  wait(write: Promise<void>, isWithdrawal: boolean): Promise<void> {
+    return (isWithdrawal ? this.#withdrawals : this.#offers).wait(write);
+  }
+
+  /** Records that the server has answered a request. */
+  answered(): void {
+    this.#offers.answered();
+    this.#withdrawals.answered();
+  }
+
+  /** Releases all callers. Later callers do not wait either, until the server answers again. */
+  end(): void {
+    this.#offers.end();
+    this.#withdrawals.end();
+  }
+}
+
+/** The callers that give up together after `limitMs` of silence. */
+class Patience {
   readonly #clock: Clock;
+  readonly #limitMs: number;
   readonly #waiters = new Set<Deferred>();
   #cancel: (() => void) | undefined;
   #isOver = false;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, limitMs: number) {
     this.#clock = clock;
+    this.#limitMs = limitMs;
   }
 
-  /** Waits for `write`, and throws its error. Resolves early if the server is silent. */
   async wait(write: Promise<void>): Promise<void> {
     const waiter = new Deferred();
     if (this.#isOver) waiter.resolve();
@@ -33,13 +68,11 @@ export class WritePatience {
     }
   }
 
-  /** Records that the server has answered a request. */
   answered(): void {
     this.#isOver = false;
     this.#restart();
   }
 
-  /** Releases all callers. Later callers do not wait either, until the server answers again. */
   end(): void {
     this.#isOver = true;
     for (const waiter of this.#waiters) waiter.resolve();
@@ -48,6 +81,6 @@ export class WritePatience {
   #restart(): void {
     this.#cancel?.();
     this.#cancel =
-      this.#waiters.size === 0 ? undefined : this.#clock.after(patienceMs, () => this.end());
+      this.#waiters.size === 0 ? undefined : this.#clock.after(this.#limitMs, () => this.end());
   }
 }

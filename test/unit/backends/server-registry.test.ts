@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import type { Entry } from '../../../src/backends/backend.ts';
 import { resolveServerOptions } from '../../../src/backends/server-options.ts';
 import { openServerRegistry } from '../../../src/backends/server-registry.ts';
-import { patienceMs } from '../../../src/backends/write-patience.ts';
+import { patienceMs, withdrawalPatienceMs } from '../../../src/backends/write-patience.ts';
 import { Deferred } from '../../../src/model/deferred.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import type { Registry } from '../../../src/registry/api.ts';
@@ -242,6 +242,45 @@ describe('a registry on a server', () => {
     back.resolve();
     await waitFor(() => server.entries.get('a/log')?.record.port === 2);
     await registry.close();
+  });
+
+  it.each([
+    ['drain', (registry: Registry) => registry.drain({ graceMs: 0 }), 'draining'],
+    ['maintenance', (registry: Registry) => registry.maintenance(true), 'maintenance'],
+    ['close', (registry: Registry) => registry.close(), undefined],
+  ])('waits in %s until a slow server has the change', async (_name, withdraw, mode) => {
+    const server = new FakeServer();
+    const { registry, clock } = await open(server);
+    await registry.register({ service: 'log', port: 1 });
+    const back = new Deferred();
+    server.hang = back.promise;
+    server.log.length = 0;
+    const stored = withdraw(registry).then(() => server.entries.get('a/log')?.record.mode);
+    await waitFor(() => server.log.some((request) => request.endsWith('a/log')));
+    await pass(clock, 2 * patienceMs);
+    back.resolve();
+    await pass(clock, 1_000);
+    expect(await stored).toBe(mode);
+    await registry.close();
+  });
+
+  it('stops waiting for a drain when the server stays silent, and then closes at once', async () => {
+    const server = new FakeServer();
+    const backend = server.connect();
+    server.connect = () => ({
+      ...backend,
+      renew: async (...given) => (await server.hang, backend.renew(...given)),
+    });
+    const { registry, clock } = await open(server);
+    const log = await registry.register({ service: 'log', port: 1 });
+    server.hang = new Deferred().promise;
+    server.log.length = 0;
+    const draining = log.drain({ graceMs: 0 });
+    await waitFor(() => server.log.includes('put a/log'));
+    await pass(clock, withdrawalPatienceMs + 1_000);
+    await draining;
+    await registry.close();
+    expect(server.log).toContain('close');
   });
 
   it('still tells a late subscriber whether it was frozen when it closed', async () => {
