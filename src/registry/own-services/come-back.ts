@@ -21,20 +21,22 @@ export function comeBackWhen(registration: Registration, isWell: IsWell): void {
   if ('isWell' in registration) registration.isWell = isWell;
 }
 
-/** Calls `comeBack` when the expired registration is well again, until that succeeds. */
+/** Calls `comeBack` when the expired registration is well again, until that succeeds or the registry is closed. */
 export function awaitRecovery(
   registration: Returning,
   comeBack: () => Promise<void>,
+  isClosed: () => boolean,
   log: NodeLogger,
 ): void {
   if (registration.isWell === undefined) return;
   const ask = async (): Promise<void> => {
+    if (isClosed()) return;
     try {
       if ((await registration.isWell?.()) === true) return await comeBack();
     } catch (error) {
       log.warn({ id: registration.id, err: error }, 'a service could not be registered again');
     }
-    return awaitRecovery(registration, comeBack, log);
+    return awaitRecovery(registration, comeBack, isClosed, log);
   };
   systemClock.after(askEveryMs, () => void ask()); // Never rejects.
 }

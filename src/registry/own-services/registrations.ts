@@ -133,7 +133,8 @@ export class Registrations {
     const registration = this.get(id);
     if (registration === undefined) return;
     registration.end();
-    awaitRecovery(registration, () => registration.comeBack(check), this.#options.log);
+    const comeBack = (): Promise<void> => registration.comeBack(check);
+    awaitRecovery(registration, comeBack, () => this.#isClosed, this.#options.log);
     this.#changed(false).catch((error: unknown) => {
       this.#options.log.warn({ id, err: error }, 'the end of a service could not be saved');
     });

@@ -3,10 +3,11 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { FolkmootError } from '../../../src/model/error.ts';
 import type { Registry } from '../../../src/registry/api.ts';
+import { systemClock } from '../../../src/registry/clock.ts';
 import { dualRegistry } from '../../../src/registry/dual-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { openOn } from '../mirror/side-by-side.ts';
@@ -75,4 +76,17 @@ describe.concurrent('a served server', () => {
     await waitFor(() => served.registration);
     expect([...store.entries.keys()]).toEqual(['a/web']);
   });
+});
+
+it('no longer asks an expired server for its health when the registry has closed', async () => {
+  const registry = await openOn(new FakeServer(), 'a');
+  await using web = await expired(registry);
+  using after = vi.spyOn(systemClock, 'after');
+  await waitFor(() => after.mock.calls.some(([ms]) => ms === 1_000));
+  await registry.close();
+  const { questions } = web.database;
+  // Run the timer of the next question now.
+  for (const [, run] of after.mock.calls.filter(([ms]) => ms === 1_000)) run();
+  await new Promise(setImmediate);
+  expect(web.database.questions).toBe(questions);
 });
