@@ -50,6 +50,8 @@ export interface Need {
   readonly until: number;
   /** The need ends early if the instance's median latency grows beyond this. It cannot carry the load either. */
   readonly medianMsMax: number;
+  /** Whether requests piled up at the others. */
+  readonly isBacklog: boolean;
 }
 
 export class LoadStats {
@@ -64,6 +66,8 @@ export class LoadStats {
   /** How many periods of avoidance came shortly before the latest one. */
   repeats = 0;
   returnedAt = -Infinity;
+  /** The typical latency of the service before the latest periods of avoidance. */
+  calmMs = Infinity;
   need: Need | undefined;
   /** How many latencies in a row were above the estimate, or below it if negative. */
   #run = 0;

@@ -41,7 +41,13 @@ const relapseMs = 10_000;
 const overloadRate = 0.03;
 /** Nor can they if their latency grows by this factor, and beyond the mean latency of taking turns. */
 const slowdownFactor = 1.5;
-/** It then takes turns for this long, unless this many requests fail in a row, or its latency grows by this factor. */
+/** A failure is worse than a wait. So a failing instance is needed only if their latency grows by this factor and margin. */
+const backlogFactor = 2;
+const backlogMarginMs = 250;
+/**
+ * It then takes turns for this long, unless its latency grows by this factor. If the peers have no backlog, this many
+ * failures in a row end the turns too.
+ */
 const neededMs = 30_000;
 const hopelessFailures = 20;
 const hopelessFactor = 3;
@@ -86,9 +92,10 @@ export class LoadWatch {
   avoidanceOf(record: InstanceRecord, now: number): Avoidance | undefined {
     const { load } = record;
     if (load.avoidance === undefined) return undefined;
-    if (this.#isNeeded(record, load.avoidance)) {
+    const isBacklog = this.#isBacklog(load.avoidance);
+    if (isBacklog || this.#isNeeded(record, load.avoidance)) {
       const medianMsMax = hopelessFactor * Math.max(load.latestMs, this.#lateMs);
-      load.need = { until: now + neededMs, medianMsMax };
+      load.need = { until: now + neededMs, medianMsMax, isBacklog };
       end(record, now);
     } else if (this.#peers.typical(record, 'failing', 'chance') >= normalChance) end(record, now);
     return load.avoidance;
@@ -127,6 +134,12 @@ export class LoadWatch {
     else faults.evidence = Math.max(0, faults.evidence - Math.LN2);
   }
 
+  /** Whether requests pile up at the peers of a failing instance. They would all time out, which is worse than its failures. */
+  #isBacklog({ fault, before: { medianMs } }: Avoidance): boolean {
+    const limitMs = Math.max(medianMs * backlogFactor, medianMs + backlogMarginMs);
+    return fault === 'failing' && this.#medianMs > limitMs && this.#medianMs < Infinity;
+  }
+
   /** Whether the service does worse without the instance than it would if all took turns. */
   #isNeeded(record: InstanceRecord, { fault, before }: Avoidance): boolean {
     const { load } = record;
@@ -146,7 +159,7 @@ export class LoadWatch {
     load[fault].evidence = Math.min(load[fault].evidence + evidenceOf(chance), evidenceToAvoid);
     if (load[fault].evidence < evidenceToAvoid || chance >= normalChance) return;
     const { need } = load;
-    const isHopeless = load.failing.inARow >= hopelessFailures;
+    const isHopeless = load.failing.inARow >= hopelessFailures && !need?.isBacklog;
     if (need && now < need.until && load.medianMs <= need.medianMsMax && !isHopeless) return;
     if (fault === 'slow' && !this.#peers.canSpare(record)) return;
     // Under high load, queues come and go at every instance, so a repetition proves nothing.
@@ -170,13 +183,16 @@ export class LoadWatch {
     const { load, service } = record;
     const { ms, calls } = waits[repeats] ?? waits[2];
     load.repeats = repeats;
+    // An instance that fails now and then is avoided in many short periods, and the peers' backlog outlasts each.
+    const isSequel = fault === 'failing' && now - load.returnedAt < relapseMs;
+    load.calmMs = isSequel ? Math.min(load.calmMs, this.#medianMs) : this.#medianMs;
     load.avoidance = {
       fault,
       dueAt: now + ms,
       dueCalls: service.calls + calls,
       evidence: 0,
       before: load.avoidance?.before ?? {
-        medianMs: this.#medianMs,
+        medianMs: load.calmMs,
         failureRate: this.#peers.typical(record, 'failing', 'rate'),
       },
     };

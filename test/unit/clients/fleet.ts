@@ -29,6 +29,8 @@ export interface Scene {
   readonly workers?: (instance: number) => number;
   /** A request that finds this many in the queue gets 503. */
   readonly queueMax?: number;
+  /** The client gives up after this time, with the status 504. The instance still does the work. */
+  readonly timeoutMs?: number;
   readonly keyOf?: (index: number) => string | undefined;
   /** What happens to the cluster, by time. */
   readonly events?: Readonly<Record<number, (node: FakeNode) => void>>;
@@ -97,12 +99,17 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
     if (chosen === undefined) throw new Error(`No instance was chosen at ${now} ms.`);
     const trial = chooser.balancer.begin(chosen, key !== undefined);
     const instance = chosen.port - 1;
-    serve(instance, scene.cost?.(costs, index) ?? 10 + 20 * costs(), (status) => {
+    let isOver = false;
+    const end = (status: number): void => {
+      if (isOver) return;
+      isOver = true;
       trial?.end(resultOfStatus(status));
       calls.push({ at, instance, ms: now - at, status, key });
       if (scene.isOneAtATime)
         after(Math.max(0, at + 1_000 / perSecond - now), () => send(index + 1));
-    });
+    };
+    serve(instance, scene.cost?.(costs, index) ?? 10 + 20 * costs(), end);
+    if (scene.timeoutMs !== undefined) after(scene.timeoutMs, () => end(504));
     if (!scene.isOneAtATime)
       after((-Math.log(1 - arrivals()) * 1_000) / perSecond, () => send(index + 1));
   };

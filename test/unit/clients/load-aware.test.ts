@@ -71,6 +71,11 @@ describe('one bad instance', () => {
     },
   );
 
+  it('that fails is avoided while the queues of the others stay short', async () => {
+    const scene = { seconds: 20, perSecond: 80, instances: equal(2), workers: () => 2 };
+    expect(errorsOf(await play({ ...scene, refuses: firstAnswers(503) }))).toBeLessThan(1);
+  });
+
   it('is found among slow routes and long polls', async () => {
     const calls = await play({ seconds: 20, cost: mixed, takes: firstTakes(10) });
     expect(shareOf(calls, 0)).toBeLessThan(2);
@@ -176,6 +181,22 @@ describe('taking turns does no better', () => {
     expect(errorsOf(aware)).toBeLessThan(errorsOf(plain) + 0.5);
     expect(latencyOf(aware, 90)).toBeLessThan(1.15 * latencyOf(plain, 90));
   });
+
+  it.each([30, 100])(
+    'if calls would time out in the queues without an instance that fails %i %% of them',
+    async (failing) => {
+      const scene: Scene = {
+        seconds: 40,
+        perSecond: 130,
+        instances: equal(3),
+        workers: () => 1,
+        timeoutMs: 1_000,
+        refuses: (instance, now, random) =>
+          instance === 0 && now > 3_000 && 100 * random() < failing ? 500 : undefined,
+      };
+      expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)) + 0.5);
+    },
+  );
 });
 
 describe('with outlier detection', () => {
