@@ -23,7 +23,9 @@ export function needsMainThread(probe: CheckProbe, port: number): boolean {
   if (probe.kind === 'function') return true;
   if (probe.kind === 'grpc') return probe.port === port;
   if (probe.kind !== 'http') return false;
-  return ownCheckHeader in probe.headers || new URL(probe.url).port === String(port);
+  const url = new URL(probe.url);
+  const defaultPort = url.protocol === 'https:' ? 443 : 80;
+  return ownCheckHeader in probe.headers || Number(url.port || defaultPort) === port;
 }
 
 /** Calls `onLate` after the first `timeoutMs` in which the main thread was not saturated. Returns how to cancel. */
