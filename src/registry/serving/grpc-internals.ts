@@ -9,10 +9,33 @@ export function listenersOf(server: object): readonly Server[] | undefined {
   );
 }
 
+/** Calls `added` whenever the server has got another listener. */
+export function onListenerAdded(server: object, added: () => void): void {
+  const listeners: unknown = Reflect.get(server, 'http2Servers');
+  if (!(listeners instanceof Map)) return;
+  const set = listeners.set.bind(listeners);
+  listeners.set = (key, value) => {
+    queueMicrotask(added);
+    return set(key, value);
+  };
+}
+
 /** The names of the gRPC services that the server implements, such as `shop.Prices`. */
 export function servicesOf(server: object): readonly string[] {
   const names = keysOf(server, 'handlers')?.map((path) => String(path).split('/')[1] ?? '');
   return [...new Set(names)];
+}
+
+/** The entry of one method. The server reads `func` for each call. */
+export interface Handler {
+  func: (this: unknown, call: unknown, answer?: (...result: unknown[]) => void) => unknown;
+}
+
+export function handlerOf(server: object, path: unknown): Handler | undefined {
+  const handlers: unknown = Reflect.get(server, 'handlers');
+  const handler =
+    handlers instanceof Map ? (handlers.get(path) as Partial<Handler> | undefined) : undefined;
+  return typeof handler?.func === 'function' ? (handler as Handler) : undefined;
 }
 
 function keysOf(server: object, field: string): readonly unknown[] | undefined {

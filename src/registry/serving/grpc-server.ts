@@ -6,9 +6,9 @@ import { optionError } from '../../model/option-error.ts';
 import { GracefulClose } from './graceful-close.ts';
 import { GrpcHealthService } from './grpc-health-service.ts';
 import type { MethodTable } from './grpc-health-service.ts';
-import { listenersOf } from './grpc-internals.ts';
+import { listenersOf, onListenerAdded } from './grpc-internals.ts';
 import { GrpcStatus, SharedHealth } from './grpc-status.ts';
-import { progressInterceptor } from './progress.ts';
+import { grpcProgressInterceptor } from './progress.ts';
 import type { GrpcServer, ServeOptions } from './serve-options.ts';
 import { addressInfo } from './server-service.ts';
 import type { Endpoint } from './server-service.ts';
@@ -88,8 +88,16 @@ class PreparedServer {
       cut: forceShutdown,
     });
     this.#watchListeners();
+    // A `bindAsync` that is already under way ends without the wrapper below.
+    let binds = 0;
+    onListenerAdded(server, () => {
+      this.#watchListeners();
+      if (binds === 0) for (const listener of this.onBound) listener();
+    });
     server.bindAsync = (port, credentials, callback) => {
+      binds += 1;
       bindAsync(port, credentials, (error, bound) => {
+        binds -= 1;
         this.#watchListeners();
         if (error === null) for (const listener of this.onBound) listener();
         callback(error, bound);
@@ -109,7 +117,7 @@ class PreparedServer {
     for (const listener of listenersOf(this.#server) ?? []) {
       if (this.#traffics.has(listener)) continue;
       const traffic = new Traffic(listener);
-      traffic.interceptors.add(progressInterceptor(listener));
+      traffic.interceptors.add(grpcProgressInterceptor(this.#server));
       this.#traffics.set(listener, traffic);
       listener.once('close', () => this.#traffics.delete(listener));
     }

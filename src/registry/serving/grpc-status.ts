@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 import { judgeCall } from '../../model/check-result.ts';
 import type { CheckJudgement } from '../../model/check-result.ts';
+import { abortable } from '../../node/abort.ts';
 import type { Health, HealthFunction } from './health.ts';
 import type { ServedService } from './served-service.ts';
 
@@ -33,8 +34,13 @@ export class SharedHealth {
     return performance.now() < this.#failsUntil;
   }
 
-  /** Calls `health`, unless a call is running. So a `health` function that hangs is called only once. */
-  readonly run = (): Promise<Health> => this.#judged();
+  /** Calls `health`, unless a call is running. At the check's timeout, it abandons that call, which may never end. */
+  readonly run = (signal: AbortSignal): Promise<Health> => {
+    const running = this.#judged();
+    return abortable(running, signal).finally(() => {
+      if (this.#running === running) this.#running = undefined;
+    });
+  };
 
   async refresh(): Promise<void> {
     if (this.#health === undefined) return;
@@ -48,13 +54,16 @@ export class SharedHealth {
   }
 
   #judged(): Promise<CheckJudgement> {
-    this.#running ??= judgeCall(() => this.#health?.()).then((result) => {
+    if (this.#running !== undefined) return this.#running;
+    const running = judgeCall(() => this.#health?.()).then((result) => {
+      if (this.#running !== running) return result;
       this.#running = undefined;
       if (result.status !== 'critical') this.#failsUntil = -Infinity;
       else if (this.isFailing) this.#failsUntil = performance.now() + failureKeptMs;
       return result;
     });
-    return this.#running;
+    this.#running = running;
+    return running;
   }
 }
 

@@ -1,9 +1,12 @@
 /** Reports a server's progress with requests, so that its checks do not take it for hung while it is only busy. */
 
 import { EventEmitter } from 'node:events';
+import type { IncomingHttpHeaders } from 'node:http2';
 import type { Server } from 'node:net';
 
 import { thisThread } from '../../system/heartbeat.ts';
+import { handlerOf } from './grpc-internals.ts';
+import type { Handler } from './grpc-internals.ts';
 import { protocolOf, requestEvents } from './traffic.ts';
 import type { Interceptor } from './traffic.ts';
 
@@ -17,6 +20,36 @@ export function progressInterceptor(server: Server): Interceptor {
     else if (event === 'upgrade') followConnection(second);
     else if (!isHttp && connectionEvents.has(event)) followConnection(first);
     return next();
+  };
+}
+
+const followedHandlers = new WeakSet<Handler>();
+
+/**
+ * grpc-js first reads all calls that have arrived on a connection, and then runs their handlers in a row. No stream has
+ * an event meanwhile, so the handlers themselves must report.
+ */
+export function grpcProgressInterceptor(server: object): Interceptor {
+  return (event, [stream, headers], next) => {
+    if (event === 'stream') {
+      followRequest(stream);
+      const handler = handlerOf(server, (headers as IncomingHttpHeaders)[':path']);
+      if (handler !== undefined && !followedHandlers.has(handler)) followHandler(handler);
+    }
+    return next();
+  };
+}
+
+function followHandler(handler: Handler): void {
+  followedHandlers.add(handler);
+  const { func } = handler;
+  handler.func = (call, answer) => {
+    progressed();
+    if (answer === undefined) return func.call(handler, call);
+    return func.call(handler, call, (...result) => {
+      progressed();
+      answer(...result);
+    });
   };
 }
 

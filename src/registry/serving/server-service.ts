@@ -7,11 +7,12 @@ import type { TlsOptions } from 'node:tls';
 
 import { formatAddress } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
+import { abortable } from '../../node/abort.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
 import type { ServiceOptions } from '../api.ts';
 import type { CheckInput } from '../options/check-input.ts';
+import type { CheckFunction } from '../options/check-options.ts';
 import { ownCheckHeader } from './health.ts';
-import type { HealthFunction } from './health.ts';
 import { healthPathDefault } from './serve-options.ts';
 import type { ServeOptions } from './serve-options.ts';
 import type { ServedService, SharedServer } from './served-service.ts';
@@ -20,7 +21,7 @@ import { protocolOf } from './traffic.ts';
 /** How a server's health is checked: by an HTTP request to its health route, or by a function call. */
 export type OwnCheck =
   | { readonly path: string; readonly isTls: boolean; readonly isHttp2: boolean }
-  | { readonly run: HealthFunction };
+  | { readonly run: CheckFunction };
 
 /** What `serve` needs from one kind of server, for one service. The server is unchanged until `share` is called. */
 export interface Endpoint {
@@ -49,7 +50,8 @@ export async function ownCheckOf(server: Server, options: ServeOptions): Promise
   // Avoid the HTTP check in a `node:cluster` worker. Workers share ports, so another worker could get the request.
   const { isWorker } = (await import('node:cluster')).default;
   if (path === false || protocol === 'other' || (isTls && !acceptsAnyClient(server)) || isWorker) {
-    return { run: () => health?.() };
+    // `health` gets no signal, so a call that hangs is abandoned. Otherwise the check would never run again.
+    return { run: (signal) => abortable(Promise.resolve(health?.()), signal) };
   }
   return { path, isTls, isHttp2: protocol === 'HTTP/2' };
 }

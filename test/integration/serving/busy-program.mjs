@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 
-const { options, serving, isSecondary } = JSON.parse(process.argv[2]);
+const { options, serving, isSecondary, isGrpc } = JSON.parse(process.argv[2]);
 const cell = new Int32Array(new SharedArrayBuffer(4));
 let isWell = true;
 
@@ -23,5 +23,20 @@ const health = async () => {
   return isWell;
 };
 if (isSecondary === false) console.log('is the primary');
+else if (isGrpc) await registry.serve('web', await grpcServer(), { ...serving, health });
 else await registry.serve('web', server.listen(0, '127.0.0.1'), serving && { ...serving, health });
 setInterval(() => undefined, 1_000);
+
+async function grpcServer() {
+  const { Server, ServerCredentials } = await import('@grpc/grpc-js');
+  const grpc = new Server();
+  const work = ({ request }, answer) => {
+    Atomics.wait(cell, 0, 0, 50);
+    answer(null, request);
+  };
+  grpc.register('/shop.Prices/Get', work, Buffer.from, Buffer.from, 'unary');
+  await new Promise((resolve) => {
+    grpc.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), resolve);
+  });
+  return grpc;
+}

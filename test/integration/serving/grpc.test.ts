@@ -61,6 +61,13 @@ describe.concurrent('a served gRPC server', () => {
     expect(await one.registry.waitFor('prices')).toMatchObject([{ address: ip, port }]);
   });
 
+  it('is registered if it is still binding', async () => {
+    await using one = await member();
+    const { server } = prices();
+    const [port] = await Promise.all([bind(server), one.registry.serve('prices', server)]);
+    expect(await one.registry.waitFor('prices')).toMatchObject([{ address: ip, port }]);
+  });
+
   it('reports its health and its maintenance through the standard health service', async () => {
     await using one = await member();
     const { server } = prices();
@@ -117,12 +124,12 @@ describe.concurrent('a served gRPC server', () => {
     ]);
   });
 
-  it('is not serving while health hangs, and calls health only once meanwhile', async () => {
+  it('is not serving while health hangs, and serves again although those calls never end', async () => {
     await using one = await member();
     const { server } = prices();
     using client = clientOf(await bind(server));
-    let [isStuck, stuck] = [false, 0];
-    const health = () => !isStuck || new Promise<boolean>(() => (stuck += 1));
+    let isStuck = false;
+    const health = () => !isStuck || new Promise<boolean>(() => undefined);
     await one.registry.serve('prices', server, { health, check: { intervalMs: 200 } });
     await one.registry.waitFor('prices');
     const early = client.watch('');
@@ -132,7 +139,23 @@ describe.concurrent('a served gRPC server', () => {
     const late = client.watch('');
     await waitFor(() => late.statuses.length === 1);
     expect([early.statuses, late.statuses]).toEqual([[serving, notServing], [notServing]]);
-    expect([await client.call(checkPath), stuck]).toEqual([notServing, 1]);
+    expect(await client.call(checkPath)).toBe(notServing);
+    isStuck = false;
+    await waitFor(() => late.statuses.at(-1) === serving);
+  });
+
+  it('shares one call of health among the Check calls that arrive while it hangs', async () => {
+    await using one = await member();
+    const { server } = prices();
+    using client = clientOf(await bind(server));
+    let [isStuck, stuck] = [false, 0];
+    const health = () => !isStuck || new Promise<boolean>(() => (stuck += 1));
+    const check = { intervalMs: 60_000, timeoutMs: 60_000 };
+    await one.registry.serve('prices', server, { health, check });
+    await one.registry.waitFor('prices');
+    isStuck = true;
+    await Promise.all([client.call(checkPath), client.call(checkPath), client.call(checkPath)]);
+    expect(stuck).toBe(1);
   });
 
   it.each(['node.stop', 'tryShutdown'])(

@@ -1,11 +1,14 @@
 /** A server that gets more requests than it can answer stays in service, unless it is really unwell. */
 
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
+import { Client, credentials } from '@grpc/grpc-js';
 import { profiles } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
@@ -81,6 +84,22 @@ describe.concurrent('a busy server', () => {
     );
   });
 
+  it('that reads many gRPC calls at once stays passing', async () => {
+    await using all = await cluster();
+    all.start('web', { serving: hasty, isGrpc: true });
+    const { statuses, origins } = await all.follow(1);
+    const { host } = new URL(origins[0] as string);
+    const client = new Client(host, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
+    const bytes = (value: Buffer): Buffer => value;
+    const call = () =>
+      new Promise((resolve) => {
+        client.makeUnaryRequest('/shop.Prices/Get', bytes, bytes, Buffer.of(1), resolve);
+      });
+    const errors = await times(60, call);
+    client.close();
+    expect([new Set(errors), statuses]).toEqual([new Set([null]), new Set(['passing'])]);
+  });
+
   it(
     'that shares the node of another process stays passing, until it hangs',
     { tags: 'long' },
@@ -98,6 +117,20 @@ describe.concurrent('a busy server', () => {
       await waitFor(() => statuses.has('critical'));
     },
   );
+});
+
+it('a server without a health route recovers although a call of health never ends', async () => {
+  await using all = await cluster();
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  let isStuck = false;
+  const health = () => !isStuck || new Promise<boolean>(() => undefined);
+  await all.registry.serve('web', server, { health, check: { intervalMs: 200 } });
+  await all.registry.waitFor('web');
+  isStuck = true;
+  await waitFor(() => all.registry.resolve('web').length === 0);
+  isStuck = false;
+  await waitFor(() => all.registry.resolve('web').length === 1);
 });
 
 it(
