@@ -7,6 +7,7 @@ import { createRegistry } from 'folkmoot/registry';
 
 const { options, serving, isSecondary, isGrpc } = JSON.parse(process.argv[2]);
 const cell = new Int32Array(new SharedArrayBuffer(4));
+const bytes = (value) => value;
 let isWell = true;
 
 const node = await createNode(options);
@@ -34,7 +35,7 @@ async function grpcServer() {
     Atomics.wait(cell, 0, 0, 50);
     answer(null, request);
   };
-  grpc.register('/shop.Prices/Get', work, Buffer.from, Buffer.from, 'unary');
+  grpc.register('/shop.Prices/Get', work, bytes, bytes, 'unary');
   await new Promise((resolve) => {
     grpc.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), resolve);
   });
