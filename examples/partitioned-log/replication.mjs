@@ -5,14 +5,21 @@ import { formatAddress } from 'folkmoot';
 import { batchesOf, decode, encode, linesOf, nameOf } from './record.mjs';
 
 const attemptMs = 5_000;
+const pauseMsMax = 1_000;
 const patienceMs = 30_000;
 
 /** Resolves when all holders, and at least `copies`, have the record on their disks. */
 export async function write(partitions, record) {
   const body = encode(record);
   const partition = partitions.partitionOf(record.key);
+  // If each attempt appended the record again, one full disk would fill the disk of the other holder.
+  const done = new Set();
   await askHolders(partitions, partition, partitions.copies, async (holder, signal) => {
+    // A holder that has restarted has another epoch, and may have another disk.
+    const name = `${holder.node} ${holder.epoch}`;
+    if (done.has(name)) return;
     await buffer(await call(holder, 'append', { partition }, { body, signal }));
+    done.add(name);
   });
 }
 
@@ -48,21 +55,24 @@ export async function sendMissing(file, holder, signal) {
 async function askHolders(partitions, partition, holdersMin, ask) {
   const deadline = performance.now() + patienceMs;
   const namesOf = (holders) => holders.map(({ node }) => node).join();
-  for (;;) {
+  for (let pauseMs = 100; ; pauseMs = Math.min(2 * pauseMs, pauseMsMax)) {
     const holders = partitions.holdersOfPartition(partition);
     const attempt = new AbortController();
     const timer = setTimeout(() => attempt.abort(), attemptMs);
     try {
       if (holders.length < holdersMin)
         throw new Error(`partition ${partition} has ${holders.length} holders`);
-      await Promise.all(holders.map((holder) => ask(holder, attempt.signal)));
+      const answers = holders.map((holder) => ask(holder, attempt.signal));
+      // The next attempt must not begin while a slow holder is still working on this one.
+      await Promise.allSettled(answers);
+      await Promise.all(answers);
       if (namesOf(holders) === namesOf(partitions.holdersOfPartition(partition))) return;
     } catch (error) {
       if (performance.now() > deadline) throw error;
     } finally {
       clearTimeout(timer);
     }
-    await pause(100);
+    await pause(pauseMs);
   }
 }
 
