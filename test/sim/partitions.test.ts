@@ -318,7 +318,7 @@ describe('a disagreement', () => {
     await expect(cluster.call('c', ({ functions }) => wrong.own(functions))).rejects.toMatchObject(
       error,
     );
-    expect(() => wrong.holdersOf('key')).toThrow(/a has count 16/);
+    expect(() => wrong.holdersOf('key')).toThrow(/a has count 16.*Give the same count everywhere/);
     await cluster.run(5_000);
     expect(calls).toEqual([]);
   });

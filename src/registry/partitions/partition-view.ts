@@ -142,8 +142,8 @@ function conflictError(own: PartitionViewOptions, others: readonly Peer[]): Folk
     .slice(0, namedNodesMax)
     .map(({ node, claim }) => `${node} has count ${claim.count} and copies ${claim.copies}`);
   if (others.length > named.length) named.push(`${others.length - named.length} more differ`);
-  const message = `The partitions of ${service} have count ${count} and copies ${copies} here, but ${named.join('; ')}. Give the same values everywhere.`;
   const option = others.some(({ claim }) => claim.count !== count) ? 'count' : 'copies';
+  const message = `The partitions of ${service} have count ${count} and copies ${copies} here, but ${named.join('; ')}. Give the same ${option} everywhere.`;
   const nodes = [...new Set(others.map(({ node }) => node))];
   return new FolkmootError('ERR_OPTION', message, { option, value: own[option], nodes });
 }
