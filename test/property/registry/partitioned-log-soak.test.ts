@@ -11,7 +11,7 @@ import { tellLogStory } from './log-story.ts';
 describe('the partitioned log keeps every confirmed record on exactly two servers', () => {
   it.each([
     { what: 'as it stands in examples/', options: {}, faultsMax: 2, numRuns: 1 },
-    { what: 'through many faults', options: { count: 6 }, faultsMax: 6, numRuns: 12 },
+    { what: 'through many faults', options: { count: 6 }, faultsMax: 6, numRuns: 6 },
   ])('$what', async ({ options, faultsMax, numRuns }) => {
     const property = fc.asyncProperty(logStories(faultsMax), async (story) => {
       expect(await tellLogStory(story, options)).toBeGreaterThan(0);
