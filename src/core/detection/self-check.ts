@@ -1,7 +1,8 @@
 /**
  * Finds out whether this node itself is cut off (docs/internals/adr/0018). The check starts when neither the target of
  * a probe nor most of its relays answer. In each round, the node pings a sample of the members. The rounds continue
- * until most members answer again, or until no member is left to ask. The result is `ctx.reach`, which decides whether this node may gossip its verdicts.
+ * until most members answer again, or until no member is left to ask. The result is `ctx.reach`, which decides
+ * whether this node may gossip its verdicts.
  */
 
 import type { Member } from '../../model/member.ts';
