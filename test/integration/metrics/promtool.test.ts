@@ -26,8 +26,12 @@ it.each([
   ['the alert rules', alerts],
   ['the dashboard', dashboard],
 ])('%s ask for metrics that there are', (_, text) => {
-  const asked = [...text.matchAll(/\bfolkmoot_\w+/g)].map(([name]) => name.replace(/_bucket$/, ''));
-  const names = new Set(metrics.map(({ name }) => name));
+  const asked = [...text.matchAll(/\bfolkmoot_\w+/g)].map(([name]) => name);
+  const names = new Set(
+    metrics.flatMap(({ name, type }) =>
+      type === 'histogram' ? [`${name}_bucket`, `${name}_sum`, `${name}_count`] : [name],
+    ),
+  );
   expect(asked.length).toBeGreaterThan(10);
   expect(asked.filter((name) => !names.has(name))).toEqual([]);
 });
