@@ -14,7 +14,11 @@ const root = join(present, '.cache', 'released-tests');
 const folder = join(root, 'test', 'integration');
 
 /** These files test the release's own repository, and not the package. */
-const aboutTheRepository = new Set(['package/dockerfile.test.ts', 'node/start-command.test.ts']);
+const aboutTheRepository = new Set([
+  'package/dockerfile.test.ts',
+  'package/install.test.ts',
+  'node/start-command.test.ts',
+]);
 
 /** The names of the tests that are left out, each with its reason. */
 const leftOut = [
