@@ -17,6 +17,7 @@ import { certificates } from '../../support/certificates.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
 import { freePort } from '../../support/ports.ts';
 import { slowAcceptor } from '../../support/slow-acceptor.ts';
+import { hasProc } from '../../support/host.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 const ip = '127.0.0.1';
@@ -313,24 +314,19 @@ describe('TLS on top of a socket to a service', () => {
     expect(errors).toEqual(['ERR_INSTANCE_LOST']);
   });
 
-  it.skipIf(process.platform !== 'linux')(
-    'passes setKeepAlive and unref to the connection',
-    async () => {
-      const { socket } = await secured((peer) => peer.resume());
-      const countHandles = () =>
-        process.getActiveResourcesInfo().filter((kind) => kind === 'TCPSocketWrap').length;
-      const before = countHandles();
-      socket.setKeepAlive(true, 30_000).unref();
-      expect(countHandles()).toBe(before - 1);
-      const hex = (port = 0) => port.toString(16).toUpperCase().padStart(4, '0');
-      // In this table, the timer 02 of an established connection is the keep-alive timer.
-      const line = new RegExp(
-        `:${hex(socket.localPort)} \\w+:${hex(socket.remotePort)} 01 \\S+ 02:`,
-      );
-      await waitFor(() => line.test(readFileSync('/proc/net/tcp', 'utf8')));
-      socket.destroy();
-    },
-  );
+  it.skipIf(!hasProc)('passes setKeepAlive and unref to the connection', async () => {
+    const { socket } = await secured((peer) => peer.resume());
+    const countHandles = () =>
+      process.getActiveResourcesInfo().filter((kind) => kind === 'TCPSocketWrap').length;
+    const before = countHandles();
+    socket.setKeepAlive(true, 30_000).unref();
+    expect(countHandles()).toBe(before - 1);
+    const hex = (port = 0) => port.toString(16).toUpperCase().padStart(4, '0');
+    // In this table, the timer 02 of an established connection is the keep-alive timer.
+    const line = new RegExp(`:${hex(socket.localPort)} \\w+:${hex(socket.remotePort)} 01 \\S+ 02:`);
+    await waitFor(() => line.test(readFileSync('/proc/net/tcp', 'utf8')));
+    socket.destroy();
+  });
 });
 
 it('hands short writes to the kernel at once, so that destroy() loses none', async () => {
