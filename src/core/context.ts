@@ -113,7 +113,7 @@ export class Context implements StepScope {
   hasEventsToForward = false;
   /** The other address at which a message of the current step has placed this node's name. */
   rival: Address | undefined;
-  /** The last node that pinged this node by name while this node knew nobody. The next push/pull clears the field. */
+  /** The last node that pinged this node by name while this node knew nobody. The `rejoin` timer clears the field. */
   pinger: { readonly name: string; readonly to: Address } | undefined;
   /** The end of the burst of joins in which this node has joined ({@link ./joining/join-batch.ts}). */
   burstEndsAt = -Infinity;

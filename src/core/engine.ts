@@ -42,6 +42,7 @@ import {
   finalPushPull,
   startPushPull,
 } from './joining/push-pull.ts';
+import { oldEventsOf, rejoin } from './joining/rejoin.ts';
 import { Queries } from './messaging/queries.ts';
 import { reap } from './membership/reaper.ts';
 import { Relays } from './detection/relays.ts';
@@ -287,6 +288,8 @@ export class Engine {
         return pushPullTick(ctx);
       case 'early-sync':
         return earlyPushPull(ctx);
+      case 'rejoin':
+        return rejoin(ctx);
       case 'final-sync':
         return finalPushPull(ctx);
       case 'reap':
@@ -374,11 +377,12 @@ export class Engine {
         if (purpose.next.kind !== 'join') return ctx.drop('unknown-type');
         return this.#joins.failed(ctx, purpose.next, unexpectedReply(message));
       case 'push-pull':
+      case 'rejoin':
       case 'reconnect': {
         if (message.kind !== 'push-pull') return ctx.drop('unknown-type');
         // Every node lists itself in its reply. If the expected name is missing, a different node has answered.
         if (!message.nodes.some(({ name }) => name === purpose.name)) return ctx.drop('bad-name');
-        return mergeQuietly(ctx, message, purpose.to);
+        return mergeQuietly(ctx, message, purpose.to, oldEventsOf(ctx, purpose));
       }
       case 'catalogue-pull':
       case 'fetch-outputs':

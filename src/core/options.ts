@@ -125,6 +125,8 @@ export interface EngineOptions extends ProtocolTiming, ProtocolLimits {
   readonly catalogue?: CatalogueStart;
   /** The Lamport clocks of an earlier process of this node. The new clocks start at these values or higher. */
   readonly startClocks?: Clocks;
+  /** Whether the node ignores old user events when it rejoins by itself ({@link ./joining/rejoin.ts}). */
+  readonly rejoinIgnoresOld?: boolean;
   /**
    * Whether a member fails without a verification, and a leave intent is refuted without a delay, as in Serf. Tests
    * set this field to compare an engine with Serf's rules message by message.

@@ -22,6 +22,7 @@ import { broadcastEvent } from './gossip/passive-acks.ts';
 import type { AddressChecks } from './detection/address-checks.ts';
 import type { DemandProbes } from './detection/demand-probes.ts';
 import type { FailedMembers } from './membership/failed-members.ts';
+import { notePinger } from './joining/rejoin.ts';
 import type { Leaving } from './membership/leaving.ts';
 import { joinKey } from './gossip/backlog.ts';
 import { handleJoinIntent, handleLeaveIntent } from './membership/members.ts';
@@ -240,7 +241,7 @@ function answerPing(ctx: Context, ping: Ping, from: Address): void {
   const ack = { kind: 'ack', sequence: ping.sequence, payload: ackPayload(ctx) } as const;
   const to = replyAddress(ping, from);
   sendWithBroadcasts(ctx, to, ctx.codec.encode(ack));
-  if (ctx.knownMembers <= 1 && ping.node !== '') ctx.pinger = { name: ping.sourceNode, to };
+  notePinger(ctx, ping, to);
   answerGone(ctx, ping, from);
 }
 

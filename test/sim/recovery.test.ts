@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
+import { Engine } from '../../src/core/engine.ts';
 import { createRegistry } from '../../src/registry/index.ts';
 import { createSimulation, startCluster } from '../../src/testing/index.ts';
 import type { Simulation, SimulationOptions } from '../../src/testing/index.ts';
@@ -17,9 +18,9 @@ function formed(options: SimulationOptions & { seed: number }): Simulation {
 
 describe('a first machine without seeds that reboots', () => {
   it.each([
-    { profile: 'lan', downMs: 100, withinMs: 35_000 },
-    { profile: 'lan', downMs: 3_000, withinMs: 35_000 },
-    { profile: 'wan', downMs: 20_000, withinMs: 70_000 },
+    { profile: 'lan', downMs: 100, withinMs: 5_000 },
+    { profile: 'lan', downMs: 3_000, withinMs: 5_000 },
+    { profile: 'wan', downMs: 20_000, withinMs: 25_000 },
   ] as const)('is back within $withinMs ms, after $downMs ms in a $profile', (scene) => {
     for (const seed of seeds) {
       const simulation = formed({ seed, nodes: 3, profile: scene.profile });
@@ -28,6 +29,56 @@ describe('a first machine without seeds that reboots', () => {
       simulation.restart('n1');
       expect(simulation.runUntilConverged({ withinMs: 600_000 })).toBeLessThan(scene.withinMs);
     }
+  });
+});
+
+describe('a seed that is pinged while it restarts', () => {
+  it.each(seeds)(
+    'keeps its service listed, and knows its cluster again (seed %i)',
+    async (seed) => {
+      const options = { nodes: 2, seed, join: false, node: { seeds: ['n1'] } };
+      const cluster = await startCluster(options, async (node, { restarts }) => {
+        // The node refutes its failure before its tags announce a registry.
+        if (restarts > 0) await new Promise((opened) => setTimeout(opened, 400));
+        const registry = await createRegistry(node);
+        await registry.register({ service: node.name, port: 80, restartGraceMs: 5_000 });
+        return registry;
+      });
+      await cluster.run(10_000);
+      cluster.crash('n1');
+      await cluster.run(2_000);
+      cluster.restart('n1');
+      for (let step = 0; step < 40; step += 1) {
+        await cluster.run(100);
+        expect(cluster.apps.get('n2')!.resolve('n1')).toHaveLength(1);
+      }
+      expect(cluster.apps.get('n1')!.resolve('n2')).toHaveLength(1);
+    },
+  );
+
+  it.each([
+    { rejoinIgnoresOld: false, ignoreOld: false, events: 1 },
+    { rejoinIgnoresOld: false, ignoreOld: true, events: 0 },
+    { rejoinIgnoresOld: true, ignoreOld: false, events: 0 },
+  ])('hears old events only if it wants them: %o', ({ rejoinIgnoresOld, ignoreOld, events }) => {
+    const simulation = formed({
+      seed: 1,
+      nodes: 2,
+      // A periodic push/pull delivers old events in any case, as in Serf.
+      profile: { pushPullIntervalMs: 3_600_000 },
+      createEngine: (options, ...rest) => new Engine({ ...options, rejoinIgnoresOld }, ...rest),
+    });
+    const payload = new Uint8Array();
+    simulation.command('n2', { kind: 'user-event', name: 'deploy', payload, coalesce: false });
+    simulation.run(10_000);
+    simulation.crash('n1');
+    simulation.restart('n1');
+    const kinds: string[] = [];
+    simulation.node('n1').onOutput(({ kind }) => void kinds.push(kind));
+    simulation.runUntilConverged({ withinMs: 5_000 });
+    simulation.join('n1', ['n2'], { ignoreOld });
+    simulation.run(5_000);
+    expect(kinds.filter((kind) => kind === 'user-event')).toHaveLength(events);
   });
 });
 

@@ -44,7 +44,10 @@ export async function joinOnce(
 export function withSeeds(options: ResolvedOptions, plan: JoinPlan): ResolvedOptions {
   const { retry: seeds, seedIntervalMs, minMembers, replay } = plan;
   const seeding = parseSeeds({ seeds, seedIntervalMs, minMembers });
-  return { ...options, seeding: { ...seeding, ignoreOld: !replay, isDeferred: true } };
+  // An agent with a snapshot must receive the events that it missed.
+  const rejoinIgnoresOld = !replay && options.runtime.snapshot === undefined;
+  const runtime = { ...options.runtime, engine: { ...options.runtime.engine, rejoinIgnoresOld } };
+  return { ...options, runtime, seeding: { ...seeding, ignoreOld: !replay, isDeferred: true } };
 }
 
 export interface SeedingSetting {

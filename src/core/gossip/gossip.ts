@@ -210,7 +210,8 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   const { retransmitMult } = ctx.options;
   const firstBroadcast = parts.length;
   // Whether to take only broadcasts that were sent before. first-gossip.ts sends new broadcasts in separate packets.
-  const isForSent = counts && hasFirstRounds(ctx);
+  // A node that knows nobody has no first rounds, so its acks carry everything.
+  const isForSent = counts && hasFirstRounds(ctx) && ctx.roster.size > 1;
   let { bytesFree } = filling;
   const take = (queue: BroadcastQueue, nodes: number): void => {
     if (queue.size === 0) return;

@@ -6,7 +6,11 @@ import type { JoinTarget } from '../input.ts';
 /** The reason for a push/pull. */
 export type PushPullPurpose =
   /** The node at `to` must list the member `name`. Otherwise it belongs to another cluster. */
-  | { readonly kind: 'push-pull' | 'reconnect'; readonly name: string; readonly to: Address }
+  | {
+      readonly kind: 'push-pull' | 'reconnect' | 'rejoin';
+      readonly name: string;
+      readonly to: Address;
+    }
   | { readonly kind: 'join'; readonly command: number; readonly target: JoinTarget };
 
 /** Why a TCP stream was opened. The purpose decides how the result is handled. */

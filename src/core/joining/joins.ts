@@ -93,8 +93,8 @@ export class Joins {
       // The seed has announced this node already.
       ctx.nodeBroadcasts.cancel(ctx.options.name);
     }
-    const options = { ignoreOldEvents: running.ignoreOld, isEntering: true };
-    mergeState(ctx, message, join.target, options, (refusal) => {
+    const oldEvents = running.ignoreOld ? 'ignore' : 'deliver';
+    mergeState(ctx, message, join.target, { oldEvents, isEntering: true }, (refusal) => {
       if (refusal !== undefined) return this.failed(ctx, join, refusal);
       running.joined.push(join.target);
       return this.#ended(ctx, join.command);

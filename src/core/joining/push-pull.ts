@@ -17,7 +17,7 @@ import { applyAlive, applyDead, applySuspect, isStaleAlive } from '../membership
 import { addressOf, pingFor } from '../detection/prober.ts';
 import { pushPullIntervalMs } from '../scaling.ts';
 import { localSerfState, mergeSerfState } from './serf-state.ts';
-import type { MergeOptions } from './serf-state.ts';
+import type { MergeOptions, OldEvents } from './serf-state.ts';
 import { versionConflict } from '../membership/version-check.ts';
 import { foreignTo, vetMerge } from '../membership/vetting.ts';
 
@@ -50,11 +50,9 @@ function pushPullWithAnyone(ctx: Context): void {
   const [name] = sample(ctx.roster.names, 1, ctx.random, (candidate) => {
     return !ctx.isSelf(candidate) && isLive(ctx.members.get(candidate));
   });
-  // A node that has restarted without seeds knows nobody, but its cluster still pings it.
-  const partner =
-    name === undefined ? ctx.pinger : { name, to: addressOf(ctx.members.get(name) as Member) };
-  ctx.pinger = undefined;
-  if (partner !== undefined) startPushPull(ctx, partner.to, { kind: 'push-pull', ...partner });
+  if (name === undefined) return;
+  const to = addressOf(ctx.members.get(name) as Member);
+  startPushPull(ctx, to, { kind: 'push-pull', name, to });
 }
 
 /** Opens a stream and sends this node's state. The reply arrives as an `exchange-replied` input. */
@@ -63,7 +61,7 @@ export function startPushPull(ctx: Context, to: Address, purpose: PushPullPurpos
     kind: 'exchange',
     exchange: ctx.exchanges.open(purpose),
     to: { ip: to.ip, port: to.port },
-    request: localState(ctx, purpose.kind === 'join' || purpose.kind === 'reconnect'),
+    request: localState(ctx, purpose.kind !== 'push-pull'),
     expectsReply: true,
     timeoutMs: ctx.options.streamTimeoutMs,
   });
@@ -192,12 +190,17 @@ function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
 }
 
 /** Merges a remote state. If the state is refused, the refusal is logged and not reported to the caller. */
-export function mergeQuietly(ctx: Context, remote: PushPull, from: Address): void {
+export function mergeQuietly(
+  ctx: Context,
+  remote: PushPull,
+  from: Address,
+  oldEvents: OldEvents = 'deliver',
+): void {
   // A restarted seed node sends no join request, because it waits for other nodes to contact it. So the first push/pull
   // that the seed receives counts as the seed's join.
   const isEntering =
     !ctx.hasMerged && (remote.join || remote.nodes.some(({ name }) => ctx.isSelf(name)));
-  mergeState(ctx, remote, from, { ignoreOldEvents: false, isEntering }, (refusal) => {
+  mergeState(ctx, remote, from, { oldEvents, isEntering }, (refusal) => {
     if (refusal !== undefined) ctx.noteThrottled('warn', 'refused a remote state', { ...refusal });
   });
 }

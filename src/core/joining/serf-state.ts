@@ -14,8 +14,11 @@ import type { Origin } from '../membership/held-alive.ts';
 import { handleJoinIntent, handleLeaveIntent } from '../membership/members.ts';
 import { handleUserEvent, receiveUserEvent } from '../messaging/user-events.ts';
 
+/** What happens to the user events in a remote state. With `defer`, the next push/pull decides. */
+export type OldEvents = 'deliver' | 'ignore' | 'defer';
+
 export interface MergeOptions {
-  readonly ignoreOldEvents: boolean;
+  readonly oldEvents: OldEvents;
   /** Whether this node is joining the cluster. If so, it accepts remote Lamport times that are far ahead of its own. */
   readonly isEntering: boolean;
 }
@@ -57,13 +60,14 @@ export function mergeSerfState(
   witnessClock(ctx, ctx.eventClock, state.eventTime, options);
   witnessClock(ctx, ctx.queryClock, state.queryTime, options);
   mergeIntents(ctx, state, origin, returnedOf(ctx, nodes));
-  if (options.ignoreOldEvents && ctx.eventClock.accepts(state.eventTime)) {
+  if (options.oldEvents === 'defer') return;
+  if (options.oldEvents === 'ignore' && ctx.eventClock.accepts(state.eventTime)) {
     ctx.events.ignoreBefore(state.eventTime);
   }
   for (const { time, events } of state.events?.filter((slot) => slot !== null) ?? []) {
     for (const { name, payload } of events ?? []) {
       const event = { kind: 'user-event', time, name, payload, coalesce: false } as const;
-      if (options.ignoreOldEvents) handleUserEvent(ctx, event);
+      if (options.oldEvents === 'ignore') handleUserEvent(ctx, event);
       else receiveUserEvent(ctx, event, () => {});
     }
   }
