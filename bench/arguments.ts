@@ -11,10 +11,8 @@ export interface BenchArguments {
   readonly isQuick: boolean;
   readonly cases: RegExp | undefined;
   readonly kinds: readonly Kind[] | undefined;
-  /** Whether the pages and their plots are written. */
-  readonly isWritten: boolean;
-  /** Nothing is run: the pages are written from what earlier runs have left in `.cache/bench`. */
-  readonly isFromCache: boolean;
+  /** Whether the published part of each scenario is run, and written into BENCHMARKS.md. */
+  readonly isForPage: boolean;
 }
 
 const allKinds = Object.keys(kindNames) as readonly Kind[];
@@ -24,12 +22,11 @@ export const usage = `npm run bench -- [scenario …] [options]
   --repeats <n>      how often each case is run; default 5 (with --quick: 1)
   --cases <regexp>   only cases whose label matches, such as 'N = 30, lan'
   --kinds <list>     only these, such as go,ours
-  --quick            small and short, to see that it works; writes no page
-  --no-write         leaves the pages as they are
-  --from-cache       runs nothing: writes the pages from the last results of these scenarios
+  --quick            small and short, to see that it works
+  --page             runs what docs/internals/BENCHMARKS.md shows, and rewrites those sections
 
 Scenarios: ${scenarios.map(({ name }) => name).join(', ')}; all by default.
-Results: a table here, .cache/bench/<scenario>.json, docs/internals/BENCHMARKS.md and docs/internals/benchmarks.`;
+Results: a table here, and all samples in .cache/bench/<scenario>.json.`;
 
 /** `undefined`: it asks for help. Throws an `Error` that says what is wrong. */
 export function parseBenchArguments(args: readonly string[]): BenchArguments | undefined {
@@ -41,27 +38,32 @@ export function parseBenchArguments(args: readonly string[]): BenchArguments | u
       cases: { type: 'string' },
       kinds: { type: 'string' },
       quick: { type: 'boolean', default: false },
-      'no-write': { type: 'boolean', default: false },
-      'from-cache': { type: 'boolean', default: false },
+      page: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
     },
   });
   if (values.help) return undefined;
+  if (
+    values.page &&
+    (values.quick || (values.repeats ?? values.cases ?? values.kinds) !== undefined)
+  )
+    throw new Error('--page takes no other option: each scenario says what the page shows.');
+  const offered = scenarios.filter(({ published }) => !values.page || published !== undefined);
   return {
-    scenarios: positionals.length === 0 ? scenarios : positionals.map(scenarioOf),
+    scenarios:
+      positionals.length === 0 ? offered : positionals.map((name) => scenarioOf(name, offered)),
     repeats: repeatsOf(values.repeats ?? (values.quick ? '1' : '5')),
     isQuick: values.quick,
     cases: values.cases === undefined ? undefined : new RegExp(values.cases),
     kinds: values.kinds?.split(',').map(kindOf),
-    isFromCache: values['from-cache'],
-    isWritten: !values.quick && !values['no-write'],
+    isForPage: values.page,
   };
 }
 
-function scenarioOf(name: string): Scenario {
-  const scenario = scenarios.find((candidate) => candidate.name === name);
+function scenarioOf(name: string, offered: readonly Scenario[]): Scenario {
+  const scenario = offered.find((candidate) => candidate.name === name);
   if (scenario !== undefined) return scenario;
-  const names = scenarios.map((candidate) => candidate.name).join(', ');
+  const names = offered.map((candidate) => candidate.name).join(', ');
   throw new Error(`No such scenario: ${name}. There are ${names}.`);
 }
 

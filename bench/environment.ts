@@ -1,21 +1,14 @@
-/** What a run says about itself: machine, versions, command. */
+/** The versions and the machine with which the benchmarks run. */
 
 import { readFileSync } from 'node:fs';
+import { cpus, totalmem } from 'node:os';
 import type { Peer } from '../test/support/peer-records.ts';
-import { machineText } from './machine.ts';
 
-export interface Environment {
-  readonly machine: string;
-  readonly versions: string;
-  readonly command: string;
-}
-
-export function environmentOf(peer: Peer): Environment {
+export function environmentOf(peer: Peer): string {
   const manifest = readFileSync(new URL('../package.json', import.meta.url), 'utf8');
   const { version } = JSON.parse(manifest) as { version: string };
-  return {
-    machine: machineText(),
-    versions: `Folkmoot ${version}, Node ${process.versions.node}, Serf ${peer.version}`,
-    command: 'npm run bench --',
-  };
+  const versions = `Folkmoot ${version}, Node.js ${process.versions.node} and Serf ${peer.version}`;
+  const cores = `${cpus().length} cores (${cpus()[0]?.model.trim() ?? 'unknown'})`;
+  const memory = `${Math.round(totalmem() / 2 ** 30)} GiB of memory`;
+  return `${versions}, on ${process.platform} ${process.arch} with ${cores} and ${memory}`;
 }

@@ -1,6 +1,6 @@
 /** Runs the requested benchmarks and records their results. */
 
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { newestPeer } from '../test/support/peer-records.ts';
@@ -10,7 +10,6 @@ import { writeDocument } from './document.ts';
 import type { Documented } from './document.ts';
 import { environmentOf } from './environment.ts';
 import { runScenario } from './results.ts';
-import type { Scenario } from './scenario.ts';
 import { tableOf } from './table.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -30,10 +29,7 @@ export async function main(args: readonly string[]): Promise<number> {
     console.log(usage);
     return 0;
   }
-  if (!plan.isFromCache) return run(plan);
-  const path = await writeDocument(documents, plan.scenarios.flatMap(kept));
-  console.log(`Written: ${path}`);
-  return 0;
+  return run(plan);
 }
 
 async function run(plan: BenchArguments): Promise<number> {
@@ -46,14 +42,14 @@ async function run(plan: BenchArguments): Promise<number> {
   const environment = environmentOf(peer);
   let hasFailures = false;
   for (const scenario of plan.scenarios) {
-    const result = await runScenario(scenario, { ...plan, peer, say });
+    const published = plan.isForPage ? scenario.published : {};
+    const result = await runScenario(scenario, { ...plan, ...published, peer, say });
     const documented = { scenario, result, environment };
     // The figures of a quick run are not kept.
     if (!plan.isQuick) keep(documented);
-    console.log(`\n${scenario.title}\n\n${tableOf(scenario, result)}\n`);
+    console.log(`\n${scenario.title}\n\n${scenario.about}\n\n${tableOf(scenario, result)}\n`);
     // Written after each scenario, so that an interrupted run keeps its results so far.
-    const isWhole = plan.cases === undefined && plan.kinds === undefined;
-    if (plan.isWritten && isWhole) await writeDocument(documents, [documented]);
+    if (plan.isForPage) await writeDocument(documents, documented);
     hasFailures ||= result.failures.length > 0;
   }
   return hasFailures ? 1 : 0;
@@ -62,17 +58,5 @@ async function run(plan: BenchArguments): Promise<number> {
 function keep(documented: Documented): void {
   mkdirSync(cache, { recursive: true });
   const { scenario, ...rest } = documented;
-  writeFileSync(fileOf(scenario), `${JSON.stringify(rest, undefined, 2)}\n`);
-}
-
-/** The saved result of a scenario, if there is one. */
-function kept(scenario: Scenario): readonly Documented[] {
-  const file = fileOf(scenario);
-  if (!existsSync(file)) return [];
-  const rest = JSON.parse(readFileSync(file, 'utf8')) as Omit<Documented, 'scenario'>;
-  return [{ scenario, ...rest }];
-}
-
-function fileOf({ name }: Scenario): string {
-  return join(cache, `${name}.json`);
+  writeFileSync(join(cache, `${scenario.name}.json`), `${JSON.stringify(rest, undefined, 2)}\n`);
 }

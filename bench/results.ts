@@ -1,7 +1,6 @@
-/** What a scenario gave: every sample, by case, figure and kind, with when and under what load. */
+/** What a scenario gave: every sample, by case, figure and kind. */
 
 import type { Case, Kind, RunContext, Samples, Scenario } from './scenario.ts';
-import { loadOf } from './machine.ts';
 import { spreadOf } from './statistics.ts';
 import type { Peer } from '../test/support/peer-records.ts';
 
@@ -12,14 +11,8 @@ export interface Row {
 }
 
 export interface Result {
-  readonly scenario: string;
-  readonly startedAt: string;
   readonly repeats: number;
-  /** The arguments that have left out cases or kinds. */
-  readonly filters?: readonly string[];
   readonly rows: readonly Row[];
-  /** Load averages over a minute, before each run. */
-  readonly loads: readonly number[];
   /** Runs that broke off, and why. */
   readonly failures: readonly string[];
 }
@@ -39,11 +32,8 @@ export interface RunOptions {
  */
 export async function runScenario(scenario: Scenario, options: RunOptions): Promise<Result> {
   const rows = new Map<string, Row>();
-  const loads: number[] = [];
   const failures: string[] = [];
-  const startedAt = new Date().toISOString();
   const run = async (plan: RunContext): Promise<void> => {
-    loads.push(loadOf());
     const { kind, case: testCase } = plan;
     const label = `${scenario.name}, ${testCase.label}, ${kind}`;
     try {
@@ -63,21 +53,7 @@ export async function runScenario(scenario: Scenario, options: RunOptions): Prom
     if (scenario.isConcurrent) await Promise.all(plans.map(run));
     else for (const plan of plans) await run(plan);
   }
-  const ordered = inOrder(scenario, [...rows.values()]);
-  const { repeats } = options;
-  const filters = filtersOf(scenario, options);
-  return { scenario: scenario.name, startedAt, repeats, filters, rows: ordered, loads, failures };
-}
-
-function filtersOf(
-  scenario: Scenario,
-  { cases = /./, kinds = scenario.kinds }: RunOptions,
-): readonly string[] {
-  const filters: string[] = [];
-  if (scenario.cases.some(({ label }) => !cases.test(label)))
-    filters.push(`--cases '${cases.source}'`);
-  if (scenario.kinds.some((kind) => !kinds.includes(kind))) filters.push(`--kinds ${kinds.join()}`);
-  return filters;
+  return { repeats: options.repeats, rows: inOrder(scenario, [...rows.values()]), failures };
 }
 
 /** Yields the runs of each repeat of each case: one run for each kind. */

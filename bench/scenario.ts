@@ -40,12 +40,21 @@ export interface RunContext {
   readonly isQuick: boolean;
 }
 
+/** The part of a scenario that BENCHMARKS.md shows. A filter that is left out selects everything. */
+export interface Published {
+  readonly cases?: RegExp;
+  readonly kinds?: readonly Kind[];
+  readonly figures?: RegExp;
+  readonly repeats: number;
+}
+
 export interface Scenario {
   /** How it is called on the command line. */
   readonly name: string;
   readonly title: string;
-  /** What is measured, and how: for the document. */
+  /** What is measured, and how. */
   readonly about: string;
+  readonly published?: Published;
   readonly kinds: readonly Kind[];
   /** Whether the kinds run at the same time instead of in turn. Only for runs that leave the machine mostly idle. */
   readonly isConcurrent?: boolean;

@@ -16,35 +16,25 @@ export const kindNames: Readonly<Record<Kind, string>> = {
   bare: 'bare Node',
 };
 
-/**
- * For the page: medians alone, since its picture has the ranges and the ratios. One case has a
- * column for each kind; of several each has one, with the kinds side by side.
- */
-export function pageTableOf(scenario: Scenario, { rows }: Result): string {
-  const kinds = kindsOf(scenario, rows);
+/** Like {@link tableOf}, but a scenario with one kind gets a column for each case. */
+export function pageTableOf(scenario: Scenario, result: Result): string {
+  const { figures: shown = /./ } = scenario.published ?? {};
+  const rows = result.rows.filter(({ figure }) => shown.test(figure));
+  const [kind, ...others] = kindsOf(scenario, rows);
+  if (kind === undefined || others.length > 0) return tableOf(scenario, { ...result, rows });
   const cases = [...new Set(rows.map(({ caseLabel }) => caseLabel))];
-  const names = kinds.map((kind) => kindNames[kind]);
-  const figures = [...new Set(rows.map(({ figure }) => figure))];
-  const lines = figures.map((name) => {
+  const lines = [...new Set(rows.map(({ figure }) => figure))].map((name) => {
     const figure = scenario.figures[name];
     const cells = cases.map((label) => {
       const row = rows.find(({ caseLabel, figure: of }) => caseLabel === label && of === name);
-      return kinds.map((kind) => {
-        const samples = row?.samples[kind];
-        return samples === undefined ? '–' : valueText(median(samples), figure);
-      });
+      return cellOf(row?.samples[kind], figure);
     });
-    const [only = []] = cells;
-    const shown = cases.length === 1 ? only : cells.map((texts) => texts.join(' / '));
-    return [figureText(name, figure), ...shown];
+    return [figureText(name, figure), ...cells];
   });
-  const [onlyCase = ''] = cases;
-  return cases.length === 1
-    ? linesOf([onlyCase, ...names], lines)
-    : linesOf([names.join(' / '), ...cases], lines);
+  return linesOf(['figure', ...cases], lines);
 }
 
-/** For whoever runs it: medians with min–max, and ratios to the Go agent. */
+/** Medians with their ranges, and ratios to the Go agent. */
 export function tableOf(scenario: Scenario, { rows }: Result): string {
   const kinds = kindsOf(scenario, rows);
   const compared = kinds.includes('go') ? kinds.filter((kind) => kind !== 'go') : [];
@@ -80,12 +70,12 @@ function linesOf(
 }
 
 /** The ratio of medians; `undefined` without both. */
-export function ratioOf({ samples }: Row, kind: Kind): number | undefined {
+function ratioOf({ samples }: Row, kind: Kind): number | undefined {
   const [ours, go] = [samples[kind], samples.go];
   return ours && go ? median(ours) / median(go) : undefined;
 }
 
-export function figureText(name: string, figure: Figure | undefined): string {
+function figureText(name: string, figure: Figure | undefined): string {
   const unit = figure === undefined || figure.unit === '' ? '' : `, ${figure.unit}`;
   return `${name}${unit}${figure?.better === 'higher' ? ' ↑' : ''}`;
 }

@@ -13,6 +13,10 @@ const warmUpRequests = 6_000;
 /** With fewer requests, one major garbage collection decides the result of the side that it happens to hit. */
 const measuredRequests = 30_000;
 
+/**
+ * `floor` is a call by address with the feature that Folkmoot needs of the library: an empty interceptor in undici, and
+ * an idle timeout in `node:http`. `shuffled` calls the addresses in random order, which makes CPU caches less effective.
+ */
 const clients = [
   {
     client: 'undici',
@@ -38,15 +42,9 @@ for (const { client, sides } of clients) {
 export const calls: Scenario = {
   name: 'calls',
   title: 'Clients: the cost of a call by name',
-  about: [
-    "This benchmark measures the caller's CPU time for one small request. The caller keeps 32 requests in flight, and the servers run in another process.",
-    'The rows "by address" are the baseline. In these rows, the caller sends requests to the addresses of the servers in turn,',
-    "with undici's `Agent`, Node's `Agent`, or the `round_robin` balancer of grpc-js.",
-    'Each of the other rows shows the CPU time of a variant, divided by the CPU time of the baseline. The baseline and its variants run in the same process, in alternating rounds.',
-    'The "floor" rows show what one feature of the client library costs without Folkmoot. They are calls by address, as in the baseline. With undici, they add an interceptor that does nothing. With `node:http`, they add the idle timeout for sockets that `RegistryAgent` also sets.',
-    'The "shuffled" rows are calls by address in random order, which makes the CPU caches less effective. In the rows "by name", the caller uses the service name, and Folkmoot picks the instances with its default strategy. In the row "round-robin", the caller also uses the service name, but Folkmoot picks the instances in turn.',
-    'The "guarded" rows are calls by name with `outlierDetection`. With undici and `node:http`, the guarded calls also use `retryBudget`. The row "interceptor" uses `registryInterceptor`, while the other undici calls by name use `registryDispatcher`.',
-  ].join(' '),
+  about:
+    'The caller keeps 32 small requests in flight, and the servers run in another process. "By address" is its CPU time for one request when it calls the servers in turn, with the `Agent` of undici or Node.js, or the `round_robin` of grpc-js. The other rows are multiples of that, measured in alternating rounds of the same process. "By name" uses the defaults. "Guarded" adds `outlierDetection` and, for HTTP, `retryBudget`.',
+  published: { figures: /by address|by name|guarded/, repeats: 3 },
   kinds: ['ours'],
   figures,
   cases: [caseOf(10), caseOf(1_000)],

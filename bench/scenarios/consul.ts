@@ -24,8 +24,11 @@ const consul = serverProgram('consul');
 export const consulPorts: Scenario = {
   name: 'consul',
   title: "Consul's HTTP and DNS",
-  about: `In this benchmark, the Go agent is Consul (\`consul agent -dev\`). First, ${clients} clients send HTTP requests for the path \`health/service?passing\`. Then they send DNS queries for SRV records over UDP. Each of the two phases lasts 2 s after a warm-up. Each client sends its next request as soon as it has an answer. The CPU time is measured in the agent process, per answer. For the row "change at a waiting client", a client sends a blocking query to the agent. The benchmark then changes the status of a health check at the same agent, and measures the time until the client gets its answer. During the HTTP and DNS phases, the benchmark also pings the gossip port of the agent, and the Folkmoot agent probes five other members. A probe counts as late if it fails because no ack arrives in time.`,
+  about:
+    'Here the Go agent is `consul agent -dev`. Sixteen clients ask for `health/service?passing` over HTTP, and then for SRV records over UDP, each for 2 s after a warm-up. "Change at a waiting client" is the time from a new status of a check to the answer of a blocking query at the same agent.',
+  published: { cases: /^10 /, figures: /^(HTTP|DNS)$|change/, repeats: 3 },
   kinds: ['go', 'ours'],
+  // During the load, the gossip port is pinged, and the agent probes five members. A probe is late if it gets no ack in time.
   figures: {
     HTTP: rate,
     'HTTP, CPU time': cpu,

@@ -17,7 +17,8 @@ export const detection: Scenario = {
   name: 'detection',
   title: 'Process death: `kill -9` until it is known',
   about:
-    'The benchmark kills three members, one at a time. "First" is the time from the kill until the first surviving member reports the failure. "Half" is the time until half of the surviving members have reported the failure. "All" is the time until all surviving members have reported it.',
+    'Each run kills three members, one at a time. The rows give the time until the first, half and all of the survivors have reported the failure.',
+  published: { cases: /N = 30, lan/, kinds: ['go', 'ours'], repeats: 3 },
   kinds: ['go', 'ours', 'mixed'],
   figures: { first: seconds, half: seconds, all: seconds },
   cases: [sized(10, 'lan'), sized(30, 'lan'), sized(10, 'local'), sized(30, 'local')],

@@ -17,7 +17,8 @@ export const eventLoad: Scenario = {
   name: 'event-load',
   title: 'User events: the cost of a steady stream',
   about:
-    'One member emits events of 64 bytes at a steady rate, and an RPC client at every agent receives them. "CPU" is the CPU time of all agents together while the events are emitted, in percent of one core. "Delay" is the median time until an event has reached every member. An event that some member lacks 15 s after the last one was emitted counts with that time. "Datagrams" is the number that one agent sends in a second.',
+    'One member emits events of 64 bytes, and an RPC client at every agent receives them. "CPU" is that of all agents together, in percent of one core. "Delay" is the median time until every member has an event. The run ends 15 s after the last event, and an event that is still missing counts with that time.',
+  published: { cases: /100 a second/, figures: /CPU|del/, repeats: 3 },
   kinds: ['go', 'ours'],
   figures: {
     CPU: { unit: '%', better: 'lower' },

@@ -51,7 +51,7 @@ export const eventSize: Scenario = {
   name: 'event-size',
   title: 'User events: how many a second, by size',
   about:
-    'This benchmark repeats [User events: how many a second](#user-events-how-many-a-second) in two variants. The first variant uses a smaller cluster. The second variant uses events that are nearly as large as Serf allows.',
+    'This benchmark repeats `event-rate` in two variants. The first variant uses a smaller cluster. The second variant uses events that are nearly as large as Serf allows.',
   kinds: ['go', 'ours'],
   cases: [
     ...[100, 400].map((perSecond) => atRate({ nodes: 10, perSecond })),

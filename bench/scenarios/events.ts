@@ -16,7 +16,8 @@ export const events: Scenario = {
   name: 'events',
   title: 'User events: spread',
   about:
-    'The members take turns to emit an event of 64 bytes. They emit sixty events in total. The row "at half" shows the time until half of the members have received an event. The rows "at all" show the time until all members have received it. An event counts as lost if any member still lacks it after 5 s.',
+    'The members take turns to emit sixty events of 64 bytes. "At all" is the time until every member has an event. An event counts as lost if a member still lacks it after 5 s.',
+  published: { cases: /N = 30, lan/, kinds: ['go', 'ours'], figures: /at all|lost/, repeats: 3 },
   kinds: ['go', 'ours', 'mixed'],
   figures: {
     'at half, p50': delay,

@@ -60,19 +60,21 @@ const method = `Each of ${count} instances has ${workers} workers, and a request
 export const fleet = scenarioOf(badScenes, ['p99', 'p90', 'errors'], {
   name: 'fleet',
   title: 'Clients: an uneven fleet',
+  published: { repeats: 3 },
   about: `${method} One instance is 10 times slower, pauses for 300 ms every 2 s, is new and warms up from 20 times slower within 8 s, is slow at only 5 requests a second, or answers with an error at once.`,
 });
 
 export const fairness = scenarioOf(fairScenes, ['first instance', 'busiest instance', 'p99'], {
   name: 'fairness',
   title: 'Clients: fair shares',
+  published: { figures: /instance, (default|peak)|p99, (default|random)/, repeats: 3 },
   about: `The method is that of the uneven fleet. Each instance should get 20 % of the requests, except the canary, which is the first instance, is 10 times faster, and has a weight of 5 %. In "mixed", a tenth of the requests takes up to 1.5 s. In "recovered", the measurement begins 10 s after the first instance has stopped failing.`,
 });
 
 function scenarioOf(
   scenes: Readonly<Record<string, Scene>>,
   shown: readonly (keyof typeof measures)[],
-  words: Pick<Scenario, 'name' | 'title' | 'about'>,
+  words: Pick<Scenario, 'name' | 'title' | 'about' | 'published'>,
 ): Scenario {
   const cases = Object.keys(scenes).map((label): Case => ({ label, nodes: count, profile: 'lan' }));
   const figures = shown.flatMap((measure) =>

@@ -17,7 +17,8 @@ export const idle: Scenario = {
   name: 'idle',
   title: 'At rest: CPU and memory of an agent',
   about:
-    '"CPU per agent and minute" is measured over a period of 30 s, which begins 30 s after all agents have joined. Memory is measured at the end of that period. "The first minute" begins as soon as all agents have joined. "Proportional memory" is the proportional set size (PSS). If several processes share a memory page, PSS counts an equal part of that page for each process. For example, the agents share the pages that hold the Node or Serf executable. "Bare Node" is one Node process without Folkmoot. It has an idle worker thread and idle sockets. The three kinds run at the same time.',
+    'The first minute begins when all agents have joined. Its second half gives the CPU time at rest. Proportional memory (PSS) divides each shared page among the processes that share it. "Bare Node" is a process with an idle worker thread and idle sockets. All kinds run at the same time.',
+  published: { cases: /N = 10, lan/, repeats: 3 },
   kinds: ['go', 'ours', 'bare'],
   isConcurrent: true,
   figures: {

@@ -17,7 +17,13 @@ export const join: Scenario = {
   name: 'join',
   title: 'Many join one seed at once',
   about:
-    'One agent is the seed. The benchmark tells all other agents at the same moment to join the seed. "Answered" is the median time until an agent answers this `join` command. "Half see all" is the time until half of the agents know every member. "All see all" is the time until every agent knows every member. "CPU per agent" is the mean CPU time that an agent uses until then. The "floor" is the least that a join can cost a new Folkmoot agent: each agent makes one push/pull with a stand-in for the seed, which answers at once with the whole member list. These agents receive no gossip and open no tethers.',
+    'All agents are told at the same moment to join one seed. "Answered" is the median time of the `join` command. The "floor" is Folkmoot agents that only make one push/pull with a seed that answers at once, without gossip or tethers.',
+  published: {
+    cases: /N = 30, lan/,
+    kinds: ['go', 'ours', 'floor'],
+    figures: /answered|all see|CPU/,
+    repeats: 5,
+  },
   kinds: ['go', 'ours', 'mixed', 'floor'],
   figures: {
     answered: time,

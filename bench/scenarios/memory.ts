@@ -12,7 +12,8 @@ export const memoryUse: Scenario = {
   name: 'memory',
   title: 'Memory among many members',
   about:
-    'The measured process receives the list of all other members in a single push/pull. All these members answer the probes that the process sends. The memory of the process is measured ten seconds after the push/pull. "Embedded" is a program that embeds a Folkmoot node and does nothing else. "Added by embedding" is the memory of that program, minus the memory of an empty Node process.',
+    'The process learns of all members in one push/pull, and is measured ten seconds later. "Embedded" is a program that only runs a node. "Added by embedding" subtracts the memory of an empty Node.js process.',
+  published: { kinds: ['embedded'], repeats: 3 },
   kinds: ['go', 'ours', 'embedded'],
   figures: { 'resident memory': memory, 'added by embedding': memory },
   cases: [sizeOf(30), sizeOf(1_000)],

@@ -18,7 +18,8 @@ export const partitions: Scenario = {
   name: 'partitions',
   title: 'Partitions',
   about:
-    'One process places 4,096 [partitions](../reference/PARTITIONS.md) on 200 servers. The first placement runs before the compiler has optimised the code. Then each of 20 servers is left out in turn. The minimum that such a change can move is the mean load of a server. `holdersOf` looks up keys of 12 characters. Each time is the lower of two upper bounds for the work of the main thread: the elapsed time, and the CPU time of all threads.',
+    'One process places 4,096 [partitions](../reference/PARTITIONS.md) on 200 servers. Then each of 20 servers is left out in turn, which must move at least the mean load of a server. Each time is the lower of the elapsed time and the CPU time of all threads.',
+  published: { figures: /holdersOf|later|fullest|mean/, repeats: 5 },
   kinds: ['ours'],
   figures: {
     holdersOf: { unit: 'µs', better: 'lower' },

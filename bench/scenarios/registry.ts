@@ -18,7 +18,8 @@ export const registry: Scenario = {
   name: 'registry',
   title: 'Services: a change at all',
   about:
-    'Forty services are registered over RPC, one after another and at different agents. An RPC client watches the services at every agent, and records when each new service appears. The row "at half" shows the time until half of the agents have a new service. The rows "at all" show the time until all agents have it. The table has no figures for Go agents, because Serf has no services.',
+    'Forty services are registered over RPC, one after another and at different agents. "At all" is the time until a watch at every agent has reported the service. Serf has no services.',
+  published: { cases: /N = 30/, figures: /at all/, repeats: 3 },
   kinds: ['ours'],
   figures: {
     'at half, p50': delay,

@@ -18,7 +18,9 @@ const rate = { unit: '1/s', better: 'higher' } as const;
 export const rpc: Scenario = {
   name: 'rpc',
   title: 'RPC: requests a second',
-  about: `After a warm-up, one client sends the RPC command \`members\` repeatedly for 5 s. In the "pipelined" rows, ${depth} requests are in flight at once. In the rows "one after the other", the client waits for each response before it sends the next request. The CPU time is measured in the agent process, per pipelined request. "Bare Node" is a minimal Node server that does not parse requests, and always answers with the same bytes.`,
+  about:
+    'One client sends `members` or `stats` for 5 s, after a warm-up. "Pipelined" keeps 32 requests in flight, and the CPU time is that of the agent for one such request. "Bare Node" is a server that parses nothing and always sends the same bytes.',
+  published: { cases: /^30 /, repeats: 3 },
   kinds: ['go', 'ours', 'bare'],
   figures: {
     pipelined: rate,

@@ -19,7 +19,8 @@ export const start: Scenario = {
   name: 'start',
   title: 'Start',
   about:
-    'The last row measures from the call of `createNode`. All other rows measure from the start of the process. "RPC ready" is the time until the agent answers on its RPC port. "Joined" is the time until the seed lists the new member. The seed is a Go agent.',
+    '"RPC ready" and "joined" count from the start of the process, and the seed is a Go agent. "Embedded" is a program that calls `createNode`.',
+  published: { repeats: 9 },
   kinds: ['go', 'ours', 'embedded'],
   figures: {
     'RPC ready': { unit: 'ms', better: 'lower' },

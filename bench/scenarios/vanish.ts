@@ -5,6 +5,7 @@ import type { Call, Failure, Fleet, FleetProcess } from '../calling/fleet.ts';
 import { pause, until } from '../pause.ts';
 import type { Figure, Samples, Scenario } from '../scenario.ts';
 
+/** The "young process" is killed this long after it has joined. */
 const youngMs = 50;
 const deadlineMs = 40_000;
 
@@ -24,13 +25,9 @@ const only = { label: '5 instances, lan', nodes: 5, profile: 'lan' } as const;
 export const vanish: Scenario = {
   name: 'vanish',
   title: 'Clients: a machine vanishes',
-  about: [
-    'There are three callers: one uses undici, one uses `node:http`, and one uses gRPC. Each caller sends 200 requests a second, spread over five instances. The table calls every request a "GET", even a gRPC request. The gRPC caller has a `retryPolicy`.',
-    'While the callers send requests, the benchmark stops one instance and disconnects it from the network. That instance then sends neither an answer nor a TCP reset.',
-    'The rows labelled "still gets requests for" show how long the caller keeps sending requests to the stopped instance.',
-    `In a second test, a new process joins the cluster and is killed ${youngMs} ms later. The table calls this process the "young process".`,
-    'The rows "known as failed" show the time until all three callers have reported the failure of the member.',
-  ].join(' '),
+  about:
+    'Three callers each send 200 requests ("GETs") a second to five instances, and the gRPC caller has a `retryPolicy`. One instance is then stopped and disconnected, so it sends neither an answer nor a TCP reset. "Known as failed" is the time until all three callers have reported the member.',
+  published: { figures: /still|GETs lost|machine|begun/, repeats: 5 },
   kinds: ['ours'],
   figures,
   cases: [only],

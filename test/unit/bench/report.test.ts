@@ -1,4 +1,4 @@
-/** Benchmarks are run case by case, and their figures become a table, a picture and a document. */
+/** Benchmarks are run case by case, and their figures become a table and a document. */
 
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -16,11 +16,7 @@ import { median, percentile } from '../../../bench/statistics.ts';
 import { tableOf } from '../../../bench/table.ts';
 
 const peer = { id: 'debian', binary: 'serf', version: '0.9.4' } as const;
-const environment = {
-  machine: '2 cores',
-  versions: 'Folkmoot abc, Node 20',
-  command: 'npm run bench --',
-};
+const environment = 'Node.js 20, 2 cores';
 
 /** Takes 200 ms with Go agents and 100 ms with ours; the second run of a mixed cluster breaks off. */
 function scenarioLike(order: Kind[]): Scenario {
@@ -87,34 +83,27 @@ it('writes a section for each benchmark that ran, and keeps the others', async (
   const folder = await mkdtemp(join(tmpdir(), 'folkmoot-bench-'));
   try {
     const rows = [
-      { caseLabel: 'one process', figure: 'RPC ready', samples: { go: [8], ours: [16] } },
+      { caseLabel: 'one', figure: 'RPC ready', samples: { go: [8], ours: [15, 16, 19] } },
     ];
-    const result = { scenario: first.name, startedAt: '2026-01-01T00:00', repeats: 1 };
-    const whole = { ...result, rows, loads: [1], failures: [] };
-    const documented = { scenario: first, result: whole, environment };
-    const path = await writeDocument(folder, [documented]);
-    const text = await readFile(path, 'utf8');
-    expect(text).toContain('| one process | Go agents | Folkmoot |');
-    expect(text).toContain('| RPC ready, ms | 8 | 16 |');
-    expect(text).toContain(
-      'Unless a section says otherwise, the benchmarks ran with Node 20, 2 cores.',
-    );
-    expect(await readFile(join(folder, 'benchmarks/start.svg'), 'utf8')).toContain('</svg>');
-
-    const cases = ['N = 1, lan', 'N = 10, lan'].map((caseLabel, index) => ({
+    const result = { repeats: 3, rows, failures: [] };
+    const path = await writeDocument(folder, { scenario: first, result, environment });
+    const cases = ['N = 1', 'N = 10'].map((caseLabel, index) => ({
       caseLabel,
       figure: 'resident memory',
-      samples: { go: [8 + index], ...(index === 0 && { ours: [16] }) },
+      samples: { ours: [8 + index] },
     }));
-    const other = { ...documented, scenario: second, result: { ...whole, rows: cases } };
-    const elsewhere = { ...environment, machine: '4 cores' };
-    await writeDocument(folder, [{ ...other, environment: elsewhere }]);
+    await writeDocument(folder, {
+      scenario: second,
+      result: { ...result, rows: cases },
+      environment: 'Node.js 20, 4 cores',
+    });
     const both = await readFile(path, 'utf8');
-    expect(both).toContain('| RPC ready, ms | 8 | 16 |');
-    expect(both).toContain('| Go agents / Folkmoot | N = 1, lan | N = 10, lan |');
-    expect(both).toContain('| resident memory, MB | 8 / 16 | 9 / – |');
-    expect(both).toContain('was between 1 and 1. This run used Node 20, 4 cores.');
-    await writeDocument(folder, []);
+    expect(both).toContain('| one | RPC ready, ms | 8 | 16 (15–19) | **2** |');
+    expect(both).toContain('| figure | N = 1 | N = 10 |');
+    expect(both).toContain('| resident memory, MB | 8 | 9 |');
+    expect(both.split(environment)).toHaveLength(2);
+    expect(both).toContain('(`idle`, 3 runs, with Node.js 20, 4 cores)');
+    await writeDocument(folder, { scenario: first, result, environment });
     expect(await readFile(path, 'utf8')).toBe(both);
   } finally {
     await rm(folder, { recursive: true });
@@ -123,9 +112,10 @@ it('writes a section for each benchmark that ran, and keeps the others', async (
 
 it('parses its arguments, and explains invalid ones', () => {
   const plan = parseBenchArguments(['detection', '--repeats', '3', '--kinds', 'go,ours']);
-  expect(plan).toMatchObject({ repeats: 3, kinds: ['go', 'ours'], isWritten: true });
+  expect(plan).toMatchObject({ repeats: 3, kinds: ['go', 'ours'], isForPage: false });
   expect(plan?.scenarios.map(({ name }) => name)).toEqual(['detection']);
   expect(parseBenchArguments(['--help'])).toBeUndefined();
+  expect(() => parseBenchArguments(['--page', '--quick'])).toThrow('--page takes no other option');
   expect(() => parseBenchArguments(['tea'])).toThrow('No such scenario: tea.');
   expect(() => parseBenchArguments(['--repeats', '0'])).toThrow('--repeats 0');
   expect(() => parseBenchArguments(['--kinds', 'rust'])).toThrow('--kinds rust');
