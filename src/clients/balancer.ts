@@ -148,6 +148,11 @@ export class Balancer {
     return this.#rank(instance, { isRepeat: true }, this.#context.now()) < ranks.suspected;
   }
 
+  /** Whether the instance should get a request only if no other can take it. */
+  isAvoided(instance: ServiceInstance): boolean {
+    return this.#rank(instance, { isRepeat: true }, this.#context.now()) >= ranks.slow;
+  }
+
   /** Starts to measure a request. Returns `undefined` if no option needs the measurement. */
   begin(instance: ServiceInstance, isKeyed = false): Trial | undefined {
     const { records, options } = this.#context;

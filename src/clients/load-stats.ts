@@ -10,6 +10,17 @@ const medianStepMax = 0.5;
 /** The least estimate of a median. The estimate changes by factors, so it could never leave 0. */
 const medianMsMin = 0.1;
 
+/** No fault counts as rarer than this. */
+export const chanceMin = 0.01;
+
+/**
+ * The evidence of one fault. The test compares a normal instance with one that is halfway between normal and always
+ * faulty. For the same reason, a request without the fault takes back ln 2.
+ */
+export function evidenceOf(chance: number): number {
+  return Math.log((1 + chance) / (2 * chance));
+}
+
 /** What can be wrong with a request: its response is late, or it fails. */
 export type Fault = 'slow' | 'failing';
 
@@ -50,8 +61,6 @@ export interface Need {
   readonly until: number;
   /** The need ends early if the instance's median latency grows beyond this. It cannot carry the load either. */
   readonly medianMsMax: number;
-  /** Whether requests piled up at the others. */
-  readonly isBacklog: boolean;
 }
 
 export class LoadStats {

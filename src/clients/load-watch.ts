@@ -5,8 +5,10 @@
  */
 
 import type { InstanceRecord } from './instance-records.ts';
+import { chanceMin, evidenceOf } from './load-stats.ts';
 import type { Avoidance, Fault } from './load-stats.ts';
 import { Peers } from './peers.ts';
+import { TimeoutGuard } from './timeout-guard.ts';
 import type { Trial, TrialResult } from './trial.ts';
 import { Unanswered } from './unanswered.ts';
 import type { Timed } from './unanswered.ts';
@@ -15,12 +17,13 @@ import type { Timed } from './unanswered.ts';
 const lateFactor = 1.75;
 const lateMarginMs = 10;
 
+/** A wait in vain for this share of the typical latency is a timeout. That estimate can overshoot the callers' limit. */
+const timeoutFactor = 0.5;
+
 /** The evidence at which an instance is avoided: three faults in a row if the peers have none. */
 const evidenceToAvoid = 11;
 /** The evidence from probes that prolongs an avoidance: one fault if the peers have none. */
 const evidenceToProlong = 3.5;
-/** No fault counts as rarer than this. */
-const chanceMin = 0.01;
 /** A fault that the peers have this often is normal. One that they have less often than `rareChance` is not. */
 const normalChance = 0.75;
 const rareChance = 0.05;
@@ -41,13 +44,10 @@ const relapseMs = 10_000;
 const overloadRate = 0.03;
 /** Nor can they if their latency grows by this factor, and beyond the mean latency of taking turns. */
 const slowdownFactor = 1.5;
-/** A failure is worse than a wait. So a failing instance is needed only if their latency grows by this factor and margin. */
+/** A failure is worse than a wait. So a failing instance gets its turns back only if their latency grows by this factor and margin. */
 const backlogFactor = 2;
 const backlogMarginMs = 250;
-/**
- * It then takes turns for this long, unless its latency grows by this factor. If the peers have no backlog, this many
- * failures in a row end the turns too.
- */
+/** A needed instance takes turns for this long, unless it fails this often in a row, or its latency grows by this factor. */
 const neededMs = 30_000;
 const hopelessFailures = 20;
 const hopelessFactor = 3;
@@ -56,6 +56,7 @@ export class LoadWatch {
   readonly unanswered = new Unanswered();
   readonly now: () => number;
   readonly #peers: Peers;
+  readonly #guard = new TimeoutGuard();
   /** The median latency of the typical instance. */
   #medianMs = Infinity;
   #lateMs = Infinity;
@@ -92,10 +93,12 @@ export class LoadWatch {
   avoidanceOf(record: InstanceRecord, now: number): Avoidance | undefined {
     const { load } = record;
     if (load.avoidance === undefined) return undefined;
-    const isBacklog = this.#isBacklog(load.avoidance);
-    if (isBacklog || this.#isNeeded(record, load.avoidance)) {
+    if (this.#isBacklog(load.avoidance)) this.#guard.suspend(now);
+    this.#guard.skipping(record, now);
+    if (this.#guard.isSuspended(now)) end(record, now);
+    else if (this.#isNeeded(record, load.avoidance)) {
       const medianMsMax = hopelessFactor * Math.max(load.latestMs, this.#lateMs);
-      load.need = { until: now + neededMs, medianMsMax, isBacklog };
+      load.need = { until: now + neededMs, medianMsMax };
       end(record, now);
     } else if (this.#peers.typical(record, 'failing', 'chance') >= normalChance) end(record, now);
     return load.avoidance;
@@ -118,6 +121,18 @@ export class LoadWatch {
     this.#latenciesLeft = Math.min(this.#peers.size, this.#results);
     this.#medianMs = this.#peers.medianMs() ?? Infinity;
     this.#lateMs = Math.max(this.#medianMs * lateFactor, this.#medianMs + lateMarginMs);
+  }
+
+  /** Counts the result of a request. `waitedMs` is how long it has waited, if its response had not begun. */
+  ended(request: Timed, result: TrialResult, waitedMs: number, now: number): void {
+    // Many callers cancel a request with a timer of their own, so only the wait shows that it is a timeout.
+    const isSilent = result === 'unanswered' || result === 'unknown';
+    const isTimeout = isSilent && waitedMs > timeoutFactor * this.#medianMs;
+    if (result === 'unknown' && !isTimeout) return;
+    // Otherwise an instance that hangs would keep the good latency of its last response.
+    if (isTimeout) request.record.load.latestMs = Infinity;
+    this.#guard.add(request, isTimeout, now);
+    if (result !== 'unknown') this.judge(request, 'failing', result !== 'success', now);
   }
 
   /** Counts whether a request had one kind of fault. */
@@ -158,8 +173,9 @@ export class LoadWatch {
     const chance = this.#chanceOf(record, fault);
     load[fault].evidence = Math.min(load[fault].evidence + evidenceOf(chance), evidenceToAvoid);
     if (load[fault].evidence < evidenceToAvoid || chance >= normalChance) return;
+    if (this.#guard.isSuspended(now)) return;
     const { need } = load;
-    const isHopeless = load.failing.inARow >= hopelessFailures && !need?.isBacklog;
+    const isHopeless = load.failing.inARow >= hopelessFailures;
     if (need && now < need.until && load.medianMs <= need.medianMsMax && !isHopeless) return;
     if (fault === 'slow' && !this.#peers.canSpare(record)) return;
     // Under high load, queues come and go at every instance, so a repetition proves nothing.
@@ -205,14 +221,6 @@ export class LoadWatch {
   }
 }
 
-/**
- * The evidence of one fault. The test compares a normal instance with one that is halfway between normal and always
- * faulty. For the same reason, a request without the fault takes back ln 2.
- */
-function evidenceOf(chance: number): number {
-  return Math.log((1 + chance) / (2 * chance));
-}
-
 function end({ load }: InstanceRecord, now: number): void {
   load.avoidance = undefined;
   load.returnedAt = now;
@@ -249,9 +257,10 @@ class LoadTrial implements Trial, Timed {
     if (this.#isOver) return;
     this.#isOver = true;
     const now = this.#watch.now();
+    const waitedMs = this.#isUnanswered ? now - this.startedAt : 0;
     // The latency of a failure does not count, because quick errors would make the instance look fast.
     this.#stopTiming(result === 'success', now);
-    if (result !== 'unknown') this.#watch.judge(this, 'failing', result !== 'success', now);
+    this.#watch.ended(this, result, waitedMs, now);
   }
 
   #stopTiming(isAnswer: boolean, now: number): void {

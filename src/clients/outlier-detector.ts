@@ -9,6 +9,7 @@ import type { ResolvedOutlierDetection } from './outlier-options.ts';
 import { OutlierStats } from './outlier-stats.ts';
 import { Roster } from './roster.ts';
 import type { Listed } from './roster.ts';
+import { isFailure } from './trial.ts';
 import type { Trial, TrialResult } from './trial.ts';
 
 interface Running extends Listed {
@@ -74,7 +75,7 @@ export class OutlierDetector {
       end: (verdict) => {
         if (!this.#running.delete(running)) return;
         // Do not record the latency of a failure, because quick errors would make the instance look fast.
-        if (verdict !== 'failure') this.#time(running);
+        if (!isFailure(verdict)) this.#time(running);
         this.#note(host, verdict);
       },
     };
@@ -89,7 +90,7 @@ export class OutlierDetector {
   #note(host: OutlierStats, verdict: TrialResult): void {
     // Ignore results that arrive while the instance is ejected. Late failures must not cause a second ejection.
     if (verdict === 'unknown' || this.#isOut(host)) return;
-    if (verdict !== 'failure') {
+    if (!isFailure(verdict)) {
       host.successes += 1;
       host.failuresInARow = 0;
       return;

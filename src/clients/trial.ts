@@ -3,8 +3,9 @@
 /**
  * The result of an attempt. `shed` means that the instance turned the request down for lack of capacity, as with the
  * status 429. `unknown` means that the client cancelled the attempt, which is neither a success nor a failure.
+ * `unanswered` is a failure in which the instance said nothing, as at a timeout.
  */
-export type TrialResult = 'success' | 'failure' | 'shed' | 'unknown';
+export type TrialResult = 'success' | 'failure' | 'unanswered' | 'shed' | 'unknown';
 
 /** Measures one request to an instance. */
 export interface Trial {
@@ -12,6 +13,10 @@ export interface Trial {
   answered(): void;
   /** Records the result. Only the first call has an effect. */
   end(result: TrialResult): void;
+}
+
+export function isFailure(result: TrialResult): boolean {
+  return result === 'failure' || result === 'unanswered';
 }
 
 export function resultOfStatus(status: number): TrialResult {

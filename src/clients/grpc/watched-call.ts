@@ -122,6 +122,7 @@ function callOutcome({ code, details }: StatusObject): Outcome {
 
 function resultOf({ code }: StatusObject): TrialResult {
   if (code === status.CANCELLED) return 'unknown';
+  if (code === status.DEADLINE_EXCEEDED) return 'unanswered';
   if (code === status.RESOURCE_EXHAUSTED) return 'shed';
   return faults.has(code) ? 'failure' : 'success';
 }

@@ -71,10 +71,8 @@ export class ServiceLink implements ConnectionOwner {
     this.#chosen = chosen;
     this.#dial = dial;
     socket.once('close', () => this.#close());
-    // These listeners serve all requests of the socket, because listeners for each request would cost more.
+    // This listener serves all requests of the socket, because one for each request would cost more.
     onStatus(socket, (status) => this.#trial?.end(resultOfStatus(status)));
-    // Most programs destroy the request at a timeout, which would look like a cancellation.
-    socket.on('timeout', () => this.#trial?.end('failure'));
   }
 
   get instance(): ServiceInstance | undefined {
@@ -99,10 +97,16 @@ export class ServiceLink implements ConnectionOwner {
     if (this.#connection !== undefined) this.#watch(this.#connection);
   }
 
+  /** Most programs destroy the request at its event `timeout`, which would look like a cancellation. */
+  requestTimedOut(): void {
+    this.#trial?.end('unanswered');
+  }
+
   /** Called when a request is over. After an upgrade the user owns the socket, and long silences on it are normal. */
   end(): void {
     // The error code cannot tell who ended the request: Node reports `ECONNRESET` also if the caller did.
-    this.#trial?.end(this.socket.readableEnded || this.socket.errored ? 'failure' : 'unknown');
+    if (this.socket.readableEnded) this.#trial?.end('failure');
+    else this.#trial?.end(this.socket.errored ? 'unanswered' : 'unknown');
     this.socket.head = undefined;
     this.#request = undefined;
     this.#trial = undefined;

@@ -27,6 +27,7 @@ export class ServiceSockets {
   readonly #links = new Map<Duplex | null, ServiceLink>();
   /** The listeners that every request gets. They are shared, because closures for each request would cost more. */
   readonly #onSocket: (this: ClientRequest, socket: Duplex) => void;
+  readonly #onTimeout: (this: ClientRequest) => void;
   readonly #onClose: (this: ClientRequest) => void;
   /** The requests that wait for the event loop to poll. */
   readonly #held = new Set<ClientRequest>();
@@ -39,6 +40,9 @@ export class ServiceSockets {
     this.#context = { ...resolved, router, departures };
     this.#onSocket = function (socket) {
       links.get(socket)?.begin(this);
+    };
+    this.#onTimeout = function () {
+      links.get(this.socket)?.requestTimedOut();
     };
     this.#onClose = function () {
       links.get(this.socket)?.end();
@@ -124,8 +128,7 @@ export class ServiceSockets {
     const given = options.folkmootInstance;
     // Modify the caller's options temporarily, because a copy would cost more. The field is restored below. The change
     // is safe, because Node's agent makes its own copy synchronously.
-    options.folkmootInstance =
-      given ?? this.#idleIfFull(chooser) ?? chooser.first(this.#context.key);
+    options.folkmootInstance = given ?? this.#choose(chooser);
     observeRequest(
       request,
       chooser.target,
@@ -135,6 +138,12 @@ export class ServiceSockets {
     options.folkmootInstance = given;
   }
 
+  #choose(chooser: Chooser): ServiceInstance | undefined {
+    // Always ask the chooser, because that is when it learns of new instances and late requests.
+    const chosen = chooser.first(this.#context.key);
+    return this.#idleIfFull(chooser) ?? chosen;
+  }
+
   #hasIdleSocket(): boolean {
     for (const { isIdle } of this.#links.values()) if (isIdle) return true;
     return false;
@@ -142,7 +151,7 @@ export class ServiceSockets {
 
   /** Applies the deadline, and reports the request to its link and to the retry budget. */
   #follow(request: ClientRequest, { target, budget }: Chooser): void {
-    request.on('socket', this.#onSocket).on('close', this.#onClose);
+    request.on('socket', this.#onSocket).on('timeout', this.#onTimeout).on('close', this.#onClose);
     limitRequest(request, target.host);
     if (budget === undefined) return;
     budget.begin();
@@ -156,8 +165,12 @@ export class ServiceSockets {
     if (maxTotalSockets === Infinity || this.#context.key !== undefined) return undefined;
     const all = [...Object.values(sockets), ...Object.values(freeSockets)].flat();
     if (all.length < maxTotalSockets) return undefined;
-    for (const { isIdle, instance, chooser: owner } of this.#links.values()) {
-      if (isIdle && owner === chooser && instance && !this.#isAvoided(instance)) return instance;
+    for (const link of this.#links.values()) {
+      const { isIdle, instance } = link;
+      if (!isIdle || link.chooser !== chooser || instance === undefined) continue;
+      if (!chooser.balancer.isAvoided(instance)) return instance;
+      // An instance that fails fast is always idle. Its socket must make room for one to another instance.
+      link.retire();
     }
     return undefined;
   }

@@ -43,7 +43,7 @@ export function isBrokenConnection(error: Error): boolean {
 
 /** What an error that is not one of the connection says about the instance. */
 export function resultOf(error: Error): TrialResult {
-  return isTimeout(error) ? 'failure' : 'unknown';
+  return isTimeout(error) ? 'unanswered' : 'unknown';
 }
 
 /** Whether the error is a timeout: undici's own, a deadline, or the caller's `AbortSignal.timeout`. */

@@ -31,6 +31,8 @@ export interface Scene {
   readonly queueMax?: number;
   /** The client gives up after this time, with the status 504. The instance still does the work. */
   readonly timeoutMs?: number;
+  /** Whether the caller's own timer aborts the request, so that the client cannot tell that it is a timeout. */
+  readonly isAborted?: boolean;
   readonly keyOf?: (index: number) => string | undefined;
   /** What happens to the cluster, by time. */
   readonly events?: Readonly<Record<number, (node: FakeNode) => void>>;
@@ -103,7 +105,8 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
     const end = (status: number): void => {
       if (isOver) return;
       isOver = true;
-      trial?.end(resultOfStatus(status));
+      if (status === 504) trial?.end(scene.isAborted ? 'unknown' : 'unanswered');
+      else trial?.end(resultOfStatus(status));
       calls.push({ at, instance, ms: now - at, status, key });
       if (scene.isOneAtATime)
         after(Math.max(0, at + 1_000 / perSecond - now), () => send(index + 1));

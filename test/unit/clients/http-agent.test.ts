@@ -106,6 +106,30 @@ describe('an agent for node:http', () => {
     expect(one.connections.taken + two.connections.taken).toBe(1);
   });
 
+  it('leaves an instance that fails, though it has the only connection of maxTotalSockets', async () => {
+    const bad = await start('bad', (_request, response) => void response.writeHead(503).end('bad'));
+    const good = await start('good');
+    const registry = new FakeRegistry();
+    registry.set([bad.instance]);
+    const agent = agentOf(registry, { maxTotalSockets: 1 });
+    await ask(agent);
+    registry.set([bad.instance, good.instance]);
+    for (let at = 0; at < 30; at += 1) await ask(agent);
+    expect(good.requests.length).toBeGreaterThan(20);
+  });
+
+  it('gives a socket the same timeout listeners as the plain agent', async () => {
+    const one = await start('one');
+    const registry = new FakeRegistry();
+    registry.set([one.instance]);
+    const listenersAt = async (at: string): Promise<number> => {
+      const request = get(at, { agent: agentOf(registry) }).on('error', () => undefined);
+      const [socket] = (await once(request, 'socket')) as [Duplex];
+      return socket.listenerCount('timeout');
+    };
+    expect(await listenersAt(url)).toBe(await listenersAt(`http://127.0.0.1:${one.port}/`));
+  });
+
   it('sends a request with a key to its owner, though only another instance has a connection', async () => {
     const [one, two] = [await start('one'), await start('two')];
     const registry = new FakeRegistry();

@@ -65,7 +65,7 @@ describe('one bad instance', () => {
   });
 
   it.each([503, 429])(
-    'that answers %i at once fails less than 1 % of the calls',
+    'that answers %i at once fails less than 1 per cent of the calls',
     async (status) => {
       expect(errorsOf(await play({ seconds: 8, refuses: firstAnswers(status) }))).toBeLessThan(1);
     },
@@ -183,7 +183,7 @@ describe('taking turns does no better', () => {
   });
 
   it.each([30, 100])(
-    'if calls would time out in the queues without an instance that fails %i %% of them',
+    'if calls would time out in the queues without an instance that fails %i per cent of them',
     async (failing) => {
       const scene: Scene = {
         seconds: 40,
@@ -197,6 +197,43 @@ describe('taking turns does no better', () => {
       expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)) + 0.5);
     },
   );
+});
+
+describe.each([
+  ['that the client sees', false],
+  ["by the caller's own timer", true],
+])('with a short timeout %s', (_, isAborted) => {
+  const fails = (share: number): Partial<Scene> => ({
+    refuses: (instance, now, random) =>
+      instance === 0 && now > 3_000 && random() < share ? 500 : undefined,
+  });
+
+  // The client learns only by trying that the others cannot carry the load. The margin is the cost of these tries.
+  it.each<[string, Partial<Scene>]>([
+    ['fails always', fails(1)],
+    ['fails now and then', fails(0.3)],
+    ['is twice as slow', { takes: firstTakes(2) }],
+  ])('the others are not overloaded to skip an instance that %s', async (__, trouble) => {
+    const busy = { seconds: 200, perSecond: 120, instances: equal(3), workers: () => 1 };
+    for (const timeoutMs of [50, 100, 300]) {
+      const scene = { ...busy, ...trouble, timeoutMs, isAborted };
+      expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)) + 1);
+    }
+  });
+
+  it.each([1, 5, 9])('two instances that hang stay avoided (seed %i)', async (seed) => {
+    const takes: Scene['takes'] = (instance, cost, now) =>
+      instance < 2 && now > 3_000 * (instance + 1) ? 10_000 : cost;
+    expect(
+      errorsOf(await play({ seconds: 40, timeoutMs: 100, isAborted, takes, seed })),
+    ).toBeLessThan(1);
+  });
+
+  it('a failing instance stays avoided although long polls time out everywhere', async () => {
+    const cost = (random: Random) => (random() < 0.03 ? 10_000 : 20);
+    const scene = { seconds: 60, timeoutMs: 100, isAborted, cost, refuses: firstAnswers(503) };
+    expect(shareOf(await play(scene), 0)).toBeLessThan(1);
+  });
 });
 
 describe('with outlier detection', () => {
