@@ -24,6 +24,9 @@ const aboutTheRepository = new Set([
 const leftOut = [
   // It fails on any version if the machine needs more than the 5 s of the grace period to restart an agent.
   'never lets another member see a healthy service vanish',
+  // It expects `Check` to say NOT_SERVING while the registry still lists the instance as passing. An instance now has
+  // one status (see UPGRADING.md). The current version of the test has all its other assertions.
+  'reports its health and its maintenance through the standard health service',
 ];
 
 checkOut();

@@ -115,7 +115,7 @@ export class GrpcHealthService {
 
   async #check({ request, metadata }: Call, answer: Answer<ServingStatus>): Promise<void> {
     const isOwnCheck = metadata.get(ownCheckHeader).length > 0;
-    await Promise.all((this.#meant(request.service) ?? []).map((one) => one.refresh(isOwnCheck)));
+    await Promise.all((this.#meant(request.service) ?? []).map((one) => one.started(isOwnCheck)));
     const status = this.#statusOf(request.service, isOwnCheck);
     if (status === 'SERVICE_UNKNOWN') answer({ code: notFound, details: 'unknown service' });
     else answer(null, status);

@@ -7,10 +7,10 @@ import { GracefulClose } from './graceful-close.ts';
 import { GrpcHealthService } from './grpc-health-service.ts';
 import type { MethodTable } from './grpc-health-service.ts';
 import { listenersOf, onListenerAdded } from './grpc-internals.ts';
-import { GrpcStatus, SharedHealth } from './grpc-status.ts';
+import { GrpcStatus } from './grpc-status.ts';
 import { grpcProgressInterceptor } from './progress.ts';
 import type { GrpcServer, ServeOptions } from './serve-options.ts';
-import { addressInfo } from './server-service.ts';
+import { addressInfo, directCheckOf } from './server-service.ts';
 import type { Endpoint } from './server-service.ts';
 import { Traffic } from './traffic.ts';
 
@@ -25,7 +25,7 @@ export function isGrpcServer(value: unknown): value is FullServer {
 
 /** @throws FolkmootError `ERR_OPTION` for an option that a gRPC server cannot follow. */
 export function grpcEndpoint(server: FullServer, options: ServeOptions): Endpoint {
-  const { healthPath = false, health, deadlines, port } = options;
+  const { healthPath = false, deadlines, port } = options;
   if (healthPath !== false) {
     const remedy = 'A gRPC server has the standard health service. Give false to leave it out.';
     throw optionError('healthPath', healthPath, remedy);
@@ -38,10 +38,9 @@ export function grpcEndpoint(server: FullServer, options: ServeOptions): Endpoin
     throw optionError('port', port, 'Give the port that bindAsync has reported.');
   }
   const shared = (): PreparedServer => (server[prepared] ??= new PreparedServer(server));
-  const calls = new SharedHealth(health);
   return {
     // A request would need the client credentials that suit the server's.
-    ownCheck: { run: calls.run },
+    ownCheck: directCheckOf(options),
     isListening: () => listenersOf(server)?.length !== 0,
     address: () => addressOf(listenersOf(server), port),
     onListening: (listener) => {
@@ -50,9 +49,7 @@ export function grpcEndpoint(server: FullServer, options: ServeOptions): Endpoin
     },
     share: () => shared().closer,
     attach: (served) =>
-      options.healthPath === false
-        ? () => undefined
-        : shared().health.add(new GrpcStatus(served, calls)),
+      options.healthPath === false ? () => undefined : shared().health.add(new GrpcStatus(served)),
   };
 }
 

@@ -44,16 +44,21 @@ export const anyAddress: AddressInfo = { address: '127.0.0.1', family: 'IPv4', p
  * this process. Otherwise, the check calls the `health` function directly.
  */
 export async function ownCheckOf(server: Server, options: ServeOptions): Promise<OwnCheck> {
-  const { healthPath: path = healthPathDefault, health } = options;
+  const { healthPath: path = healthPathDefault } = options;
   const protocol = protocolOf(server);
   const isTls = server instanceof TlsServer;
   // Avoid the HTTP check in a `node:cluster` worker. Workers share ports, so another worker could get the request.
   const { isWorker } = (await import('node:cluster')).default;
   if (path === false || protocol === 'other' || (isTls && !acceptsAnyClient(server)) || isWorker) {
-    // `health` gets no signal, so a call that hangs is abandoned. Otherwise the check would never run again.
-    return { run: (signal) => abortable(Promise.resolve(health?.()), signal) };
+    return directCheckOf(options);
   }
   return { path, isTls, isHttp2: protocol === 'HTTP/2' };
+}
+
+/** The built-in check that calls `health` without a request. */
+export function directCheckOf({ health }: ServeOptions): OwnCheck {
+  // `health` gets no signal, so a call that hangs is abandoned. Otherwise the check would never run again.
+  return { run: (signal) => abortable(Promise.resolve(health?.()), signal) };
 }
 
 /**

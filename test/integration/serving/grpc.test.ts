@@ -73,7 +73,10 @@ describe.concurrent('a served gRPC server', () => {
     const { server } = prices();
     using client = clientOf(await bind(server));
     let isHealthy = true;
-    const served = await one.registry.serve('prices', server, { health: () => isHealthy });
+    const served = await one.registry.serve('prices', server, {
+      health: () => isHealthy,
+      check: { intervalMs: 100, timeoutMs: 60_000 },
+    });
     const check = (name: string) => client.call(checkPath, about(name));
     const answers = await Promise.all(['', 'prices', 'shop.Prices', 'shop'].map(check));
     expect(answers).toEqual([serving, serving, serving, 'NOT_FOUND']);
@@ -82,10 +85,11 @@ describe.concurrent('a served gRPC server', () => {
     const [known, other] = [client.watch(''), client.watch('other')];
     await waitFor(() => known.statuses.length + other.statuses.length === 2);
     isHealthy = false;
-    expect(await check('')).toBe(notServing);
     await waitFor(() => known.statuses.length === 2);
+    expect([await check(''), one.registry.resolve('prices')]).toEqual([notServing, []]);
     expect([known.statuses, other.statuses]).toEqual([[serving, notServing], [unknown]]);
     isHealthy = true;
+    await waitFor(() => known.statuses.at(-1) === serving);
     await served.registration?.maintenance(true);
     expect(await check('')).toBe(notServing);
   });
@@ -144,18 +148,17 @@ describe.concurrent('a served gRPC server', () => {
     await waitFor(() => late.statuses.at(-1) === serving);
   });
 
-  it('shares one call of health among the Check calls that arrive while it hangs', async () => {
+  it('answers with the status in the registry, and does not call health', async () => {
     await using one = await member();
     const { server } = prices();
     using client = clientOf(await bind(server));
-    let [isStuck, stuck] = [false, 0];
-    const health = () => !isStuck || new Promise<boolean>(() => (stuck += 1));
+    let calls = 0;
+    const health = () => (calls += 1) === 1;
     const check = { intervalMs: 60_000, timeoutMs: 60_000 };
     await one.registry.serve('prices', server, { health, check });
     await one.registry.waitFor('prices');
-    isStuck = true;
-    await Promise.all([client.call(checkPath), client.call(checkPath), client.call(checkPath)]);
-    expect(stuck).toBe(1);
+    await client.call(listPath);
+    expect([await client.call(checkPath), calls]).toEqual([serving, 1]);
   });
 
   it.each(['node.stop', 'tryShutdown'])(
