@@ -87,6 +87,8 @@ export interface Backend {
   readonly renewMs: number;
   /** Whether other live processes share this registry's name. If so, the registry must not delete their entries. */
   readonly isNameShared?: boolean;
+  /** Sets the listener for answered requests. A write can take several, so its duration does not show that a server hangs. */
+  onAnswer?(listener: () => void): void;
   /** Returns this machine's address. Services that have no address of their own use this address. */
   ownAddress(signal: AbortSignal): Promise<string>;
   /**

@@ -59,6 +59,8 @@ export class HttpServers {
   #at = 0;
   /** The local address of the most recent connection. */
   localAddress: string | undefined;
+  /** Called when a request was served. Blocking requests do not count, because writes use other connections. */
+  answered: (() => void) | undefined;
 
   constructor(options: HttpServersOptions) {
     this.#options = options;
@@ -78,8 +80,11 @@ export class HttpServers {
   ): Promise<ServerAnswer> {
     return this.#orNext(signal, async (url) => {
       const answer = await this.#exchange(url, request, signal, read);
-      if (isServed(answer)) return answer;
-      throw new Error(`${url.host} answered ${answer.status}: ${firstLine(answer.text)}`);
+      if (!isServed(answer)) {
+        throw new Error(`${url.host} answered ${answer.status}: ${firstLine(answer.text)}`);
+      }
+      if (this.#agentsOf(request) === this.#prompt) this.answered?.();
+      return answer;
     });
   }
 

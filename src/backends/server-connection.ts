@@ -64,6 +64,7 @@ export class ServerConnection {
       ownChanged: () => this.#own.seen(),
     });
     const patience = new WritePatience(clock);
+    backend.onAnswer?.(() => patience.answered());
     this.#link = new ServerLink({ backend, view: this.view, patience, log, random, now, pause });
     this.#own = new OwnEntries({
       backend,

@@ -1,6 +1,8 @@
 /** A registry behind a bad balancer, on each real store. */
 // @module-tag long
 
+import { createServer } from 'node:net';
+
 import { describe, expect, it } from 'vitest';
 
 import { consulPeer, ConsulServer } from '../support/consul-server.ts';
@@ -58,3 +60,21 @@ for (const [name, isReady, start] of stores) {
     });
   });
 }
+
+it.skipIf(consulPeer?.status !== 'ready')(
+  'a stop deregisters a server from Consul, although each request takes 2.6 s',
+  async () => {
+    const consul = await ConsulServer.start();
+    await using direct = await consulWorld(consul);
+    await using slow = await consulWorld(consul);
+    // With this TTL, nothing expires during the test, and renewals are too rare to show that the store answers.
+    await using owner = await slow.open('owner', { ttlMs: 120_000 });
+    await owner.serve('web', createServer().listen(0, '127.0.0.1'), { eventLoopCheck: false });
+    await using reader = await direct.open('reader', { ttlMs });
+    await reader.waitFor('web');
+    slow.gate.delayMs = 2_600;
+    await owner.stop();
+    await waitFor(() => reader.resolve('web', { healthy: false }).length === 0);
+    expect(owner.freeze.isFrozen).toBe(false);
+  },
+);

@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
+import { Transform } from 'node:stream';
 
 import { freePort } from './ports.ts';
 
@@ -14,6 +15,8 @@ export class TcpGate implements AsyncDisposable {
   readonly target: number;
   /** How many connections it has taken so far. */
   accepted = 0;
+  /** How long data takes on its way to the server. */
+  delayMs = 0;
   readonly #sockets = new Map<Socket, { usedAt: number }>();
   #server: Server | undefined;
   #idleMs = 0;
@@ -85,7 +88,18 @@ export class TcpGate implements AsyncDisposable {
         other.destroy();
       });
     }
-    incoming.pipe(outgoing);
+    incoming.pipe(this.#delayLine()).pipe(outgoing);
     outgoing.pipe(incoming);
+  }
+
+  #delayLine(): Transform {
+    const line = new Transform({
+      transform: (chunk, _encoding, done) => {
+        if (this.delayMs === 0) line.push(chunk);
+        else setTimeout(() => line.writable && line.push(chunk), this.delayMs);
+        done();
+      },
+    });
+    return line;
   }
 }

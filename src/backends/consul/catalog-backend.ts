@@ -63,6 +63,10 @@ export class CatalogBackend implements Backend {
     return Promise.resolve(this.#owner.ip);
   }
 
+  onAnswer(listener: () => void): void {
+    this.#client.onAnswer(listener);
+  }
+
   follow(sink: Sink, signal: AbortSignal): Promise<void> {
     return this.#reader.follow(sink, signal);
   }

@@ -62,6 +62,10 @@ export class ConsulBackend implements Backend {
     return isLoopback(local) ? agentAddress(this.#client, signal) : local;
   }
 
+  onAnswer(listener: () => void): void {
+    this.#client.onAnswer(listener);
+  }
+
   follow(sink: Sink, signal: AbortSignal): Promise<void> {
     const { datacenter, connectionsMax, services, ttlMs } = this.#options;
     return new Promise((_resolve, reject) => {

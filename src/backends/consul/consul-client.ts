@@ -93,6 +93,10 @@ export class ConsulClient {
     return jsonOf((await this.ask(request, signal)).text);
   }
 
+  onAnswer(listener: () => void): void {
+    this.#servers.answered = listener;
+  }
+
   close(): void {
     this.#servers.close();
   }

@@ -65,6 +65,10 @@ export class EtcdBackend implements Backend {
     return peer === undefined ? local : unbracketed(new URL(peer).hostname);
   }
 
+  onAnswer(listener: () => void): void {
+    this.#client.onAnswer(listener);
+  }
+
   follow(sink: Sink, signal: AbortSignal): Promise<void> {
     return this.#reader.follow(sink, signal);
   }

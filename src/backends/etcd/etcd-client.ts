@@ -128,6 +128,10 @@ export class EtcdClient {
     }
   }
 
+  onAnswer(listener: () => void): void {
+    this.#servers.answered = listener;
+  }
+
   close(): void {
     this.#servers.close();
   }

@@ -31,6 +31,8 @@ export class ZkClient {
   #connection: ZkConnection | undefined;
   #opening: Promise<ZkConnection> | undefined;
   #at = 0;
+  /** Called for each reply, on whichever connection. */
+  answered: (() => void) | undefined;
 
   constructor(options: ZkClientOptions) {
     this.#options = options;
@@ -74,6 +76,7 @@ export class ZkClient {
       if (connection === undefined) throw new Error('the server refused a new session');
       this.#session = connection.session;
       this.#connection = connection;
+      connection.answered = () => this.answered?.();
       // When the connection ends, switch to the next server, because this server may have lost its quorum.
       connection.ended.catch(() => this.#useNext());
       return connection;

@@ -96,6 +96,8 @@ export class ZkConnection {
   #welcome: ((reader: JuteReader) => void) | undefined;
   /** Called with the path of each watched znode that has changed. */
   changed: (path: string) => void = ignore;
+  /** Called for each reply. */
+  answered: () => void = ignore;
 
   private constructor(socket: Socket) {
     this.#socket = socket;
@@ -255,6 +257,7 @@ export class ZkConnection {
     if (request?.xid !== xid) throw new Error('a reply arrived out of order');
     this.#pending.shift();
     this.#expect();
+    this.answered();
     if (code === 0) request.resolve(reader);
     else request.reject(new ZkError(code));
   }

@@ -55,6 +55,10 @@ export class ZooKeeperBackend implements Backend {
     return isLoopback(local) ? this.#options.ownAddress() : local;
   }
 
+  onAnswer(listener: () => void): void {
+    this.#client.answered = listener;
+  }
+
   async follow(sink: Sink, signal: AbortSignal): Promise<void> {
     await followServices(await this.#client.connect(signal), this.#options, sink, signal);
   }
