@@ -248,6 +248,7 @@ class TwoRegistries implements DualRegistry, RegistryWithPartitions {
   }
 
   async drain(options?: DrainOptions): Promise<void> {
+    for (const registration of this.#registrations.values()) registration.registryDrains(options);
     await Promise.all([
       this.#read.drain(options),
       this.#inShadow('', 'drain', () => this.#shadow.drain(options)),

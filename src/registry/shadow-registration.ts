@@ -36,6 +36,11 @@ export class ShadowRegistration {
     this.#tools = tools;
   }
 
+  /** Whether the shadow has yet to accept the service or a call. */
+  get isBehind(): boolean {
+    return this.#registration === undefined || this.#due.size > 0;
+  }
+
   /** Registers the service if necessary, and makes all calls that are due. Never rejects. */
   catchUp(): Promise<void> {
     this.#cancelRetry?.();
@@ -51,6 +56,11 @@ export class ShadowRegistration {
     // A refused registration keeps its back-off, however often the program reports or updates.
     if (this.#registration === undefined && this.#running === undefined) return;
     await this.catchUp();
+  }
+
+  /** Forgets a call that a later call of another kind has undone. */
+  drop(what: string): void {
+    this.#due.delete(what);
   }
 
   /** Stops the retries. Resolves to the registration, if there is one when the running call has ended. */

@@ -1,5 +1,6 @@
 /** A service that is registered in both registries of a dual registry. */
 
+import type { ServiceMode } from '../model/service.ts';
 import { within } from '../system/within.ts';
 import type { DrainOptions, Registration, ServiceChange, ServiceInstance } from './api.ts';
 import { comeBackWhen } from './own-services/come-back.ts';
@@ -25,6 +26,8 @@ export class TwoRegistrations implements Registration {
   readonly #tools: RegistrationTools;
   /** All updates so far, merged. The shadow may have missed any of them. */
   #changes: ServiceChange = {};
+  /** The mode that an update sends to the shadow. Later calls change it, so that a retry does not undo them. */
+  #mode: ServiceMode = 'serving';
   #left: Promise<void> | undefined;
 
   constructor(first: Registration, second: ShadowRegistration, tools: RegistrationTools) {
@@ -50,20 +53,32 @@ export class TwoRegistrations implements Registration {
     // The mode stays out of the merged changes, because `maintenance` and `drain` set it too.
     const { mode, ...fields } = change;
     this.#changes = { ...this.#changes, ...given(fields) };
-    const work: Work = (one) => one.update({ ...this.#changes, ...(mode && { mode }) });
-    await this.#follow(mode === undefined ? 'fields' : 'mode', 'update', work);
+    if (mode === undefined)
+      return this.#follow('fields', 'update', (one) => one.update(this.#changes));
+    this.#mode = mode;
+    this.#second.drop('drain');
+    this.#second.drop('maintenance');
+    await this.#follow('mode', 'update', (one) =>
+      one.update({ ...this.#changes, mode: this.#mode }),
+    );
   }
 
   async maintenance(isOn: boolean, reason?: string): Promise<void> {
     await this.#first.maintenance(isOn, reason);
+    if (this.#mode !== 'draining') this.#mode = isOn ? 'maintenance' : 'serving';
     await this.#follow('maintenance', 'maintenance', (one) => one.maintenance(isOn, reason));
   }
 
   /** Drains both at once, so that the clients of both have the same grace period. */
   async drain(options?: DrainOptions): Promise<void> {
-    const drained = this.#second.set('drain', 'drain', (one) => one.drain(options));
+    const drained = this.#drainShadow(options);
     await this.#first.drain(options);
     await within(shadowWaitMs, drained);
+  }
+
+  /** Called when both registries drain as a whole. A retry of an earlier call must not offer the service again. */
+  registryDrains(options: DrainOptions | undefined): void {
+    if (this.#second.isBehind) void this.#drainShadow(options); // Never rejects.
   }
 
   async report(...report: Parameters<Registration['report']>): Promise<void> {
@@ -93,6 +108,11 @@ export class TwoRegistrations implements Registration {
 
   async [Symbol.asyncDispose](): Promise<void> {
     return this.deregister();
+  }
+
+  #drainShadow(options: DrainOptions | undefined): Promise<void> {
+    this.#mode = 'draining';
+    return this.#second.set('drain', 'drain', (one) => one.drain(options));
   }
 
   #follow(what: string, call: string, work: Work): Promise<void> {

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
 import { Deferred } from '../../../src/model/deferred.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
-import type { Registry } from '../../../src/registry/api.ts';
+import type { Registration, Registry } from '../../../src/registry/api.ts';
 import { dualRegistry } from '../../../src/registry/dual-registry.ts';
 import type { Disagreement, DualRegistry } from '../../../src/registry/dual-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -92,6 +92,36 @@ describe('a dual registry', () => {
     expect(shadow.resolve('log', { healthy: false })).toMatchObject([
       { port: 2, tags: ['v2'], status: 'warning' },
     ]);
+  });
+
+  const calls = {
+    drain: (log: Registration) => log.drain({ graceMs: 0 }),
+    'a drain of the registry': () => dual.drain({ graceMs: 0 }),
+    'maintenance(true)': (log: Registration) => log.maintenance(true),
+    'maintenance(false)': (log: Registration) => log.maintenance(false),
+    'update to serving': (log: Registration) => log.update({ mode: 'serving', tags: ['v2'] }),
+    'update to maintenance': (log: Registration) => log.update({ mode: 'maintenance' }),
+  };
+
+  it.each([
+    ['drain', 'update to serving', 'serving'],
+    ['maintenance(true)', 'update to serving', 'serving'],
+    ['update to maintenance', 'maintenance(false)', 'serving'],
+    ['update to serving', 'maintenance(true)', 'maintenance'],
+    ['update to serving', 'drain', 'draining'],
+    ['update to serving', 'a drain of the registry', 'draining'],
+  ] as const)('does not let a retried %s undo %s in the shadow', async (refused, later, mode) => {
+    const log = await dual.register('log', { port: 1 });
+    store.refuse = ({ record }) =>
+      record.mode === mode ? undefined : new FolkmootError('ERR_BACKEND', 'no', {});
+    await calls[refused](log);
+    await waitFor(() => said.length > 0);
+    await calls[later](log);
+    store.refuse = () => undefined;
+    // The shadow gets this update after all calls that are still due.
+    await log.update({ port: 2 });
+    await waitFor(() => store.entries.get('b/log')?.record.port === 2);
+    expect([log.instance?.mode, store.entries.get('b/log')?.record.mode]).toEqual([mode, mode]);
   });
 
   it('refuses a value that is not a registry', () => {
