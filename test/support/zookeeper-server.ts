@@ -4,8 +4,11 @@ import { createPrivateKey } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
+import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { connect as connectTls } from 'node:tls';
 
 import { certificates } from './certificates.ts';
 import { Child } from './child.ts';
@@ -52,7 +55,7 @@ export class ZooKeeperServer implements AsyncDisposable {
     return join(this.folder, 'data');
   }
 
-  /** Starts the server, empty unless `keepData` is set, and resolves when it accepts connections. */
+  /** Starts the server, empty unless `keepData` is set, and resolves when it answers on both ports. */
   async start({ keepData = false } = {}): Promise<void> {
     const data = this.dataFolder;
     if (!keepData) await rm(data, { recursive: true, force: true });
@@ -84,7 +87,10 @@ export class ZooKeeperServer implements AsyncDisposable {
     await waitFor(
       async () => {
         if (child.hasEnded) throw new Error(`ZooKeeper ended\n${child.text()}`);
-        return (await isServing(this.port)) && (await isServing(this.tlsPort));
+        return (
+          (await isServing(connect(this.port, ip))) &&
+          (await isServing(connectTls(this.tlsPort, ip, { ca: certificates.ca })))
+        );
       },
       { describe: 'ZooKeeper serves', deadlineMs: 60_000 },
     );
@@ -101,12 +107,11 @@ export class ZooKeeperServer implements AsyncDisposable {
   }
 }
 
-function isServing(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect({ port, host: ip }, () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.on('error', () => resolve(false));
-  });
+/**
+ * An open port is not enough. On a busy machine, the first TLS handshake of a new JVM can take longer than a registry
+ * waits for its first connection.
+ */
+async function isServing(socket: Socket): Promise<boolean> {
+  socket.setTimeout(20_000, () => socket.destroy(new Error('no answer'))).write('srvr');
+  return (await text(socket)).includes('Mode: ');
 }
