@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import * as tls from 'node:tls';
 
 import { connect, createSocket } from 'folkmoot/net';
+import type { ServiceReader } from 'folkmoot/net';
 import { createRegistry } from 'folkmoot/registry';
 import { AbstractConnector, Redis } from 'ioredis';
 import pg from 'pg';
@@ -99,9 +100,49 @@ function underLoad(work: () => Promise<unknown>) {
   return { reached: (result: unknown) => waitFor(() => (counts.get(result) ?? 0) >= 20), stop };
 }
 
+/** The manual's connector for ioredis. */
+function connectorOf(registry: ServiceReader) {
+  return class ByName extends AbstractConnector {
+    readonly #tls: tls.ConnectionOptions | undefined;
+
+    constructor(given: unknown) {
+      const options = given as { disconnectTimeout: number; tls?: tls.ConnectionOptions };
+      super(options.disconnectTimeout);
+      this.#tls = options.tls;
+    }
+
+    async connect() {
+      const socket = createSocket(registry, 'cache').connect();
+      const stream: Socket = this.#tls ? tls.connect({ ...this.#tls, socket }) : socket;
+      // The socket can fail before ioredis listens to it, for example while the network is down.
+      stream.once('error', (error) => {
+        this.firstError = error;
+        stream.destroy();
+      });
+      return (this.stream = stream);
+    }
+  };
+}
+
 describe.each(['plain', 'TLS'])('the recipes of the manual (%s)', (how) => {
   const isTls = how === 'TLS';
   const large = 'x'.repeat(1e6);
+  const secure = isTls ? { tls: { ca: certificates.ca, servername: 'localhost' } } : {};
+
+  it('let ioredis report a socket that fails before ioredis listens to it', async () => {
+    const failure = new Error('at once');
+    const broken = {
+      resolve: () => {
+        throw failure;
+      },
+    } as unknown as ServiceReader;
+    const options = { Connector: connectorOf(broken), retryStrategy: null, ...secure };
+    // ioredis reconnects from a timer. There, the socket's ticks run before the connector's promise is handled.
+    const reported = new Promise((resolve) => {
+      setImmediate(() => new Redis(options).on('error', resolve));
+    });
+    expect(await reported).toBe(failure);
+  });
 
   it.skipIf(postgresFolder === undefined)(
     'keep pg working when PostgreSQL is killed under load',
@@ -138,22 +179,10 @@ describe.each(['plain', 'TLS'])('the recipes of the manual (%s)', (how) => {
     async () => {
       await using node = await embed('app');
       const registry = await createRegistry(node);
-      class ByName extends AbstractConnector {
-        readonly #tls: tls.ConnectionOptions | undefined;
-
-        constructor(given: unknown) {
-          const options = given as { disconnectTimeout: number; tls?: tls.ConnectionOptions };
-          super(options.disconnectTimeout);
-          this.#tls = options.tls;
-        }
-
-        async connect() {
-          const socket = createSocket(registry, 'cache').connect();
-          return (this.stream = this.#tls ? tls.connect({ ...this.#tls, socket }) : socket);
-        }
-      }
-      const secure = isTls ? { tls: { ca: certificates.ca, servername: 'localhost' } } : {};
-      const redis = new Redis({ Connector: ByName, ...secure }).on('error', () => undefined);
+      const redis = new Redis({ Connector: connectorOf(registry), ...secure }).on(
+        'error',
+        () => undefined,
+      );
       const load = underLoad(async () => {
         await redis.set('large', large);
         return /tcp_port:(\d+)/.exec(await redis.info('server'))?.[1];
