@@ -6,8 +6,9 @@ import { checkName, checkStatus } from './check-status.ts';
 import { limits } from './limits.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
-import { list, readOrNothing, struct } from './struct.ts';
-import type { Shape } from './struct.ts';
+import { list } from './shape.ts';
+import type { Shape } from './shape.ts';
+import { readOrNothing, struct } from './struct.ts';
 import { textBytes } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 

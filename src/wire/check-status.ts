@@ -2,7 +2,7 @@
 
 import type { CheckStatus } from '../model/service.ts';
 import { limits } from './limits.ts';
-import type { Shape } from './struct.ts';
+import type { Shape } from './shape.ts';
 import { textBytes } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 

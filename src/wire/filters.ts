@@ -11,18 +11,18 @@ import type { QueryFilter } from '../model/serf-message.ts';
 import { compilingSteps } from './compiling-steps.ts';
 import { expressionSize } from './expression-size.ts';
 import { encodeKey } from './fields.ts';
-import { goStruct } from './go-struct.ts';
 import { limits } from './limits.ts';
 import { readList, readText } from './msgpack-containers.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
 import { compileRe2 } from './re2.ts';
-import { readOrNothing } from './struct.ts';
+import { text } from './shape.ts';
+import { goStruct, named, readOrNothing } from './struct.ts';
 import { replaceInvalid } from './text.ts';
 import { wireErrors } from './wire-error.ts';
 
 const filterTypes = { nodes: 0, tag: 1 } as const;
-const readTagFilter = goStruct({ tag: ['Tag', readText, ''], expression: ['Expr', readText, ''] });
+const tagFilterShape = goStruct({ tag: named('Tag', text), expression: named('Expr', text) });
 const expressionKey = encodeKey('Expr');
 const tagKey = encodeKey('Tag');
 
@@ -66,7 +66,7 @@ export function readFilter(bytes: Uint8Array): QueryFilter {
     case filterTypes.nodes:
       return { kind: 'nodes', names: readList(reader, readText) ?? [] };
     case filterTypes.tag:
-      return { kind: 'tag', ...readTagFilter(reader) };
+      return { kind: 'tag', ...tagFilterShape.read(reader) };
     default:
       throw wireErrors.unknownType;
   }

@@ -15,11 +15,12 @@ import type {
   Suspect,
 } from '../model/message.ts';
 import { fieldCount, StructFields } from './fields.ts';
-import { goStruct } from './go-struct.ts';
 import { messageBytes } from './message-bytes.ts';
 import { messageTypes } from './message-types.ts';
-import { readBytes, readText } from './msgpack-containers.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
+import { bool, text, uintUpTo } from './shape.ts';
+import type { ValueShape } from './shape.ts';
+import { goStruct, named } from './struct.ts';
 import { wireErrors } from './wire-error.ts';
 import { portMax } from '../model/default-ports.ts';
 
@@ -40,20 +41,25 @@ const ackFields = new StructFields('SeqNo', 'Payload', 'Tethers');
 const suspectFields = new StructFields('Incarnation', 'Node', 'From', 'Provisional');
 const aliveFields = new StructFields('Incarnation', 'Node', 'Addr', 'Port', 'Meta', 'Vsn');
 
-const readSequence = (reader: MsgpackReader): number => reader.uint(uint32Max);
-const readPort = (reader: MsgpackReader): number => reader.uint(portMax);
-const readIndirectPing = goStruct<Omit<IndirectPing, 'kind'>>({
-  sequence: ['SeqNo', readSequence, 0],
-  target: ['Target', readBytes, none],
-  port: ['Port', readPort, 0],
-  node: ['Node', readText, ''],
-  nack: ['Nack', (reader) => reader.bool(), false],
-  sourceAddress: ['SourceAddr', readBytes, none],
-  sourcePort: ['SourcePort', readPort, 0],
-  sourceNode: ['SourceNode', readText, ''],
+const uint32 = uintUpTo(uint32Max);
+const portNumber = uintUpTo(portMax);
+const ipBytes: ValueShape<Bytes> = {
+  zero: () => none,
+  write: (writer, value) => writer.bytes(value),
+  read: (reader) => reader.byteString(),
+};
+const indirectPingShape = goStruct<Omit<IndirectPing, 'kind'>>({
+  sequence: named('SeqNo', uint32),
+  target: named('Target', ipBytes),
+  port: named('Port', portNumber),
+  node: named('Node', text),
+  nack: named('Nack', bool),
+  sourceAddress: named('SourceAddr', ipBytes),
+  sourcePort: named('SourcePort', portNumber),
+  sourceNode: named('SourceNode', text),
 });
-const readNack = goStruct({ sequence: ['SeqNo', readSequence, 0] });
-const readErrorFields = goStruct({ text: ['Error', readText, ''] });
+const nackShape = goStruct({ sequence: named('SeqNo', uint32) });
+const errorShape = goStruct({ text: named('Error', text) });
 
 /**
  * Reads one message of a packet from `bytes[start, end)`, beginning with its type byte. As in Go, bytes after the
@@ -72,11 +78,11 @@ export function readPacketMessage(bytes: Uint8Array, start: number, end: number)
     case messageTypes.ping:
       return readPing(reader);
     case messageTypes.indirectPing:
-      return { kind: 'indirect-ping', ...readIndirectPing(reader) };
+      return { kind: 'indirect-ping', ...indirectPingShape.read(reader) };
     case messageTypes.ack:
       return readAck(reader);
     case messageTypes.nack:
-      return { kind: 'nack', ...readNack(reader) };
+      return { kind: 'nack', ...nackShape.read(reader) };
     case messageTypes.suspect:
       return readAccusation(reader, 'suspect');
     case messageTypes.alive:
@@ -212,5 +218,5 @@ function readAlive(reader: MsgpackReader): Alive {
 }
 
 export function readError(reader: MsgpackReader): StreamError {
-  return { kind: 'error', ...readErrorFields(reader) };
+  return { kind: 'error', ...errorShape.read(reader) };
 }

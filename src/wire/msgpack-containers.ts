@@ -35,11 +35,3 @@ export function readBytes(reader: MsgpackReader): Bytes {
 export function readTime(reader: MsgpackReader): Uint64 {
   return reader.uint64();
 }
-
-export function readBytesOrNull(reader: MsgpackReader): Bytes | null {
-  return reader.bytesOrNull();
-}
-
-export function readInt(reader: MsgpackReader): number {
-  return reader.int();
-}

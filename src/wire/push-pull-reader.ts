@@ -2,10 +2,10 @@
 
 import type { Bytes, NodeEntry } from '../model/message.ts';
 import { fieldCount, StructFields } from './fields.ts';
-import { goStruct } from './go-struct.ts';
 import { limits } from './limits.ts';
-import { readInt } from './msgpack-containers.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
+import { bool, int } from './shape.ts';
+import { goStruct, named } from './struct.ts';
 import { wireErrors } from './wire-error.ts';
 import { portMax } from '../model/default-ports.ts';
 
@@ -14,12 +14,12 @@ const none: Bytes = new Uint8Array(0);
 
 // Fields are listed in Go's order of declaration. The order matters if a struct arrives as an array.
 const nodeFields = new StructFields('Name', 'Addr', 'Port', 'Meta', 'Incarnation', 'State', 'Vsn');
-const readHeaderFields = goStruct<PushPullHeader>({
-  nodeCount: ['Nodes', readInt, 0],
-  userBytes: ['UserStateLen', readInt, 0],
-  join: ['Join', (reader) => reader.bool(), false],
+const headerShape = goStruct<PushPullHeader>({
+  nodeCount: named('Nodes', int),
+  userBytes: named('UserStateLen', int),
+  join: named('Join', bool),
 });
-const readUserFields = goStruct({ userBytes: ['UserMsgLen', readInt, 0] });
+const userShape = goStruct({ userBytes: named('UserMsgLen', int) });
 
 export interface PushPullHeader {
   readonly join: boolean;
@@ -32,7 +32,7 @@ export interface PushPullHeader {
  * would crash a Serf agent.
  */
 export function readPushPullHeader(reader: MsgpackReader): PushPullHeader {
-  const header = readHeaderFields(reader);
+  const header = headerShape.read(reader);
   requireCount(header.nodeCount, limits.streamNodesMax);
   requireCount(header.userBytes, limits.streamUserBytesMax);
   return header;
@@ -40,7 +40,7 @@ export function readPushPullHeader(reader: MsgpackReader): PushPullHeader {
 
 /** Reads the header of a user message and returns the size of its payload. */
 export function readUserHeader(reader: MsgpackReader): number {
-  const { userBytes } = readUserFields(reader);
+  const { userBytes } = userShape.read(reader);
   requireCount(userBytes, limits.streamUserBytesMax);
   return userBytes;
 }

@@ -10,17 +10,11 @@ import type {
   QueryResponse,
 } from '../model/serf-message.ts';
 import { fieldCount, StructFields } from './fields.ts';
-import { goStruct } from './go-struct.ts';
 import { isKeyQuery } from './message-types.ts';
-import {
-  readBytes,
-  readBytesOrNull,
-  readInt,
-  readList,
-  readMap,
-  readText,
-} from './msgpack-containers.ts';
+import { readBytes, readList } from './msgpack-containers.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
+import { bool, bytesOrNull, goList, goMap, int, text, uintUpTo } from './shape.ts';
+import { goStruct, named } from './struct.ts';
 import { wireErrors } from './wire-error.ts';
 import { portMax } from '../model/default-ports.ts';
 
@@ -44,28 +38,28 @@ const queryFields = new StructFields(
 );
 const responseFields = new StructFields('LTime', 'ID', 'From', 'Flags', 'Payload');
 
-const readUint8 = (reader: MsgpackReader): number => reader.uint(uint8Max);
-const readMember = goStruct<ConflictMember>({
-  name: ['Name', readText, ''],
-  address: ['Addr', readBytesOrNull, null],
-  port: ['Port', (reader) => reader.uint(portMax), 0],
-  tags: ['Tags', (reader) => readMap(reader, readText), null],
-  status: ['Status', readInt, 0],
-  protocolMin: ['ProtocolMin', readUint8, 0],
-  protocolMax: ['ProtocolMax', readUint8, 0],
-  protocolCurrent: ['ProtocolCur', readUint8, 0],
-  delegateMin: ['DelegateMin', readUint8, 0],
-  delegateMax: ['DelegateMax', readUint8, 0],
-  delegateCurrent: ['DelegateCur', readUint8, 0],
+const uint8 = uintUpTo(uint8Max);
+const memberShape = goStruct<ConflictMember>({
+  name: named('Name', text),
+  address: named('Addr', bytesOrNull),
+  port: named('Port', uintUpTo(portMax)),
+  tags: named('Tags', goMap(text)),
+  status: named('Status', int),
+  protocolMin: named('ProtocolMin', uint8),
+  protocolMax: named('ProtocolMax', uint8),
+  protocolCurrent: named('ProtocolCur', uint8),
+  delegateMin: named('DelegateMin', uint8),
+  delegateMax: named('DelegateMax', uint8),
+  delegateCurrent: named('DelegateCur', uint8),
 });
-const readKeyRequestFields = goStruct<Omit<KeyRequest, 'kind'>>({
-  key: ['Key', readBytesOrNull, null],
+const keyRequestShape = goStruct<Omit<KeyRequest, 'kind'>>({
+  key: named('Key', bytesOrNull),
 });
-const readKeyResponseFields = goStruct<Omit<KeyResponse, 'kind'>>({
-  result: ['Result', (reader) => reader.bool(), false],
-  message: ['Message', readText, ''],
-  keys: ['Keys', (reader) => readList(reader, readText), null],
-  primaryKey: ['PrimaryKey', readText, ''],
+const keyResponseShape = goStruct<Omit<KeyResponse, 'kind'>>({
+  result: named('Result', bool),
+  message: named('Message', text),
+  keys: named('Keys', goList(text)),
+  primaryKey: named('PrimaryKey', text),
 });
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
@@ -173,13 +167,13 @@ export function readQueryResponse(reader: MsgpackReader): QueryResponse {
 }
 
 export function readConflictResponse(reader: MsgpackReader): ConflictResponse {
-  return { kind: 'conflict-response', member: reader.isNil() ? null : readMember(reader) };
+  return { kind: 'conflict-response', member: reader.isNil() ? null : memberShape.read(reader) };
 }
 
 export function readKeyRequest(reader: MsgpackReader): KeyRequest {
-  return { kind: 'key-request', ...readKeyRequestFields(reader) };
+  return { kind: 'key-request', ...keyRequestShape.read(reader) };
 }
 
 export function readKeyResponse(reader: MsgpackReader): KeyResponse {
-  return { kind: 'key-response', ...readKeyResponseFields(reader) };
+  return { kind: 'key-response', ...keyResponseShape.read(reader) };
 }

@@ -8,8 +8,9 @@ import { readName, writeName } from './catalogue-name.ts';
 import { serfTypes } from './message-types.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 import type { MsgpackWriter } from './msgpack-writer.ts';
-import { struct, uintUpTo } from './struct.ts';
-import type { Shape } from './struct.ts';
+import { uintUpTo } from './shape.ts';
+import type { Shape } from './shape.ts';
+import { struct } from './struct.ts';
 
 const name: Shape<string> = { read: readName, write: writeName };
 

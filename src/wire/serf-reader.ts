@@ -10,9 +10,7 @@ import type {
 } from '../model/serf-message.ts';
 import { readCatalogueMessage } from './catalogue-reader.ts';
 import { fieldCount, StructFields } from './fields.ts';
-import { goStruct } from './go-struct.ts';
 import { serfTypes } from './message-types.ts';
-import { readBytesOrNull, readInt, readText } from './msgpack-containers.ts';
 import { copyBytes, MsgpackReader } from './msgpack-reader.ts';
 import {
   readConflictResponse,
@@ -23,6 +21,8 @@ import {
 } from './query-reader.ts';
 import { readRefusalReport } from './refusal-report.ts';
 import { readState } from './serf-state-reader.ts';
+import { bytesOrNull, int, text } from './shape.ts';
+import { goStruct, named } from './struct.ts';
 import { wireErrors } from './wire-error.ts';
 
 /**
@@ -38,15 +38,14 @@ const eventFields = new StructFields('LTime', 'Name', 'Payload', 'CC');
 
 type Destination = Pick<Relay, 'destinationAddress' | 'destinationPort' | 'destinationZone'>;
 
-const readDestination = goStruct<Destination>({
-  destinationAddress: ['IP', readBytesOrNull, null],
-  destinationPort: ['Port', readInt, 0],
-  destinationZone: ['Zone', readText, ''],
+const destinationShape = goStruct<Destination>({
+  destinationAddress: named('IP', bytesOrNull),
+  destinationPort: named('Port', int),
+  destinationZone: named('Zone', text),
 });
-const nowhere: Destination = { destinationAddress: null, destinationPort: 0, destinationZone: '' };
-const readRelayHeader = goStruct({
-  destination: ['DestAddr', readDestination, nowhere],
-  destinationName: ['DestName', readText, ''],
+const relayHeaderShape = goStruct({
+  destination: named('DestAddr', destinationShape),
+  destinationName: named('DestName', text),
 });
 
 /**
@@ -156,7 +155,7 @@ function readUserEvent(reader: MsgpackReader): UserEventMessage {
 }
 
 function readRelay(reader: MsgpackReader, bytes: Uint8Array, nesting: number): Relay {
-  const { destination, destinationName } = readRelayHeader(reader);
+  const { destination, destinationName } = relayHeaderShape.read(reader);
   const message = copyBytes(bytes, reader.position, bytes.length);
   refuseDangerousCargo(message, nesting);
   return { kind: 'relay', ...destination, destinationName, message };

@@ -10,8 +10,9 @@ import { checkStatus } from './check-status.ts';
 import { limits } from './limits.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
-import { flag, list, optional, readOrNothing, struct, uintUpTo } from './struct.ts';
-import type { Shape } from './struct.ts';
+import { bool, list, optional, uintUpTo } from './shape.ts';
+import type { Shape } from './shape.ts';
+import { readOrNothing, struct } from './struct.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
 /** Maximum size of a whole service record. Most fields have no separate size limit. */
@@ -128,7 +129,7 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
   /** Optional `count` below 2³¹. */
   restartGraceMs: optional(uintUpTo(timerMsMax)),
   /** Optional `bool`. */
-  enableTagOverride: optional(flag),
+  enableTagOverride: optional(bool),
   /** Optional **map** of `text` to `[address: text, port: count]`. */
   taggedAddresses: optional(
     mapOf(struct<TaggedAddress>({ address: text, port: uintUpTo(portMax) })),

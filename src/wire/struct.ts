@@ -1,13 +1,10 @@
-/**
- * Encodes the structs of Folkmoot's own messages as msgpack arrays, with one item per field in a fixed order. Later
- * versions may append fields, but must never remove or reorder fields or change their type. An older reader can
- * therefore skip unknown fields, and a newer reader treats missing fields as absent.
- */
+/** The two layouts of a struct in msgpack: Folkmoot's own, which is an array, and Go's, which is a map. */
 
+import { encodeKey, fieldCount, StructFields } from './fields.ts';
 import { limits } from './limits.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
-import type { MsgpackWriter } from './msgpack-writer.ts';
-import { assertSendable, WireError, wireErrors } from './wire-error.ts';
+import type { Shape, ValueShape } from './shape.ts';
+import { WireError, wireErrors } from './wire-error.ts';
 
 /**
  * Reads a struct, and throws if the struct has fewer than `required` fields. The callback `read` must consume the first
@@ -27,30 +24,13 @@ export function readStruct<T>(
   return value;
 }
 
-/** How to read and write values of one type. */
-export interface Shape<T> {
-  /** Reads a value. Throws a `WireError` if the bytes are not a valid value of this type. */
-  readonly read: (reader: MsgpackReader) => T;
-  /** Writes a value. Throws a `RangeError` for a value that {@link read} would reject. */
-  readonly write: (writer: MsgpackWriter, value: T) => void;
-}
-
 /**
- * Marks a field that may be absent. Every field added after the first release must be optional. Absent fields at the
- * end of a struct are left out. Any other absent field is written as nil.
+ * Describes a struct of Folkmoot's own messages: an array with one item per field, in a fixed order. Later versions may
+ * append optional fields, but must never remove or reorder fields or change their type. An older reader can therefore
+ * skip unknown fields, and a newer reader treats missing fields as absent.
+ *
+ * Absent fields at the end are left out. Any other absent field is written as nil.
  */
-export function optional<T>(shape: Shape<T>): Shape<T | undefined> & { readonly isOptional: true } {
-  return {
-    isOptional: true,
-    read: (reader) => (reader.isNil() ? undefined : shape.read(reader)),
-    write: (writer, value) => {
-      if (value === undefined) writer.nil();
-      else shape.write(writer, value);
-    },
-  };
-}
-
-/** Describes a struct for both reading and writing. Optional fields come last. */
 export function struct<T extends object>(fields: {
   readonly [Key in keyof Required<T>]: Shape<T[Key]>;
 }): Shape<T> {
@@ -83,36 +63,51 @@ export function struct<T extends object>(fields: {
   };
 }
 
-/** A list of at most `max` items. `what` names the items in the error message for a list that is too long. */
-export function list<T>(item: Shape<T>, max: number, what: string): Shape<readonly T[]> {
-  return {
-    read: (reader) => {
-      const length = reader.array(max);
-      const items: T[] = [];
-      for (let index = 0; index < length; index += 1) items.push(item.read(reader));
-      return items;
-    },
-    write: (writer, items) => {
-      assertSendable(items.length <= max, `${items.length} ${what}`);
-      writer.list(items.length);
-      for (const value of items) item.write(writer, value);
-    },
-  };
+interface GoField<T> extends ValueShape<T> {
+  readonly goName?: string;
 }
 
-export const flag: Shape<boolean> = {
-  read: (reader) => reader.bool(),
-  write: (writer, value) => {
-    writer.bool(value);
-  },
-};
+/** Describes a field of a Go struct whose name in Go differs from its key in JavaScript. */
+export function named<T>(goName: string, shape: ValueShape<T>): GoField<T> {
+  return { ...shape, goName };
+}
 
-/** An integer from 0 to `max`. `max` must fit into 32 bits. */
-export function uintUpTo(max: number): Shape<number> {
+/**
+ * Describes a Go struct: a map with sorted keys, in which a missing field has its zero value. `table` must follow Go's
+ * field order, because Go may send the values without names.
+ *
+ * A table needs less code than a `switch`, but is slower. So the frequent gossip messages have readers of their own.
+ */
+export function goStruct<T extends object>(table: {
+  readonly [Key in keyof T]: GoField<T[Key]>;
+}): ValueShape<Readonly<T>> {
+  const rows = Object.entries<GoField<unknown>>(table).map(([key, field]) => {
+    const { goName: name = key, read, write } = field;
+    return { key, name, encodedName: encodeKey(name), read, write, zero: field.zero() };
+  });
+  const sorted = rows.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const fields = new StructFields(...rows.map(({ name }) => name));
+  const byName = new Map<unknown, (typeof rows)[number]>(rows.map((row) => [row.name, row]));
+  const zeros = Object.fromEntries(rows.map(({ key, zero }) => [key, zero]));
+  // The casts are safe, because `table` lists every key of `T`.
   return {
-    read: (reader) => reader.uint(max),
+    zero: () => zeros as T,
     write: (writer, value) => {
-      writer.uint(value, max);
+      writer.map(sorted.length);
+      for (const { key, encodedName, write } of sorted) {
+        writer.plain(encodedName);
+        write(writer, value[key as keyof T]);
+      }
+    },
+    read: (reader) => {
+      const value = { ...zeros };
+      const shape = reader.struct();
+      for (let index = 0; index < fieldCount(shape); index += 1) {
+        const field = byName.get(reader.field(fields, shape, index));
+        if (field === undefined) reader.skip();
+        else value[field.key] = field.read(reader);
+      }
+      return value as T;
     },
   };
 }

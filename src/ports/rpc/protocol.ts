@@ -1,31 +1,32 @@
 /** Serf's RPC protocol, version 1: its commands, and the schemas of requests, responses and stream records. */
 
+import { shownMap } from '../../streams/json.ts';
 import {
   bool,
-  bytes,
+  bytesOrNull,
   float,
+  goList,
+  goMap,
   int,
   int64,
-  list,
   optional,
-  struct,
   text,
-  textMap,
   uint64,
-} from './shape.ts';
-import type { ValueShape, ValueOf } from './shape.ts';
+} from '../../wire/shape.ts';
+import type { ValueShape, ValueOf } from '../../wire/shape.ts';
+import { goStruct } from '../../wire/struct.ts';
 
 export const protocolVersion = 1;
 
 /** The header of each request. If a header omits a field, the server reuses the value from the previous header. */
-export const requestHeader = struct({ Command: optional(text), Seq: optional(uint64) });
+export const requestHeader = goStruct({ Command: optional(text), Seq: optional(uint64) });
 
 /** The header before each response and each stream record. Its field `Error` is empty on success. */
-export const responseHeader = struct({ Seq: uint64, Error: text });
+export const responseHeader = goStruct({ Seq: uint64, Error: text });
 
-export const memberShape = struct({
+export const memberShape = goStruct({
   Name: text,
-  Addr: bytes,
+  Addr: bytesOrNull,
   Port: int,
   Tags: textMap(text),
   Status: text,
@@ -37,10 +38,10 @@ export const memberShape = struct({
   DelegateCur: int,
 });
 
-const membersBody = struct({ Members: list(memberShape) });
+const membersBody = goStruct({ Members: goList(memberShape) });
 
-const keyRequest = struct({ Key: text });
-const keyResponse = struct({
+const keyRequest = goStruct({ Key: text });
+const keyResponse = goStruct({
   Messages: textMap(text),
   Keys: textMap(int),
   NumNodes: int,
@@ -48,8 +49,8 @@ const keyResponse = struct({
   NumResp: int,
 });
 
-const coordinateShape = struct({
-  Vec: list(float),
+const coordinateShape = goStruct({
+  Vec: goList(float),
   Error: float,
   Adjustment: float,
   Height: float,
@@ -60,52 +61,52 @@ const coordinateShape = struct({
  * A failed command still gets a response body, except after a protocol error such as a missing handshake.
  */
 export const commands = {
-  handshake: { request: struct({ Version: int }), response: undefined },
-  auth: { request: struct({ AuthKey: text }), response: undefined },
+  handshake: { request: goStruct({ Version: int }), response: undefined },
+  auth: { request: goStruct({ AuthKey: text }), response: undefined },
   event: {
-    request: struct({ Name: text, Payload: bytes, Coalesce: bool }),
+    request: goStruct({ Name: text, Payload: bytesOrNull, Coalesce: bool }),
     response: undefined,
   },
-  'force-leave': { request: struct({ Node: text, Prune: bool }), response: undefined },
+  'force-leave': { request: goStruct({ Node: text, Prune: bool }), response: undefined },
   join: {
-    request: struct({ Existing: list(text), Replay: bool }),
-    response: struct({ Num: int }),
+    request: goStruct({ Existing: goList(text), Replay: bool }),
+    response: goStruct({ Num: int }),
   },
   members: { request: undefined, response: membersBody },
   'members-filtered': {
-    request: struct({ Tags: textMap(text), Status: text, Name: text }),
+    request: goStruct({ Tags: textMap(text), Status: text, Name: text }),
     response: membersBody,
   },
-  stream: { request: struct({ Type: text }), response: undefined },
-  monitor: { request: struct({ LogLevel: text }), response: undefined },
-  stop: { request: struct({ Stop: uint64 }), response: undefined },
+  stream: { request: goStruct({ Type: text }), response: undefined },
+  monitor: { request: goStruct({ LogLevel: text }), response: undefined },
+  stop: { request: goStruct({ Stop: uint64 }), response: undefined },
   leave: { request: undefined, response: undefined },
   tags: {
-    request: struct({ Tags: textMap(text), DeleteTags: list(text) }),
+    request: goStruct({ Tags: textMap(text), DeleteTags: goList(text) }),
     response: undefined,
   },
   query: {
-    request: struct({
-      FilterNodes: list(text),
+    request: goStruct({
+      FilterNodes: goList(text),
       FilterTags: textMap(text),
       RequestAck: bool,
       RelayFactor: int,
       /** The timeout in nanoseconds; 0 selects the agent's default. */
       Timeout: int64,
       Name: text,
-      Payload: bytes,
+      Payload: bytesOrNull,
     }),
     response: undefined,
   },
-  respond: { request: struct({ ID: uint64, Payload: bytes }), response: undefined },
+  respond: { request: goStruct({ ID: uint64, Payload: bytesOrNull }), response: undefined },
   'install-key': { request: keyRequest, response: keyResponse },
   'use-key': { request: keyRequest, response: keyResponse },
   'remove-key': { request: keyRequest, response: keyResponse },
   'list-keys': { request: undefined, response: keyResponse },
   stats: { request: undefined, response: textMap(textMap(text)) },
   'get-coordinate': {
-    request: struct({ Node: text }),
-    response: struct({ Coord: coordinateShape, Ok: bool }),
+    request: goStruct({ Node: text }),
+    response: goStruct({ Coord: coordinateShape, Ok: bool }),
   },
 } as const;
 
@@ -123,44 +124,44 @@ export function isCommandName(name: string): name is CommandName {
 }
 
 /** The schemas of the three kinds of records in an event stream. The field `Event` holds the kind of event. */
-export const memberEventRecord = struct({ Event: text, Members: list(memberShape) });
-export const userEventRecord = struct({
+export const memberEventRecord = goStruct({ Event: text, Members: goList(memberShape) });
+export const userEventRecord = goStruct({
   Event: text,
   LTime: uint64,
   Name: text,
-  Payload: bytes,
+  Payload: bytesOrNull,
   Coalesce: bool,
 });
-export const queryEventRecord = struct({
+export const queryEventRecord = goStruct({
   Event: text,
   ID: uint64,
   LTime: uint64,
   Name: text,
-  Payload: bytes,
+  Payload: bytesOrNull,
 });
 
 /** The schema that decodes any record of an event stream. Missing fields get their zero value. */
-export const streamRecord = struct({
+export const streamRecord = goStruct({
   Event: text,
   ID: uint64,
   LTime: uint64,
   Name: text,
-  Payload: bytes,
+  Payload: bytesOrNull,
   Coalesce: bool,
-  Members: list(memberShape),
+  Members: goList(memberShape),
 });
 
 /**
  * The body of a command that Folkmoot adds to Serf's protocol. The field `Json` holds the data as JSON text.
  * Stream records also have a `Type`: `more` (a value), `error` (an error message) or `done`.
  */
-export const extensionBody = struct({ Json: text });
-export const extensionRecord = struct({ Type: text, Json: text });
+export const extensionBody = goStruct({ Json: text });
+export const extensionRecord = goStruct({ Type: text, Json: text });
 
-export const logRecord = struct({ Log: text });
+export const logRecord = goStruct({ Log: text });
 
 /** A stream record that reports the progress of a query. `Type` is `ack`, `response` or `done`. */
-export const queryRecord = struct({ Type: text, From: text, Payload: bytes });
+export const queryRecord = goStruct({ Type: text, From: text, Payload: bytesOrNull });
 
 export type RpcMember = ValueOf<typeof memberShape>;
 export type KeyOperationResponse = ValueOf<typeof keyResponse>;
@@ -182,3 +183,15 @@ export const rpcErrors = {
   authRequired: 'Authentication required',
   invalidAuthToken: 'Invalid authentication token',
 } as const;
+
+/** A Go map that is readable in JSON, because the client hands decoded maps to its user. */
+function textMap<T>(item: ValueShape<T>): ValueShape<ReadonlyMap<string, T> | null> {
+  const shape = goMap(item);
+  return {
+    ...shape,
+    read: (reader) => {
+      const map = shape.read(reader);
+      return map === null ? null : shownMap(map);
+    },
+  };
+}

@@ -7,7 +7,7 @@ import { rpcLimits } from '../../../src/ports/rpc/limits.ts';
 import { encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
 import { commands, requestHeader, responseHeader } from '../../../src/ports/rpc/protocol.ts';
 import type { CommandName } from '../../../src/ports/rpc/protocol.ts';
-import type { ValueShape } from '../../../src/ports/rpc/shape.ts';
+import type { ValueShape } from '../../../src/wire/shape.ts';
 import { ValueReader } from '../../../src/ports/rpc/value-reader.ts';
 import { Conversation } from '../../unit/rpc/conversation.ts';
 import { ScriptedBackend, namedMember } from '../../unit/rpc/scripted-backend.ts';

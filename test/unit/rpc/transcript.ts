@@ -13,7 +13,7 @@ import {
   userEventRecord,
 } from '../../../src/ports/rpc/protocol.ts';
 import { decodeValue, encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
-import type { ValueShape } from '../../../src/ports/rpc/shape.ts';
+import type { ValueShape } from '../../../src/wire/shape.ts';
 import { ValueReader } from '../../../src/ports/rpc/value-reader.ts';
 import { fromHex, outcome, toHex } from '../wire/vectors.ts';
 

@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 
 import { MsgpackReader } from '../../../src/wire/msgpack-reader.ts';
 import { MsgpackWriter } from '../../../src/wire/msgpack-writer.ts';
-import { flag, optional, struct, uintUpTo } from '../../../src/wire/struct.ts';
-import type { Shape } from '../../../src/wire/struct.ts';
+import { bool, optional, uintUpTo } from '../../../src/wire/shape.ts';
+import type { Shape } from '../../../src/wire/shape.ts';
+import { struct } from '../../../src/wire/struct.ts';
 import { fromHex, toHex } from './vectors.ts';
 
 const count = uintUpTo(0xff);
@@ -11,7 +12,7 @@ const released = struct({ port: count });
 const later = struct<{ port: number; weight?: number; isLocal?: boolean }>({
   port: count,
   weight: optional(count),
-  isLocal: optional(flag),
+  isLocal: optional(bool),
 });
 
 function written<T>(shape: Shape<T>, value: T): string {

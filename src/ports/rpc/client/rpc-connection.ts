@@ -15,7 +15,7 @@ import {
   rpcErrors,
 } from '../protocol.ts';
 import type { CommandName, RequestOf, ResponseOf } from '../protocol.ts';
-import type { ValueShape } from '../shape.ts';
+import type { ValueShape } from '../../../wire/shape.ts';
 import { ValueReader } from '../value-reader.ts';
 import { connectionError, dial } from './dial.ts';
 import type { RpcAddress } from './dial.ts';

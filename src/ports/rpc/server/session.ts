@@ -21,7 +21,7 @@ import {
   rpcErrors,
 } from '../protocol.ts';
 import type { CommandName, RequestOf } from '../protocol.ts';
-import type { ValueShape } from '../shape.ts';
+import type { ValueShape } from '../../../wire/shape.ts';
 import type { EventCache } from './event-cache.ts';
 import type { AfterRequest, Exchange, Handled } from './exchange.ts';
 import { runExtension } from './extend.ts';
