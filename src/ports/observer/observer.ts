@@ -13,7 +13,6 @@ import { systemClock } from '../../registry/clock.ts';
 import { ServiceView } from '../../registry/view/service-view.ts';
 import { MemberView } from '../../streams/member-view.ts';
 import { processNow } from '../../system/process-now.ts';
-import { decodeServiceRecord } from '../../wire/service-record.ts';
 import { observedRegistry } from './observed-registry.ts';
 import type { ObservedRegistry } from './observed-registry.ts';
 import { currentAndChanges } from '../../system/current-value.ts';
@@ -44,7 +43,7 @@ export interface ClusterObserver
 export async function createObserver(options: ObserverOptions = {}): Promise<ClusterObserver> {
   const resolved = resolveObserverOptions(options);
   const view = new MemberView();
-  const store = new CatalogueStore(decodeServiceRecord);
+  const store = new CatalogueStore();
   const owners$ = new Subject<ReadonlySet<string>>();
   const link = new ObserverLink(resolved, ({ checkpoint, facts, owners }) => {
     if (checkpoint === undefined) view.apply(facts);

@@ -1,15 +1,16 @@
 /** Supplies each member's services to the service index, together with that member's address and status. */
 
+import type { OwnerPart } from '../../catalogue/replica.ts';
 import { capableEpoch } from '../../catalogue/capability.ts';
 import { unmapIp } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
-import type { OwnerPart } from './catalogue-store.ts';
+import type { KnownService } from './catalogue-store.ts';
 import type { EpochOffer } from './restart-grace.ts';
 
 export interface MemberSources {
   readonly self: string;
   readonly members: ReadonlyMap<string, Member>;
-  part(this: void, owner: string): OwnerPart | undefined;
+  part(this: void, owner: string): OwnerPart<KnownService> | undefined;
   /** Whether `owner` is a failed member whose services the frozen registry keeps. */
   isHeld(this: void, owner: string): boolean;
 }
@@ -40,7 +41,7 @@ export function memberOffers({
  * Whether `part` (a member's service list) dates from before the member's latest restart. The caller hides these
  * outdated services at once, even though the catalogue still has them.
  */
-function isOfFormerEpoch(part: OwnerPart, { tags }: Member): boolean {
+function isOfFormerEpoch(part: OwnerPart<KnownService>, { tags }: Member): boolean {
   const epoch = capableEpoch(tags);
   return epoch === undefined || part.epoch < epoch;
 }

@@ -8,11 +8,10 @@ import type { CatalogueLimits, CatalogueStart } from '../../catalogue/settings.t
 import { FolkmootError } from '../../model/error.ts';
 import type { NodeInternals } from '../../node/internals.ts';
 import { optionError } from '../../node/options/option-values.ts';
-import { decodeServiceRecord } from '../../wire/service-record.ts';
 import { CatalogueStore } from './catalogue-store.ts';
 
 export class NodeCatalogue {
-  readonly store = new CatalogueStore(decodeServiceRecord, (name, id) => {
+  readonly store = new CatalogueStore((name, id) => {
     const text =
       'a service of a member cannot be read and is left out: it may need a later release';
     this.#internals.log.warn({ name, id }, text);

@@ -6,6 +6,7 @@
 import { createActor, waitFor } from 'xstate';
 import type { Actor } from 'xstate';
 
+import { rawReplica } from '../../catalogue/replica.ts';
 import type { CatalogueStart } from '../../catalogue/settings.ts';
 import type { RegistrarReply, RegistrarRequest } from '../../checks/registrar-protocol.ts';
 import type { CoordinateView } from '../../coordinates/proximity.ts';
@@ -17,7 +18,6 @@ import type { SupervisionOptions, SupervisionState } from '../../machines/superv
 import type { Address } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { CatalogueOpening } from './catalogue-opening.ts';
-import { CatalogueReplica } from './catalogue-replica.ts';
 import type { Launch, EngineInstance, Loss } from '../engine-instance.ts';
 import { LifetimeStats } from './lifetime-stats.ts';
 import type { Batch, ToEngine, ToHost } from '../channel/port-protocol.ts';
@@ -70,7 +70,7 @@ export class SupervisedRuntime implements Runtime {
   readonly started: Promise<void>;
   readonly #options: SupervisedOptions;
   readonly #actor: Actor<typeof supervisionMachine>;
-  readonly #catalogue = new CatalogueReplica();
+  readonly #catalogue = rawReplica();
   readonly #requests = new PendingRequests();
   readonly #lifetime = new LifetimeStats();
   readonly #dispatcher: BatchDispatcher;

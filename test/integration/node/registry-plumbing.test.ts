@@ -8,6 +8,7 @@ import type { FolkmootNode, NodeOptions } from 'folkmoot';
 import { replay } from 'folkmoot/testing';
 import { describe, expect, it } from 'vitest';
 
+import { rawReplica } from '../../../src/catalogue/replica.ts';
 import { catalogueDefaults } from '../../../src/catalogue/settings.ts';
 import type { CatalogueStart } from '../../../src/catalogue/settings.ts';
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
@@ -15,7 +16,6 @@ import type * as Internals from '../../../src/node/internals.ts';
 import type { CommandValue } from '../../../src/core/output.ts';
 import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
 import { decodeServiceRecord } from '../../../src/wire/service-record.ts';
-import { CatalogueReplica } from '../../../src/workers/supervision/catalogue-replica.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { modulesUrl } from '../support/built.ts';
 import { at, embed as embedBy, runtimes } from './embedded.ts';
@@ -37,7 +37,7 @@ const limits = catalogueDefaults;
 /** What a node is told of the catalogue, folded. */
 class Told {
   readonly deltas: OwnerDelta[] = [];
-  readonly replica = new CatalogueReplica();
+  readonly replica = rawReplica();
   readonly inner: Internals.NodeInternals;
 
   constructor(node: FolkmootNode) {

@@ -283,7 +283,7 @@ describe('what the registry sees', () => {
       fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
         const node = new FakeNode();
         const registry = await node.open({ freezeShare: 1 });
-        const store = new CatalogueStore(decodeServiceRecord);
+        const store = new CatalogueStore();
         node.feed.catalogue$.subscribe((deltas) => store.apply(deltas));
         const model: Model = new Map();
         for (const now of steps) apply(node, model, now);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 
+import { rawReplica } from '../../../src/catalogue/replica.ts';
 import type { CheckRun } from '../../../src/checks/registrar-protocol.ts';
 import type { Fact } from '../../../src/model/fact.ts';
-import { CatalogueReplica } from '../../../src/workers/supervision/catalogue-replica.ts';
 import { Outbox } from '../../../src/workers/channel/outbox.ts';
 import { factsPerBatchMax, batchesUntakenMax } from '../../../src/workers/channel/port-protocol.ts';
 import type { RegistryUpdates, Batch } from '../../../src/workers/channel/port-protocol.ts';
@@ -14,14 +14,18 @@ import { FakeCatalogue, bytes, stateOf } from './fake-catalogue.ts';
 class Bench {
   readonly catalogue: FakeCatalogue;
   readonly batches: Batch[] = [];
-  readonly replica = new CatalogueReplica();
+  readonly replica = rawReplica();
   readonly outbox: Outbox;
   hasCatalogue = true;
   readonly #receipts = new Receipts();
   #flush: (() => void) | undefined;
   #taken = 0;
 
-  constructor(catalogue = new FakeCatalogue(), told?: CatalogueReplica, isSuccessor = false) {
+  constructor(
+    catalogue = new FakeCatalogue(),
+    told?: ReturnType<typeof rawReplica>,
+    isSuccessor = false,
+  ) {
     this.catalogue = catalogue;
     const clocks = { memberTime: 1, eventTime: 1, queryTime: 1 };
     this.outbox = new Outbox({

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 
+import { rawReplica } from '../../../src/catalogue/replica.ts';
 import { catalogueDefaults } from '../../../src/catalogue/settings.ts';
 import type { CatalogueStart } from '../../../src/catalogue/settings.ts';
 import type { CheckRun, CheckRunResult, Expiry } from '../../../src/checks/registrar-protocol.ts';
@@ -8,7 +9,6 @@ import type { EngineOptions } from '../../../src/core/options.ts';
 import type { CommandValue, Output } from '../../../src/core/output.ts';
 import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
 import { resumeVersionSkip } from '../../../src/catalogue/order.ts';
-import { CatalogueReplica } from '../../../src/workers/supervision/catalogue-replica.ts';
 import { startInline } from '../../../src/workers/inline-host.ts';
 import { memoryNetwork } from '../../support/memory-transport.ts';
 import type { Runtime } from '../../../src/workers/runtime.ts';
@@ -73,7 +73,7 @@ class CatalogueEngine extends FakeEngine {
 
 class ServicesRecorder extends RuntimeRecorder {
   readonly deltas: OwnerDelta[] = [];
-  readonly replica = new CatalogueReplica();
+  readonly replica = rawReplica();
   readonly expiries: Expiry[] = [];
   readonly pauses: unknown[] = [];
   runCheck = (run: CheckRun): Promise<CheckRunResult> =>
