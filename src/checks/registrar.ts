@@ -10,6 +10,7 @@
 import { isDeepStrictEqual } from 'node:util';
 
 import type { CommandResult, Note } from '../core/output.ts';
+import type { CheckOutcome } from '../machines/check-machine.ts';
 import { isFrom } from '../model/check-kinds.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { ErrorRecord } from '../model/error.ts';
@@ -37,7 +38,6 @@ import type {
   RegistrarRequest,
 } from './registrar-protocol.ts';
 import type { TimerFunctions, RunningCheck } from './running-check.ts';
-import { verdictNote } from './verdict-note.ts';
 
 /** The functions that the registrar needs from its thread. The registrar manages this node's services and checks. */
 export interface RegistrarOptions {
@@ -339,4 +339,24 @@ function failure(
   details: ErrorRecord['details'],
 ): { readonly ok: false; readonly error: ErrorRecord } {
   return { ok: false, error: new FolkmootError(code, message, details).toRecord() };
+}
+
+/** Maximum length of a check's output in the log. Only the first line is logged. `registry.outputs` has the rest. */
+export const loggedOutputLengthMax = 256;
+
+/** Identifies a check in a log entry. */
+interface Judged {
+  readonly service: string;
+  readonly id: string;
+  readonly check: string;
+}
+
+/** Creates the log entry for a check's new status. A critical status stops traffic, so it is logged as a warning. */
+function verdictNote(judged: Judged, { status, output }: CheckOutcome): Note {
+  const [line = ''] = output.split('\n', 1);
+  return {
+    level: status === 'critical' ? 'warn' : 'info',
+    text: `a health check is ${status}`,
+    fields: { ...judged, output: line.slice(0, loggedOutputLengthMax) },
+  };
 }

@@ -6,8 +6,8 @@
 import * as fc from 'fast-check';
 import type { Arbitrary } from 'fast-check';
 
+import { FolkmootError } from '../model/error.ts';
 import { optionError } from '../node/options/option-values.ts';
-import { demandFastCheckVersion } from './fast-check-version.ts';
 import type { Fault } from './servers/fault.ts';
 import { FaultModel } from './servers/fault-model.ts';
 import type { ChangeKind, FaultKind, FaultRequest } from './servers/fault-model.ts';
@@ -127,4 +127,12 @@ function namesOf(
 interface Range {
   readonly min: number;
   readonly max: number;
+}
+
+/** @throws FolkmootError `ERR_OPTION` if fast-check lacks `noShrink`, which came with version 3.20. */
+function demandFastCheckVersion(): void {
+  if ((fc as Partial<typeof fc>).noShrink !== undefined) return;
+  const message =
+    'folkmoot/testing/fast-check needs fast-check 3.20 or later, but an older version is installed. Run: npm install --save-dev fast-check@4';
+  throw new FolkmootError('ERR_OPTION', message, { option: 'fast-check', value: undefined });
 }

@@ -4,6 +4,7 @@ import { createServer, isIP } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 
 import { lackFor } from '../../../system/descriptors.ts';
+import { listen as listenAs, tcpHost } from '../../../system/listen.ts';
 import { formatAddress, isLoopback } from '../../../model/address.ts';
 import type { Address } from '../../../model/address.ts';
 import { FolkmootError } from '../../../model/error.ts';
@@ -13,7 +14,6 @@ import { ClientConnection } from './connection.ts';
 import { EventCache } from './event-cache.ts';
 import type { RpcExtensions } from './extensions.ts';
 import { HeldBytes } from './held-bytes.ts';
-import { listenOn } from './listening.ts';
 import { MembersCache } from './members-cache.ts';
 import { StatsCache } from './stats-cache.ts';
 
@@ -209,4 +209,12 @@ export class RpcServer implements AsyncDisposable {
     this.#connections.add(connection);
     socket.once('close', () => this.#connections.delete(connection));
   }
+}
+
+/** @throws FolkmootError `ERR_BIND` */
+function listenOn(server: Server, { ip, port }: Address): Promise<void> {
+  const host = tcpHost(ip);
+  return listenAs('RPC', { ip, port }, server, () =>
+    server.listen({ host, port, exclusive: true }),
+  );
 }
