@@ -39,6 +39,9 @@ import type {
 } from './registrar-protocol.ts';
 import type { TimerFunctions, RunningCheck } from './running-check.ts';
 
+/** Maximum length of a check's output in the log. Only the first line is logged. `registry.outputs` has the rest. */
+const loggedOutputLengthMax = 256;
+
 /** The functions that the registrar needs from its thread. The registrar manages this node's services and checks. */
 export interface RegistrarOptions {
   /** Writes this node's service records to the catalogue with the `put-services` command. Never rejects. */
@@ -340,9 +343,6 @@ function failure(
 ): { readonly ok: false; readonly error: ErrorRecord } {
   return { ok: false, error: new FolkmootError(code, message, details).toRecord() };
 }
-
-/** Maximum length of a check's output in the log. Only the first line is logged. `registry.outputs` has the rest. */
-export const loggedOutputLengthMax = 256;
 
 /** Identifies a check in a log entry. */
 interface Judged {

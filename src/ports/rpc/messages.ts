@@ -3,8 +3,8 @@
 import type { Uint64 } from '../../model/message.ts';
 import { MsgpackReader } from '../../wire/msgpack-reader.ts';
 import { MsgpackWriter } from '../../wire/msgpack-writer.ts';
-import { responseHeader } from './protocol.ts';
 import type { ValueShape } from '../../wire/shape.ts';
+import { responseHeader } from './protocol.ts';
 
 // All encoding calls share this writer. That is safe, because each call resets it and finishes synchronously.
 const writer = new MsgpackWriter('rpc');

@@ -2,8 +2,8 @@
 
 import { backOffMs } from '../../../model/back-off.ts';
 import { FolkmootError } from '../../../model/error.ts';
-import { reconnectBackOff } from '../limits.ts';
 import type { ValueShape } from '../../../wire/shape.ts';
+import { reconnectBackOff } from '../limits.ts';
 import type { Link } from './link.ts';
 import { callOf } from './rpc-connection.ts';
 import type { Call, RpcConnection } from './rpc-connection.ts';

@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import { errorMessage } from '../../../model/error-message.ts';
 import { FolkmootError } from '../../../model/error.ts';
 import { abortable } from '../../../node/abort.ts';
+import type { ValueShape } from '../../../wire/shape.ts';
 import { rpcLimits } from '../limits.ts';
 import { decodeValue, encodeValues, valueOf } from '../messages.ts';
 import {
@@ -15,7 +16,6 @@ import {
   rpcErrors,
 } from '../protocol.ts';
 import type { CommandName, RequestOf, ResponseOf } from '../protocol.ts';
-import type { ValueShape } from '../../../wire/shape.ts';
 import { ValueReader } from '../value-reader.ts';
 import { connectionError, dial } from './dial.ts';
 import type { RpcAddress } from './dial.ts';

@@ -9,6 +9,7 @@ import type { Observable } from 'rxjs';
 import { processNow } from '../../../system/process-now.ts';
 import { isSameSecret } from '../../../system/same-secret.ts';
 import type { Uint64 } from '../../../model/message.ts';
+import type { ValueShape } from '../../../wire/shape.ts';
 import type { RpcBackend } from '../backend.ts';
 import { rpcLimits } from '../limits.ts';
 import { decodeValue, encodeHeader, encodeValue } from '../messages.ts';
@@ -21,7 +22,6 @@ import {
   rpcErrors,
 } from '../protocol.ts';
 import type { CommandName, RequestOf } from '../protocol.ts';
-import type { ValueShape } from '../../../wire/shape.ts';
 import type { EventCache } from './event-cache.ts';
 import type { AfterRequest, Exchange, Handled } from './exchange.ts';
 import { runExtension } from './extend.ts';
