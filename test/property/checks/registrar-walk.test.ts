@@ -58,7 +58,7 @@ class Engine {
 }
 
 describe('after any requests and check results, the registrar', () => {
-  it('has sent its services to the engine, and leaks nothing', async () => {
+  it('has published the current services, and leaks nothing', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(step, { maxLength: 25 }),

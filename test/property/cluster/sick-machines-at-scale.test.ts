@@ -7,7 +7,7 @@ import { tellSickStory } from './sick-stories.ts';
 
 const link = { peers: 1, direction: 'both', protocol: 'all', isAlone: false } as const;
 
-it('99 sick machines among 300 get no healthy member failed', () => {
+it('99 sick machines among 300 never cause a healthy member to be reported as failed', () => {
   const faults = [
     { kind: 'cut', victims: 0.5, ...link },
     { kind: 'cut', victims: 0.2, ...link, direction: 'in' },

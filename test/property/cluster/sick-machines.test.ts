@@ -9,7 +9,7 @@ it.each([
   { profile: 'lan', numRuns: 30 },
   { profile: 'local', numRuns: 10 },
 ] as const)(
-  'sick machines get no healthy member failed, with the profile $profile',
+  'sick machines never cause a healthy member to be reported as failed, with the profile $profile',
   ({ profile, numRuns }) => {
     let sickFailures = 0;
     fc.assert(

@@ -70,19 +70,19 @@ function expectClose(world: World, bounds: Accuracy): void {
 }
 
 describe.each([1, 2])('every node of a cluster (seed %i)', (seed) => {
-  it('comes to know all round trips along a line', () => {
+  it('learns all round-trip times along a line', () => {
     expectClose(clusterOn(line(nodes, 0.01), seed), space);
   });
 
-  it('comes to know all round trips on a grid', () => {
+  it('learns all round-trip times on a grid', () => {
     expectClose(clusterOn(grid(nodes, 0.01), seed), space);
   });
 
-  it('comes to know all round trips around a circle and to its hub', () => {
+  it('learns all round-trip times around a circle and to its hub', () => {
     expectClose(clusterOn(circle(nodes, 0.05), seed), space);
   });
 
-  it('stays close despite jitter, and despite round trips that fit no geometry', () => {
+  it('keeps good estimates despite jitter, and despite round-trip times that fit no geometry', () => {
     const truth = scattered(nodes, { mean: 0.1, deviation: 0.01 }, seededRandom(seed));
     expectClose(clusterOn(truth, seed), { average: 0.075, worst: 0.33 });
     expectClose(clusterOn(line(nodes, 0.01), seed, 2), { average: 0.075, worst: 0.33 });

@@ -59,7 +59,7 @@ const knowledge = (seed: number): Coordinates =>
   new Coordinates({ ownName: 'self', peersMax, random: seededRandom(seed) });
 
 describe('after any sequence of pings, whatever they claim and however long they took', () => {
-  it('the own coordinate is valid, and so is every distance', () => {
+  it('the node’s coordinate is valid, and so is every distance', () => {
     fc.assert(
       fc.property(meetings, fc.nat(), (met, seed) => {
         const known = knowledge(seed);
@@ -133,7 +133,7 @@ describe('after any sequence of pings, whatever they claim and however long they
   });
 });
 
-describe('the distance between any two coordinates that honest nodes have', () => {
+describe('the distance between the coordinates of any two honest nodes', () => {
   it('is the same in both directions, up to a nanosecond, and not negative', () => {
     fc.assert(
       fc.property(plausible, plausible, (a, b) => {

@@ -18,7 +18,7 @@ const gaps = fc.tuple(histories, histories).map(([before, missed]) => {
   return { known, now: [...walk.members.values()], at: walk.now };
 });
 
-describe('the facts between what was known and a checkpoint', () => {
+describe('the facts that a node derives from a checkpoint', () => {
   it('turn the known members into those of the checkpoint, field by field', () => {
     fc.assert(
       fc.property(gaps, ({ known, now, at }) => {

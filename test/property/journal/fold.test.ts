@@ -10,8 +10,8 @@ import { Walk, histories } from '../machines/walk.ts';
 
 const bounds = fc.integer({ min: 1, max: 20 });
 
-describe('folding the facts', () => {
-  it('gives the live view, after every prefix and however few facts the journal keeps', () => {
+describe('replaying the journal', () => {
+  it('gives the current members after every fact, however few facts the journal keeps', () => {
     fc.assert(
       fc.property(histories, bounds, (history, journalEntriesMax) => {
         const journal = new Journal({ journalEntriesMax });
@@ -31,7 +31,7 @@ describe('folding the facts', () => {
     );
   });
 
-  it('gives the view of any moment that the journal still reaches', () => {
+  it('gives the members at any time that the journal still covers', () => {
     fc.assert(
       fc.property(histories, bounds, (history, journalEntriesMax) => {
         const journal = new Journal({ journalEntriesMax });
@@ -50,7 +50,7 @@ describe('folding the facts', () => {
     );
   });
 
-  it('gives the same view with and without a checkpoint in the middle', () => {
+  it('gives the same members with and without a checkpoint in the middle', () => {
     fc.assert(
       fc.property(histories, fc.nat(), (history, cut) => {
         const journal = new Journal();
@@ -63,7 +63,7 @@ describe('folding the facts', () => {
     );
   });
 
-  it('gives the live view when checkpoints replace missed facts', () => {
+  it('gives the current members when checkpoints replace missed facts', () => {
     fc.assert(
       fc.property(histories, histories, histories, (before, missed, after) => {
         const journal = new Journal({ journalEntriesMax: 10 });

@@ -12,7 +12,7 @@ import { Walk, histories } from '../machines/walk.ts';
 
 const bounds = fc.integer({ min: 1, max: 60 });
 
-describe('the members at a time', () => {
+describe('the members that the journal reports for a given time', () => {
   it('follow from all facts until then, or the journal says that it does not know', () => {
     fc.assert(
       fc.property(histories, bounds, fc.nat(), (history, journalEntriesMax, offset) => {
@@ -31,7 +31,7 @@ describe('the members at a time', () => {
     );
   });
 
-  it('are the members now, at any time from the last fact on', () => {
+  it('are the current members, if nothing has happened since', () => {
     fc.assert(
       fc.property(histories, bounds, (history, journalEntriesMax) => {
         const walk = new Walk(history);
@@ -45,8 +45,8 @@ describe('the members at a time', () => {
   });
 });
 
-describe('the history', () => {
-  it('has the facts that are asked for, in order, and all of those that are kept', () => {
+describe('a query of the history', () => {
+  it('returns exactly the stored facts that match, in order', () => {
     fc.assert(
       fc.property(
         histories,

@@ -50,7 +50,7 @@ function shownAfter(
   return shown;
 }
 
-describe('rise and fall', () => {
+describe('the thresholds `rise` and `fall` of a health check', () => {
   it('give the same status as a direct count of the latest results, for any results', () => {
     fc.assert(
       fc.property(fc.array(status, { maxLength: 60 }), fc.record(rules), (results, given) => {
@@ -98,8 +98,8 @@ function timetable(all: readonly Run[], intervalMs: number, timeoutMs: number) {
   });
 }
 
-describe('the runs of a check', () => {
-  it('begin when they should, never two at once, and end by their timeout', async () => {
+describe('the runs of a health check', () => {
+  it('start on time, never overlap, and end within their timeout', async () => {
     await fc.assert(
       fc.asyncProperty(
         anyRuns,

@@ -14,41 +14,49 @@ const nodeStates: readonly NodeState[] = ['unknown', 'alive', 'suspect', 'failed
 const memberStates: readonly MemberState[] = ['none', 'alive', 'leaving', 'left', 'failed'];
 const boundaries = [0, 1, 7, 2 ** 32 - 1];
 
-describe('on every state, event type and combination of guard inputs', () => {
-  it.each(nodeStates)('the node table answers as XState does from %s', (state) => {
-    for (const incarnation of boundaries) {
-      const context = { incarnation };
-      for (const event of nodeEventsAround(incarnation)) {
-        const question = { state, context, event };
-        const label = JSON.stringify(question);
-        expect(askTable(nodeTable, question), label).toEqual(askMachine(nodeMachine, question));
+describe('for every state, event and guard', () => {
+  it.each(nodeStates)(
+    'the node table makes the same transitions as XState from the state %s',
+    (state) => {
+      for (const incarnation of boundaries) {
+        const context = { incarnation };
+        for (const event of nodeEventsAround(incarnation)) {
+          const question = { state, context, event };
+          const label = JSON.stringify(question);
+          expect(askTable(nodeTable, question), label).toEqual(askMachine(nodeMachine, question));
+        }
       }
-    }
-  });
+    },
+  );
 
-  it.each(memberStates)('the member table answers as XState does from %s', (state) => {
-    for (const statusTime of boundaries) {
-      const context = { statusTime };
-      for (const event of memberEventsAround(statusTime)) {
-        const question = { state, context, event };
-        const label = JSON.stringify(question);
-        expect(askTable(memberTable, question), label).toEqual(askMachine(memberMachine, question));
+  it.each(memberStates)(
+    'the member table makes the same transitions as XState from the state %s',
+    (state) => {
+      for (const statusTime of boundaries) {
+        const context = { statusTime };
+        for (const event of memberEventsAround(statusTime)) {
+          const question = { state, context, event };
+          const label = JSON.stringify(question);
+          expect(askTable(memberTable, question), label).toEqual(
+            askMachine(memberMachine, question),
+          );
+        }
       }
-    }
-  });
+    },
+  );
 
-  it('covers all states of both machines', () => {
+  it('the comparison covers all states of both machines', () => {
     expect(Object.keys(nodeMachine.states)).toEqual(nodeStates);
     expect(Object.keys(memberMachine.states)).toEqual(memberStates);
   });
 
-  it('starts both tables where XState starts', () => {
+  it('both tables start in the same state as XState', () => {
     expect(nodeTable.initial).toBe(createActor(nodeMachine).getSnapshot().value);
     expect(memberTable.initial).toBe(createActor(memberMachine).getSnapshot().value);
   });
 });
 
-describe('over random sequences', () => {
+describe('for any sequence of events', () => {
   it('the node table agrees with an XState actor and with transition()', () => {
     fc.assert(
       fc.property(fc.array(nodeEvents, { maxLength: 30, size: 'max' }), (events) => {

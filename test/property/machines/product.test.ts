@@ -67,7 +67,7 @@ function explore(): ReadonlySet<string> {
   return new Set([...seen.values()].map(({ node, member }) => `${node}/${member}`));
 }
 
-it('the two machines reach exactly the listed pairs of states', () => {
+it('the node machine and the member machine reach exactly the listed pairs of states', () => {
   const listed = reachablePairs.map(({ node, member }) => `${node}/${member}`);
   expect([...explore()].toSorted()).toEqual(listed.toSorted());
 });

@@ -53,7 +53,7 @@ function isNews(heard: readonly Intent[], index: number): boolean {
   return (heard[index]?.time ?? 0) > Math.max(0, ...before);
 }
 
-it('of two intents about a member, the one with the later Lamport time wins', () => {
+it('if a member’s intents to join or leave conflict, the later Lamport time wins', () => {
   fc.assert(
     fc.property(intents, (heard) => {
       const node = new Harness();
@@ -69,7 +69,7 @@ it('of two intents about a member, the one with the later Lamport time wins', ()
   );
 });
 
-it('the later intent also wins if both arrive before their member', () => {
+it('the later intent also wins if both arrive before the member is known', () => {
   fc.assert(
     fc.property(intents, (heard) => {
       const node = new Harness();

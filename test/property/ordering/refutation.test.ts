@@ -19,7 +19,7 @@ function outcomeOf(pair: Pair) {
   return { nodeState: stateOf[claimed], at, isTold };
 }
 
-describe('of a node’s known state and a message about it', () => {
+describe('when a message contradicts the known state of a node', () => {
   it('the later one in the order of SWIM wins, and the other changes nothing', () => {
     fc.assert(
       fc.property(pairs, (pair) => {
@@ -35,7 +35,7 @@ describe('of a node’s known state and a message about it', () => {
     );
   });
 
-  it('the exported machine decides alike', () => {
+  it('the exported machine makes the same decision', () => {
     fc.assert(
       fc.property(pairs, (pair) => {
         const state = nodeMachine.resolveState({

@@ -67,7 +67,7 @@ describe('a recording', () => {
     );
   });
 
-  it('that lost its beginning replays to the same last facts and members', () => {
+  it('replays to the same last facts and members, even if its beginning was dropped', () => {
     fc.assert(
       fc.property(
         scenarios,

@@ -24,7 +24,7 @@ const instances = fc.uniqueArray(instance, {
 });
 
 describe('the comparison of two registries', () => {
-  it('finds nothing between a registry and itself, in any order', () => {
+  it('finds no difference between a registry and itself, in any order', () => {
     fc.assert(
       fc.property(instances, (all) => {
         expect(compareInstances(all, all.toReversed())).toEqual([]);
@@ -32,7 +32,7 @@ describe('the comparison of two registries', () => {
     );
   });
 
-  it('finds the same from either side', () => {
+  it('finds the same differences from either side', () => {
     const opposite = { missing: 'extra', extra: 'missing', differs: 'differs' };
     fc.assert(
       fc.property(instances, instances, (a, b) => {

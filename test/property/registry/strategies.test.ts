@@ -4,11 +4,11 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { seededRandom } from '../../../src/model/random.ts';
+import { strategies } from '../../../src/model/strategies.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { byRendezvous, rendezvousHash } from '../../../src/registry/lookup/rendezvous.ts';
 import { inOrder } from '../../../src/registry/lookup/strategies.ts';
 import type { OrderContext } from '../../../src/registry/lookup/strategies.ts';
-import type { Strategy } from '../../../src/registry/lookup/strategy.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 
 function instance(node: string, weight = 1): ServiceInstance {
@@ -36,15 +36,6 @@ const instances = fc
   })
   .map((list) => list.map(({ node, weight }) => instance(node, weight)));
 
-const strategies: readonly Strategy[] = [
-  'random',
-  'round-robin',
-  'weighted',
-  'least-rtt',
-  'rendezvous',
-  'zone-first',
-];
-
 function keys(count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => `key ${index}`);
 }
@@ -62,7 +53,7 @@ function firsts(
   return counts;
 }
 
-it('`random` gives every order equally often', () => {
+it('the strategy `random` gives every order equally often', () => {
   const list = ['a', 'b', 'c', 'd'].map((node) => instance(node));
   const shared = context(1);
   const counts = new Map<string, number>();
@@ -78,7 +69,7 @@ it('`random` gives every order equally often', () => {
 });
 
 describe('every strategy', () => {
-  it('gives each instance once, and leaves what it is given as it is', () => {
+  it('returns each instance once, and does not change its input', () => {
     fc.assert(
       fc.property(
         instances,
@@ -98,8 +89,8 @@ describe('every strategy', () => {
   });
 });
 
-describe('weighted', () => {
-  it('puts each first in proportion to its weight, and those without weight last', () => {
+describe('the strategy `weighted`', () => {
+  it('chooses each instance in proportion to its weight, and puts those with weight 0 last', () => {
     const list = [instance('a', 1), instance('b', 2), instance('c', 7), instance('d', 0)];
     const shared = context(42);
     const counts = firsts(() => inOrder('weighted', list, shared), 20_000);
@@ -131,8 +122,8 @@ describe('weighted', () => {
   });
 });
 
-describe('random and round-robin', () => {
-  it('put each first equally often', () => {
+describe('the strategies `random` and `round-robin`', () => {
+  it('choose each instance equally often', () => {
     const list = [instance('a'), instance('b'), instance('c')];
     const shared = context(44);
     for (const count of firsts(() => inOrder('random', list, shared), 9_000).values()) {
@@ -146,8 +137,8 @@ describe('random and round-robin', () => {
   });
 });
 
-describe('rendezvous', () => {
-  it('depends on nothing but the key and each instance: others that come or go change no order', () => {
+describe('the strategy `rendezvous`', () => {
+  it('keeps the order of the other instances when one is added or removed', () => {
     fc.assert(
       fc.property(instances, fc.string(), fc.nat(), (list, key, drop) => {
         const order = byRendezvous(list, key);
@@ -159,7 +150,7 @@ describe('rendezvous', () => {
     );
   });
 
-  it('moves only the keys of an instance that goes, and to it only those that it wins', () => {
+  it('moves only the keys of the instance that is removed', () => {
     const all = ['a', 'b', 'c', 'd', 'e'].map((node) => instance(node));
     const less = all.slice(1);
     const placed = keys(5_000).map((key) => ({
@@ -171,7 +162,7 @@ describe('rendezvous', () => {
     expect(stayed.length / 5_000).toBeCloseTo(0.8, 1.5);
   });
 
-  it('places keys in proportion to the weights, and none on those without, while there are others', () => {
+  it('places keys in proportion to the weights, and avoids instances with weight 0', () => {
     const list = [instance('a', 1), instance('b', 3), instance('c', 0)];
     const placed = keys(20_000).map((key) => byRendezvous(list, key)[0]?.node);
     expect(placed.filter((node) => node === 'b').length / 20_000).toBeCloseTo(0.75, 1.7);

@@ -223,8 +223,8 @@ function shown(instances: readonly ServiceInstance[]): readonly object[] {
   }));
 }
 
-describe('what the registry sees', () => {
-  it('follows from the owners’ latest records and the members, and the changes of a watch add up to it', async () => {
+describe('the registry’s list of instances', () => {
+  it('matches the members’ latest records, and a watch reports every change', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
         const node = new FakeNode();
@@ -278,7 +278,7 @@ describe('what the registry sees', () => {
     );
   });
 
-  it('is the same for an index that is made of the same catalogue at the end', async () => {
+  it('is the same whether it is updated step by step or built at once', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
         const node = new FakeNode();

@@ -34,8 +34,8 @@ function encodedAfresh(members: Iterable<Member>): Uint8Array {
 const seen = (body: Uint8Array): string => Buffer.from(body).toString('hex');
 const statuses = ['alive', 'leaving', 'left', 'failed'];
 
-describe('the members that the RPC server keeps encoded', () => {
-  it('are those of the view, after any number of facts of any history', async () => {
+describe('the members in the RPC server’s cache', () => {
+  it('equal the node’s members after any changes', async () => {
     await fc.assert(
       fc.asyncProperty(histories, fc.integer({ min: 1, max: 5 }), async (history, every) => {
         const backend = new ViewBackend();
@@ -54,7 +54,7 @@ describe('the members that the RPC server keeps encoded', () => {
     );
   });
 
-  it('are those of the view after a checkpoint, whatever it leaves out', () => {
+  it('equal the node’s members after a checkpoint, whatever it leaves out', () => {
     fc.assert(
       fc.property(histories, histories, (before, missed) => {
         const backend = new ViewBackend();

@@ -117,7 +117,7 @@ describe('the RPC server', () => {
   });
 });
 
-describe('the reader of values', () => {
+describe('the reader of RPC messages', () => {
   it('buffers at most twice its limit and one chunk, for any input', () => {
     fc.assert(
       fc.property(

@@ -81,7 +81,7 @@ interface Life {
 }
 
 describe('a node that is killed', () => {
-  it('at any point leaves a file with a state that it really had, and its next run continues from it', async () => {
+  it('leaves a snapshot of a state that it really had, and its next run continues from it', async () => {
     const phases = fc.double({ min: 0, max: 1, noNaN: true });
     await fc.assert(
       fc.asyncProperty(lives, phases, async (life, phase) => {
@@ -94,7 +94,7 @@ describe('a node that is killed', () => {
     );
   });
 
-  it('at any byte or operation of a compaction also leaves a state that it really had', async () => {
+  it('leaves such a snapshot at any point of a compaction too', async () => {
     const name = 'x'.repeat(70);
     const actions = [1, 2, 3, 4, 5, 6].flatMap((port): Action[] => [
       { kind: 'joined', name, port },
@@ -109,7 +109,7 @@ describe('a node that is killed', () => {
     }
   });
 
-  it('compacts its file in these generated runs, so that the other tests cover compaction', async () => {
+  it('is tested with histories that are long enough to cause compactions', async () => {
     const many = fc.sample(lives, { numRuns: 25 });
     let compactions = 0;
     for (const life of many)
@@ -118,7 +118,7 @@ describe('a node that is killed', () => {
   });
 });
 
-describe('a disk that fails for a while', () => {
+describe('after a disk has failed for a while', () => {
   const operations = fc.constantFrom<DiskOperation>(
     'append',
     'truncate',
@@ -136,7 +136,7 @@ describe('a disk that fails for a while', () => {
     { maxLength: 6 },
   );
 
-  it('loses nothing that is known when it works again', async () => {
+  it('the snapshot catches up with all that the node knows', async () => {
     await fc.assert(
       fc.asyncProperty(lives, troubles, async (life, all) => {
         const world = await openWorld(new MemoryDisk(), optionsOf(life));
@@ -168,7 +168,7 @@ describe('a disk that fails for a while', () => {
   });
 });
 
-describe('the writer', () => {
+describe('the snapshot writer', () => {
   it('keeps the members that are alive or leaving, whenever it compacts the file', () => {
     const compactAt = fc.array(fc.nat({ max: 60 }), { maxLength: 10 });
     fc.assert(

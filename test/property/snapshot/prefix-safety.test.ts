@@ -24,7 +24,7 @@ import { forgedNames, records, statesOf } from './histories.ts';
 const histories = fc.array(records, { maxLength: 40, size: 'max' });
 const shortHistories = fc.array(records, { maxLength: 12, size: 'max' }).map(asWritten);
 
-describe('a file that ends at any byte', () => {
+describe('a snapshot file that is cut off at any byte', () => {
   it('gives the state of its complete lines, and at most that of its unfinished last line too', () => {
     fc.assert(
       fc.property(histories.map(asWritten), fc.boolean(), (history, rejoinAfterLeave) => {
@@ -70,7 +70,7 @@ describe('a file that ends at any byte', () => {
   });
 });
 
-describe('a file', () => {
+describe('a snapshot file', () => {
   it('gives the same state in whatever chunks it is read', () => {
     fc.assert(
       fc.property(histories, fc.array(fc.integer({ min: 1, max: 50 })), (history, sizes) => {
@@ -89,7 +89,7 @@ describe('a file', () => {
     );
   });
 
-  it('of any bytes is read without a crash, and yields only members that a line names', () => {
+  it('is read without a crash whatever it contains, and yields only members that a line names', () => {
     const bytes = fc.uint8Array({ maxLength: 200 });
     const prefixes = fc.constantFrom(
       'alive: ',

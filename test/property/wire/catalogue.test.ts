@@ -66,7 +66,7 @@ function readMutations(seeds: readonly Uint8Array[], read: (bytes: Uint8Array) =
   return wereRead;
 }
 
-describe('the bytes of the catalogue', () => {
+describe('the messages that replicate services', () => {
   it('decode to the encoded value, and have the predicted length', () => {
     fc.assert(
       fc.property(catalogueMessage, (message) => {
@@ -87,7 +87,7 @@ describe('the bytes of the catalogue', () => {
     expect(read).toEqual({ ok: true, value: { kind: 'catalogue-deltas', deltas: [delta] } });
   });
 
-  it('never throw when they are damaged, and any decoded value can be encoded again', () => {
+  it('cause no exception when they are damaged, and any decoded value can be encoded again', () => {
     const seeds = fc
       .sample(catalogueMessage, { numRuns: 200 })
       .map((message) => codec.encodeSerf(message))
@@ -119,7 +119,7 @@ describe('the bytes of the catalogue', () => {
     );
   });
 
-  it('never throw as records or outputs when damaged, and a record that is read can be written', () => {
+  it('cause no exception with damaged records or outputs, and any decoded record can be encoded again', () => {
     const records = fc.sample(serviceRecord, { numRuns: 200 }).map(encodeServiceRecord);
     const recordsRead = readMutations(records, (bytes) => {
       const record = decodeServiceRecord('a', bytes);

@@ -148,15 +148,15 @@ function shareRead(
 }
 
 describe('no decoder throws on untrusted bytes', () => {
-  it('in packets: random ones', () => {
+  it('in random packets', () => {
     expect(shareRead(junk, readPacket, 5000)).toBeLessThan(0.1);
   });
 
-  it('in packets: recorded ones, damaged', () => {
+  it('in damaged copies of real packets', () => {
     expect(shareRead(damaged(seeds), readPacket, 10_000)).toBeGreaterThan(0.1);
   });
 
-  it('in packets: damaged under the right key, in compressions and compounds', () => {
+  it('in damaged messages inside valid encrypted, compressed or compound packets', () => {
     const folds = fc.array(fc.boolean(), { maxLength: 3 });
     const packets = fc.tuple(someDamaged, folds).map(([bytes, steps]) => {
       let message = bytes;
@@ -170,15 +170,15 @@ describe('no decoder throws on untrusted bytes', () => {
     expect(shareRead(packets, readPacket, 3000)).toBeGreaterThan(0.1);
   });
 
-  it('in Serf messages, filters and tags: random and damaged ones', () => {
+  it('in random or damaged Serf messages, filters and tags', () => {
     expect(shareRead(fc.oneof(junk, damaged(serfSeeds)), readSerf, 10_000)).toBeGreaterThan(0.05);
   });
 
-  it('on streams: random and damaged ones, in pieces as in one', () => {
+  it('in random or damaged streams, however they are split', () => {
     expect(shareRead(fc.oneof(junk, damaged(seeds)), readStream, 4000)).toBeGreaterThan(0.02);
   });
 
-  it('on streams: damaged inside the right envelope', () => {
+  it('in damaged messages inside a valid stream', () => {
     const streams = fc
       .tuple(someDamaged, fc.boolean())
       .map(([bytes, compression]) =>

@@ -22,7 +22,7 @@ const encryptionVersion = fc.constantFrom(0 as const, 1 as const);
 const dialect = fc.constantFrom('old' as const, 'new' as const);
 
 describe('decoding gives back what was encoded', () => {
-  it('for every packet message, in both dialects', () => {
+  it('for every packet message, in the old and the new msgpack format', () => {
     fc.assert(
       fc.property(packetMessage, dialect, (message, asked) => {
         const opened = openPacket(encodeMessage(message, asked), plain);
@@ -32,7 +32,7 @@ describe('decoding gives back what was encoded', () => {
     );
   });
 
-  it('for every stream message, in both dialects', () => {
+  it('for every stream message, in the old and the new msgpack format', () => {
     fc.assert(
       fc.property(streamMessage, dialect, (message, asked) => {
         const reader = new StreamReader({ security: plain, isDialer: true });
@@ -45,7 +45,7 @@ describe('decoding gives back what was encoded', () => {
     );
   });
 
-  it('for every Serf message, in both dialects', () => {
+  it('for every Serf message, in the old and the new msgpack format', () => {
     fc.assert(
       fc.property(serfMessage, dialect, (message, asked) => {
         const read = codec.decodeSerf(encodeSerfMessage(message, asked));
@@ -68,7 +68,7 @@ describe('decoding gives back what was encoded', () => {
     );
   });
 
-  it('for packets under every security, compressed or not, with a checksum or not', () => {
+  it('for packets with any security settings, compressed or not, with a checksum or not', () => {
     const parts = fc.array(packetMessage, { minLength: 1, maxLength: 12 });
     const options = fc.record({
       compression: fc.boolean(),
@@ -85,7 +85,7 @@ describe('decoding gives back what was encoded', () => {
     );
   });
 
-  it('for streams under every security, cut into any pieces, both ways', () => {
+  it('for streams with any security settings, split anywhere, in both directions', () => {
     const cuts = fc.array(fc.nat({ max: 200 }), { minLength: 1, maxLength: 30 });
     const options = fc.record({
       compression: fc.boolean(),
@@ -111,7 +111,7 @@ describe('decoding gives back what was encoded', () => {
     );
   });
 
-  it('for LZW, on data of any repetitiveness', () => {
+  it('for LZW compression of any data', () => {
     const noise = fc.uint8Array({ maxLength: 700 });
     const repeated = fc
       .tuple(
