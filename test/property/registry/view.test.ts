@@ -13,7 +13,7 @@ import { memberOffers } from '../../../src/registry/view/member-offers.ts';
 import { isHealthy } from '../../../src/registry/lookup/selection.ts';
 import { byNodeAndId } from '../../../src/registry/view/instance-list.ts';
 import { ServiceIndex } from '../../../src/registry/view/service-index.ts';
-import { encodeServiceRecord, decodeServiceRecord } from '../../../src/wire/service-record.ts';
+import { encodeServiceRecord } from '../../../src/wire/service-record.ts';
 import { recordOf } from '../../support/service-record.ts';
 import { FakeNode } from '../../unit/registry/fake-node.ts';
 
