@@ -13,7 +13,7 @@ import { memberOffers } from '../../../src/registry/view/member-offers.ts';
 import { isHealthy } from '../../../src/registry/lookup/selection.ts';
 import { byNodeAndId } from '../../../src/registry/view/instance-list.ts';
 import { ServiceIndex } from '../../../src/registry/view/service-index.ts';
-import { encodeServiceRecord, decodeServiceRecord } from '../../../src/wire/service-record.ts';
+import { encodeServiceRecord } from '../../../src/wire/service-record.ts';
 import { recordOf } from '../../support/service-record.ts';
 import { FakeNode } from '../../unit/registry/fake-node.ts';
 
@@ -223,8 +223,8 @@ function shown(instances: readonly ServiceInstance[]): readonly object[] {
   }));
 }
 
-describe('what the registry sees', () => {
-  it('follows from the owners’ latest records and the members, and the changes of a watch add up to it', async () => {
+describe('the registry’s list of instances', () => {
+  it('matches the members’ latest records, and a watch reports every change', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
         const node = new FakeNode();
@@ -278,12 +278,12 @@ describe('what the registry sees', () => {
     );
   });
 
-  it('is the same for an index that is made of the same catalogue at the end', async () => {
+  it('is the same whether it is updated step by step or built at once', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
         const node = new FakeNode();
         const registry = await node.open({ freezeShare: 1 });
-        const store = new CatalogueStore(decodeServiceRecord);
+        const store = new CatalogueStore();
         node.feed.catalogue$.subscribe((deltas) => store.apply(deltas));
         const model: Model = new Map();
         for (const now of steps) apply(node, model, now);
