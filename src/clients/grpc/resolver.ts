@@ -56,7 +56,7 @@ export interface ResolverOptions extends Pick<
    * How calls are distributed. `load-aware` (the default) works as for the HTTP clients. `weighted` follows the weights
    * alone. With `random` and `round-robin`, all instances get equal shares.
    */
-  readonly strategy?: 'load-aware' | 'weighted' | 'random' | 'round-robin';
+  readonly strategy?: (typeof strategies)[number];
   /**
    * A load balancer of grpc-js that distributes the calls, instead of `strategy`. A load balancer that is named in the
    * channel option `grpc.service_config` takes precedence over both options.

@@ -136,7 +136,7 @@ async function observe({ isTls, behaviour, agent: given, requests }: Exchange, i
   return { events, bytes: server.bytes() };
 }
 
-it('node:http: the server gets the same bytes, and the caller gets the same events', async () => {
+it('a node:http request sends the same bytes and emits the same events by name as by address', async () => {
   let reused = 0;
   await fc.assert(
     fc.asyncProperty(exchanges, async (exchange) => {

@@ -184,7 +184,7 @@ function timeOut(socket: Socket): Promise<void> {
   });
 }
 
-it('holds for a server that reads, stalls, refuses, resets or half-closes', async () => {
+it('a socket behaves the same by name as by address when the server reads, stalls, refuses, resets or half-closes', async () => {
   const seen = new Set<string>();
   await fc.assert(
     fc.asyncProperty(scenes, async (drawn) => {
@@ -216,7 +216,7 @@ async function observeSlowly(opening: Opening, isByName: boolean) {
 }
 
 it.skipIf(process.platform !== 'linux')(
-  'holds for a server that is slow to accept',
+  'a socket behaves the same by name as by address when the server is slow to accept',
   { tags: 'long' },
   async () => {
     const slowScenes = fc.record({

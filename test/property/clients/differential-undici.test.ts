@@ -174,7 +174,7 @@ function isComparable({ reaction, reactsAt }: Request, plain: readonly unknown[]
   return !isStopped || !/INVALID|Query params/.test(JSON.stringify(plain));
 }
 
-it('undici: the server gets the same bytes, and the handler gets the same events', async () => {
+it('an undici request sends the same bytes and emits the same events by name as by address', async () => {
   let answered = 0;
   await fc.assert(
     fc.asyncProperty(requests, async (request) => {

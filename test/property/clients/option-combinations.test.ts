@@ -35,7 +35,7 @@ const stories = fc.record({
   seed: fc.nat(),
 });
 
-it('every combination of options keeps calls from failing instances, in their zone, and with their keys', async () => {
+it('with any options, calls avoid failing instances, stay in their zone, and reach the owners of their keys', async () => {
   await fc.assert(
     fc.asyncProperty(
       stories,

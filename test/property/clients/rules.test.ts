@@ -67,7 +67,7 @@ async function play(fleet: Fleet, caller: Caller, story: Story): Promise<readonl
 
 const options = { strategy: 'round-robin', silenceMs: 5 } as const;
 
-it('rule 1: a write never reaches a second instance, though reads do', async () => {
+it('a write never reaches a second instance, though reads do', async () => {
   const seen = { readsResent: 0, writesLost: 0 };
   await fc.assert(
     fc.asyncProperty(stories(faults), async (story) => {
@@ -89,7 +89,7 @@ it('rule 1: a write never reaches a second instance, though reads do', async () 
   expectOverall(() => expect(Math.min(seen.readsResent, seen.writesLost)).toBeGreaterThan(0));
 });
 
-it('rule 2: every copy of a request is the same request, and none is sent in clear text', async () => {
+it('every copy of a request is the same request, and none is sent in clear text', async () => {
   let bodiesResent = 0;
   await fc.assert(
     fc.asyncProperty(stories([...faults, 'restart', 'restart']), async (story) => {
@@ -113,7 +113,7 @@ it('rule 2: every copy of a request is the same request, and none is sent in cle
   expectOverall(() => expect(bodiesResent).toBeGreaterThan(0));
 });
 
-it('rule 3: a signal, a timeout or destroy ends a request in every phase', async () => {
+it('a signal, a timeout or destroy ends a request in every phase', async () => {
   const endings = fc.record({
     how: fc.constantFrom('signal', 'timeout', 'destroy'),
     afterTurns: fc.nat(12),
@@ -145,7 +145,7 @@ it('rule 3: a signal, a timeout or destroy ends a request in every phase', async
   );
 });
 
-it('rule 4: however many responses are open, the next request is sent', async () => {
+it('however many responses are open, the next request is sent', async () => {
   const others = stories(['none', 'kill', 'drain'], 2);
   await fc.assert(
     fc.asyncProperty(others, fc.integer({ min: 65, max: 140 }), async (drawn, streams) => {
@@ -163,7 +163,7 @@ it('rule 4: however many responses are open, the next request is sent', async ()
   );
 });
 
-it('rule 5: a request by name succeeds, or fails as the same request by address does', async () => {
+it('a request by name succeeds, or fails as the same request by address does', async () => {
   const codes = new Set<string>();
   await fc.assert(
     fc.asyncProperty(stories(['pause', 'kill', 'restart'], 1), async (drawn) => {
