@@ -125,7 +125,7 @@ export interface EngineOptions extends ProtocolTiming, ProtocolLimits {
   readonly catalogue?: CatalogueStart;
   /** The Lamport clocks of an earlier process of this node. The new clocks start at these values or higher. */
   readonly startClocks?: Clocks;
-  /** Whether the node ignores old user events when it rejoins by itself ({@link ./joining/rejoin.ts}). */
+  /** Whether the node ignores old user events when it rejoins through a member that pings it. */
   readonly rejoinIgnoresOld?: boolean;
   /**
    * Whether a member fails without a verification, and a leave intent is refuted without a delay, as in Serf. Tests
