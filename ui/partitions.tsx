@@ -20,6 +20,9 @@ interface PartitionsProps {
   readonly counts: PartitionCounts;
 }
 
+/** `counts` is not enough: a freeze leaves it as it is, and a hidden tab or a failed request misses a change. */
+const againMs = 2_000;
+
 /** What a server does with a partition. The first that applies is shown. */
 const roles = ['failing', 'leaving', 'holders', 'arriving', 'stored'] as const;
 const roleTexts = {
@@ -34,7 +37,7 @@ export function Partitions({ service, counts }: PartitionsProps): JSX.Element {
   const { value: status, error } = useAnswer<PartitionStatus | null>(
     'partitions',
     { service },
-    0,
+    againMs,
     counts,
   );
   return (
@@ -61,7 +64,7 @@ function Details({ status }: { readonly status: PartitionStatus }): JSX.Element 
         </p>
       ))}
       <Rows
-        items={servers}
+        items={byNode(servers)}
         columns={['Server', 'Holds', 'Can stop', 'Partitions']}
         caption={`Partitions of ${service} by server`}
         none="No server takes part."
@@ -100,6 +103,20 @@ function Details({ status }: { readonly status: PartitionStatus }): JSX.Element 
       )}
     </>
   );
+}
+
+/** The status places partitions on nodes, so the instances of one node share a row. It shows the worst of them. */
+function byNode(servers: readonly PartitionServer[]): readonly PartitionServer[] {
+  const rows = new Map<string, PartitionServer>();
+  for (const server of servers) {
+    const row = rows.get(server.node) ?? { ...server, holds: 0 };
+    rows.set(server.node, {
+      ...(row.canStop ? server : row),
+      state: row.state === 'serving' ? server.state : row.state,
+      holds: row.holds + server.holds,
+    });
+  }
+  return [...rows.values()];
 }
 
 interface ServerRowProps {

@@ -123,9 +123,14 @@ function statusesIn({ instances, outdated }: Snapshot): readonly PartitionStatus
 
 /** An unknown node is an obstacle too, so that a mistyped name never passes for a safe one. */
 function obstacleOf(node: string, statuses: readonly PartitionStatus[]): string {
-  const found = statuses.flatMap(({ service, servers }) =>
-    servers.filter((server) => server.node === node).map((server) => ({ service, ...server })),
-  );
+  const found = statuses.flatMap(({ service, servers, ignored }) => {
+    const own = servers.filter((server) => server.node === node);
+    if (own.length > 0) return own.map(({ canStop, reason }) => ({ service, canStop, reason }));
+    // Nothing is known about the other copies of an ignored instance's data.
+    return ignored
+      .filter((one) => one.node === node)
+      .map(({ reason }) => ({ service, canStop: false, reason }));
+  });
   if (found.length === 0) return `No node named ${node} owns partitions.`;
   const reasons = found.flatMap(({ service, canStop, reason }) =>
     canStop ? [] : [`${reason} (${service})`],

@@ -11,8 +11,10 @@ import type { Layout } from './placement.ts';
 export const countMax = 4_096;
 /** Maximum number of copies of a partition. */
 export const copiesMax = 16;
-/** A claim that would be longer leaves out the lists that only the status reads. */
+/** A claim that would be longer leaves out `wanted` and most of `failing`, which only the status reads. */
 const detailedLengthMax = 2_200;
+/** So many failing partitions are always named, so that the alert for stuck partitions fires. */
+const failingMin = 16;
 
 /** What an instance publishes. All lists are sorted, and no partition is both held and surplus. */
 export interface Claim extends Layout {
@@ -55,7 +57,8 @@ export function encodeClaim(claim: Claim): string {
     list('s', claim.stored) +
     list('d', claim.declined);
   const detailed = needed + list('w', claim.wanted) + list('f', claim.failing);
-  return detailed.length > detailedLengthMax ? needed : detailed;
+  if (detailed.length <= detailedLengthMax) return detailed;
+  return needed + list('f', new Set([...claim.failing].slice(0, failingMin)));
 }
 
 /** Returns `undefined` if the text is not a claim. Numbers that are not partitions are dropped. */

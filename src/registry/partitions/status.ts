@@ -10,7 +10,7 @@ import type {
 } from '../../model/partition-status.ts';
 import type { Registry, ServiceInstance } from '../api.ts';
 import { byNodeAndId } from '../view/instance-list.ts';
-import { byLayout, dataOf, hasFailed, isCertain, peerOf } from './peers.ts';
+import { byLayout, dataOf, hasFailed, isCertain, isLegacy, peerOf } from './peers.ts';
 import type { Peer } from './peers.ts';
 import type { Layout } from './placement.ts';
 
@@ -76,17 +76,19 @@ export function statusOfInstances(
   };
 }
 
-/** The layout of most instances. Those without data, or on failed nodes, count for less. */
-function commonLayout(peers: readonly Peer[]): Layout {
-  const votes = new Map<string, { readonly layout: Layout; weight: number }>();
-  for (const peer of peers) {
-    const { claim } = peer;
-    const key = `${claim.count} ${claim.copies}`;
-    const vote = votes.get(key) ?? { layout: claim, weight: 0 };
-    vote.weight += 1 + Number(dataOf(claim).length > 0) + Number(!hasFailed(peer));
-    votes.set(key, vote);
-  }
-  return [...votes.values()].reduce((a, b) => (b.weight > a.weight ? b : a)).layout;
+/** The layout with which most instances agree. Those without data, without an author or on failed nodes count for less. */
+function commonLayout(all: readonly Peer[]): Layout {
+  const weightOf = (peer: Peer): number =>
+    1 +
+    Number(dataOf(peer.claim).length > 0) +
+    Number(!hasFailed(peer)) +
+    Number(!isLegacy(peer.claim)) / 2;
+  const layouts = new Map(all.map(({ claim }) => [`${claim.count} ${claim.copies}`, claim]));
+  const votes = Array.from(layouts.values(), (layout) => {
+    const agreeing = [...byLayout(all, layout).peers.values()];
+    return { layout, weight: agreeing.reduce((sum, peer) => sum + weightOf(peer), 0) };
+  });
+  return votes.reduce((a, b) => (b.weight > a.weight ? b : a)).layout;
 }
 
 function partsOf(peers: readonly Peer[], count: number): readonly (readonly Part[])[] {
@@ -105,7 +107,7 @@ function partsOf(peers: readonly Peer[], count: number): readonly (readonly Part
 
 function reportOf(partition: number, parts: readonly Part[], copies: number): PartitionReport {
   const live = parts.filter(({ peer }) => !hasFailed(peer));
-  const holders = live.filter(({ peer, isHolder }) => isHolder && peer.isUsable);
+  const holders = nodesOf(live.filter(({ peer, isHolder }) => isHolder && peer.isUsable));
   const leaving = live.filter(({ isSurplus }) => isSurplus);
   const arriving = live.filter(({ peer }) => peer.claim.wanted.has(partition));
   const stored = live.filter(({ peer }) => peer.claim.stored.has(partition));
@@ -124,17 +126,21 @@ function reportOf(partition: number, parts: readonly Part[], copies: number): Pa
     reasons.push('a server is away, or there are too few');
   }
   const conditions = partitionConditions.filter((condition) => applies[condition]);
-  const namesOf = (some: readonly Part[]): readonly string[] => some.map(({ peer }) => peer.node);
   return {
     partition,
     conditions,
     reason: conditions.length === 0 ? '' : reasons.join('; '),
-    holders: namesOf(holders),
-    arriving: namesOf(arriving),
-    leaving: namesOf(leaving),
-    stored: namesOf(stored),
-    failing: namesOf(failing),
+    holders,
+    arriving: nodesOf(arriving),
+    leaving: nodesOf(leaving),
+    stored: nodesOf(stored),
+    failing: nodesOf(failing),
   };
+}
+
+/** Two instances on one node fail together, so they count as one copy. */
+function nodesOf(parts: readonly Part[]): readonly string[] {
+  return [...new Set(parts.map(({ peer }) => peer.node))];
 }
 
 function isFailing({ claim }: Peer, partition: number): boolean {
@@ -170,7 +176,7 @@ function obstacleOf(server: Peer, parts: readonly (readonly Part[])[], copies: n
   const isOtherCopy = ({ peer, isHolder }: Part): boolean =>
     isHolder && peer.node !== node && isCertain(peer) && peer.instance.mode === 'serving';
   const needed = [...new Set(dataOf(claim))].filter(
-    (one) => (parts[one] ?? []).filter(isOtherCopy).length < Math.max(1, copies - 1),
+    (one) => nodesOf((parts[one] ?? []).filter(isOtherCopy)).length < Math.max(1, copies - 1),
   );
   if (needed.length > 0) return `too few other servers hold ${needed.length} of its partitions`;
   // A draining server syncs a partition before it lists it as stored.

@@ -126,3 +126,45 @@ describe('when the disk has room again', () => {
     expect(status()?.counts['under-replicated']).toBe(0);
   });
 });
+
+describe('with claims that the test publishes', () => {
+  const claim = (service: string, id: string, text: string) =>
+    agent.registry.register(service, { id, port: 80, meta: { 'folkmoot-partitions': text } });
+
+  it('-can-stop refuses a node that one service ignores, although another lets it stop', async () => {
+    await claim('idle', 'idle', '4.1.g.g');
+    await claim('log', 'log', '4.1.bP.g');
+    expect(await run('partitions -can-stop=agent')).toEqual({
+      code: 1,
+      text: expect.stringContaining(
+        'agent must not stop: it has count 4 and copies 1 (log)',
+      ) as string,
+    });
+  });
+
+  it.skipIf(chromium === undefined)(
+    'the map has one row for a node, and recovers from a failed request',
+    async () => {
+      await claim('twins', 'one', '4.1.bD.g');
+      await claim('twins', 'two', '4.1.bM.g');
+      const browser = await openBrowser();
+      crew.add({ [Symbol.asyncDispose]: () => browser.close() });
+      const page = await browser.newPage();
+      let isRefusing = true;
+      await page.setRequestInterception(true);
+      page.on('request', (request) => {
+        void (isRefusing && request.url().includes('partitions?')
+          ? request.abort()
+          : request.continue());
+      });
+      await page.goto(`http://${agent.http}/ui/#/services/twins`);
+      await page.waitForSelector('.partitions .none');
+      isRefusing = false;
+      await expectSeen(page, '4 partitions, 1 copy each: all in place');
+      const labels = await page.$$eval('td.strip svg', (all) =>
+        all.map((one) => one.getAttribute('aria-label')),
+      );
+      expect(labels).toEqual(['agent holds 4 of 4 partitions']);
+    },
+  );
+});

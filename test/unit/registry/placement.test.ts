@@ -151,12 +151,13 @@ describe('a claim', () => {
     ).toBeLessThan(1_400);
   });
 
-  it('takes at most 2,900 bytes with all its lists', () => {
+  it('takes at most 2,900 bytes with all its lists, and still names failing partitions', () => {
     const half = Array.from({ length: countMax / 2 }, (_, at) => 2 * at);
     const set = new Set(half);
     const full = { stored: set, wanted: set, declined: set, failing: set };
     const claim = { ...plain, ...full, count: countMax, copies: 16, held: half, surplus: half };
     expect(encodeClaim(claim).length).toBeLessThan(2_900);
+    expect(decodeClaim(encodeClaim(claim))?.failing).toEqual(new Set(half.slice(0, 16)));
   });
 
   it('from other software lists each partition at most once, or is no claim', () => {
