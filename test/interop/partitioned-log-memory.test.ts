@@ -8,7 +8,7 @@ import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
-import { logSource, LogServers } from '../support/partitioned-log.ts';
+import { LogServers } from '../support/partitioned-log.ts';
 
 const example = new URL('../../examples/partitioned-log/record.mjs', import.meta.url);
 const { encode } = (await import(example.href)) as { encode(this: void, record: object): Buffer };
@@ -22,7 +22,7 @@ it.skipIf(!existsSync('/proc/self/status'))(
     await using node = await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' });
     const registry = await createRegistry(node);
     const env = { SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0' };
-    await using servers = new LogServers(registry, logSource, env);
+    await using servers = new LogServers(registry, env);
     const pathOf = (name: string, file: string): string => join(servers.folderOf(name), file);
     mkdirSync(servers.folderOf('a'), { recursive: true });
     writeFileSync(pathOf('a', 'count-64'), '');

@@ -5,13 +5,13 @@ import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
-import { CheckedLoad, logSource, LogServers } from '../support/partitioned-log.ts';
+import { CheckedLoad, LogServers } from '../support/partitioned-log.ts';
 
 it('no read misses a confirmed record while 3 servers become 8, and then 3', async () => {
   await using node = await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' });
   const registry = await createRegistry(node);
   const env = { SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0' };
-  await using servers = new LogServers(registry, logSource, env);
+  await using servers = new LogServers(registry, env);
   await servers.start(['a', 'b', 'c']);
   await using load = new CheckedLoad(registry, 4);
   await load.more(200);

@@ -28,19 +28,25 @@ export const logSource = readFileSync(join(root, 'examples', 'partitioned-log.mj
 
 const patience = { deadlineMs: 120_000 };
 
+/** Copies the example to a new folder, with `code` as its main file `log.mjs`. Returns the folder. */
+export function installLog(code: string): string {
+  const folder = mkdtempSync(join(tmpdir(), 'folkmoot-partitioned-'));
+  mkdirSync(join(folder, 'node_modules'));
+  symlinkSync(root, join(folder, 'node_modules', 'folkmoot'));
+  writeFileSync(join(folder, 'log.mjs'), code);
+  const parts = 'partitioned-log';
+  cpSync(join(root, 'examples', parts), join(folder, parts), { recursive: true });
+  return folder;
+}
+
 export class LogServers implements AsyncDisposable {
-  readonly #folder = mkdtempSync(join(tmpdir(), 'folkmoot-partitioned-'));
+  readonly #folder = installLog(logSource);
   readonly #registry: RegistryWithPartitions;
   readonly #partitions: Partitions;
   readonly #env: Readonly<Record<string, string>>;
   readonly #running = new Map<string, Child>();
 
-  constructor(registry: RegistryWithPartitions, code: string, env: Record<string, string> = {}) {
-    mkdirSync(join(this.#folder, 'node_modules'));
-    symlinkSync(root, join(this.#folder, 'node_modules', 'folkmoot'));
-    writeFileSync(join(this.#folder, 'log.mjs'), code);
-    const parts = 'partitioned-log';
-    cpSync(join(root, 'examples', parts), join(this.#folder, parts), { recursive: true });
+  constructor(registry: RegistryWithPartitions, env: Record<string, string>) {
     this.#registry = registry;
     this.#partitions = registry.partitions('log', { count: 64, copies: 2 });
     this.#env = env;

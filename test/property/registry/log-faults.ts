@@ -26,6 +26,11 @@ export interface LogStory {
   readonly steps: readonly (Fault | DiskFault)[];
 }
 
+interface PlacedFault {
+  readonly fault: DiskFault;
+  readonly at: number;
+}
+
 const order = fc.shuffledSubarray([0, 1, 2, 3, 4, 5], { minLength: 6 });
 
 const diskFault: Arbitrary<DiskFault> = fc.oneof(
@@ -43,14 +48,52 @@ const diskFault: Arbitrary<DiskFault> = fc.oneof(
 );
 
 /** The waits reach beyond the grace period of 10 s, so that some servers return within it and some too late. */
-export function logStories(faultsMax: number): Arbitrary<LogStory> {
+function serverFaults(faultsMax: number): Arbitrary<LogStory> {
   const kinds = ['add', 'stop', 'crash', 'cut'] as const;
-  const drawn = schedules({ nodes: { min: 3, max: 4 }, kinds, faultsMax, waitSecondsMax: 20 });
+  return schedules({ nodes: { min: 3, max: 4 }, kinds, faultsMax, waitSecondsMax: 20 });
+}
+
+function diskFaults(faultsMax: number): Arbitrary<readonly PlacedFault[]> {
   const placed = fc.record({ fault: diskFault, at: fc.nat(30) });
-  const diskFaults = fc.array(placed, { minLength: 1, maxLength: faultsMax });
-  return fc.tuple(drawn, diskFaults).map(([{ nodes, seed, steps: faults }, more]) => {
-    const steps: (Fault | DiskFault)[] = [...faults];
-    for (const { fault, at } of more) steps.splice(at % (steps.length + 1), 0, fault);
-    return { nodes, seed, steps };
-  });
+  return fc.array(placed, { minLength: 1, maxLength: faultsMax });
+}
+
+function merged([{ nodes, seed, steps: faults }, more]: [
+  LogStory,
+  readonly PlacedFault[],
+]): LogStory {
+  const steps = [...faults];
+  for (const { fault, at } of more) steps.splice(at % (steps.length + 1), 0, fault);
+  return { nodes, seed, steps };
+}
+
+export function logStories(faultsMax: number): Arbitrary<LogStory> {
+  return fc.tuple(serverFaults(faultsMax), diskFaults(faultsMax)).map(merged);
+}
+
+/** For real processes, which have time for few stories. */
+export function logStoriesWithEveryFault(): Arbitrary<LogStory> {
+  const has = (steps: LogStory['steps'], ...kinds: readonly string[]): boolean =>
+    kinds.every((kind) => steps.map(kindOf).includes(kind));
+  const ofServers = serverFaults(6).filter(({ steps }) =>
+    has(steps, 'add', 'stop', 'crash', 'cut'),
+  );
+  const ofDisks = diskFaults(5).filter((placed) =>
+    has(
+      placed.map(({ fault }) => fault),
+      'fill disk',
+      'slow disk',
+      'lose disk',
+      'restart all',
+    ),
+  );
+  // A bad disk has an effect only if its server runs, or loads, afterwards.
+  const usesBadDisks = ({ steps }: LogStory): boolean =>
+    has(steps.slice(0, steps.map(kindOf).lastIndexOf('restart all')), 'fill disk', 'slow disk');
+  return fc.tuple(ofServers, ofDisks).map(merged).filter(usesBadDisks);
+}
+
+function kindOf(step: Fault | DiskFault): string {
+  if (step.kind === 'restart' && step.isNew) return 'add';
+  return step.kind === 'crash' && step.isGraceful ? 'stop' : step.kind;
 }

@@ -1,0 +1,35 @@
+/** examples/partitioned-log.mjs with real processes, networks and file systems. `FOLKMOOT_SEED` draws other stories. */
+// @module-tag long
+
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+
+import { logStoriesWithEveryFault } from '../../property/registry/log-faults.ts';
+import type { LogStory } from '../../property/registry/log-faults.ts';
+import { etcdPeer } from '../../support/etcd-server.ts';
+import { hasNamespaces } from '../../support/peers.ts';
+import { seedOr } from '../../support/seed.ts';
+import { canMount } from './disk.ts';
+import { playLogStory } from './play.ts';
+
+const seed = seedOr(10);
+
+describe
+  .runIf(hasNamespaces && canMount)
+  .concurrent(
+    `the partitioned log under joins, stops, crashes, cuts, bad disks and a restart of all servers (seed ${seed})`,
+    () => {
+      for (const [at, backend] of (['gossip', 'etcd'] as const).entries()) {
+        it.skipIf(backend === 'etcd' && etcdPeer?.status !== 'ready')(
+          `always has every confirmed record on a disk, and in the end on exactly two, on ${backend}`,
+          async () => {
+            const story = fc.sample(logStoriesWithEveryFault(), { seed, numRuns: 2 })[
+              at
+            ] as LogStory;
+            expect(await playLogStory(story, backend)).toBeGreaterThan(50);
+          },
+          900_000,
+        );
+      }
+    },
+  );
