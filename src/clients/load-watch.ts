@@ -173,7 +173,7 @@ export class LoadWatch {
     const chance = this.#chanceOf(record, fault);
     load[fault].evidence = Math.min(load[fault].evidence + evidenceOf(chance), evidenceToAvoid);
     if (load[fault].evidence < evidenceToAvoid || chance >= normalChance) return;
-    if (this.#guard.isSuspended(now)) return;
+    if (!this.#guard.allowsSkipping(now)) return;
     const { need } = load;
     const isHopeless = load.failing.inARow >= hopelessFailures;
     if (need && now < need.until && load.medianMs <= need.medianMsMax && !isHopeless) return;

@@ -17,6 +17,9 @@ const headStartResults = 20;
 /** Each further try costs requests, so a suspension that soon follows another lasts twice as long. */
 const suspensionMsMin = 30_000;
 const suspensionMsMax = 240_000;
+/** A suspension ends after a period of this length without a bad instance, or with this share of the highest load. */
+const periodMs = 10_000;
+const lightShare = 0.5;
 
 /** Skips that follow each other closely, and the results of the other instances in that time. */
 interface Series {
@@ -34,9 +37,18 @@ export class TimeoutGuard {
   #series: Series | undefined;
   #suspensionMs = 0;
   #suspendedUntil = -Infinity;
+  #period = { since: -Infinity, results: 0, hasBadInstance: false };
+  /** The highest number of results per ms in the periods since the one before the suspension. */
+  #loadMax = 0;
 
   isSuspended(now: number): boolean {
     return now < this.#suspendedUntil;
+  }
+
+  /** Called when an instance is bad enough to be skipped. Returns whether it may be. */
+  allowsSkipping(now: number): boolean {
+    this.#period.hasBadInstance = true;
+    return !this.isSuspended(now);
   }
 
   /** Called when the turn of an avoided instance has come. */
@@ -50,6 +62,8 @@ export class TimeoutGuard {
 
   /** Counts the end of a request. */
   add({ record, startedAt }: Timed, isTimeout: boolean, now: number): void {
+    this.#period.results += 1;
+    if (now - this.#period.since >= periodMs) this.#endPeriod(now);
     const series = this.#series;
     const isInSeries =
       series !== undefined && startedAt >= series.since && startedAt <= series.until;
@@ -75,5 +89,15 @@ export class TimeoutGuard {
       : suspensionMsMin;
     this.#suspendedUntil = now + this.#suspensionMs;
     this.#series = undefined;
+    this.#period.hasBadInstance = true;
+  }
+
+  #endPeriod(now: number): void {
+    const { since, results, hasBadInstance } = this.#period;
+    const load = results / (now - since);
+    this.#period = { since: now, results: 0, hasBadInstance: false };
+    if (!this.isSuspended(now)) this.#loadMax = load;
+    else if (!hasBadInstance || load < lightShare * this.#loadMax) this.#suspendedUntil = now;
+    else this.#loadMax = Math.max(this.#loadMax, load);
   }
 }

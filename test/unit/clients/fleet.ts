@@ -1,5 +1,7 @@
 /** Clients of a real registry, which call simulated instances with workers and queues, in virtual time. */
 
+import { vi } from 'vitest';
+
 import type { Chooser } from '../../../src/clients/chooser.ts';
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
@@ -33,6 +35,8 @@ export interface Scene {
   readonly timeoutMs?: number;
   /** Whether the caller's own timer aborts the request, so that the client cannot tell that it is a timeout. */
   readonly isAborted?: boolean;
+  /** The share of `perSecond` that is sent at a time. Default 1. */
+  readonly loadAt?: (now: number) => number;
   readonly keyOf?: (index: number) => string | undefined;
   /** What happens to the cluster, by time. */
   readonly events?: Readonly<Record<number, (node: FakeNode) => void>>;
@@ -60,6 +64,8 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
     seededRandom(seed + 1),
     seededRandom(seed + 2),
   ];
+  // The registry's own strategies draw from `Math.random`.
+  using _seeded = vi.spyOn(Math, 'random').mockImplementation(seededRandom(seed + 3));
   const node = new FakeNode();
   await using registry = await node.open();
   for (const [index, record] of (scene.instances ?? [{}, {}, {}, {}, {}]).entries()) {
@@ -113,8 +119,9 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
     };
     serve(instance, scene.cost?.(costs, index) ?? 10 + 20 * costs(), end);
     if (scene.timeoutMs !== undefined) after(scene.timeoutMs, () => end(504));
+    const rate = perSecond * (scene.loadAt?.(now) ?? 1);
     if (!scene.isOneAtATime)
-      after((-Math.log(1 - arrivals()) * 1_000) / perSecond, () => send(index + 1));
+      after((-Math.log(1 - arrivals()) * 1_000) / rate, () => send(index + 1));
   };
 
   for (const [at, happen] of Object.entries(scene.events ?? {}))

@@ -221,6 +221,28 @@ describe.each([
     }
   });
 
+  it.each([
+    { cause: 'the load has fallen', load: 0.3, isWellBetween: false },
+    { cause: 'it was well in between', load: 0.55, isWellBetween: true },
+  ])(
+    'an instance is skipped again after an overload, if $cause',
+    async ({ load, isWellBetween }) => {
+      const isWell = (now: number) =>
+        now < 3_000 || (isWellBetween && now > 110_000 && now < 130_000);
+      const calls = await play({
+        seconds: 160,
+        perSecond: 120,
+        loadAt: (now) => (now < 110_000 ? 1 : load),
+        instances: equal(3),
+        workers: () => 1,
+        refuses: (instance, now) => (instance === 0 && !isWell(now) ? 500 : undefined),
+        timeoutMs: 300,
+        isAborted,
+      });
+      expect(errorsOf(since(calls, 131_000))).toBeLessThan(2);
+    },
+  );
+
   it.each([1, 5, 9])('two instances that hang stay avoided (seed %i)', async (seed) => {
     const takes: Scene['takes'] = (instance, cost, now) =>
       instance < 2 && now > 3_000 * (instance + 1) ? 10_000 : cost;
