@@ -18,6 +18,7 @@ const longest = [
   'integration/registry/churn',
   'integration/registry/freezing',
   'integration/testing/example',
+  'interop/partitioned-log/stories',
   'interop/checker',
   'interop/cluster',
   'interop/released-types',

@@ -10,7 +10,7 @@ import { tellLogStory } from './log-story.ts';
 
 describe('the partitioned log keeps every confirmed record on exactly two servers', () => {
   it.each([
-    { what: 'as it stands in examples/', options: {}, faultsMax: 2, numRuns: 1 },
+    { what: 'with the settings of the example', options: {}, faultsMax: 2, numRuns: 1 },
     { what: 'through many faults', options: { count: 6 }, faultsMax: 6, numRuns: 6 },
   ])('$what', async ({ options, faultsMax, numRuns }) => {
     const property = fc.asyncProperty(logStories(faultsMax), async (story) => {

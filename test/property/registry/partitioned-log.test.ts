@@ -48,11 +48,15 @@ describe('the partitioned log under joins, stops, crashes, cuts, bad disks and r
     await fc.assert(property, { numRuns: 3 });
   });
 
-  it.each(plants)('would find %s', { tags: 'long' }, async (_mistake, plant, finding) => {
-    const property = fc.asyncProperty(logStories(2), async (story) => {
-      await tellLogStory(story, { count, plant });
-    });
-    const { errorInstance } = await fc.check(property, { numRuns: 30, endOnFailure: true });
-    expectOverall(() => expect(String(errorInstance)).toMatch(finding));
-  });
+  it.each(plants)(
+    'fails this property with a planted fault: %s',
+    { tags: 'long' },
+    async (_mistake, plant, finding) => {
+      const property = fc.asyncProperty(logStories(2), async (story) => {
+        await tellLogStory(story, { count, plant });
+      });
+      const { errorInstance } = await fc.check(property, { numRuns: 30, endOnFailure: true });
+      expectOverall(() => expect(String(errorInstance)).toMatch(finding));
+    },
+  );
 });
