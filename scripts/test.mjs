@@ -130,6 +130,8 @@ async function runVitest(args, { nice, isShownAtEnd, report, log }) {
       ...process.env,
       // Tests bring their own certificates; reading further ones would slow down the start of every process.
       NODE_EXTRA_CA_CERTS: undefined,
+      // But npm needs them behind a proxy with a private certificate authority.
+      FOLKMOOT_TEST_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS,
       // Hundreds of processes and threads run the same code.
       NODE_COMPILE_CACHE: reports,
       FOLKMOOT_TEST_COMPILED: 'true',

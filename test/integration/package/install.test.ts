@@ -36,7 +36,10 @@ it(
     );
     await run('sh', ['-ec', firstBlock('sh')], {
       cwd: clone,
-      env: Object.fromEntries(own),
+      env: {
+        NODE_EXTRA_CA_CERTS: process.env['FOLKMOOT_TEST_CA_CERTS'],
+        ...Object.fromEntries(own),
+      },
       maxBuffer: Infinity,
     });
     const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
