@@ -8,6 +8,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { callerOf } from './calling/callers.mjs';
+import { gossipPort } from './calling/destinations.mjs';
 import { serve } from './calling/servers.mjs';
 
 const { root, role, ip, seed, servers } = JSON.parse(process.argv[2]);
@@ -15,7 +16,7 @@ const { resolve } = createRequire(join(root, 'package.json'));
 const load = (name) => import(pathToFileURL(resolve(name)).href);
 
 const { createNode } = await load('folkmoot');
-const node = await createNode({ name: ip, bind: `${ip}:7946`, logger: false });
+const node = await createNode({ name: ip, bind: `${ip}:${gossipPort}`, logger: false });
 const failed = [];
 node.member$.subscribe(({ kind, members }) => {
   if (kind === 'member-failed') failed.push(...members.map(({ name }) => ({ name, at: now() })));

@@ -7,6 +7,9 @@ import { subscribe } from 'node:diagnostics_channel';
 import http2 from 'node:http2';
 import { Socket } from 'node:net';
 
+/** A client connects to this port to learn whether a machine is up. That is no request. */
+export const gossipPort = 7946;
+
 /** Each calls `sent` with the IP address whenever its client sends a request. */
 const watchers = {
   // Not by its sockets, because undici reconnects after an aborted request although it has nothing to send.
@@ -14,7 +17,10 @@ const watchers = {
     subscribe('undici:request:create', ({ request }) => sent(new URL(request.origin).hostname));
   },
   'node:http'(sent) {
-    before(Socket.prototype, 'connect', (_socket, [options]) => sent([options].flat()[0].host));
+    before(Socket.prototype, 'connect', (_socket, [options]) => {
+      const [{ host, port }] = [options].flat();
+      if (port !== gossipPort) sent(host);
+    });
     before(Socket.prototype, 'write', ({ remoteAddress }) => sent(remoteAddress));
   },
   gRPC(sent) {
