@@ -30,8 +30,8 @@ describeWithPeers(
   ['debian'],
 );
 
-// A change to the protocol or to the simulator can break these two benchmarks. They need no Go agent.
-it.each(['scale', 'simulator'])('the benchmark %s runs to its end', async (name) => {
+// A change to an internal module can break these benchmarks. They need no Go agent.
+it.each(['scale', 'simulator', 'partitions'])('the benchmark %s runs to its end', async (name) => {
   const { stdout, stderr } = await promisify(execFile)(process.execPath, [
     program,
     name,
