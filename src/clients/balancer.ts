@@ -122,21 +122,9 @@ export class Balancer {
   /** Returns the first instance with the best rank. */
   choose(choice: Choice): ServiceInstance | undefined {
     const now = this.#prepare(choice);
-    let best: ServiceInstance | undefined;
-    let bestRank = Infinity;
-    let passed: Map<ServiceInstance, number> | undefined;
-    const isFine = (instance: ServiceInstance): boolean => {
-      const rank = this.#rank(instance, choice, now);
-      if (rank < bestRank) [best, bestRank] = [instance, rank];
-      if (rank >= ranks.slow) (passed ??= new Map()).set(instance, rank);
-      return rank === ranks.fine;
-    };
-    for (let proposals = 0; ; proposals += 1) {
-      const proposed = choice.propose?.(proposals);
-      if (proposed === undefined) choice.ordered().some(isFine);
-      if (proposed === undefined || isFine(proposed)) break;
-    }
-    if (passed !== undefined) this.#report(passed, bestRank);
+    let best = choice.propose?.(0);
+    const rank = best === undefined ? Infinity : this.#rank(best, choice, now);
+    if (rank !== ranks.fine) best = this.#search(best, rank, choice, now);
     const avoidance = best && this.#context.records.of(best).load.avoidance;
     if (avoidance !== undefined && this.#isJudged(best, choice))
       this.#load?.probing(avoidance, now);
@@ -162,6 +150,30 @@ export class Balancer {
     const isMeasured = isTimed || (this.#zones !== undefined && this.#detector !== undefined);
     const load = isMeasured ? this.#load?.begin(record, isTimed) : undefined;
     return bothTrials(load, this.#detector?.begin(record));
+  }
+
+  /** Looks for a better instance than the first proposal. */
+  #search(
+    first: ServiceInstance | undefined,
+    firstRank: number,
+    choice: Choice,
+    now: number,
+  ): ServiceInstance | undefined {
+    let [best, bestRank] = [first, firstRank];
+    let passed = first && new Map([[first, firstRank]]);
+    const isFine = (instance: ServiceInstance): boolean => {
+      const rank = this.#rank(instance, choice, now);
+      if (rank < bestRank) [best, bestRank] = [instance, rank];
+      if (rank >= ranks.slow) (passed ??= new Map()).set(instance, rank);
+      return rank === ranks.fine;
+    };
+    for (let proposals = 1; ; proposals += 1) {
+      const proposed = first && choice.propose?.(proposals);
+      if (proposed === undefined) choice.ordered().some(isFine);
+      if (proposed === undefined || isFine(proposed)) break;
+    }
+    if (passed !== undefined) this.#report(passed, bestRank);
+    return best;
   }
 
   /** Brings the records up to date, and returns the time. */

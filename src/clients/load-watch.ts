@@ -17,6 +17,9 @@ import type { Timed } from './unanswered.ts';
 const lateFactor = 1.75;
 const lateMarginMs = 10;
 
+/** Finding the typical latency sorts all instances. So a busy client pauses in between, this long for each instance. */
+const medianMsPerInstance = 1;
+
 /** A wait in vain for this share of the typical latency is a timeout. That estimate can overshoot the callers' limit. */
 const timeoutFactor = 0.5;
 
@@ -60,8 +63,9 @@ export class LoadWatch {
   /** The median latency of the typical instance. */
   #medianMs = Infinity;
   #lateMs = Infinity;
-  /** The number of latencies until `#lateMs` is computed again. */
+  /** `#medianMs` is computed again after this many latencies, but not before this time. */
   #latenciesLeft = 0;
+  #medianDueAt = -Infinity;
   #results = 0;
 
   /** `zone` is the client's preferred zone. */
@@ -114,10 +118,11 @@ export class LoadWatch {
     avoidance.dueAt = Math.max(avoidance.dueAt, now + waits[0].ms);
   }
 
-  addLatency({ load }: InstanceRecord, ms: number): void {
+  addLatency({ load }: InstanceRecord, ms: number, now: number): void {
     load.addLatency(ms);
     this.#latenciesLeft -= 1;
-    if (this.#latenciesLeft > 0) return;
+    if (this.#latenciesLeft > 0 || now < this.#medianDueAt) return;
+    this.#medianDueAt = now + this.#peers.size * medianMsPerInstance;
     this.#latenciesLeft = Math.min(this.#peers.size, this.#results);
     this.#medianMs = this.#peers.medianMs() ?? Infinity;
     this.#lateMs = Math.max(this.#medianMs * lateFactor, this.#medianMs + lateMarginMs);
@@ -272,6 +277,6 @@ class LoadTrial implements Trial, Timed {
     watch.sweep(now);
     const isInTime = watch.unanswered.delete(this);
     if (isAnswer && isInTime) watch.judge(this, 'slow', false, now);
-    if (isAnswer) watch.addLatency(this.record, now - this.startedAt);
+    if (isAnswer) watch.addLatency(this.record, now - this.startedAt, now);
   }
 }

@@ -1,9 +1,9 @@
 /**
- * Lets instances take turns by weight. Each round has a new random order, so that clients do not move in step, and so
- * that a pattern in a client's requests does not always hit the same instance.
+ * Lets instances take turns by weight. Each round begins at a random instance, so that clients do not move in step, and
+ * so that a pattern in a client's requests does not always hit the same instance.
  */
 
-import { shuffle } from '../model/random.ts';
+import { randomInteger, shuffle } from '../model/random.ts';
 import type { Random } from '../model/random.ts';
 import { weightOf } from '../model/service.ts';
 import type { ServiceInstance } from '../registry/api.ts';
@@ -15,7 +15,10 @@ export class Turns {
   readonly #random: Random;
   #instances: readonly ServiceInstance[] = [];
   #weight = 0;
-  #round: ServiceInstance[] = [];
+  #hasEqualWeights = true;
+  #round: readonly ServiceInstance[] = [];
+  #position = 0;
+  #turnsLeft = 0;
   /** Decides which instances get a turn in this round, if their weights amount to fractions of a turn. */
   #offset: number;
 
@@ -26,31 +29,41 @@ export class Turns {
 
   /** Whether the instance never gets a turn, because its weight is 0 and that of another instance is not. */
   isSpare(instance: ServiceInstance): boolean {
-    return this.#weight > 0 && weightOf(instance) === 0;
+    return !this.#hasEqualWeights && weightOf(instance) === 0;
   }
 
   set(instances: readonly ServiceInstance[]): void {
     this.#instances = instances;
     this.#weight = instances.reduce((sum, instance) => sum + weightOf(instance), 0);
-    this.#round = [];
+    this.#hasEqualWeights = instances.every(
+      (one) => weightOf(one) * instances.length === this.#weight,
+    );
+    this.#turnsLeft = 0;
   }
 
   next(): ServiceInstance | undefined {
-    if (this.#round.length === 0) this.#fill();
-    return this.#round.pop();
+    if (this.#instances.length === 0) return undefined;
+    if (this.#turnsLeft === 0) {
+      // A steady order suits the CPU's caches, which matters with hundreds of connections.
+      this.#round = this.#hasEqualWeights ? this.#instances : this.#weightedRound();
+      this.#turnsLeft = this.#round.length;
+      this.#position = randomInteger(this.#random, this.#round.length);
+    }
+    this.#turnsLeft -= 1;
+    return this.#round[this.#position++ % this.#round.length];
   }
 
-  /** A round has as many turns as there are instances. With equal weights, each instance has exactly one. */
-  #fill(): void {
-    const [instances, round] = [this.#instances, this.#round];
-    const total = this.#weight || instances.length;
+  /** A round has as many turns as there are instances. It is shuffled, to separate the turns of a heavy instance. */
+  #weightedRound(): ServiceInstance[] {
+    const instances = this.#instances;
+    const round: ServiceInstance[] = [];
     this.#offset = (this.#offset + goldenRatio) % 1;
     let sum = 0;
     for (const instance of instances) {
-      sum += this.#weight === 0 ? 1 : weightOf(instance);
-      const turns = Math.floor((sum * instances.length) / total + this.#offset);
+      sum += weightOf(instance);
+      const turns = Math.floor((sum * instances.length) / this.#weight + this.#offset);
       while (round.length < turns) round.push(instance);
     }
-    shuffle(round, this.#random);
+    return shuffle(round, this.#random);
   }
 }
