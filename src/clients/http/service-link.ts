@@ -237,6 +237,8 @@ export class ServiceLink implements ConnectionOwner {
     if (!head || !other) return;
     const spare = new Connection(this.#dial(other), other, this);
     this.#spare = spare;
+    const trial = this.#measure(other);
+    spare.socket.once('close', () => trial?.end('unknown'));
     spare.socket.write(head, 'latin1');
     spare.socket.once('data', (chunk: Buffer) => {
       if (!isUnanswered() || this.socket.destroyed) {
@@ -244,6 +246,8 @@ export class ServiceLink implements ConnectionOwner {
         return;
       }
       this.#context.router.silences.delete(first);
+      this.#trial?.end('failure');
+      this.#trial = trial;
       this.#spare = undefined;
       this.#connection = spare;
       this.isReusable = false;

@@ -42,6 +42,13 @@ class Cluster extends FakeRegistry implements AsyncDisposable {
     await waitFor(() => this.#timeouts >= enough);
   }
 
+  /** Lets the node answer, and resolves when the client has seen that. */
+  async pingAnswered(): Promise<void> {
+    const enough = this.#timeouts + 1;
+    this.isGone = false;
+    await waitFor(() => this.#timeouts >= enough);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     this.isGone = false;
   }
@@ -221,6 +228,25 @@ describe('node:http', () => {
     expect(await text(await answer)).toBe('gone');
     await waitFor(() => other.connections.open.size === 0);
     expect(other.requests).toHaveLength(1);
+  });
+
+  it('counts a GET that was sent again as a failure of the first instance', async () => {
+    const { gone, well, held, cluster } = await twoInstances();
+    const agent = new RegistryAgent(cluster.asRegistry(), {
+      outlierDetection: { consecutive5xx: 1, maxEjectionPercent: 50 },
+    });
+    const ask = async () => text((await once(httpRequest(url, { agent }).end(), 'response'))[0]);
+    cluster.isGone = false;
+    const first = ask();
+    await waitFor(() => held.length === 1);
+    cluster.isGone = true;
+    expect(await first).toBe('well');
+    gone.server.on('request', (_request, response) => response.end('gone'));
+    // The client pings the node no longer, so only the ejection keeps requests away.
+    await cluster.pingAnswered();
+    expect([await ask(), await ask()]).toEqual(['well', 'well']);
+    expect([gone.requests.length, well.requests.length]).toEqual([1, 3]);
+    agent.destroy();
   });
 
   it('sends a GET only once with resendReads: false', async () => {
