@@ -37,8 +37,17 @@ describeRegistry({
   skip: !hasZooKeeper,
   also: (registries) => {
     it.concurrent('is mirrored and compared by the command line', async () => {
-      const { a, b } = registries();
-      const there = `zookeeper://127.0.0.1:${zooKeeper.tlsPort}?tls=true`;
+      const { b } = registries();
+      // Loading the commands can block this process for longer than the short sessions of the other registries.
+      const servers = `127.0.0.1:${zooKeeper.tlsPort}`;
+      await using owner = await connectZooKeeper({
+        servers,
+        ...access,
+        name: 'source',
+        ttlMs: 10_000,
+        logger: false,
+      });
+      const there = `zookeeper://${servers}?tls=true`;
       const copies = `${there}&path=/copies&curatorPath=/curator-copies`;
       const environment = {
         ZOOKEEPER_USER: access.user,
@@ -47,7 +56,7 @@ describeRegistry({
       };
       const sides = ['-from', there, '-to', copies, '-service', 'copied'];
       const begin = (command: string) => new RunningSubcommand([command, ...sides], environment);
-      const log = await a.register({ service: 'copied', port: 1, tags: ['v2'] });
+      const log = await owner.register({ service: 'copied', port: 1, tags: ['v2'] });
       // Once another registry sees it, the server has it.
       await b.waitFor('copied');
       expect(await begin('compare').end()).toMatchObject({ exitCode: 1, err: '' });
@@ -124,7 +133,7 @@ describeRegistry({
       },
     );
 
-    it.concurrent('skips a service of others that it may not list', async () => {
+    it('skips a service of others that it may not list', async () => {
       await using owner = await connectZooKeeper(below('shared'));
       await owner.register({ service: 'web', port: 80 });
       await using other = await byHand();
@@ -145,7 +154,8 @@ describeRegistry({
       }
     });
 
-    it.concurrent('repairs both layouts of services that it does not follow', async () => {
+    // This runs alone, because its short session would expire while other tests keep the process and the CPUs busy.
+    it('repairs both layouts of services that it does not follow', async () => {
       await using owner = await connectZooKeeper({ ...below('blind'), services: ['other'] });
       await using other = await byHand();
       const { connection } = other;
