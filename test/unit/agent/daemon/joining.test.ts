@@ -2,10 +2,12 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { joinUntilItWorks } from '../../../../src/agent/daemon/joining.ts';
+import type { JoinPlan } from '../../../../src/agent/config/resolve-joins.ts';
+import { joinUntilItWorks, withSeeds } from '../../../../src/agent/daemon/joining.ts';
 import type { RetrySetting } from '../../../../src/agent/daemon/joining.ts';
 import type { SeedStats } from '../../../../src/node/api.ts';
 import type { SeedStage } from '../../../../src/node/internals.ts';
+import { resolveOptions } from '../../../../src/node/options/options.ts';
 
 interface Story {
   /** The retry intervals that begin before another member is known. */
@@ -108,3 +110,16 @@ describe('a join that is tried until it works', () => {
     await expect(joinUntilItWorks({ ...setting, pause })).rejects.toThrow('stopped');
   });
 });
+
+it.each([
+  { replay: false, snapshot: undefined, ignores: true },
+  { replay: true, snapshot: undefined, ignores: false },
+  { replay: false, snapshot: 'members', ignores: false },
+])(
+  'a rejoin ignores old events: $ignores, with replay $replay and snapshot $snapshot',
+  ({ replay, snapshot, ignores }) => {
+    const options = resolveOptions({ bind: '127.0.0.1:0', ...(snapshot && { snapshot }) });
+    const plan = { retry: [], replay } as unknown as JoinPlan;
+    expect(withSeeds(options, plan).runtime.engine.rejoinIgnoresOld).toBe(ignores);
+  },
+);
