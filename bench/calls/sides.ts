@@ -8,7 +8,6 @@ import type { Registry } from 'folkmoot/registry';
 import { registryDispatcher, registryInterceptor } from 'folkmoot/undici';
 import { Agent } from 'undici';
 import type { Dispatcher } from 'undici';
-import { shuffle } from '../../src/model/random.ts';
 import { readMethod } from '../clients/instances.ts';
 
 export type Call = () => Promise<unknown>;
@@ -38,7 +37,6 @@ function undiciSides(registry: Registry): Sides {
   return {
     'by address': callOf(new Agent(), inTurn(registry)),
     floor: callOf(idle, inTurn(registry)),
-    shuffled: callOf(new Agent(), shuffled(registry)),
     'by name': callOf(registryDispatcher(registry), byName),
     'round-robin': callOf(registryDispatcher(registry, { strategy: 'round-robin' }), byName),
     guarded: callOf(registryDispatcher(registry, guarded), byName),
@@ -57,7 +55,6 @@ function httpSides(registry: Registry): Sides {
   return {
     'by address': callOf(new HttpAgent({ keepAlive: true }), inTurn(registry)),
     floor: callOf(new HttpAgent({ keepAlive: true, timeout: 5_000 }), inTurn(registry)),
-    shuffled: callOf(new HttpAgent({ keepAlive: true }), shuffled(registry)),
     'by name': callOf(new RegistryAgent(registry), byName),
     guarded: callOf(new RegistryAgent(registry, guarded), byName),
   };
@@ -92,16 +89,6 @@ function inTurn(registry: Registry): () => string {
   const origins = addressesOf(registry).map((address) => `http://${address}`);
   let turn = 0;
   return () => origins[turn++ % origins.length] as string;
-}
-
-/** Like {@link inTurn}, but in a new random order for each round, as the default strategy of the clients does it. */
-function shuffled(registry: Registry): () => string {
-  const origins = addressesOf(registry).map((address) => `http://${address}`);
-  let round: string[] = [];
-  return () => {
-    if (round.length === 0) round = shuffle([...origins], Math.random);
-    return round.pop() as string;
-  };
 }
 
 function addressesOf(registry: Registry): readonly string[] {

@@ -15,20 +15,20 @@ const measuredRequests = 30_000;
 
 /**
  * `floor` is a call by address with the feature that Folkmoot needs of the library: an empty interceptor in undici, and
- * an idle timeout in `node:http`. `shuffled` calls the addresses in random order, which makes CPU caches less effective.
+ * an idle timeout in `node:http`.
  */
 const clients = [
   {
     client: 'undici',
     protocol: 'http',
     requestsPerRound: 1_000,
-    sides: ['floor', 'shuffled', 'by name', 'round-robin', 'guarded', 'interceptor'],
+    sides: ['floor', 'by name', 'round-robin', 'guarded', 'interceptor'],
   },
   {
     client: 'node:http',
     protocol: 'http',
     requestsPerRound: 1_000,
-    sides: ['floor', 'shuffled', 'by name', 'guarded'],
+    sides: ['floor', 'by name', 'guarded'],
   },
   { client: 'gRPC', protocol: 'grpc', requestsPerRound: 300, sides: ['by name', 'guarded'] },
 ] as const;

@@ -182,9 +182,11 @@ export class Balancer {
     const [first] = this.#records;
     if (first !== undefined) first.service.calls += 1;
     this.#load?.sweep(now);
+    this.#turns.isStrict = this.#load?.headroom.isFull(now) === true;
     this.#detector?.compareIfDue();
-    this.#zones?.draw(now, ({ instance, load, outlier, refusedUntil }) => {
-      const isAvoided = load.avoidance !== undefined && this.#isJudged(instance, choice);
+    this.#zones?.draw(now, (record) => {
+      const { instance, outlier, refusedUntil } = record;
+      const isAvoided = this.#isJudged(instance, choice) && this.#load?.avoidanceOf(record, now);
       const isRefusing = now < refusedUntil && this.#isJudged(instance, choice);
       return !isAvoided && !isRefusing && now >= (outlier?.ejectedUntil ?? 0);
     });

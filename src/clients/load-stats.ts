@@ -10,6 +10,11 @@ const medianStepMax = 0.5;
 /** The least estimate of a median. The estimate changes by factors, so it could never leave 0. */
 const medianMsMin = 0.1;
 
+/** A request that was sent this share of a wait later, and was answered first, has overtaken the one that waits. */
+const overtakingShare = 0.1;
+/** In a standing queue, the two requests before have waited at least this share of the time. */
+const standingShare = 0.75;
+
 /** No fault counts as rarer than this. */
 export const chanceMin = 0.01;
 
@@ -44,12 +49,33 @@ export class FaultRate {
   }
 }
 
+/** Tells a queue at an instance from slow routes: in a queue, all requests wait, and none overtakes another. */
+export class Waits {
+  /** How long the latest request may have been in a queue: its whole wait, or 0 if it was overtaken. */
+  queuedMs = 0;
+  isStanding = false;
+  givenUpInARow = 0;
+  #queuedBeforeMs = 0;
+  /** When the newest of the answered requests was sent. */
+  #newestSentAt = -Infinity;
+
+  add(ms: number, isGivenUp: boolean, now: number): void {
+    const sentAt = now - ms;
+    const queuedMs = this.#newestSentAt > sentAt + overtakingShare * ms ? 0 : ms;
+    this.isStanding = Math.min(queuedMs, this.queuedMs, this.#queuedBeforeMs) > standingShare * ms;
+    this.#queuedBeforeMs = this.queuedMs;
+    this.queuedMs = queuedMs;
+    this.givenUpInARow = isGivenUp ? this.givenUpInARow + 1 : 0;
+    if (!isGivenUp) this.#newestSentAt = Math.max(this.#newestSentAt, sentAt);
+  }
+}
+
 /** One period in which a client avoids an instance. It ends with a probe: a single request that tests the instance. */
 export interface Avoidance {
   readonly fault: Fault;
   /** The next probe waits for this time, and until the service has had this many calls. */
   dueAt: number;
-  readonly dueCalls: number;
+  dueCalls: number;
   /** The evidence from this period's probes. */
   evidence: number;
   /** How the peers did while the instance still took turns. */
@@ -66,6 +92,7 @@ export interface Need {
 export class LoadStats {
   readonly slow = new FaultRate();
   readonly failing = new FaultRate();
+  readonly waits = new Waits();
   /** The number of requests whose response has not begun. */
   unanswered = 0;
   /** An estimate of the median latency; 0 before the first response. */
@@ -75,8 +102,6 @@ export class LoadStats {
   /** How many periods of avoidance came shortly before the latest one. */
   repeats = 0;
   returnedAt = -Infinity;
-  /** The typical latency of the service before the latest periods of avoidance. */
-  calmMs = Infinity;
   need: Need | undefined;
   /** How many latencies in a row were above the estimate, or below it if negative. */
   #run = 0;

@@ -4,11 +4,11 @@
  * polls and faults that all instances share prove nothing. See docs/internals/adr/0020-turns-and-evidence.md.
  */
 
+import { Headroom } from './headroom.ts';
 import type { InstanceRecord } from './instance-records.ts';
 import { chanceMin, evidenceOf } from './load-stats.ts';
 import type { Avoidance, Fault } from './load-stats.ts';
 import { Peers } from './peers.ts';
-import { TimeoutGuard } from './timeout-guard.ts';
 import type { Trial, TrialResult } from './trial.ts';
 import { Unanswered } from './unanswered.ts';
 import type { Timed } from './unanswered.ts';
@@ -47,9 +47,6 @@ const relapseMs = 10_000;
 const overloadRate = 0.03;
 /** Nor can they if their latency grows by this factor, and beyond the mean latency of taking turns. */
 const slowdownFactor = 1.5;
-/** A failure is worse than a wait. So a failing instance gets its turns back only if their latency grows by this factor and margin. */
-const backlogFactor = 2;
-const backlogMarginMs = 250;
 /** A needed instance takes turns for this long, unless it fails this often in a row, or its latency grows by this factor. */
 const neededMs = 30_000;
 const hopelessFailures = 20;
@@ -57,9 +54,9 @@ const hopelessFactor = 3;
 
 export class LoadWatch {
   readonly unanswered = new Unanswered();
+  readonly headroom = new Headroom();
   readonly now: () => number;
   readonly #peers: Peers;
-  readonly #guard = new TimeoutGuard();
   /** The median latency of the typical instance. */
   #medianMs = Infinity;
   #lateMs = Infinity;
@@ -93,14 +90,12 @@ export class LoadWatch {
     }
   }
 
-  /** Returns the avoidance of an instance, after ending it if the peers no longer do better. */
+  /** Returns the avoidance of an instance, if its peers have room for its turn. Ends it if they no longer do better. */
   avoidanceOf(record: InstanceRecord, now: number): Avoidance | undefined {
     const { load } = record;
     if (load.avoidance === undefined) return undefined;
-    if (this.#isBacklog(load.avoidance)) this.#guard.suspend(now);
-    this.#guard.skipping(record, now);
-    if (this.#guard.isSuspended(now)) end(record, now);
-    else if (this.#isNeeded(record, load.avoidance)) {
+    if (!this.headroom.allowsSkipping(this.#medianMs, now)) return undefined;
+    if (this.#isNeeded(record, load.avoidance)) {
       const medianMsMax = hopelessFactor * Math.max(load.latestMs, this.#lateMs);
       load.need = { until: now + neededMs, medianMsMax };
       end(record, now);
@@ -120,6 +115,7 @@ export class LoadWatch {
 
   addLatency({ load }: InstanceRecord, ms: number, now: number): void {
     load.addLatency(ms);
+    this.headroom.answered(load, ms, now);
     this.#latenciesLeft -= 1;
     if (this.#latenciesLeft > 0 || now < this.#medianDueAt) return;
     this.#medianDueAt = now + this.#peers.size * medianMsPerInstance;
@@ -133,10 +129,11 @@ export class LoadWatch {
     // Many callers cancel a request with a timer of their own, so only the wait shows that it is a timeout.
     const isSilent = result === 'unanswered' || result === 'unknown';
     const isTimeout = isSilent && waitedMs > timeoutFactor * this.#medianMs;
-    if (result === 'unknown' && !isTimeout) return;
-    // Otherwise an instance that hangs would keep the good latency of its last response.
-    if (isTimeout) request.record.load.latestMs = Infinity;
-    this.#guard.add(request, isTimeout, now);
+    if (isTimeout) {
+      // Otherwise an instance that hangs would keep the good latency of its last response.
+      request.record.load.latestMs = Infinity;
+      this.headroom.gaveUp(request.record.load, waitedMs, now);
+    }
     if (result !== 'unknown') this.judge(request, 'failing', result !== 'success', now);
   }
 
@@ -152,12 +149,6 @@ export class LoadWatch {
     if (load.avoidance !== undefined) this.#probed(request, load.avoidance, fault, hasFault, now);
     else if (hasFault) this.#suspect(record, fault, now);
     else faults.evidence = Math.max(0, faults.evidence - Math.LN2);
-  }
-
-  /** Whether requests pile up at the peers of a failing instance. They would all time out, which is worse than its failures. */
-  #isBacklog({ fault, before: { medianMs } }: Avoidance): boolean {
-    const limitMs = Math.max(medianMs * backlogFactor, medianMs + backlogMarginMs);
-    return fault === 'failing' && this.#medianMs > limitMs && this.#medianMs < Infinity;
   }
 
   /** Whether the service does worse without the instance than it would if all took turns. */
@@ -178,7 +169,6 @@ export class LoadWatch {
     const chance = this.#chanceOf(record, fault);
     load[fault].evidence = Math.min(load[fault].evidence + evidenceOf(chance), evidenceToAvoid);
     if (load[fault].evidence < evidenceToAvoid || chance >= normalChance) return;
-    if (!this.#guard.allowsSkipping(now)) return;
     const { need } = load;
     const isHopeless = load.failing.inARow >= hopelessFailures;
     if (need && now < need.until && load.medianMs <= need.medianMsMax && !isHopeless) return;
@@ -204,16 +194,13 @@ export class LoadWatch {
     const { load, service } = record;
     const { ms, calls } = waits[repeats] ?? waits[2];
     load.repeats = repeats;
-    // An instance that fails now and then is avoided in many short periods, and the peers' backlog outlasts each.
-    const isSequel = fault === 'failing' && now - load.returnedAt < relapseMs;
-    load.calmMs = isSequel ? Math.min(load.calmMs, this.#medianMs) : this.#medianMs;
     load.avoidance = {
       fault,
       dueAt: now + ms,
       dueCalls: service.calls + calls,
       evidence: 0,
       before: load.avoidance?.before ?? {
-        medianMs: load.calmMs,
+        medianMs: this.#medianMs,
         failureRate: this.#peers.typical(record, 'failing', 'rate'),
       },
     };
@@ -233,6 +220,13 @@ function end({ load }: InstanceRecord, now: number): void {
   load.failing.evidence /= 2;
 }
 
+/** An instance that has recovered can be a little late by chance. That must not cost it another whole period. */
+function probeAgainIfBetter({ load }: InstanceRecord, ms: number, now: number): void {
+  if (load.avoidance?.fault !== 'slow' || ms >= load.latestMs / 2) return;
+  load.avoidance.dueAt = now;
+  load.avoidance.dueCalls = 0;
+}
+
 class LoadTrial implements Trial, Timed {
   readonly record: InstanceRecord;
   readonly startedAt: number;
@@ -240,6 +234,7 @@ class LoadTrial implements Trial, Timed {
   older: Timed | undefined;
   newer: Timed | undefined;
   readonly #watch: LoadWatch;
+  readonly #isProbe: boolean;
   #isUnanswered: boolean;
   #isOver = false;
 
@@ -248,6 +243,7 @@ class LoadTrial implements Trial, Timed {
     this.record = record;
     this.startedAt = watch.now();
     this.probed = record.load.avoidance;
+    this.#isProbe = this.probed !== undefined;
     this.#isUnanswered = isTimed;
     if (!isTimed) return;
     record.load.unanswered += 1;
@@ -277,6 +273,7 @@ class LoadTrial implements Trial, Timed {
     watch.sweep(now);
     const isInTime = watch.unanswered.delete(this);
     if (isAnswer && isInTime) watch.judge(this, 'slow', false, now);
+    if (isAnswer && this.#isProbe) probeAgainIfBetter(this.record, now - this.startedAt, now);
     if (isAnswer) watch.addLatency(this.record, now - this.startedAt, now);
   }
 }

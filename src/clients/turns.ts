@@ -12,6 +12,8 @@ import type { ServiceInstance } from '../registry/api.ts';
 const goldenRatio = (Math.sqrt(5) - 1) / 2;
 
 export class Turns {
+  /** Lets each round begin where the last one began. Evenly spaced requests keep the queues of a full service shortest. */
+  isStrict = false;
   readonly #random: Random;
   #instances: readonly ServiceInstance[] = [];
   #weight = 0;
@@ -47,7 +49,7 @@ export class Turns {
       // A steady order suits the CPU's caches, which matters with hundreds of connections.
       this.#round = this.#hasEqualWeights ? this.#instances : this.#weightedRound();
       this.#turnsLeft = this.#round.length;
-      this.#position = randomInteger(this.#random, this.#round.length);
+      if (!this.isStrict) this.#position = randomInteger(this.#random, this.#round.length);
     }
     this.#turnsLeft -= 1;
     return this.#round[this.#position++ % this.#round.length];

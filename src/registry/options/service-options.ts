@@ -60,8 +60,8 @@ export interface ServiceInput {
   /** String keys and values that clients can read. Default: none. */
   readonly meta?: ServiceMeta;
   /**
-   * The relative share of requests for this instance, under the strategies `weighted` and `rendezvous`. It is an
-   * integer from 0 to 65,535. Default 1.
+   * The relative share of requests for this instance, under the strategies `load-aware`, `weighted` and
+   * `rendezvous`. It is an integer from 0 to 65,535. Default 1.
    */
   readonly weight?: number;
   /** The weight while the instance's status is `warning`. Default: the value of `weight`. */

@@ -52,14 +52,20 @@ describe('with the prepared queries of a real registry', () => {
     expect(resolve).not.toHaveBeenCalled();
   });
 
-  it('the default strategy gives every instance one request in each round, in changing order', async () => {
-    const { node, router } = await clusterOf();
-    for (const name of ['a', 'b', 'c']) node.offer(name, 'log', { port: 1 });
-    const round = () => [1, 2, 3].map(() => String(router.chooserOf(host)?.first()?.node));
-    const rounds = Array.from({ length: 200 }, round);
-    expect(new Set(rounds.map((nodes) => nodes.toSorted().join('')))).toEqual(new Set(['abc']));
-    expect(new Set(rounds.map((nodes) => nodes.join(''))).size).toBe(6);
-  });
+  it.each([
+    { strategy: 'random', orders: 6 },
+    { strategy: 'load-aware', orders: 3 },
+  ] as const)(
+    '$strategy gives each of three instances one request in each round, in $orders orders',
+    async ({ strategy, orders }) => {
+      const { node, router } = await clusterOf({ strategy });
+      for (const name of ['a', 'b', 'c']) node.offer(name, 'log', { port: 1 });
+      const round = () => [1, 2, 3].map(() => String(router.chooserOf(host)?.first()?.node));
+      const rounds = Array.from({ length: 200 }, round);
+      expect(new Set(rounds.map((nodes) => nodes.toSorted().join('')))).toEqual(new Set(['abc']));
+      expect(new Set(rounds.map((nodes) => nodes.join(''))).size).toBe(orders);
+    },
+  );
 
   it('a dotted name means the longest service that is registered at that moment', async () => {
     const { node, chosen } = await clusterOf();

@@ -32,7 +32,7 @@ export interface Scene {
   /** A request that finds this many in the queue gets 503. */
   readonly queueMax?: number;
   /** The client gives up after this time, with the status 504. The instance still does the work. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | ((random: Random) => number);
   /** Whether the caller's own timer aborts the request, so that the client cannot tell that it is a timeout. */
   readonly isAborted?: boolean;
   /** The share of `perSecond` that is sent at a time. Default 1. */
@@ -118,7 +118,9 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
         after(Math.max(0, at + 1_000 / perSecond - now), () => send(index + 1));
     };
     serve(instance, scene.cost?.(costs, index) ?? 10 + 20 * costs(), end);
-    if (scene.timeoutMs !== undefined) after(scene.timeoutMs, () => end(504));
+    const { timeoutMs } = scene;
+    if (timeoutMs !== undefined)
+      after(typeof timeoutMs === 'number' ? timeoutMs : timeoutMs(costs), () => end(504));
     const rate = perSecond * (scene.loadAt?.(now) ?? 1);
     if (!scene.isOneAtATime)
       after((-Math.log(1 - arrivals()) * 1_000) / rate, () => send(index + 1));

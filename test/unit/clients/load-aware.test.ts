@@ -76,6 +76,12 @@ describe('one bad instance', () => {
     expect(errorsOf(await play({ ...scene, refuses: firstAnswers(503) }))).toBeLessThan(1);
   });
 
+  it('that fails is avoided again after the others have become slower for good', async () => {
+    const takes: Scene['takes'] = (_, __, now) => (now > 5_000 ? 2_000 : 20);
+    const calls = await play({ seconds: 60, takes, refuses: firstAnswers(503) });
+    expect(errorsOf(since(calls, 40_000))).toBeLessThan(1);
+  });
+
   it('is found among slow routes and long polls', async () => {
     const calls = await play({ seconds: 20, cost: mixed, takes: firstTakes(10) });
     expect(shareOf(calls, 0)).toBeLessThan(2);
@@ -130,6 +136,18 @@ describe('shares', () => {
     expect(shareOf(await play(scene), 0)).toBeCloseTo(5, 0);
   });
 
+  it.each([2, 3, 5])(
+    'of slow calls are even, if these recur in step with %i instances',
+    async (count) => {
+      const cost: Scene['cost'] = (_, index) => (index % count === 0 ? 150 : 10);
+      const calls = await play({ seconds: 60, instances: equal(count), cost });
+      const slow = calls.filter(({ ms }) => ms > 100);
+      expectEqualShares(calls, count);
+      for (let index = 0; index < count; index += 1)
+        expect(shareOf(slow, index)).toBeLessThan(130 / count);
+    },
+  );
+
   it('leave out an instance of weight 0, unless all have that weight', async () => {
     const scene = { seconds: 2, instances: [{ weight: 0 }, {}, {}], takes: firstTakes(0.1) };
     expect(shareOf(await play(scene), 0)).toBe(0);
@@ -182,6 +200,25 @@ describe('taking turns does no better', () => {
     expect(latencyOf(aware, 90)).toBeLessThan(1.15 * latencyOf(plain, 90));
   });
 
+  it('in strict order, which spaces the calls most evenly', async () => {
+    const scene = { seconds: 100, perSecond: 175, workers: () => 1, timeoutMs: 50 };
+    const strict = await play(scene, { strategy: 'round-robin' });
+    expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(strict) + 0.5);
+  });
+
+  it('if ten clients begin at once to skip two of three instances', async () => {
+    const scene: Scene = {
+      seconds: 40,
+      perSecond: 127,
+      clients: 10,
+      instances: equal(3),
+      workers: () => 1,
+      timeoutMs: 1_000,
+      refuses: (instance, now) => (instance < 2 && now > 5_000 ? 500 : undefined),
+    };
+    expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)));
+  });
+
   it.each([30, 100])(
     'if calls would time out in the queues without an instance that fails %i per cent of them',
     async (failing) => {
@@ -219,6 +256,44 @@ describe.each([
       const scene = { ...busy, ...trouble, timeoutMs, isAborted };
       expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)) + 1);
     }
+  });
+
+  // Each client sees the queues that the others cause, before it skips anything itself.
+  it.each<[string, Partial<Scene>]>([
+    ['hangs', { takes: firstTakes(10_000) }],
+    ['is twice as slow', { takes: firstTakes(2) }],
+  ])('ten clients do not overload one instance to skip another that %s', async (__, trouble) => {
+    const busy = {
+      seconds: 200,
+      perSecond: 85,
+      clients: 10,
+      instances: equal(2),
+      workers: () => 1,
+    };
+    for (const timeoutMs of [100, 300]) {
+      const scene = { ...busy, ...trouble, timeoutMs, isAborted };
+      expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)) + 1);
+    }
+  });
+
+  it('the others take the part of the load for which they have room', async () => {
+    const busy = { seconds: 60, perSecond: 105, instances: equal(3), workers: () => 1 };
+    const scene = { ...busy, ...fails(1), timeoutMs: 300, isAborted };
+    expect(errorsOf(await play(scene))).toBeLessThan(0.75 * errorsOf(await play(scene, inTurns)));
+  });
+
+  it.each<[string, Partial<Scene>]>([
+    [
+      'one call in twenty is too slow',
+      { cost: (random) => -33 * Math.log(1 - random()), timeoutMs: 100 },
+    ],
+    [
+      'callers give up at any time',
+      { timeoutMs: (random) => (random() < 0.1 ? 40 * random() : 1_000) },
+    ],
+  ])('a failing instance stays avoided if nothing queues, although %s', async (__, given) => {
+    const calls = await play({ seconds: 60, isAborted, refuses: firstAnswers(503), ...given });
+    expect(shareOf(calls, 0)).toBeLessThan(1);
   });
 
   it.each([
