@@ -182,7 +182,7 @@ export class Balancer {
     const [first] = this.#records;
     if (first !== undefined) first.service.calls += 1;
     this.#load?.sweep(now);
-    this.#turns.isStrict = this.#load?.headroom.isFull(now) === true;
+    this.#turns.isStrict = this.#load?.wantsStrictTurns(now) === true;
     this.#detector?.compareIfDue();
     this.#zones?.draw(now, (record) => {
       const { instance, outlier, refusedUntil } = record;

@@ -20,6 +20,8 @@ const backlogMarginMs = 250;
 
 /** The limit of a quick response doubles after each such period, so that it ends when its cause has ended. */
 const periodMs = 30_000;
+/** How long a request that was turned down counts. Each client pays with another one to learn that there is still no room. */
+const sheddingMs = 120_000;
 /** An episode of skipping ends after this time without a bad instance. */
 const episodeGapMs = 10_000;
 
@@ -29,6 +31,8 @@ const timeoutsInARow = 2;
 const earlyTimeoutsInARow = 4;
 /** The longest latency shrinks by this factor at each response, so that it describes the last few hundred. */
 const longestDecay = 0.998;
+/** A wait is clearly longer than another from this factor on. */
+const clearFactor = 1.1;
 
 export class Headroom {
   /** The number of quick responses until skipping resumes. */
@@ -41,10 +45,16 @@ export class Headroom {
   #backlogSince: number | undefined;
   #longestMs = 0;
   #timedOutAt = -Infinity;
+  #shedAt = -Infinity;
 
   /** Whether requests have recently timed out in a queue. */
-  isFull(now: number): boolean {
+  isTimingOut(now: number): boolean {
     return now - this.#timedOutAt < periodMs;
+  }
+
+  /** Whether a good instance has recently turned a request down, and has then answered others. */
+  isShedding(now: number): boolean {
+    return now - this.#shedAt < sheddingMs;
   }
 
   /** Called when the turn of a bad instance has come. `medianMs` is the typical latency of the others. */
@@ -57,12 +67,15 @@ export class Headroom {
   }
 
   answered(load: LoadStats, ms: number, now: number): void {
+    const { hasShed } = load;
+    load.hasShed = false;
     load.waits.add(ms, false, now);
     // The waits at a bad instance are its own.
     if (load.avoidance !== undefined) return;
+    if (hasShed) this.#shedAt = now;
     const { queuedMs } = load.waits;
-    // The typical latency lags, but in a queue that grows fast, each wait is the longest so far.
-    const isGrowing = queuedMs > Math.max(this.#longestMs, this.#backlogMs / 2);
+    // The typical latency lags, but in a queue that grows fast, each wait is clearly the longest so far.
+    const isGrowing = queuedMs > Math.max(this.#longestMs * clearFactor, this.#backlogMs / 2);
     this.#longestMs = Math.max(ms, this.#longestMs * longestDecay);
     this.#count(queuedMs <= this.#quickMs && !isGrowing);
   }
@@ -74,10 +87,7 @@ export class Headroom {
     if (load.avoidance !== undefined) return;
     // An instance that stops answering while none is skipped is about to be found bad itself.
     const isHanging = waits.givenUpInARow >= hangingInARow && now - ms > this.#episodeUntil;
-    // A request that was given up sooner than others were answered is more likely a cancellation than a timeout.
-    const isCancelled =
-      waits.givenUpInARow < (ms < this.#longestMs ? earlyTimeoutsInARow : timeoutsInARow);
-    if (isHanging || isCancelled || !waits.isStanding)
+    if (isHanging || !this.#isTimeout(ms, waits.givenUpInARow) || !waits.isStanding)
       return this.#count(waits.queuedMs <= this.#quickMs);
     this.#responsesLeft = responsesAfterTimeout;
     this.#quickMs = ms * timeoutShare;
@@ -87,6 +97,12 @@ export class Headroom {
 
   get #backlogMs(): number {
     return Math.max(this.#calmMs * backlogFactor, this.#calmMs + backlogMarginMs);
+  }
+
+  /** A request that was given up sooner than others were answered is more likely a cancellation than a timeout. */
+  #isTimeout(ms: number, inARow: number): boolean {
+    if (ms >= this.#longestMs) return inARow >= timeoutsInARow;
+    return inARow >= earlyTimeoutsInARow && ms > this.#calmMs * clearFactor;
   }
 
   #count(isQuick: boolean): void {

@@ -15,6 +15,9 @@ const overtakingShare = 0.1;
 /** In a standing queue, the two requests before have waited at least this share of the time. */
 const standingShare = 0.75;
 
+/** An instance may hang if it has been silent for this multiple of its latest latency. */
+const silenceFactor = 3;
+
 /** No fault counts as rarer than this. */
 export const chanceMin = 0.01;
 
@@ -98,6 +101,9 @@ export class LoadStats {
   /** An estimate of the median latency; 0 before the first response. */
   medianMs = 0;
   latestMs = 0;
+  answeredAt = -Infinity;
+  /** Whether the instance has turned a request down since its latest answer. */
+  hasShed = false;
   avoidance: Avoidance | undefined;
   /** How many periods of avoidance came shortly before the latest one. */
   repeats = 0;
@@ -106,8 +112,15 @@ export class LoadStats {
   /** How many latencies in a row were above the estimate, or below it if negative. */
   #run = 0;
 
+  /** Whether the instance still answers its requests, however slowly. */
+  isAnswering(now: number): boolean {
+    if (this.latestMs === Infinity || this.failing.inARow > 0) return false;
+    return this.unanswered === 0 || now - this.answeredAt < silenceFactor * this.latestMs;
+  }
+
   /** Moves the estimate one step towards the latency. Unlike a mean, it is not thrown off by a long poll. */
-  addLatency(ms: number): void {
+  addLatency(ms: number, now: number): void {
+    this.answeredAt = now;
     this.latestMs = ms;
     const sign = ms > this.medianMs ? 1 : -1;
     this.#run = this.#run * sign > 0 ? this.#run + sign : sign;

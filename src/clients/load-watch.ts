@@ -54,9 +54,9 @@ const hopelessFactor = 3;
 
 export class LoadWatch {
   readonly unanswered = new Unanswered();
-  readonly headroom = new Headroom();
   readonly now: () => number;
   readonly #peers: Peers;
+  readonly #headroom = new Headroom();
   /** The median latency of the typical instance. */
   #medianMs = Infinity;
   #lateMs = Infinity;
@@ -64,6 +64,8 @@ export class LoadWatch {
   #latenciesLeft = 0;
   #medianDueAt = -Infinity;
   #results = 0;
+  /** The value of `#results` when an instance last had half of the evidence for an avoidance. */
+  #resultsAtDoubt = -Infinity;
 
   /** `zone` is the client's preferred zone. */
   constructor(zone: string | undefined, now: () => number) {
@@ -94,13 +96,23 @@ export class LoadWatch {
   avoidanceOf(record: InstanceRecord, now: number): Avoidance | undefined {
     const { load } = record;
     if (load.avoidance === undefined) return undefined;
-    if (!this.headroom.allowsSkipping(this.#medianMs, now)) return undefined;
+    if (!this.#headroom.allowsSkipping(this.#medianMs, now)) return undefined;
+    // A late answer is better than none.
+    if (this.#headroom.isShedding(now) && load.isAnswering(now)) return undefined;
     if (this.#isNeeded(record, load.avoidance)) {
       const medianMsMax = hopelessFactor * Math.max(load.latestMs, this.#lateMs);
       load.need = { until: now + neededMs, medianMsMax };
       end(record, now);
     } else if (this.#peers.typical(record, 'failing', 'chance') >= normalChance) end(record, now);
     return load.avoidance;
+  }
+
+  /** Whether the service is full. Refusals can recur in step with the turns, so a doubt about one instance shifts them. */
+  wantsStrictTurns(now: number): boolean {
+    if (this.#headroom.isTimingOut(now)) return true;
+    return (
+      this.#headroom.isShedding(now) && this.#results - this.#resultsAtDoubt > this.#peers.size
+    );
   }
 
   isProbeDue(record: InstanceRecord, avoidance: Avoidance, now: number): boolean {
@@ -114,8 +126,8 @@ export class LoadWatch {
   }
 
   addLatency({ load }: InstanceRecord, ms: number, now: number): void {
-    load.addLatency(ms);
-    this.headroom.answered(load, ms, now);
+    load.addLatency(ms, now);
+    this.#headroom.answered(load, ms, now);
     this.#latenciesLeft -= 1;
     if (this.#latenciesLeft > 0 || now < this.#medianDueAt) return;
     this.#medianDueAt = now + this.#peers.size * medianMsPerInstance;
@@ -132,8 +144,9 @@ export class LoadWatch {
     if (isTimeout) {
       // Otherwise an instance that hangs would keep the good latency of its last response.
       request.record.load.latestMs = Infinity;
-      this.headroom.gaveUp(request.record.load, waitedMs, now);
+      this.#headroom.gaveUp(request.record.load, waitedMs, now);
     }
+    if (result === 'shed' || result === 'unavailable') request.record.load.hasShed = true;
     if (result !== 'unknown') this.judge(request, 'failing', result !== 'success', now);
   }
 
@@ -168,6 +181,7 @@ export class LoadWatch {
     const { load } = record;
     const chance = this.#chanceOf(record, fault);
     load[fault].evidence = Math.min(load[fault].evidence + evidenceOf(chance), evidenceToAvoid);
+    if (load[fault].evidence >= evidenceToAvoid / 2) this.#resultsAtDoubt = this.#results;
     if (load[fault].evidence < evidenceToAvoid || chance >= normalChance) return;
     const { need } = load;
     const isHopeless = load.failing.inARow >= hopelessFailures;

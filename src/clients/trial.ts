@@ -3,9 +3,10 @@
 /**
  * The result of an attempt. `shed` means that the instance turned the request down for lack of capacity, as with the
  * status 429. `unknown` means that the client cancelled the attempt, which is neither a success nor a failure.
- * `unanswered` is a failure in which the instance said nothing, as at a timeout.
+ * `unanswered` is a failure in which the instance said nothing, as at a timeout. `unavailable` is a failure that
+ * may be for lack of capacity, as with the status 503.
  */
-export type TrialResult = 'success' | 'failure' | 'unanswered' | 'shed' | 'unknown';
+export type TrialResult = 'success' | 'failure' | 'unanswered' | 'unavailable' | 'shed' | 'unknown';
 
 /** Measures one request to an instance. */
 export interface Trial {
@@ -16,10 +17,11 @@ export interface Trial {
 }
 
 export function isFailure(result: TrialResult): boolean {
-  return result === 'failure' || result === 'unanswered';
+  return result === 'failure' || result === 'unanswered' || result === 'unavailable';
 }
 
 export function resultOfStatus(status: number): TrialResult {
+  if (status === 503) return 'unavailable';
   if (status >= 500) return 'failure';
   return status === 429 ? 'shed' : 'success';
 }

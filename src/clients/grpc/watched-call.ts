@@ -124,5 +124,6 @@ function resultOf({ code }: StatusObject): TrialResult {
   if (code === status.CANCELLED) return 'unknown';
   if (code === status.DEADLINE_EXCEEDED) return 'unanswered';
   if (code === status.RESOURCE_EXHAUSTED) return 'shed';
+  if (code === status.UNAVAILABLE) return 'unavailable';
   return faults.has(code) ? 'failure' : 'success';
 }

@@ -77,9 +77,29 @@ describe('one bad instance', () => {
   });
 
   it('that fails is avoided again after the others have become slower for good', async () => {
-    const takes: Scene['takes'] = (_, __, now) => (now > 5_000 ? 2_000 : 20);
+    const takes: Scene['takes'] = (_, cost, now) => (now > 5_000 ? 2_000 : 20) + cost / 20;
     const calls = await play({ seconds: 60, takes, refuses: firstAnswers(503) });
     expect(errorsOf(since(calls, 40_000))).toBeLessThan(1);
+  });
+
+  it('that hangs is avoided although callers cancel half of their requests', async () => {
+    const calls = await play({
+      seconds: 60,
+      cost: (random) => 100 + 5 * random(),
+      takes: firstTakes(10_000),
+      timeoutMs: (random) => (random() < 0.5 ? 100 * random() : 5_000),
+      isAborted: true,
+    });
+    expect(shareOf(calls, 0)).toBeLessThan(1);
+  });
+
+  it('that hangs is avoided although the others turn some requests down', async () => {
+    const calls = await play({
+      seconds: 60,
+      takes: (instance, cost, now) => (instance === 0 && now > 5_000 ? 100_000 : cost),
+      refuses: (instance, _, random) => (instance > 0 && random() < 0.005 ? 429 : undefined),
+    });
+    expect(shareOf(since(calls, 5_000), 0)).toBeLessThan(1);
   });
 
   it('is found among slow routes and long polls', async () => {
@@ -148,6 +168,13 @@ describe('shares', () => {
     },
   );
 
+  it('are equal if every fifth call gets 429, whichever instance it reaches', async () => {
+    let count = 0;
+    expectEqualShares(
+      await play({ seconds: 30, refuses: () => (count++ % 5 === 0 ? 429 : undefined) }),
+    );
+  });
+
   it('leave out an instance of weight 0, unless all have that weight', async () => {
     const scene = { seconds: 2, instances: [{ weight: 0 }, {}, {}], takes: firstTakes(0.1) };
     expect(shareOf(await play(scene), 0)).toBe(0);
@@ -200,11 +227,31 @@ describe('taking turns does no better', () => {
     expect(latencyOf(aware, 90)).toBeLessThan(1.15 * latencyOf(plain, 90));
   });
 
-  it('in strict order, which spaces the calls most evenly', async () => {
-    const scene = { seconds: 100, perSecond: 175, workers: () => 1, timeoutMs: 50 };
-    const strict = await play(scene, { strategy: 'round-robin' });
-    expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(strict) + 0.5);
-  });
+  it.each([1, 10])(
+    'if the others would turn down the load of a distant instance (%i clients)',
+    async (clients) => {
+      const scene: Scene = {
+        seconds: 200,
+        perSecond: 96,
+        clients,
+        instances: equal(3),
+        cost: () => 100,
+        workers: (instance) => (instance === 0 ? 100 : 4),
+        takes: (instance, cost, now) => (instance === 0 && now > 5_000 ? 500 : cost),
+        queueMax: 8,
+      };
+      expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)) + 0.25);
+    },
+  );
+
+  it.each([{ timeoutMs: 50 }, { queueMax: 1 }])(
+    'in strict order, which spaces the calls most evenly (%j)',
+    async (limit) => {
+      const scene = { seconds: 100, perSecond: 175, workers: () => 1, ...limit };
+      const strict = await play(scene, { strategy: 'round-robin' });
+      expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(strict) + 0.5);
+    },
+  );
 
   it('if ten clients begin at once to skip two of three instances', async () => {
     const scene: Scene = {
