@@ -1,6 +1,6 @@
 /**
- * Lets instances take turns by weight. Each round begins at a random instance, so that clients do not move in step, and
- * so that a pattern in a client's requests does not always hit the same instance.
+ * Lets instances take turns by weight. The first round begins at a random instance, so that clients do not move in step.
+ * Each further round is shifted at random, so that a pattern in a client's requests does not always hit the same instance.
  */
 
 import { randomInteger, shuffle } from '../model/random.ts';
@@ -10,6 +10,9 @@ import type { ServiceInstance } from '../registry/api.ts';
 
 /** Multiples of the golden ratio spread most evenly over the interval from 0 to 1. */
 const goldenRatio = (Math.sqrt(5) - 1) / 2;
+
+/** A larger shift would space the requests to an instance less evenly, so that it would need more connections. */
+const shiftMax = 3;
 
 export class Turns {
   /** Lets each round begin where the last one began. Evenly spaced requests keep the queues of a full service shortest. */
@@ -41,6 +44,7 @@ export class Turns {
       (one) => weightOf(one) * instances.length === this.#weight,
     );
     this.#turnsLeft = 0;
+    this.#position = randomInteger(this.#random, instances.length);
   }
 
   next(): ServiceInstance | undefined {
@@ -49,7 +53,10 @@ export class Turns {
       // A steady order suits the CPU's caches, which matters with hundreds of connections.
       this.#round = this.#hasEqualWeights ? this.#instances : this.#weightedRound();
       this.#turnsLeft = this.#round.length;
-      if (!this.isStrict) this.#position = randomInteger(this.#random, this.#round.length);
+      const shift = this.isStrict
+        ? 0
+        : 1 + randomInteger(this.#random, Math.min(this.#round.length, shiftMax));
+      this.#position = (this.#position + shift) % this.#round.length;
     }
     this.#turnsLeft -= 1;
     return this.#round[this.#position++ % this.#round.length];

@@ -319,7 +319,16 @@ describe.each([
     };
     for (const timeoutMs of [100, 300]) {
       const scene = { ...busy, ...trouble, timeoutMs, isAborted };
-      expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)) + 1);
+      // Single runs differ by about a point, so this compares the mean of four.
+      let excess = 0;
+      for (const seed of [1, 11, 21, 31]) {
+        const [aware, plain] = [
+          await play({ ...scene, seed }),
+          await play({ ...scene, seed }, inTurns),
+        ];
+        excess += (errorsOf(aware) - errorsOf(plain)) / 4;
+      }
+      expect(excess).toBeLessThan(1);
     }
   });
 
