@@ -69,11 +69,15 @@ export class BatchDispatcher {
   }
 
   *#dispatchInOrder({ facts, messages }: Batch, instance: EngineInstance): SlicedJob {
+    const expired = expiredQuestions(messages);
     let dispatched = 0;
     for (const { facts: before, message } of messages) {
+      if (expired?.has(message) === true) continue;
       if (before > dispatched) yield* this.#dispatchFacts(facts.slice(dispatched, before));
       dispatched = before;
       this.#dispatchMessage(message, instance);
+      // While a delegate blocks, the next batch can arrive, and Node.js would deliver it before any timer.
+      if (message.kind === 'consult') yield;
     }
     if (facts.length > dispatched) yield* this.#dispatchFacts(facts.slice(dispatched));
   }
@@ -153,6 +157,23 @@ export class BatchDispatcher {
       });
     }
   }
+}
+
+/**
+ * The engine asks about a node again only after the earlier question has timed out. If a delegate that blocks had to
+ * answer those too, each batch would hold more questions than the last, and the event loop would never catch up.
+ */
+function expiredQuestions(messages: Batch['messages']): ReadonlySet<EngineMessage> | undefined {
+  let latest: Map<string, EngineMessage> | undefined;
+  let expired: Set<EngineMessage> | undefined;
+  for (const { message } of messages) {
+    if (message.kind !== 'consult' || message.consultation.kind !== 'alive') continue;
+    const { name } = message.consultation.candidate;
+    const earlier = latest?.get(name);
+    if (earlier !== undefined) (expired ??= new Set()).add(earlier);
+    (latest ??= new Map()).set(name, message);
+  }
+  return expired;
 }
 
 /** Runs a health check function. Never rejects. If the function throws or is missing, the status is `critical`. */
