@@ -20,13 +20,14 @@ const backlogMarginMs = 250;
 
 /** The limit of a quick response doubles after each such period, so that it ends when its cause has ended. */
 const periodMs = 30_000;
-/** How long a request that was turned down counts. Each client pays with another one to learn that there is still no room. */
+/** A refusal counts for this long. The time is long, because each new try can cost every client a request. */
 const sheddingMs = 120_000;
 /** An episode of skipping ends after this time without a bad instance. */
 const episodeGapMs = 10_000;
 
-/** How many requests in a row must get no response, to suggest a hang, and to rule out cancellations by chance. */
+/** An instance may hang if this many requests in a row get no response. */
 const hangingInARow = 3;
+/** This many unanswered requests in a row count as timeouts. More are needed if their callers gave up early. */
 const timeoutsInARow = 2;
 const earlyTimeoutsInARow = 4;
 /** The longest latency shrinks by this factor at each response, so that it describes the last few hundred. */

@@ -17,7 +17,7 @@ import type { Timed } from './unanswered.ts';
 const lateFactor = 1.75;
 const lateMarginMs = 10;
 
-/** Finding the typical latency sorts all instances. So a busy client pauses in between, this long for each instance. */
+/** Finding the typical latency sorts all instances. So two sorts are at least this far apart, per instance. */
 const medianMsPerInstance = 1;
 
 /** A wait in vain for this share of the typical latency is a timeout. That estimate can overshoot the callers' limit. */
