@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 
 import { play, shareOf } from './fleet.ts';
+import type { Call, Scene } from './fleet.ts';
 
 it('a slow instance is avoided again 2 minutes after the others last turned a request down', async () => {
   const calls = await play({
@@ -48,3 +49,29 @@ it('a failing instance is avoided again after an overload, although the timeout 
     ),
   ).toBeLessThan(2);
 });
+
+it.each<[string, Partial<Scene>, number]>([
+  [
+    '30 s after the last timeout in a queue',
+    { loadAt: (now) => (now < 10_000 ? 1.4 : 0.2), workers: () => 1, timeoutMs: 500 },
+    30_000,
+  ],
+  [
+    '2 minutes after the last refusal',
+    { refuses: (_, now, random) => (now < 10_000 && random() < 0.01 ? 429 : undefined) },
+    120_000,
+  ],
+])('the strict order of turns ends %s', async (_, scene, forMs) => {
+  // All requests cost the same, because a few late responses from one instance also shift the turns.
+  const calls = await play({ seconds: 150, cost: () => 20, ...scene });
+  const endsAt = (calls.findLast(({ status }) => status !== 200)?.at ?? NaN) + forMs;
+  expect(outOfTurn(calls.filter(({ at }) => at > 20_000 && at < endsAt - 1_000))).toBe(0);
+  expect(outOfTurn(calls.filter(({ at }) => at > endsAt + 1_000))).toBeGreaterThan(50);
+});
+
+/** The percentage of the calls that went to another instance than the call one round of five earlier. */
+function outOfTurn(calls: readonly Call[]): number {
+  const sent = calls.toSorted((a, b) => a.at - b.at);
+  const moved = sent.slice(5).filter(({ instance }, index) => instance !== sent[index]?.instance);
+  return (100 * moved.length) / (sent.length - 5);
+}
