@@ -86,8 +86,20 @@ class Reference {
   #place(declaration: Declaration, home: Omit<Home, 'signatures'>): void {
     if (this.#homes.has(declaration)) return;
     const isTypeOnly = this.#declarations.isTypeOnly(home.subpath.module, home.name);
-    const signatures = signaturesOf(declaration).map((one) => (isTypeOnly ? asType(one) : one));
+    const signatures = signaturesOf(declaration).map((one) =>
+      this.#withUnions(declaration, isTypeOnly ? asType(one) : one),
+    );
     this.#homes.set(declaration, { ...home, signatures });
+  }
+
+  /** Replaces `(typeof list)[number]` with the strings of the list, which users may have no way to look up. */
+  #withUnions({ module }: Declaration, signature: Signature): Signature {
+    const text = signature.code.replaceAll(/\(typeof (\w+)\)\[number\]/g, (type, name: string) => {
+      const list = this.#declarations.find(module, name);
+      const items = list && signaturesOf(list)[0]?.code.match(/= \[(?:\s*'[^']*',?)+\s*\]/)?.[0];
+      return items?.match(/'[^']*'/g)?.join(' | ') ?? type;
+    });
+    return { ...signature, code: text };
   }
 
   #entryOf(declaration: Declaration, home: Home): string {

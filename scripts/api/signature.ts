@@ -37,10 +37,20 @@ function codeOf(module: SourceModule, node: ESTree.Node): string {
   if (node.type === 'ClassDeclaration') return classCode(module, node);
   if (node.type === 'VariableDeclaration') return constantCode(module, node);
   if (node.type === 'FunctionDeclaration') return upTo(module, node, node.body);
+  if (node.type === 'TSTypeAliasDeclaration') return aliasCode(module, node);
   if (node.type !== 'TSInterfaceDeclaration') return upTo(module, node);
   const members = node.body.body.filter((member) => !isInternal(module, member));
   const lines = members.map((member) => memberCode(module, member, upTo(module, member)));
   return block(module, node, lines);
+}
+
+/** Leaves out the last part of an intersection if all its members are internal. */
+function aliasCode(module: SourceModule, node: ESTree.TSTypeAliasDeclaration): string {
+  const type = node.typeAnnotation;
+  const last = type.type === 'TSIntersectionType' ? type.types.at(-1) : undefined;
+  const isHidden =
+    last?.type === 'TSTypeLiteral' && last.members.every((member) => isInternal(module, member));
+  return upTo(module, node, isHidden ? last : null);
 }
 
 function classCode(module: SourceModule, node: ESTree.Class): string {
@@ -85,7 +95,7 @@ function constantCode(module: SourceModule, node: ESTree.VariableDeclaration): s
 
 /** The source of a node up to its body or value, ending in a semicolon. */
 function upTo({ text }: SourceModule, node: ESTree.Node, end?: ESTree.Node | null): string {
-  return `${text.slice(node.start, end?.start ?? node.end).replace(/[\s=;]+$/, '')};`;
+  return `${text.slice(node.start, end?.start ?? node.end).replace(/[\s=&;]+$/, '')};`;
 }
 
 function memberCode(module: SourceModule, member: ESTree.Node, code: string): string {

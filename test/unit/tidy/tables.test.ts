@@ -1,6 +1,7 @@
 /** The tables of the manual and the API reference are what the code makes of them. */
 
 import { expect, it } from 'vitest';
+import { apiPages } from '../../../scripts/api/api-pages.ts';
 import { namesIn, pagesWithTables, staleApiPages } from '../../../scripts/tables/pages.ts';
 import { tables } from '../../../scripts/tables/tables.ts';
 
@@ -13,6 +14,11 @@ it.each(pages)('$path has the tables that `npm run docs` writes', ({ text, curre
 it('the API reference has the pages that `npm run docs` writes', () => {
   const stale = staleApiPages().map(({ path }) => path);
   expect(stale, 'Run `npm run docs`, and commit docs/api.').toEqual([]);
+});
+
+it('the API reference hides internal members, and spells out the values of each union', () => {
+  const lines = [...apiPages().values()].flatMap((page) => page.split('\n'));
+  expect(lines.filter((line) => /@internal|\(typeof \w+\)\[number\]/.test(line))).toEqual([]);
 });
 
 it('each table appears on a page', () => {
