@@ -1,6 +1,8 @@
 // Three servers sell the same seats at the same time, without asking each other. Each server announces its orders as
 // events, and each receives the events in a different order. All three still end with the same seating plan: the order
 // with the lowest Lamport time wins, and the server's name breaks a tie.
+//
+//   node orders.mjs
 // Packages: folkmoot, rxjs
 import { createNode, defineEvent, formatAddress } from 'folkmoot';
 import { lastValueFrom, reduce, take } from 'rxjs';

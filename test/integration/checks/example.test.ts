@@ -11,7 +11,7 @@ describe('the example of the check machine', () => {
   it('says what it found, and ends', async () => {
     const tsc = `${root}node_modules/typescript/bin/tsc`;
     execFileSync(process.execPath, [tsc, '-p', 'examples/tsconfig.json'], { cwd: root });
-    const args = [`${root}.cache/examples/check-machine.js`];
+    const args = [`${root}.cache/examples/check-machine.mjs`];
     await using child = new Child({ command: process.execPath, args });
     await child.ended;
     expect(child.process.exitCode).toBe(0);

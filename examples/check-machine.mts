@@ -1,4 +1,6 @@
 // Runs a custom health check in your own XState actor system. The check watches the free disk space.
+//
+//   node check-machine.mts
 // Packages: folkmoot, xstate
 import { statfs } from 'node:fs/promises';
 import { checkMachine, statusOfCheck } from 'folkmoot/machines';
