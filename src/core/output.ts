@@ -139,8 +139,13 @@ export type Output =
       readonly matching: number;
       readonly responses: number;
     }
-  /** Ask a delegate. Pass its answer back as a `verdict` input with the same id. */
-  | { readonly kind: 'consult'; readonly id: number; readonly consultation: DelegateRequest }
+  /** Ask a delegate. Pass its answer back as a `verdict` input with the same id, before `deadlineAt`. */
+  | {
+      readonly kind: 'consult';
+      readonly id: number;
+      readonly consultation: DelegateRequest;
+      readonly deadlineAt: number;
+    }
   /** This process was suspended for `forMs`. The data that arrived meanwhile has already been handled. */
   | { readonly kind: 'paused'; readonly forMs: number; readonly at: number }
   /** The services of `owner` have changed. The driver reads the new data from the engine later. */

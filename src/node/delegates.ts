@@ -29,8 +29,8 @@ export interface CandidateOrigin {
 /**
  * The user's callbacks that make decisions for a node. They all run on the main thread.
  *
- * `merge` and `alive` may be async. A slow delegate delays only the join or the member that is being checked. The rest
- * of the protocol continues. If there is no result within `timeoutMs`, `onTimeout` decides.
+ * `merge` and `alive` may be async. A slow promise delays only the join or the member that is being checked, whereas a
+ * slow synchronous call blocks your program. If there is no result within `timeoutMs`, `onTimeout` decides.
  */
 export interface Delegates {
   /**

@@ -40,7 +40,8 @@ export class DelegateCalls {
     this.#last += 1;
     this.#bytes += bytes;
     this.#open.set(this.#last, { settle, bytes });
-    ctx.outputs.push({ kind: 'consult', id: this.#last, consultation: request });
+    const deadlineAt = ctx.now + timeoutMs;
+    ctx.outputs.push({ kind: 'consult', id: this.#last, consultation: request, deadlineAt });
     ctx.arm(timeoutMs, { kind: 'delegate-deadline', call: this.#last });
   }
 

@@ -59,7 +59,11 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
     ctx.noteThrottled('warn', text, { member: alive.node, max: ctx.options.membersMax });
     return ctx.drop('overload');
   }
-  vetAlive(ctx, { alive, origin }, { member, address }, (held) => takeAlive(ctx, held, address));
+  const about = { member, address };
+  vetAlive(ctx, { alive, origin }, about, {
+    take: (held) => takeAlive(ctx, held, address),
+    handleAgain: (held) => applyAlive(ctx, held.alive, held.origin),
+  });
 }
 
 /** Whether an alive message says nothing new: its incarnation is old, and the member has left or has not moved. */

@@ -15,13 +15,14 @@ import { isLive } from '../context.ts';
 
 /**
  * Passes an alive message to `take`, unless the user's delegate rejects the message. The delegate is asked only about a
- * node that is new, has returned, has a new address or has new tags.
+ * node that is new, has returned, has a new address or has new tags. If the node announces other tags or another
+ * address during the call, the verdict does not cover them, so that message goes to `handleAgain`.
  */
 export function vetAlive(
   ctx: Context,
   received: HeldAlive,
   about: { readonly member: Member | undefined; readonly address: Address },
-  take: (alive: HeldAlive) => void,
+  { take, handleAgain }: Record<'take' | 'handleAgain', (alive: HeldAlive) => void>,
 ): void {
   const { alive, origin } = received;
   if (!ctx.options.consults.alive || ctx.isSelf(alive.node)) return take(received);
@@ -35,10 +36,12 @@ export function vetAlive(
   const candidate = candidateOf(ctx, { ...alive, name: alive.node }, about.address);
   const via = formatAddress(origin.from);
   ctx.delegateCalls.ask(ctx, { kind: 'alive', candidate, via }, nodeBytes, (verdict) => {
-    const latest = ctx.heldAlives.get(alive.node);
+    const latest = ctx.heldAlives.get(alive.node) ?? received;
     ctx.heldAlives.delete(alive.node);
-    if (!verdict.accept) ctx.drop('vetoed');
-    else if (latest !== undefined) take(latest);
+    const isCovered = hasSameTagsAndAddress(alive, latest.alive);
+    if (verdict.accept) take(isCovered ? latest : received);
+    else ctx.drop('vetoed');
+    if (!isCovered) handleAgain(latest);
   });
 }
 
@@ -89,6 +92,14 @@ function changesMember(alive: Alive, member: Member | undefined, address: Addres
   if (member === undefined || !isLive(member)) return true;
   const isElsewhere = member.ip !== address.ip || member.port !== address.port;
   return isElsewhere || !sameBytes(member.meta, alive.meta);
+}
+
+function hasSameTagsAndAddress(one: Alive, other: Alive): boolean {
+  return (
+    one.port === other.port &&
+    sameBytes(one.address, other.address) &&
+    sameBytes(one.meta, other.meta)
+  );
 }
 
 function candidateOf(

@@ -9,6 +9,7 @@ import type { Fact } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 import { processNow } from '../../system/process-now.ts';
 import type { EngineInstance } from '../engine-instance.ts';
+import { DelegateQueue } from './delegate-queue.ts';
 import type { RegistryUpdates, EngineMessage, Batch } from './port-protocol.ts';
 import type { PendingRequests } from '../supervision/pending-requests.ts';
 import type { RuntimeListener } from '../runtime.ts';
@@ -28,6 +29,7 @@ const membersPerStep = 64;
 export class BatchDispatcher {
   readonly #listener: RuntimeListener;
   readonly #requests: PendingRequests;
+  readonly #questions = new DelegateQueue();
 
   constructor(listener: RuntimeListener, requests: PendingRequests) {
     this.#listener = listener;
@@ -51,6 +53,11 @@ export class BatchDispatcher {
     if (batch.nameLost !== undefined) listener.nameLost(batch.nameLost);
   }
 
+  /** Drops the questions that still wait for a delegate. */
+  close(): void {
+    this.#questions.clear();
+  }
+
   /**
    * Prepares the listener for a large checkpoint. Applying many changes at once would block
    * the event loop. So this method compares the checkpoint with the known members, and delivers the differences in
@@ -69,15 +76,11 @@ export class BatchDispatcher {
   }
 
   *#dispatchInOrder({ facts, messages }: Batch, instance: EngineInstance): SlicedJob {
-    const expired = expiredQuestions(messages);
     let dispatched = 0;
     for (const { facts: before, message } of messages) {
-      if (expired?.has(message) === true) continue;
       if (before > dispatched) yield* this.#dispatchFacts(facts.slice(dispatched, before));
       dispatched = before;
       this.#dispatchMessage(message, instance);
-      // While a delegate blocks, the next batch can arrive, and Node.js would deliver it before any timer.
-      if (message.kind === 'consult') yield;
     }
     if (facts.length > dispatched) yield* this.#dispatchFacts(facts.slice(dispatched));
   }
@@ -106,7 +109,11 @@ export class BatchDispatcher {
         listener.query?.(message.query);
         return;
       case 'consult':
-        void this.#askDelegate(message.id, message.consultation, instance); // Never rejects.
+        this.#questions.add({
+          kind: message.consultation.kind,
+          deadlineAt: message.deadlineAt,
+          ask: () => void this.#askDelegate(message.id, message.consultation, instance), // Never rejects.
+        });
         return;
       case 'query-asked':
         this.#requests.progress(message.id, 'accepted');
@@ -157,23 +164,6 @@ export class BatchDispatcher {
       });
     }
   }
-}
-
-/**
- * The engine asks about a node again only after the earlier question has timed out. If a delegate that blocks had to
- * answer those too, each batch would hold more questions than the last, and the event loop would never catch up.
- */
-function expiredQuestions(messages: Batch['messages']): ReadonlySet<EngineMessage> | undefined {
-  let latest: Map<string, EngineMessage> | undefined;
-  let expired: Set<EngineMessage> | undefined;
-  for (const { message } of messages) {
-    if (message.kind !== 'consult' || message.consultation.kind !== 'alive') continue;
-    const { name } = message.consultation.candidate;
-    const earlier = latest?.get(name);
-    if (earlier !== undefined) (expired ??= new Set()).add(earlier);
-    (latest ??= new Map()).set(name, message);
-  }
-  return expired;
 }
 
 /** Runs a health check function. Never rejects. If the function throws or is missing, the status is `critical`. */

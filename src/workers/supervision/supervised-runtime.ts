@@ -211,6 +211,7 @@ export class SupervisedRuntime implements Runtime {
         return;
       case 'stopped':
         this.#stopTimer();
+        this.#dispatcher.close();
         return;
       default:
         state satisfies never;

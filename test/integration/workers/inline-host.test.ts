@@ -16,6 +16,7 @@ import { waitFor } from '../../support/wait-for.ts';
 const question: Output = {
   kind: 'consult',
   id: 7,
+  deadlineAt: Infinity,
   consultation: { kind: 'merge', candidates: [], via: '10.0.0.9:1' },
 };
 

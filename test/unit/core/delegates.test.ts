@@ -20,7 +20,7 @@ describe('the alive filter', () => {
   it('is asked once about a node that is new, and the latest of its claims is taken', () => {
     const node = new Harness({ consults });
     node.hear('b', alive('b'), alive('b', 3), alive('b', 2));
-    expect(asked(node)).toHaveLength(1);
+    expect(asked(node)).toMatchObject([{ deadlineAt: node.now + consults.timeoutMs }]);
     expect(asked(node)[0]?.consultation).toMatchObject({
       kind: 'alive',
       candidate: { name: 'b', ...addressOf('b') },
@@ -39,6 +39,29 @@ describe('the alive filter', () => {
     expect(asked(node)).toHaveLength(1);
     node.hear('b', alive('b', 3, { meta: codec.encodeTags(new Map([['x', 'y']])) }));
     expect(asked(node)).toHaveLength(2);
+  });
+
+  describe.each([
+    ['tags', { meta: codec.encodeTags(new Map([['x', 'y']])) }, { tags: new Map([['x', 'y']]) }],
+    ['address', { port: 9 }, { port: 9 }],
+  ])('when a node changes its %s during the call', (_, change, changed) => {
+    function decide(first: Verdict, second: Verdict): Harness {
+      const node = new Harness({ consults });
+      node.hear('b', alive('b'), alive('b', 2, change));
+      settle(node, first);
+      expect(asked(node)).toMatchObject([{}, { consultation: { candidate: changed } }]);
+      settle(node, second);
+      return node;
+    }
+
+    it('can refuse the change after accepting the node', () => {
+      const unchanged = { incarnation: 1, tags: new Map(), ...addressOf('b') };
+      expect(decide(accept, refuse).member('b')).toMatchObject(unchanged);
+    });
+
+    it('can accept the change after refusing the node', () => {
+      expect(decide(refuse, accept).member('b')).toMatchObject({ incarnation: 2, ...changed });
+    });
   });
 
   it('keeps a refused node out, and counts it', () => {

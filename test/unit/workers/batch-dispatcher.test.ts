@@ -1,17 +1,82 @@
-import { expect, it } from 'vitest';
+/** How the questions in the engine's batches reach a delegate that blocks the main thread. */
 
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { processNow } from '../../../src/system/process-now.ts';
 import { BatchDispatcher } from '../../../src/workers/channel/batch-dispatcher.ts';
 
-it('asks the delegate only the latest of several questions about one node, and yields after each', () => {
-  const messages = ['a', 'b', 'a', 'a'].map((name, id) => {
-    const consultation = { kind: 'alive', candidate: { name }, via: `${name}${id}` };
-    return { facts: 0, message: { kind: 'consult', id, consultation } };
-  });
-  const asked: string[] = [];
-  const listener = { askDelegate: ({ via }: { via: string }) => void asked.push(via) };
-  const batch = { facts: [], messages, notes: [], answers: [] };
+/** A delegate with a timeout of 5 s, which blocks for `costMs` of virtual time in each call. */
+function gate(costMs: number) {
+  vi.useFakeTimers({ toFake: ['performance'] });
+  const seen: string[] = [];
+  const listener = {
+    facts: () => void seen.push('facts'),
+    askDelegate: ({ via }: { via: string }) => {
+      seen.push(via);
+      vi.advanceTimersByTime(costMs);
+    },
+  };
   const dispatcher = new BatchDispatcher(listener as never, undefined as never);
-  const steps = dispatcher.dispatch(batch as never, undefined as never);
-  expect(Array.from(steps, () => asked.length)).toEqual([1, 2]);
-  expect(asked).toEqual(['b1', 'a3']);
+  onTestFinished(() => {
+    dispatcher.close();
+    vi.useRealTimers();
+  });
+  const deliver = (questions: string[], { facts = [] as object[], ageMs = 0 } = {}): void => {
+    const deadlineAt = processNow() + 5_000 - ageMs;
+    const messages = questions.map((via, id) => {
+      const consultation = { kind: via.split(' ')[0], via };
+      return { facts: 0, message: { kind: 'consult', id, consultation, deadlineAt } };
+    });
+    const batch = { facts, messages, notes: [], answers: [] };
+    Array.from(dispatcher.dispatch(batch as never, undefined as never));
+  };
+  return { seen, deliver, dispatcher };
+}
+
+it('a quick delegate gets all questions at once, in their order', () => {
+  const { seen, deliver } = gate(1);
+  deliver(['merge a', 'merge b', 'alive c']);
+  expect(seen).toEqual(['merge a', 'merge b', 'alive c']);
+});
+
+it('a delegate that blocks gets one question in each turn: alive before merge, and the newest first', async () => {
+  const { seen, deliver } = gate(100);
+  deliver(['merge a', 'alive b', 'merge c']);
+  deliver(['alive d', 'merge e']);
+  for (const question of ['merge a', 'alive d', 'alive b', 'merge e', 'merge c']) {
+    expect(seen.splice(0)).toEqual([question]);
+    await nextTurn();
+  }
+  expect(seen).toEqual([]);
+});
+
+it('member events do not wait behind the questions', () => {
+  const { seen, deliver } = gate(100);
+  deliver(['merge a', 'merge b'], { facts: [{ name: 'c' }] });
+  expect(seen).toEqual(['merge a', 'facts']);
+});
+
+it('questions that expire while they wait are dropped', async () => {
+  const { seen, deliver } = gate(6_000);
+  deliver(['merge a', 'merge b', 'alive c']);
+  deliver(['merge d']);
+  await nextTurn();
+  await nextTurn();
+  expect(seen).toEqual(['merge a', 'merge d']);
+});
+
+it('a backlog that expired on its way costs only one call', async () => {
+  const { seen, deliver } = gate(0);
+  deliver(['merge a', 'merge b', 'alive c'], { ageMs: 6_000 });
+  await nextTurn();
+  expect(seen).toEqual(['merge a']);
+});
+
+it('the delegate is not called after the node has stopped', async () => {
+  const { seen, deliver, dispatcher } = gate(100);
+  deliver(['merge a', 'merge b']);
+  dispatcher.close();
+  await nextTurn();
+  expect(seen).toEqual(['merge a']);
 });
