@@ -4,7 +4,7 @@
 export type SlicedJob = Generator<void, void, void>;
 
 /** Maximum time that jobs may run in one event loop tick, measured from the first `yield` in that tick. */
-export const sliceMs = 5;
+const sliceMs = 5;
 
 export class SlicedQueue {
   readonly #jobs: SlicedJob[] = [];

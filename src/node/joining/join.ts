@@ -81,6 +81,6 @@ const remedies: Readonly<Record<FailedAddress['reason'], string>> = {
   left: 'Join another member, or try again when it is back.',
   'foreign-pool':
     'Give this node the datacenter and segment of that pool (the option consul), or join the LAN port of another agent (8301 by default).',
-  vetoed: 'A merge delegate refused; it gave the reason.',
+  vetoed: 'A merge delegate refused, or did not answer within delegates.timeoutMs.',
   overload: 'The node is overloaded: try again.',
 };

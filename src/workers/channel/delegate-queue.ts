@@ -1,11 +1,13 @@
 /**
  * Paces the calls of the delegates `merge` and `alive`. A quick delegate gets each question at once. One that blocks
- * gets a single question in each turn of the event loop, so that timers and member events do not wait for all of them.
+ * gets a slice of each turn of the event loop, so that a backlog cannot freeze the process.
  */
 
 import type { DelegateRequest } from '../../core/membership/delegate-request.ts';
 import { processNow } from '../../system/process-now.ts';
-import { sliceMs } from '../../system/sliced-queue.ts';
+
+/** The slice is long, because a busy event loop has few turns before the questions expire. */
+const sliceMs = 1_000;
 
 interface Question {
   readonly kind: DelegateRequest['kind'];
@@ -21,31 +23,37 @@ export class DelegateQueue {
   #sliceEndsAt: number | undefined;
 
   add(question: Question): void {
-    if (this.#sliceEndsAt === undefined) {
-      this.#beginSlice();
-      question.ask();
-    } else if (isOpen(question)) {
-      this.#waiting.push(question);
-      this.#askUntil(this.#sliceEndsAt);
-    }
+    if (this.#sliceEndsAt === undefined) return this.#ask(question);
+    this.#waiting.push(question);
+    this.#askWaiting();
   }
 
   clear(): void {
     this.#waiting = [];
   }
 
-  #beginSlice(): number {
+  #askWaiting(): void {
+    while (processNow() < (this.#sliceEndsAt ?? Infinity)) {
+      const question = this.#take();
+      if (question === undefined) return;
+      if (isOpen(question)) this.#ask(question);
+    }
+  }
+
+  #ask(question: Question): void {
+    this.#sliceEndsAt ??= this.#beginSlice(question);
+    question.ask();
+  }
+
+  /** Returns the end of the slice. The verdicts are sent only then, so it lies well before the deadline. */
+  #beginSlice({ deadlineAt }: Question): number {
     setImmediate(() => {
       this.#sliceEndsAt = undefined;
       this.#waiting = this.#waiting.filter(isOpen);
-      if (this.#waiting.length > 0) this.#askUntil(this.#beginSlice());
+      this.#askWaiting();
     });
-    this.#sliceEndsAt = processNow() + sliceMs;
-    return this.#sliceEndsAt;
-  }
-
-  #askUntil(endsAt: number): void {
-    while (this.#waiting.length > 0 && processNow() < endsAt) this.#take()?.ask();
+    const now = processNow();
+    return now + Math.min(sliceMs, (deadlineAt - now) / 2);
   }
 
   /**

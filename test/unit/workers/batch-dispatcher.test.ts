@@ -34,14 +34,21 @@ function gate(costMs: number) {
   return { seen, deliver, dispatcher };
 }
 
-it('a quick delegate gets all questions at once, in their order', () => {
-  const { seen, deliver } = gate(1);
-  deliver(['merge a', 'merge b', 'alive c']);
-  expect(seen).toEqual(['merge a', 'merge b', 'alive c']);
+it('a quick delegate gets all questions at once and in order, because the next turn may be far off', () => {
+  const { seen, deliver } = gate(20);
+  const questions = Array.from({ length: 40 }, (_, index) => `alive ${index}`);
+  deliver(questions);
+  expect(seen).toEqual(questions);
 });
 
-it('a delegate that blocks gets one question in each turn: alive before merge, and the newest first', async () => {
+it('near the deadline, the calls pause early enough for their verdicts to count', () => {
   const { seen, deliver } = gate(100);
+  deliver(['merge a', 'merge b', 'merge c', 'merge d'], { ageMs: 4_700 });
+  expect(seen).toEqual(['merge a', 'merge b']);
+});
+
+it('a delegate that blocks for a second gets one question in each turn: alive before merge, and the newest first', async () => {
+  const { seen, deliver } = gate(1_100);
   deliver(['merge a', 'alive b', 'merge c']);
   deliver(['alive d', 'merge e']);
   for (const question of ['merge a', 'alive d', 'alive b', 'merge e', 'merge c']) {
@@ -52,7 +59,7 @@ it('a delegate that blocks gets one question in each turn: alive before merge, a
 });
 
 it('member events do not wait behind the questions', () => {
-  const { seen, deliver } = gate(100);
+  const { seen, deliver } = gate(1_100);
   deliver(['merge a', 'merge b'], { facts: [{ name: 'c' }] });
   expect(seen).toEqual(['merge a', 'facts']);
 });
@@ -74,7 +81,7 @@ it('a backlog that expired on its way costs only one call', async () => {
 });
 
 it('the delegate is not called after the node has stopped', async () => {
-  const { seen, deliver, dispatcher } = gate(100);
+  const { seen, deliver, dispatcher } = gate(1_100);
   deliver(['merge a', 'merge b']);
   dispatcher.close();
   await nextTurn();
