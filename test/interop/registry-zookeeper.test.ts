@@ -38,7 +38,7 @@ describeRegistry({
   also: (registries) => {
     it.concurrent('is mirrored and compared by the command line', async () => {
       const { b } = registries();
-      // Loading the commands can block this process for longer than the short sessions of the other registries.
+      // The tests beside this one load the machine, so the owner has a longer session than the other registries.
       const servers = `127.0.0.1:${zooKeeper.tlsPort}`;
       await using owner = await connectZooKeeper({
         servers,

@@ -1,9 +1,17 @@
-/** A subcommand of ours that runs in this process: what it has written so far, and its end. */
+/** A subcommand that runs in this process: what it has written so far, and its end. */
 
 import type { Terminal } from '../../src/agent/commands/command-context.ts';
+import { loadSubcommands } from '../../src/agent/commands/subcommands.ts';
 import { runProgram } from '../../src/agent/program.ts';
 import { connectRpc } from '../../src/ports/rpc/index.ts';
 import { noHost } from '../unit/agent/commands/cli.ts';
+
+// Node.js 24 blocks while it loads modules. In the middle of a test, that can outlast the short lease of a registry.
+await Promise.all([
+  loadSubcommands(),
+  import('../../src/backends/mirror/open-side.ts'),
+  import('../../src/backends/mirror/run-mirror.ts'),
+]);
 
 export class RunningSubcommand {
   out = '';
