@@ -115,6 +115,8 @@ export class Context implements StepScope {
   rival: Address | undefined;
   /** The last node that pinged this node by name while this node knew nobody. The `rejoin` timer clears the field. */
   pinger: { readonly name: string; readonly to: Address } | undefined;
+  /** The number of push/pulls that were scheduled with a pinger since this node last knew another member. */
+  rejoinAttempts = 0;
   /** The end of the burst of joins in which this node has joined ({@link ./joining/join-batch.ts}). */
   burstEndsAt = -Infinity;
   /** Whether this node has ever merged another node's state in a push/pull. */

@@ -4,18 +4,31 @@
  */
 
 import type { Address } from '../../model/address.ts';
+import { backOffMs } from '../../model/back-off.ts';
 import type { Ping } from '../../model/message.ts';
 import type { Context } from '../context.ts';
 import type { PushPullPurpose } from './exchanges.ts';
 import { startPushPull } from './push-pull.ts';
 import type { OldEvents } from './serf-state.ts';
 
-/** Schedules a push/pull with the sender of a ping. The delay lets a node that has seeds join through them. */
+/**
+ * Schedules a push/pull with the sender of a ping. The delay lets a node that has seeds join through them. It grows with
+ * each attempt, because the sender may be unreachable or refused for good, and a state is costly to encode.
+ */
 export function notePinger(ctx: Context, ping: Ping, to: Address): void {
-  if (ctx.knownMembers > 1 || ping.node === '' || ctx.options.pushPullIntervalMs === 0) return;
+  if (ctx.knownMembers > 1) {
+    ctx.rejoinAttempts = 0;
+    return;
+  }
+  const { probeIntervalMs: firstMs, pushPullIntervalMs: maxMs } = ctx.options;
+  // A member's ping has both names.
+  if (ping.node === '' || ping.sourceNode === '' || maxMs === 0) return;
   // A process with the same name only checks whether that name is taken.
   if (ctx.isSelf(ping.sourceNode)) return;
-  if (ctx.pinger === undefined) ctx.arm(ctx.options.probeIntervalMs, { kind: 'rejoin' });
+  if (ctx.pinger === undefined) {
+    ctx.rejoinAttempts += 1;
+    ctx.arm(backOffMs(ctx.rejoinAttempts, { firstMs, maxMs }), { kind: 'rejoin' });
+  }
   ctx.pinger = { name: ping.sourceNode, to };
 }
 
