@@ -111,7 +111,7 @@ export class BatchDispatcher {
       case 'consult':
         this.#questions.add({
           kind: message.consultation.kind,
-          deadlineAt: message.deadlineAt,
+          deadlineAt: message.deadlineAt ?? Infinity,
           ask: () => void this.#askDelegate(message.id, message.consultation, instance), // Never rejects.
         });
         return;
