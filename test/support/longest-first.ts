@@ -18,10 +18,8 @@ const longest = [
   'integration/registry/churn',
   'integration/registry/freezing',
   'integration/testing/example',
-  'interop/partitioned-log/stories',
   'interop/checker',
   'interop/cluster',
-  'interop/released-types',
   'interop/kubernetes',
   'interop/consul-differential',
   'interop/main-thread',
@@ -35,12 +33,20 @@ const longest = [
   'interop/registry-zookeeper',
 ];
 
-const isLong = ({ moduleId }: TestSpecification) =>
-  longest.some((name) => moduleId.endsWith(`/${name}.test.ts`));
+/**
+ * These files run last, beside each other. They use all the CPU time that they get, so that a server in another test
+ * would miss its deadlines.
+ */
+const heaviest = ['interop/released-types', 'interop/partitioned-log/stories'];
+
+function rankOf({ moduleId }: TestSpecification): number {
+  const isThis = (name: string) => moduleId.endsWith(`/${name}.test.ts`);
+  return longest.some(isThis) ? -1 : heaviest.findIndex(isThis) + 1;
+}
 
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))];
+    return sorted.toSorted((one, other) => rankOf(one) - rankOf(other));
   }
 }
