@@ -41,7 +41,7 @@ export interface Delegates {
    * this node's `join` rejects with the reason. As in Serf, the other node is not told of the refusal.
    *
    * If you do not set the delegate `alive`, `merge` is also called for each node that gossip announces. A refused node
-   * therefore cannot enter the cluster through gossip.
+   * therefore cannot enter this node's member list through gossip.
    */
   readonly merge?:
     | ((
