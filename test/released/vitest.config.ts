@@ -8,7 +8,7 @@ import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync } fro
 import { dirname, join, relative, resolve } from 'node:path';
 import { defineConfig } from 'vitest/config';
 
-const commit = '28549116';
+const commit = '8377dd1a';
 const present = resolve(import.meta.dirname, '../..');
 const root = join(present, '.cache', 'released-tests');
 const folder = join(root, 'test', 'integration');
