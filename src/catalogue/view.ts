@@ -2,6 +2,7 @@
 
 import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
 
+/** How many services a node stores, and how it has replicated them. */
 export interface CatalogueStats {
   /** Number of members whose services are known, including this node. */
   readonly owners: number;

@@ -7,6 +7,7 @@ import { timerMsMax } from '../model/timer.ts';
 /** Maximum number of times that hedging may send one request. gRPC has the same limit. */
 const copiesMax = 5;
 
+/** When a client also sends a slow request to another instance. The first response wins. */
 export interface HedgingOptions {
   /**
    * How long to wait for a response before sending the request to another instance, in milliseconds. If you set this to

@@ -32,6 +32,7 @@ export interface LatencyEjection {
   readonly requestVolume?: number;
 }
 
+/** When a client ejects an instance whose calls fail, and for how long. */
 export interface OutlierDetectionOptions {
   /** Time between two comparisons of the instances, in milliseconds. Default 10,000. */
   readonly intervalMs?: number;

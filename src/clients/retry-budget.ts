@@ -9,6 +9,7 @@ import type { OptionTable } from '../model/option-table.ts';
 
 const windowSeconds = 10;
 
+/** Limits a client's retries, so that they cannot multiply an overload. */
 export interface RetryBudgetOptions {
   /** Maximum number of retries, as a percentage of the requests of the last ten seconds. Default 20. */
   readonly budgetPercent?: number;

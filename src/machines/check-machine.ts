@@ -76,6 +76,7 @@ export interface CheckRunInput {
   readonly subject: unknown;
 }
 
+/** The settings of a check, and what `checkMachine` remembers of its results. */
 export interface CheckMachineContext extends CheckMachineInput {
   /** Number of results so far. */
   readonly results: number;
@@ -88,6 +89,7 @@ export interface CheckMachineContext extends CheckMachineInput {
   readonly last: CheckOutcome | undefined;
 }
 
+/** The events that `checkMachine` takes. */
 export type CheckMachineEvent =
   /** A report from the checked program. Only checks with a TTL use this event. */
   | { readonly type: 'report'; readonly status: CheckStatus; readonly output: string }

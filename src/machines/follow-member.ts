@@ -14,6 +14,7 @@ export interface FollowedNode {
   readonly member$: Subscribable<{ readonly kind: string; readonly members: readonly Member[] }>;
 }
 
+/** The context of the actor that `followMember` returns. */
 export interface FollowedMemberContext {
   /** The current record of the member; `undefined` in the state `none`. */
   readonly member: Member | undefined;

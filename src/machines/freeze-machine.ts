@@ -17,6 +17,7 @@
 
 import { assign, setup } from 'xstate';
 
+/** The states of `freezeMachine`. */
 export type FreezeState = 'steady' | 'frozen';
 
 /** Why the registry is frozen. */
@@ -26,6 +27,7 @@ export type FreezeReason =
   /** This process was paused, so healthy members may look as if they had failed. */
   | 'paused';
 
+/** When a mass failure freezes the registry, and for how long. */
 export interface FreezeOptions {
   /** The registry freezes if more than this fraction of the members fails. The value 1 turns freezing off. */
   readonly freezeShare: number;
@@ -34,6 +36,7 @@ export interface FreezeOptions {
   readonly freezeMsMax: number;
 }
 
+/** The settings of `freezeMachine`, and why and since when the registry is frozen. */
 export interface FreezeContext extends FreezeOptions {
   /** The reason of the last freeze; `undefined` if there was none. */
   readonly reason: FreezeReason | undefined;

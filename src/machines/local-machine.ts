@@ -23,6 +23,7 @@ export interface LocalNodeContext {
   readonly end: LocalNodeEnd | undefined;
 }
 
+/** The events that move the local node through its lifecycle. */
 export type LocalNodeEvent =
   /** The sockets are open, and the node has announced itself. */
   | { readonly type: 'started' }

@@ -3,6 +3,7 @@
 import { assign, setup } from 'xstate';
 import { backOffMs } from '../model/back-off.ts';
 
+/** The states of `supervisionMachine`. */
 export type SupervisionState = 'starting' | 'running' | 'backing-off' | 'given-up' | 'stopped';
 
 /** The options of the supervisor. */
@@ -16,6 +17,7 @@ export interface SupervisionOptions {
   readonly backoffMsMax: number;
 }
 
+/** The settings of `supervisionMachine`, and the restarts that it has counted. */
 export interface SupervisionContext extends SupervisionOptions {
   /** Total number of restarts so far. */
   readonly restarts: number;
@@ -27,6 +29,7 @@ export interface SupervisionContext extends SupervisionOptions {
   readonly reason: string;
 }
 
+/** The events that `supervisionMachine` takes. */
 export type SupervisionEvent =
   /** The worker thread has started and is listening. */
   | { readonly type: 'started' }

@@ -39,6 +39,7 @@ import type { ServiceDefinition } from './service-definition.ts';
 import { ShadowRegistration } from './shadow-registration.ts';
 import { shadowWaitMs, TwoRegistrations } from './two-registrations.ts';
 
+/** The two registries that `dualRegistry` combines. */
 export interface DualRegistryOptions {
   /** The registry that answers all lookups. A registration fails if this registry refuses it. */
   readonly read: Registry;
@@ -60,6 +61,7 @@ export interface Disagreement {
   readonly error: unknown;
 }
 
+/** A registry that writes to two registries, and reports where they differ. */
 export interface DualRegistry extends Registry {
   /**
    * Emits each disagreement between the two registries. Results are compared only while there is a subscriber. It is

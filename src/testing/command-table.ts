@@ -3,6 +3,7 @@
 import type { Command } from '../core/input.ts';
 import type { CommandResult } from '../core/output.ts';
 
+/** A command that a simulated node has received, with its result once it has one. */
 export interface PendingCommand {
   /** The command's id. The engine uses it to refer to this command. */
   readonly id: number;

@@ -3,6 +3,7 @@
 import { Listeners } from './listeners.ts';
 import type { SimulatedEvent, SimulatedEventKind } from './member-event.ts';
 
+/** Receives the member events of the simulated nodes. */
 export type SimulatedEventListener = (event: SimulatedEvent) => void;
 
 export class SimulatedEventLog {

@@ -22,11 +22,13 @@ export interface ClusterSetup {
   readonly seed: number;
 }
 
+/** Which clusters `clusters` generates. */
 export interface ClusterConstraints {
   /** The servers: a list of names, a number of servers, or a range for that number. Default: 3 to 5. */
   readonly nodes?: number | readonly string[] | { readonly min: number; readonly max: number };
 }
 
+/** Which faults `faults` and `schedules` generate. */
 export interface FaultConstraints {
   /** The kinds of faults and planned changes that may occur. Default: all faults, but neither `stop` nor `add`. */
   readonly kinds?: readonly (FaultKind | ChangeKind)[];
@@ -34,6 +36,7 @@ export interface FaultConstraints {
   readonly actions?: readonly string[];
 }
 
+/** Which clusters and faults `schedules` generates. */
 export interface ScheduleConstraints extends ClusterConstraints, FaultConstraints {
   /** Maximum number of faults and actions, not counting waits. Default 8. */
   readonly faultsMax?: number;

@@ -6,6 +6,7 @@ import { FolkmootError } from '../model/error.ts';
 import { linkRulesMax } from './network.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 
+/** Which traffic a cut drops. By default, it drops UDP and TCP in both directions. */
 export interface CutOptions {
   /** The network protocol whose traffic is blocked. Default `all`. */
   readonly protocol?: Protocol;

@@ -13,6 +13,7 @@ export const simulatedEventKinds = [
   'member-refuted',
 ] as const;
 
+/** Serf's member events, and the start and the refutation of a suspicion. */
 export type SimulatedEventKind = (typeof simulatedEventKinds)[number];
 
 /** An event about one member, as one node saw it. */

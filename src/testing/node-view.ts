@@ -21,6 +21,7 @@ export type DownReason =
 /** Returns the encoded health check results for the service `id` of this node, or `null` if the id is unknown. */
 export type OutputsListener = (id: string) => Uint8Array | null;
 
+/** The state of one simulated node, and what it knows of the cluster. */
 export interface NodeView {
   /** The node's id in the simulation. Ids are unique, but two nodes may have the same name. */
   readonly id: string;

@@ -33,11 +33,13 @@ export interface ReplayStep {
   readonly members: ReadonlyMap<string, Member>;
 }
 
+/** The options of `replay`. */
 export interface ReplayOptions {
   /** Called after each input. Use it to inspect the effects or to set a breakpoint. */
   readonly onStep?: (step: ReplayStep) => void;
 }
 
+/** The facts and the members that `replay` has derived from a recording. */
 export interface ReplayResult {
   /**
    * How the result was produced.

@@ -13,6 +13,7 @@ export type SimulatedLimits = Partial<Omit<ProtocolLimits, 'packetOverheadBytes'
 /** Whether a node has a service registry. `true` uses the default limits. Pass an object to set other limits. */
 export type RegistryOption = boolean | Partial<CatalogueLimits>;
 
+/** The options of `createSimulation`. */
 export interface SimulationOptions {
   /** Determines all randomness: the same seed gives the same run. Default 1. */
   readonly seed?: number;

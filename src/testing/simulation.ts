@@ -46,6 +46,7 @@ const withinMsDefault = 60_000;
 /** Default interval between two checks of a condition, in virtual ms. */
 const everyMsDefault = 100;
 
+/** How long a simulation runs for a condition, and how often it tests the condition. */
 export interface WaitOptions {
   /** Virtual ms after which the wait fails. Default 60,000. */
   readonly withinMs?: number;

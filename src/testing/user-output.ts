@@ -11,6 +11,7 @@ export type UserOutput = Extract<
   { kind: 'user-event' | 'query' | 'query-progress' | 'catalogue-changed' }
 >;
 
+/** Receives each `UserOutput` of the simulated nodes. */
 export type UserOutputListener = (output: UserOutput) => void;
 
 /** @deprecated The earlier name of {@link UserOutput}. */

@@ -18,6 +18,7 @@ import type { CatalogOwner } from './catalog-backend.ts';
 import { ConsulBackend } from './consul-backend.ts';
 import { ConsulClient } from './consul-client.ts';
 
+/** The options of `connectConsul`. */
 export interface ConsulOptions extends ServerRegistryOptions {
   /** The URL of the local agent's HTTP API, or an array of URLs. Default `'http://127.0.0.1:8500'`. */
   readonly url?: string | readonly string[];

@@ -13,6 +13,7 @@ import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
 import { EtcdBackend } from './etcd-backend.ts';
 import { EtcdClient } from './etcd-client.ts';
 
+/** The options of `connectEtcd`. */
 export interface EtcdOptions extends ServerRegistryOptions {
   /** The client URL of an etcd member, or an array of URLs. Default `'http://127.0.0.1:2379'`. */
   readonly url?: string | readonly string[];

@@ -13,6 +13,7 @@ import type { ZkServer } from './zk-client.ts';
 import { ZooKeeperBackend } from './zookeeper-backend.ts';
 import { isPath } from './zookeeper-layout.ts';
 
+/** The options of `connectZooKeeper`. */
 export interface ZooKeeperOptions extends ServerRegistryOptions {
   /**
    * The hosts and ports of the servers, with an optional chroot path, such as `'zk-1:2181,zk-2:2181/chroot'`. Default

@@ -35,6 +35,7 @@ const endpointsMax = 1_024;
 /** Maximum time that gRPC calls wait for the registry to become ready, if no instance is known yet. */
 const readyMsMax = 3_000;
 
+/** The options of `registerResolver` and `folkmootResolver`. */
 export interface ResolverOptions extends Pick<
   ClientOptions,
   'silenceMs' | 'outlierDetection' | 'slowStart' | 'preferZone'

@@ -8,6 +8,7 @@ import { refuseMistyped } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
 import { parseBoolean } from '../../model/parse-option.ts';
 
+/** The options that `RegistryAgent` and `RegistryHttpsAgent` add to those of Node's agents. */
 export interface ServiceSocketOptions extends ClientOptions {
   /** The key for rendezvous hashing. All requests of the agent use the same key. */
   readonly rendezvousKey?: string;

@@ -13,6 +13,7 @@ import type { ChosenOptions } from './chosen-instance.ts';
 import { RegistryAgent } from './registry-agent.ts';
 import { RegistryHttpsAgent } from './registry-https-agent.ts';
 
+/** The options of `hedgedGet`: those of `http.get`, and when to send further requests. */
 export interface HedgedGetOptions extends RequestOptions {
   readonly agent: RegistryAgent | RegistryHttpsAgent;
   readonly hedging: HedgingOptions;

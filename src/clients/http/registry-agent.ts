@@ -14,6 +14,7 @@ import { poolKeyOf } from './chosen-instance.ts';
 import { ServiceSockets } from './service-sockets.ts';
 import type { OnSocket } from './service-sockets.ts';
 
+/** The options of `RegistryAgent`, which include those of `http.Agent`. */
 export interface RegistryAgentOptions extends ServiceSocketOptions, AgentOptions {}
 
 /**

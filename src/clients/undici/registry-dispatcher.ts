@@ -18,6 +18,7 @@ import { ServiceRequests } from './service-requests.ts';
 type Handler = Dispatcher.DispatchHandler;
 type Interceptor = Dispatcher.DispatcherComposeInterceptor;
 
+/** The options of `registryDispatcher`. */
 export interface RegistryDispatcherOptions extends RegistryInterceptorOptions {
   /** Maximum number of connections to one instance. Further requests wait for a free connection. Default: none. */
   readonly connectionsMax?: number;

@@ -22,6 +22,7 @@ import { parseInteger } from '../../model/parse-option.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { demandUndiciVersion } from './undici-version.ts';
 
+/** The options of `registryInterceptor`. `registryDispatcher` takes them too. */
 export interface RegistryInterceptorOptions extends ClientOptions {
   /**
    * The header or function that supplies a request's key for rendezvous hashing. If a request has no key, the options

@@ -21,6 +21,7 @@ export interface KeyringAccess {
   list(): readonly string[];
 }
 
+/** What a request does with the keyrings of a cluster. */
 export type KeyOperation = 'install' | 'use' | 'remove' | 'list';
 
 /** The combined result of a key operation that was sent to all members. */

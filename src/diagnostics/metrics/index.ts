@@ -9,6 +9,7 @@ import { collectInto } from './prom-client.ts';
 import type { PromRegistry } from './prom-client.ts';
 import { contentTypes, textOf } from './text-format.ts';
 
+/** The body and the content type of a response to Prometheus. */
 export interface MetricsText {
   readonly contentType: string;
   readonly text: string;

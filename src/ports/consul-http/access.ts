@@ -14,6 +14,7 @@ import { isSameSecret } from '../../system/same-secret.ts';
 /** The port of Consul's HTTP API. */
 export const consulHttpPort = 8_500;
 
+/** Who may read and write through the HTTP API. */
 export interface AccessOptions {
   /** The token for read access. Default: no token is needed. */
   readonly readToken?: string;

@@ -1,5 +1,6 @@
 /** The limits of the server for Consul's HTTP API. */
 
+/** The fixed limits of the server for Consul's HTTP API. */
 export const consulHttpLimits = {
   /** Maximum size of a request body. */
   bodyBytesMax: 65_536,

@@ -32,6 +32,7 @@ const backlog = 4_096;
  */
 const surplusMax = 100;
 
+/** The server that `serveConsulHttp` returns. */
 export class ConsulHttpServer implements AsyncDisposable {
   readonly #server: Server | TlsServer;
   readonly #answer: RequestListener;

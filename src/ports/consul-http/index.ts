@@ -15,6 +15,7 @@ import type { ConsulHandler, ConsulApiOptions } from './open-consul-http.ts';
 import { resolveServerTls } from './server-tls.ts';
 import type { ServerTlsOptions } from './server-tls.ts';
 
+/** The options of `createConsulHandler`. */
 export interface ConsulHttpOptions extends AccessOptions {
   /** The datacenter name that Consul's clients use for the whole cluster. Default `dc1`. */
   readonly datacenter?: string;
@@ -25,6 +26,7 @@ export interface ConsulHttpOptions extends AccessOptions {
   readonly emptyKv?: boolean;
 }
 
+/** The options of `serveConsulHttp`. */
 export interface ConsulHttpServerOptions extends ConsulHttpOptions {
   /** The address to listen on. Default `127.0.0.1:8500`; port 0: any free port. */
   readonly listen?: string;

@@ -4,6 +4,7 @@ import { optionError, refuseUnknown } from '../../node/options/option-values.ts'
 import type { Pem } from '../../registry/options/check-input.ts';
 import { parseTls } from '../../registry/options/tls-input.ts';
 
+/** The certificate and the key with which the HTTP API serves TLS. */
 export interface ServerTlsOptions {
   /** The server's certificate, followed by any intermediate certificates. */
   readonly cert: Pem;

@@ -12,6 +12,7 @@ export interface DnsLimits {
   readonly idleMs: number;
 }
 
+/** The default limits of a `DnsServer`. */
 export const dnsLimits: DnsLimits = {
   udpBytesMax: 8_192,
   connectionsMax: 256,

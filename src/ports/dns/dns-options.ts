@@ -6,6 +6,7 @@ import type { OptionTable } from '../../model/option-table.ts';
 import { dnsDefaults, ttlSecondsMax } from './dns-limits.ts';
 import type { ZoneOptions } from './zone.ts';
 
+/** The names that the DNS server answers, and how long its answers may be cached. */
 export interface DnsZoneOptions {
   /** The domains that the server answers for, such as `consul`. Default `['folkmoot']`. */
   readonly domains?: readonly string[];

@@ -37,6 +37,7 @@ export interface DnsStats {
 /** A function that answers a DNS question, usually synchronously. A returned promise must not reject. */
 type Answering = (question: DnsQuestion) => DnsAnswer | Promise<DnsAnswer>;
 
+/** A DNS server on UDP and TCP. `serveDns` creates and opens one. */
 export class DnsServer implements AsyncDisposable {
   readonly #refused: (lacking: Lack) => void;
   readonly #answer: Answering;

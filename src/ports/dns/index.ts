@@ -11,6 +11,7 @@ import { DnsServer } from './dns-server.ts';
 import type { DnsStats } from './dns-server.ts';
 import { openDns } from './open-dns.ts';
 
+/** The options of `serveDns`. */
 export interface DnsOptions extends DnsZoneOptions {
   /** The address to listen on, for UDP and TCP. Default `127.0.0.1:8600`; port 0: any free port. */
   readonly listen?: string;

@@ -16,6 +16,7 @@ import { parseRpcOptions } from '../rpc/client/rpc-options.ts';
 import type { ResolvedRpcOptions } from '../rpc/client/rpc-options.ts';
 import { observeWaitMs } from '../rpc/observation.ts';
 
+/** The options of `createObserver`. */
 export interface ObserverOptions extends Omit<RegistryOptions, 'limits'> {
   /** The RPC address of a Folkmoot member, or several addresses to try in turn. Default `127.0.0.1:7373`. */
   readonly address?: string | readonly string[];

@@ -20,6 +20,7 @@ import { ObserverLink } from './observer-link.ts';
 import { resolveObserverOptions } from './observer-options.ts';
 import type { ObserverOptions } from './observer-options.ts';
 
+/** The members and services of a cluster, as seen through another node's RPC port. */
 export interface ClusterObserver
   extends
     Pick<FolkmootNode, 'members' | 'members$' | 'member$' | 'status$' | 'suspicion$'>,

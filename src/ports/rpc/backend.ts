@@ -32,6 +32,7 @@ export type AgentEvent =
       respond(payload: Uint8Array): Promise<void>;
     };
 
+/** A query that an RPC client has asked the backend to send. */
 export interface BackendQuery {
   readonly name: string;
   readonly payload: Uint8Array;

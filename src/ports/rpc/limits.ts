@@ -1,3 +1,4 @@
+/** The limits of the RPC server and its client. */
 export const rpcLimits = {
   /** Maximum size of a request header or body. */
   requestBytesMax: 1024 * 1024,

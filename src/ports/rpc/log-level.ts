@@ -2,6 +2,7 @@
 
 export const logLevels = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERR'] as const;
 
+/** Serf's log levels, from the most verbose to the least. */
 export type LogLevel = (typeof logLevels)[number];
 
 /** Parses the name of a log level, ignoring letter case. Returns `undefined` for an unknown name. */

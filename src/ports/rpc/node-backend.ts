@@ -36,6 +36,7 @@ const reservedPrefix = '_serf_';
 /** Further events wait in order of arrival. Without this limit, the node would refuse events when many clients pipeline. */
 const eventsEmittingMax = 256;
 
+/** Answers the commands of an `RpcServer` from a node. `serveRpc` creates both. */
 export class NodeBackend implements RpcBackend {
   readonly #node: FolkmootNode;
   readonly #options: NodeBackendOptions;

@@ -11,6 +11,7 @@ import { parseAuthKey } from './client/rpc-options.ts';
 import type { NodeBackendOptions } from './node-backend.ts';
 import type { RpcServerOptions } from './server/rpc-server.ts';
 
+/** The options of `serveRpc`. */
 export interface ServeRpcOptions extends Omit<RpcServerOptions, 'listen'>, NodeBackendOptions {
   /** The address to listen on. Port 0 selects any free port. Default `'127.0.0.1:7373'`, as in Serf. */
   readonly listen?: Address | string;

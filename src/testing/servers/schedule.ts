@@ -10,6 +10,7 @@ const toStringMethod = Symbol.for('fast-check/toStringMethod');
 
 const seedPattern = / \(seed (\d+)\)$/;
 
+/** A `Schedule` as plain data: the servers, the seed and the faults in their order. */
 export interface ScheduleInput {
   /** A list of server names, or the number of servers. */
   readonly nodes: number | readonly string[];

@@ -4,6 +4,7 @@ import type { LinkConditions } from '../link.ts';
 import type { TraceMode } from '../trace.ts';
 import type { ServerNodeOptions } from './server-options.ts';
 
+/** The options of `startCluster`. */
 export interface TestClusterOptions {
   /** A list of server names, or the number of servers. With a number, the servers are named `n1`, `n2`, … */
   readonly nodes: number | readonly string[];
@@ -21,6 +22,7 @@ export interface TestClusterOptions {
   readonly trace?: TraceMode;
 }
 
+/** What a simulated crash ends. By default, it ends the process. */
 export interface CrashOptions {
   /** Whether the whole machine loses power. Connections to it then time out, instead of being refused. */
   readonly host?: boolean;
@@ -28,11 +30,13 @@ export interface CrashOptions {
   readonly thread?: boolean;
 }
 
+/** Where a simulated server starts. */
 export interface AddressOptions {
   /** The server's IP address. No running server may have it. Default: its previous address, or else a free one. */
   readonly ip?: string | undefined;
 }
 
+/** How long `until` waits for its condition, and how its error names the condition. */
 export interface UntilOptions {
   /** Maximum time to wait, in virtual ms. After that time, the wait fails. Default 60,000. */
   readonly withinMs?: number;
@@ -40,6 +44,7 @@ export interface UntilOptions {
   readonly what?: string;
 }
 
+/** How long `settle` waits for the simulated servers to agree. */
 export interface SettleOptions {
   /** Maximum time to wait, in virtual ms. After that time, the wait fails. Default 600,000. */
   readonly withinMs?: number;

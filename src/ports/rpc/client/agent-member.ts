@@ -4,6 +4,7 @@ import { ipFromBytes } from '../../../model/address.ts';
 import type { Address } from '../../../model/address.ts';
 import type { RpcMember } from '../protocol.ts';
 
+/** A member as an agent reports it over RPC. */
 export interface AgentMember extends Address {
   readonly name: string;
   readonly tags: ReadonlyMap<string, string>;

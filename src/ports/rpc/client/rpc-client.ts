@@ -39,6 +39,7 @@ export interface MemberFilter {
   readonly tags?: Readonly<Record<string, string>>;
 }
 
+/** Which members a query over RPC asks, and how they respond. */
 export interface RpcQueryOptions {
   readonly nodes?: readonly string[];
   /** Selects members by their tags: maps a tag's name to a regular expression for its value. */

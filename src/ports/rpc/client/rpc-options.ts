@@ -10,6 +10,7 @@ import { timerMsMax } from '../../../model/timer.ts';
 import { parseHostPort } from '../../../model/host-port.ts';
 import type { RpcAddress } from './dial.ts';
 
+/** The options of `connectRpc`. */
 export interface RpcClientOptions {
   /** The agent's address: `host`, `host:port` or `[IPv6]:port`. Host and port default to `127.0.0.1` and 7373. */
   readonly address?: string;

@@ -6,6 +6,7 @@ import type { StreamRecord } from '../protocol.ts';
 import { agentMember } from './agent-member.ts';
 import type { AgentMember } from './agent-member.ts';
 
+/** A member event, user event or query from an agent's RPC stream. */
 export type StreamEvent =
   | { readonly kind: MemberEventKind; readonly members: readonly AgentMember[] }
   | {

@@ -20,8 +20,10 @@ export type RpcExtension =
       readonly isState?: boolean;
     };
 
+/** The name of an RPC command that Serf does not have. */
 export type ExtensionName = `folkmoot-${string}`;
 
+/** The commands that an `RpcServer` offers beside Serf's, by name. */
 export type RpcExtensions = ReadonlyMap<ExtensionName, RpcExtension>;
 
 /** Whether a command name has the prefix of Folkmoot's extensions. No Serf command has this prefix. */

@@ -17,6 +17,7 @@ import { HeldBytes } from './held-bytes.ts';
 import { MembersCache } from './members-cache.ts';
 import { StatsCache } from './stats-cache.ts';
 
+/** Where an `RpcServer` listens, and whom it admits. */
 export interface RpcServerOptions {
   /** The address to listen on. Port 0 selects any free port. Serf's default is 127.0.0.1:7373. */
   readonly listen: Address;
@@ -79,6 +80,7 @@ export interface RpcServerLog {
   failed?(error: Error): void;
 }
 
+/** A server for Serf's RPC protocol. To serve a node, use `serveRpc`. */
 export class RpcServer implements AsyncDisposable {
   readonly #options: RpcServerOptions;
   readonly #backend: RpcBackend;
