@@ -82,6 +82,15 @@ const configured = setup({
  *
  * Add your own actions with `provide`. For example, `onSuspect` runs when the state `suspect` is entered. The machine
  * ends in the state `closed` when the node is shut down.
+ *
+ * @example
+ * ```ts
+ * import { createActor } from 'xstate';
+ *
+ * const member = createActor(followMember(node, 'web-1'));
+ * member.subscribe(({ value }) => console.log('web-1 is', value));
+ * member.start();
+ * ```
  */
 export function followMember(node: FollowedNode, name: string) {
   return configured

@@ -108,6 +108,13 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
   /**
    * Emits Serf's member events: `member-join`, `member-leave`, `member-failed`, `member-update` and `member-reap`. Past
    * events are not replayed. To see every change, read `members` and subscribe in the same tick. Completes at shutdown.
+   *
+   * @example
+   * ```ts
+   * node.member$.subscribe(({ kind, members }) => {
+   *   for (const { name } of members) console.log(kind, name);
+   * });
+   * ```
    */
   readonly member$: Observable<MemberEvent>;
   /**

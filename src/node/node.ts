@@ -14,6 +14,12 @@ import { runtimeStarter } from './start-runtime.ts';
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid option. `ERR_TAGS_SIZE` if the tags are too large. `ERR_BIND` if
  * the node cannot listen on its address. `ERR_WORKER` if its worker thread does not start.
+ * @example
+ * ```ts
+ * const node = await createNode({ name: 'web-2', bind: '0.0.0.0:7946', seeds: ['web-1:7946'] });
+ * await node.ready();
+ * console.log([...node.members.keys()]);
+ * ```
  */
 export async function createNode(options: NodeOptions = {}): Promise<FolkmootNode> {
   const resolved = resolveOptions(options);

@@ -42,6 +42,10 @@ const unfinished = Symbol.for('folkmoot.stopOnSignals');
  * exits at once. Returns a function that removes the signal handlers.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid target or option.
+ * @example
+ * ```ts
+ * stopOnSignals(node);
+ * ```
  */
 export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions = {}): () => void {
   if (typeof target?.stop !== 'function') {

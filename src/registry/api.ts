@@ -279,10 +279,14 @@ export interface Registry extends AsyncDisposable {
   ready(options?: WaitOptions): Promise<void>;
   /**
    * Registers a service of this node. Resolves when the service is in this node's registry. Other nodes see the service
-   * a moment later.
+   * a moment later. For a server in this process, use {@link serve}, which also checks it and drains it.
    *
    * @throws FolkmootError `ERR_OPTION` for an invalid option. `ERR_SERVICE_LIMIT` if the service exceeds a limit.
    * `ERR_STATE` if the id is already registered, or the node has left or shut down.
+   * @example
+   * ```ts
+   * await registry.register({ service: 'db', port: 5432, checks: [{ tcp: '127.0.0.1:5432' }] });
+   * ```
    */
   register(service: ServiceInput): Promise<Registration>;
   register(service: string, options?: ServiceOptions): Promise<Registration>;
@@ -297,6 +301,10 @@ export interface Registry extends AsyncDisposable {
    * stop the registry or its node, the service is drained before the server closes.
    *
    * @throws FolkmootError the errors of `register`.
+   * @example
+   * ```ts
+   * await registry.serve('web', server.listen(8080), { tags: ['v2'] });
+   * ```
    */
   serve(service: string, server: Server | GrpcServer, options?: ServeOptions): Promise<Served>;
   serve<MetaIn extends ServiceMeta>(
@@ -309,6 +317,13 @@ export interface Registry extends AsyncDisposable {
    * `follower` gets a signal that aborts when the instance is deregistered, its member fails or leaves, or this
    * registry stops. `follower` is called again if the instance changes its address or restarts. If `follower` throws,
    * it is retried with back-off.
+   *
+   * @example
+   * ```ts
+   * registry.follow('cache', ({ address, port }, signal) =>
+   *   fetch(`http://${address}:${port}/hello`, { signal }),
+   * );
+   * ```
    */
   follow(
     service: string,
@@ -326,6 +341,10 @@ export interface Registry extends AsyncDisposable {
    * Returns the usable instances of a service, in the order of the strategy. The array is empty if there are none.
    *
    * @throws FolkmootError `ERR_OPTION` for an invalid name or option.
+   * @example
+   * ```ts
+   * for (const { address, port } of registry.resolve('web', { tag: 'v2' })) console.log(address, port);
+   * ```
    */
   resolve(service: string, options?: ResolveOptions): readonly ServiceInstance[];
   resolve<Meta>(
@@ -338,7 +357,14 @@ export interface Registry extends AsyncDisposable {
     definition: ServiceDefinition<never, Meta>,
     options?: ResolveOptions,
   ): ServiceInstance<Meta> | undefined;
-  /** Emits a service's current instances on subscription, then each change. Completes when the node shuts down. */
+  /**
+   * Emits a service's current instances on subscription, then each change. Completes when the node shuts down.
+   *
+   * @example
+   * ```ts
+   * registry.watch('web').subscribe(({ added, removed }) => console.log(added, removed));
+   * ```
+   */
   watch(service: string, options?: WatchOptions): Observable<ChangeSet>;
   watch<Meta>(
     definition: ServiceDefinition<never, Meta>,
@@ -348,6 +374,10 @@ export interface Registry extends AsyncDisposable {
    * Waits until at least `min` instances are usable, and returns them as `resolve` does.
    *
    * @throws FolkmootError `ERR_STATE` if the node shuts down during the wait.
+   * @example
+   * ```ts
+   * const instances = await registry.waitFor('web', { min: 2, signal: AbortSignal.timeout(30_000) });
+   * ```
    */
   waitFor(service: string, options?: WaitForOptions): Promise<readonly ServiceInstance[]>;
   waitFor<Meta>(

@@ -43,6 +43,12 @@ export type RegistryNode = Pick<
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid option. `ERR_STATE` if the node has left, has shut down, or already
  * has an open registry.
+ * @example
+ * ```ts
+ * const registry = await createRegistry(node, { zone: 'eu-1a' });
+ * await registry.serve('web', server.listen(8080));
+ * const [database] = await registry.waitFor('db');
+ * ```
  */
 export async function createRegistry(
   node: RegistryNode,

@@ -15,6 +15,11 @@ import { instancesMax, parseServiceName } from './options/service-values.ts';
  * `registry.stats()` counts the skipped instances in `metasRefused`.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid name or option.
+ * @example
+ * ```ts
+ * const log = defineService('log', { minHealthy: 2 });
+ * const instances = registry.resolve(log);
+ * ```
  */
 export function defineService<Schema extends StandardSchema>(
   name: string,

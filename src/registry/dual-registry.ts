@@ -72,7 +72,17 @@ export interface DualRegistry extends Registry {
 
 type Target = string | ServiceDefinition<never, unknown>;
 
-/** @throws FolkmootError `ERR_OPTION`. */
+/**
+ * Combines two registries while you move from one to the other. Services are registered in both. `read` answers the
+ * look-ups, and `disagreement$` reports where `shadow` would have answered differently.
+ *
+ * @throws FolkmootError `ERR_OPTION` for an invalid option.
+ * @example
+ * ```ts
+ * const registry = dualRegistry({ read: await connectConsul(), shadow: await createRegistry(node) });
+ * registry.disagreement$.subscribe(({ service, differences }) => console.warn(service, differences));
+ * ```
+ */
 export function dualRegistry(options: DualRegistryOptions): DualRegistry & RegistryWithPartitions {
   refuseUnknown('', options, ['read', 'shadow']);
   for (const name of ['read', 'shadow'] as const) {

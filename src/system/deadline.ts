@@ -56,6 +56,13 @@ export class Deadline {
  * to that request, even after an `await`. If deadlines are nested, the earlier deadline applies.
  *
  * @throws FolkmootError `ERR_OPTION` if `timeoutMs` is not a number.
+ * @example
+ * ```ts
+ * import { fetch } from 'undici';
+ *
+ * const dispatcher = registryDispatcher(registry);
+ * await withDeadline(2_000, () => fetch('http://web.service.folkmoot/', { dispatcher }));
+ * ```
  */
 export function withDeadline<T>(timeoutMs: number, work: () => T): T {
   if (typeof timeoutMs !== 'number' || Number.isNaN(timeoutMs)) {

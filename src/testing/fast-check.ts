@@ -79,7 +79,21 @@ export function faults(
     .filter((fault) => fault !== undefined);
 }
 
-/** Generates a schedule: a cluster and its faults. Pass the schedule to both `startCluster` and `cluster.play`. */
+/**
+ * Generates a schedule: a cluster and its faults. Pass the schedule to both `startCluster` and `cluster.play`.
+ *
+ * @example
+ * ```ts
+ * import * as fc from 'fast-check';
+ *
+ * const recovers = fc.asyncProperty(schedules({ nodes: 3 }), async (schedule) => {
+ *   const cluster = await startCluster(schedule, (node) => createRegistry(node));
+ *   await cluster.play(schedule);
+ *   await cluster.settle(); // Throws if the running servers do not come to agree.
+ * });
+ * await fc.assert(recovers, { numRuns: 10 });
+ * ```
+ */
 export function schedules(constraints: ScheduleConstraints = {}): Arbitrary<Schedule> {
   const { faultsMax = 8, waitSecondsMax = 60, runningMin = 1 } = constraints;
   const happening = fc.tuple(faultRequests(constraints), fc.nat(waitSecondsMax));

@@ -56,7 +56,13 @@ export interface WaitOptions {
 
 /**
  * Creates a simulation and starts `options.nodes` nodes, which join the first node. Time does not pass until `run` is
- * called.
+ * called. To test your own code, use `startCluster`.
+ *
+ * @example
+ * ```ts
+ * const simulation = createSimulation({ nodes: 100, seed: 7 });
+ * simulation.runUntilConverged();
+ * ```
  */
 export function createSimulation(options: SimulationOptions = {}): Simulation {
   const simulation = new Simulation(options);

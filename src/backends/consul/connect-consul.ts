@@ -58,6 +58,11 @@ export const consulDefaults = Object.freeze({ url: 'http://127.0.0.1:8500', conn
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid option, `ERR_BACKEND` if Consul refuses a request, or
  * `ERR_BACKEND_CONNECTION` if Consul cannot be reached.
+ * @example
+ * ```ts
+ * const registry = await connectConsul({ url: 'http://127.0.0.1:8500' });
+ * await registry.serve('web', server.listen(8080));
+ * ```
  */
 export async function connectConsul(options: ConsulOptions = {}): Promise<RegistryWithPartitions> {
   refuseUnknown('', options, [...serverRegistryOptions, ...consulOptions]);

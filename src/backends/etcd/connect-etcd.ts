@@ -49,6 +49,11 @@ export const etcdDefaults = Object.freeze({
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid option, `ERR_BACKEND` if etcd refuses a request, or
  * `ERR_BACKEND_CONNECTION` if etcd cannot be reached.
+ * @example
+ * ```ts
+ * const registry = await connectEtcd({ url: ['https://etcd-1:2379', 'https://etcd-2:2379'] });
+ * await registry.serve('web', server.listen(8080));
+ * ```
  */
 export async function connectEtcd(options: EtcdOptions = {}): Promise<RegistryWithPartitions> {
   refuseUnknown('', options, [...serverRegistryOptions, ...etcdOptions]);

@@ -54,6 +54,11 @@ const defaultPort = 2_181;
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid option, `ERR_BACKEND` if ZooKeeper refuses a request, or
  * `ERR_BACKEND_CONNECTION` if ZooKeeper cannot be reached.
+ * @example
+ * ```ts
+ * const registry = await connectZooKeeper({ servers: ['zk-1:2181', 'zk-2:2181'] });
+ * await registry.serve('web', server.listen(8080));
+ * ```
  */
 export async function connectZooKeeper(
   options: ZooKeeperOptions = {},

@@ -30,6 +30,15 @@ declare module 'fastify' {
  * When you close the server, the plugin drains the instance: `resolve` stops returning the instance, but the server
  * keeps serving. The plugin waits until the other nodes know of the change and `drainGraceMs` has passed. Then the
  * server closes and is deregistered. Stopping the registry or its node also closes the server.
+ *
+ * @example
+ * ```ts
+ * import fastify from 'fastify';
+ *
+ * const app = fastify();
+ * await app.register(folkmoot, { registry, service: 'web' });
+ * await app.listen({ host: '0.0.0.0', port: 8080 });
+ * ```
  */
 export async function folkmoot(
   server: FastifyInstance,

@@ -87,6 +87,13 @@ const resolverOptions = [
  * Schemes are global in grpc-js. If you register a scheme again, only new clients use the new resolver.
  *
  * @throws FolkmootError `ERR_OPTION` for an option that is not valid.
+ * @example
+ * ```ts
+ * import { Client, credentials } from '@grpc/grpc-js';
+ *
+ * registerResolver(registry);
+ * const client = new Client('folkmoot:///prices', credentials.createSsl());
+ * ```
  */
 export function registerResolver(registry: ServiceReader, options: ResolverOptions = {}): void {
   const { scheme = 'folkmoot' } = options;

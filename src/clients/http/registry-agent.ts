@@ -21,6 +21,14 @@ export interface RegistryAgentOptions extends ServiceSocketOptions, AgentOptions
  * An agent for `http.get(url, { agent })`. Requests to `http://<service>.service.folkmoot/…` go to an instance of the
  * service. Requests to other hosts work as usual. The agent chooses an instance for each request, and reuses idle
  * connections to that instance (`keepAlive` is on by default). `destroy()` closes the agent.
+ *
+ * @example
+ * ```ts
+ * const agent = new RegistryAgent(registry, { preferZone: 'eu-1a' });
+ * http
+ *   .get('http://web.service.folkmoot/prices', { agent }, (response) => response.pipe(process.stdout))
+ *   .on('error', console.error);
+ * ```
  */
 export class RegistryAgent extends Agent {
   readonly #sockets: ServiceSockets;

@@ -19,7 +19,19 @@ import type { OnSocket } from './service-sockets.ts';
 /** Options of the HTTPS agent. Certificates are verified against `servername` (default: the URL's host name). */
 export interface RegistryHttpsAgentOptions extends ServiceSocketOptions, AgentOptions {}
 
-/** An agent for `node:https` that sends requests to service instances. It works like `RegistryAgent`. */
+/**
+ * An agent for `node:https` that sends requests to service instances. It works like `RegistryAgent`.
+ *
+ * @example
+ * ```ts
+ * import https from 'node:https';
+ *
+ * const agent = new RegistryHttpsAgent(registry);
+ * https
+ *   .get('https://web.service.folkmoot/', { agent }, (response) => response.pipe(process.stdout))
+ *   .on('error', console.error);
+ * ```
+ */
 export class RegistryHttpsAgent extends Agent {
   readonly #sockets: ServiceSockets;
   /** Opens the connections to instances, and caches their TLS sessions. It has no proxy. */

@@ -56,6 +56,13 @@ const routers = new WeakMap<ServiceReader, BoundedMap<string, Router>>();
  * `ERR_NO_INSTANCE`. If no instance accepts, it fails with the code of the last attempt, such as `ECONNREFUSED`.
  *
  * @throws FolkmootError `ERR_OPTION`.
+ * @example
+ * ```ts
+ * import pg from 'pg';
+ *
+ * const pool = new pg.Pool({ stream: () => createSocket(registry, 'primary.db') });
+ * pool.on('error', console.error);
+ * ```
  */
 export function createSocket(
   registry: ServiceReader,

@@ -37,6 +37,13 @@ export interface RegistryDispatcherOptions extends RegistryInterceptorOptions {
  * dispatcher has a connection pool for each instance. Close the dispatcher to stop it from watching the registry.
  *
  * @throws FolkmootError `ERR_OPTION` for an option that is not valid.
+ * @example
+ * ```ts
+ * import { fetch } from 'undici';
+ *
+ * const dispatcher = registryDispatcher(registry, { preferZone: 'eu-1a' });
+ * const response = await fetch('http://web.service.folkmoot/prices', { dispatcher });
+ * ```
  */
 export function registryDispatcher(
   registry: ServiceReader,

@@ -14,6 +14,13 @@ import { ServiceRequests } from './service-requests.ts';
  * `<service>.service.folkmoot` go to an instance, over the agent's own connections. Other requests are unchanged.
  *
  * @throws FolkmootError `ERR_OPTION` for an option that is not valid.
+ * @example
+ * ```ts
+ * import { Agent, fetch } from 'undici';
+ *
+ * const dispatcher = new Agent().compose(registryInterceptor(registry));
+ * const response = await fetch('http://web.service.folkmoot/prices', { dispatcher });
+ * ```
  */
 export function registryInterceptor(
   registry: ServiceReader,

@@ -20,6 +20,15 @@ export interface MetricsText {
  * as `accept`. If that header prefers OpenMetrics, the text is in the OpenMetrics format.
  *
  * @throws FolkmootError `ERR_OPTION` if `node` is not a node.
+ * @example
+ * ```ts
+ * const metrics = http.createServer((request, response) => {
+ *   metricsText(node, request.headers.accept).then(
+ *     ({ contentType, text }) => response.setHeader('content-type', contentType).end(text),
+ *     () => response.writeHead(503).end(),
+ *   );
+ * });
+ * ```
  */
 export async function metricsText(node: FolkmootNode, accept?: string): Promise<MetricsText> {
   const metrics = metricsOf(node);
@@ -31,6 +40,12 @@ export async function metricsText(node: FolkmootNode, accept?: string): Promise<
  * Adds the metrics of a node to a `prom-client` registry. The registry reads the metrics at each scrape.
  *
  * @throws FolkmootError `ERR_OPTION` if `node` is not a node, or if `register` is not a registry.
+ * @example
+ * ```ts
+ * import { register } from 'prom-client';
+ *
+ * registerMetrics(node, register);
+ * ```
  */
 export function registerMetrics(node: FolkmootNode, register: PromRegistry): void {
   if (typeof register?.registerMetric !== 'function') {

@@ -13,6 +13,10 @@ import type { FolkmootNode } from '../../node/api.ts';
  *
  * @param meter Default: a meter from the global provider.
  * @throws FolkmootError `ERR_OPTION` if `node` is not a node.
+ * @example
+ * ```ts
+ * const stopExporting = exportMetrics(node); // Start the OpenTelemetry SDK first.
+ * ```
  */
 export function exportMetrics(
   node: FolkmootNode,

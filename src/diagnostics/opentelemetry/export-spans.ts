@@ -20,6 +20,10 @@ const kinds: Readonly<Record<OperationInfo['kind'], SpanKind>> = {
  * answered queries, and requests through `folkmoot/undici`, `folkmoot/http` or `folkmoot/grpc`.
  *
  * @param tracer Default: a tracer from the global provider.
+ * @example
+ * ```ts
+ * const stopTracing = exportSpans();
+ * ```
  */
 export function exportSpans(tracer: Tracer = trace.getTracer('folkmoot')): () => void {
   const begin = (message: unknown): void => {

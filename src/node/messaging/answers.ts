@@ -53,6 +53,10 @@ export interface AnswerApi {
    * The handler runs on the main thread, so a blocked main thread delays answers. Acks do not wait for the handler.
    *
    * @throws FolkmootError `ERR_OPTION` if this name already has a handler.
+   * @example
+   * ```ts
+   * node.answer(defineQuery('uptime'), () => process.uptime());
+   * ```
    */
   answer<RequestOut, ResponseIn>(
     query: QueryDefinition<never, RequestOut, ResponseIn, unknown>,

@@ -31,14 +31,16 @@ export interface QueryPayloads<RequestIn, RequestOut, ResponseIn, ResponseOut> {
 }
 
 /**
- * Defines a user event. `payloads` is a Standard Schema or a codec. By default, the payload is any JSON value.
- *
- * ```ts
- * const deploy = defineEvent('deploy', z.object({ version: z.string() }));
- * const raw = defineEvent('blob', { encode: (bytes: Uint8Array) => bytes, decode: (bytes) => bytes });
- * ```
+ * Defines a user event. `payloads` is a codec, or a Standard Schema such as `z.object({ version: z.string() })`. By
+ * default, the payload is any JSON value.
  *
  * @throws FolkmootError `ERR_OPTION` if the name is not a string.
+ * @example
+ * ```ts
+ * const deploy = defineEvent('deploy');
+ * node.on(deploy).subscribe(({ payload }) => console.log(payload));
+ * await node.emit(deploy, { version: '1.2' });
+ * ```
  */
 export function defineEvent(name: string): EventDefinition<unknown>;
 export function defineEvent<In, Out = In>(
@@ -54,6 +56,12 @@ export function defineEvent(name: string, payloads?: Payloads<unknown>): EventDe
  * Defines a query, with the payload types of its request and its response.
  *
  * @throws FolkmootError `ERR_OPTION` if the name is not a string, or begins with the reserved prefix `_serf_`.
+ * @example
+ * ```ts
+ * const uptime = defineQuery('uptime');
+ * node.answer(uptime, () => process.uptime());
+ * for await (const { from, value } of node.query(uptime, null)) console.log(from, value);
+ * ```
  */
 export function defineQuery<
   RequestIn = unknown,

@@ -39,6 +39,10 @@ export interface EventApi {
    * @throws FolkmootError `ERR_EVENT_SIZE` if the encoded event exceeds `limits.userEventBytesMax`, or does not fit in
    * a packet. `ERR_OPTION` if the payload does not match the definition. `ERR_OVERLOAD` if 512 calls are already
    * waiting.
+   * @example
+   * ```ts
+   * await node.emit(defineEvent('deploy'), { version: '1.2' });
+   * ```
    */
   emit<In>(
     event: EventDefinition<In, unknown>,
@@ -53,6 +57,10 @@ export interface EventApi {
    * that cannot be decoded go to `invalid$`. If `event` is a plain name, the payloads are bytes.
    *
    * @throws FolkmootError `ERR_OPTION` if `event` is neither a name nor a result of `defineEvent`.
+   * @example
+   * ```ts
+   * node.on(defineEvent('deploy')).subscribe(({ payload }) => console.log(payload));
+   * ```
    */
   on<Out>(event: EventDefinition<never, Out>): Observable<UserEvent<Out>>;
   on(event: string): Observable<UserEvent>;

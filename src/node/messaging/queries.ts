@@ -22,8 +22,10 @@ export interface QueryApi {
    * The query ends when every selected live member has answered, or after `timeoutMs`. It also ends when you leave the
    * loop, call `end()` or abort `signal`.
    *
+   * @example
    * ```ts
-   * for await (const { from, value } of node.query(load, null, { tags: { role: '^web$' } })) console.log(from, value);
+   * const answers = node.query(defineQuery('load'), null, { tags: { role: '^web$' } });
+   * for await (const { from, value } of answers) console.log(from, value);
    * ```
    */
   query<RequestIn, ResponseOut>(

@@ -63,6 +63,11 @@ export async function createConsulHandler(
  * Starts a server for Consul's HTTP API. The server closes when the node closes.
  *
  * @throws FolkmootError `ERR_OPTION`; `ERR_BIND`; `ERR_STATE` if the node is not up.
+ * @example
+ * ```ts
+ * await serveConsulHttp(node, { listen: '127.0.0.1:8500' });
+ * // curl http://127.0.0.1:8500/v1/health/service/web
+ * ```
  */
 export async function serveConsulHttp(
   node: FolkmootNode,

@@ -23,6 +23,11 @@ export interface DnsOptions extends DnsZoneOptions {
  * server closes when the node closes.
  *
  * @throws FolkmootError `ERR_OPTION`; `ERR_BIND`; `ERR_STATE` if the node is not up.
+ * @example
+ * ```ts
+ * await serveDns(node, { listen: '127.0.0.1:8600' });
+ * // dig @127.0.0.1 -p 8600 web.service.folkmoot SRV
+ * ```
  */
 export async function serveDns(node: FolkmootNode, options: DnsOptions = {}): Promise<DnsServer> {
   refuseUnknown('', options, ['listen', 'domains', 'datacenter', 'ttlSeconds']);

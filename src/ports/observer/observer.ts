@@ -40,6 +40,12 @@ export interface ClusterObserver
  *
  * @throws FolkmootError `ERR_OPTION`; `ERR_RPC_CONNECTION` if no member can be reached; `ERR_RPC` if the member refuses
  * the request.
+ * @example
+ * ```ts
+ * const observer = await createObserver({ address: '127.0.0.1:7373' });
+ * console.log(observer.registry.resolve('web'));
+ * await observer.close();
+ * ```
  */
 export async function createObserver(options: ObserverOptions = {}): Promise<ClusterObserver> {
   const resolved = resolveObserverOptions(options);

@@ -16,6 +16,11 @@ import type { RpcServerLog, RpcServerOptions, RpcServerStats } from './server/rp
  * down.
  *
  * @throws FolkmootError `ERR_OPTION` for a non-loopback address without `authKey`. `ERR_BIND` if binding fails.
+ * @example
+ * ```ts
+ * await serveRpc(node, { listen: '127.0.0.1:7373' });
+ * // npx folkmoot members
+ * ```
  */
 export async function serveRpc(
   node: FolkmootNode,

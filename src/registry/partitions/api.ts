@@ -13,6 +13,11 @@ export interface RegistryWithPartitions extends Registry {
    * `own` on the result. A client only reads it. More: docs/reference/PARTITIONS.md.
    *
    * @throws FolkmootError `ERR_OPTION` for an invalid name or option.
+   * @example
+   * ```ts
+   * const partitions = registry.partitions('log', { count: 64, copies: 3 });
+   * const [holder] = partitions.holdersOf('customer-42');
+   * ```
    */
   partitions(service: string, options: PartitionsOptions): Partitions;
 }

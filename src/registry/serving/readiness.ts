@@ -19,6 +19,13 @@ export interface ReadinessAnswer {
  * be true, and all servers from `serve` must be registered and healthy. A stopping process is never ready.
  *
  * @throws FolkmootError `ERR_OPTION` if `target` is neither a node nor a registry.
+ * @example
+ * ```ts
+ * const probe = http.createServer((_, response) => {
+ *   const { statusCode, status } = readinessOf(registry);
+ *   response.writeHead(statusCode).end(status);
+ * });
+ * ```
  */
 export function readinessOf(target: { readonly isReady: boolean }): ReadinessAnswer {
   const own = statusOf(target);

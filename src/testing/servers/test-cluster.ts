@@ -41,6 +41,17 @@ const compareEveryMs = 500;
  * Starts the servers, and lets time pass until they know each other. Each server has its own node and runs `code`.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid option. SimulationError if `code` throws or takes too long.
+ * @example
+ * ```ts
+ * const cluster = await startCluster({ nodes: ['a', 'b', 'c'], seed: 1 }, async (node) => {
+ *   const registry = await createRegistry(node);
+ *   await registry.serve('web', http.createServer((_, response) => response.end()).listen(80));
+ *   return registry;
+ * });
+ * cluster.faults.isolate(['c']);
+ * await cluster.run(60_000); // One minute of virtual time.
+ * console.log(cluster.apps.get('a')?.resolve('web').length); // 2
+ * ```
  */
 export async function startCluster<App>(
   options: TestClusterOptions,

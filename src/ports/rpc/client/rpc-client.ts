@@ -64,6 +64,12 @@ const noBytes = new Uint8Array(0);
  *
  * @throws FolkmootError `ERR_RPC_CONNECTION` if the agent cannot be reached. `ERR_RPC` if the agent refuses the auth
  * key. `ERR_OPTION` for an invalid option.
+ * @example
+ * ```ts
+ * const agent = await connectRpc({ address: '127.0.0.1:7373' });
+ * console.log(await agent.members());
+ * await agent.close();
+ * ```
  */
 export async function connectRpc(options: RpcClientOptions = {}): Promise<RpcClient> {
   const client = new RpcClient(parseRpcOptions(options));
