@@ -48,7 +48,10 @@ export interface ProtocolLimits {
   readonly deadNodeReclaimMs: number;
   /** The IP ranges that members' addresses must be in. An empty array allows all addresses. */
   readonly allowedCidrs: readonly Cidr[];
-  /** The maximum size of a UDP packet, including the label and the encryption overhead. */
+  /**
+   * The maximum size of a UDP packet, including the label and the encryption overhead. Unless it is raised above its
+   * default, a packet with several messages has at most 1,200 bytes, so that it fits a tunnel.
+   */
   readonly packetBytesMax: number;
   /** The number of bytes that the label and encryption add to a packet. */
   readonly packetOverheadBytes: number;

@@ -28,6 +28,8 @@ interface Shelf {
 /** The free space in a packet, and the rules for filling it. */
 export interface PacketSpace {
   readonly bytesFree: number;
+  /** By how many bytes the first message may exceed `bytesFree`. It is then the only one. */
+  readonly extraForFirst?: number;
   readonly overhead: number;
   readonly partsMax: number;
   readonly transmitsMax: number | undefined;
@@ -130,20 +132,22 @@ export class BroadcastQueue {
    */
   take(parts: Uint8Array[], space: PacketSpace): number {
     let free = space.bytesFree;
-    if (this.#size === 0 || free < this.#bytesMin + space.overhead) return free;
+    let extra = space.extraForFirst ?? 0;
+    if (this.#size === 0 || free + extra < this.#bytesMin + space.overhead) return free;
     const taken: Broadcast[] = [];
     for (let tier = space.isForSent === true ? 1 : 0; tier < this.#tiers.length; tier += 1) {
       for (const { bytes, broadcasts } of this.#tiers[tier] as Tier) {
         const cost = bytes + space.overhead;
-        for (let next = broadcasts.length - 1; next >= 0 && cost <= free; next -= 1) {
+        for (let next = broadcasts.length - 1; next >= 0 && cost <= free + extra; next -= 1) {
           if (parts.length >= space.partsMax) break;
           const broadcast = broadcasts[next] as Broadcast;
           taken.push(broadcast);
           parts.push(broadcast.message);
           free -= cost;
+          extra = 0;
         }
       }
-      if (free < this.#bytesMin + space.overhead) break;
+      if (free + extra < this.#bytesMin + space.overhead) break;
     }
     if (space.transmitsMax === undefined) return free;
     for (const broadcast of taken) this.#remove(broadcast);
@@ -160,7 +164,8 @@ export class BroadcastQueue {
     if (this.#unsent === 0) return free;
     const taken: Broadcast[] = [];
     while (parts.length < space.partsMax) {
-      const broadcast = oldestOf(this.#tiers[0] as Tier, free - space.overhead);
+      const extra = taken.length === 0 ? (space.extraForFirst ?? 0) : 0;
+      const broadcast = oldestOf(this.#tiers[0] as Tier, free + extra - space.overhead);
       if (broadcast === undefined) break;
       this.#remove(broadcast);
       taken.push(broadcast);

@@ -3,6 +3,7 @@
 import type { Address } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
 import { sample } from '../../model/random.ts';
+import { batchBytesMax } from './batch-size.ts';
 import type { BroadcastQueue, PacketSpace } from './broadcast-queue.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
@@ -135,13 +136,18 @@ export function intoPackets(ctx: Context, messages: readonly Uint8Array[]): Uint
 
 /** Maximum size of a Serf message in a gossip packet. */
 export function gossipBytesMax(ctx: Context): number {
-  return packetBudget(ctx) - compoundPartBytes - 1;
+  return packetBudget(ctx) + oversizeBytes(ctx) - compoundPartBytes - 1;
+}
+
+/** By how much a packet with a single broadcast may exceed {@link packetBudget}. */
+function oversizeBytes({ options }: Context): number {
+  return options.packetBytesMax - batchBytesMax(options.packetBytesMax);
 }
 
 /** The bytes available for the parts of a compound message. Each part costs {@link compoundPartBytes} extra. */
 export function packetBudget(ctx: Context): number {
   const { packetBytesMax, packetOverheadBytes } = ctx.options;
-  return packetBytesMax - compoundHeaderBytes - packetOverheadBytes;
+  return batchBytesMax(packetBytesMax) - compoundHeaderBytes - packetOverheadBytes;
 }
 
 /** Sends a packet to a member. Adds a checksum if the member supports memberlist protocol 5 or later. */
@@ -212,11 +218,14 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   // Whether to take only broadcasts that were sent before. first-gossip.ts sends new broadcasts in separate packets.
   // A node that knows nobody has no first rounds, so its acks carry everything.
   const isForSent = counts && hasFirstRounds(ctx) && ctx.roster.size > 1;
+  // A broadcast that is too large for a batch travels alone, unless probes are the only packets that can carry it.
+  const oversizeAt = ctx.options.gossipNodes > 0 ? 0 : firstBroadcast;
   let { bytesFree } = filling;
   const take = (queue: BroadcastQueue, nodes: number): void => {
     if (queue.size === 0) return;
     const space: PacketSpace = {
       bytesFree,
+      extraForFirst: parts.length === oversizeAt ? oversizeBytes(ctx) : 0,
       overhead: compoundPartBytes,
       partsMax: compoundPartsMax,
       transmitsMax: counts ? retransmitLimit(retransmitMult, nodes) : undefined,

@@ -1,5 +1,6 @@
 /** The table of the option `limits`. Where Serf has the same setting, the default is Serf's. */
 
+import { packetBytesDefault } from '../../core/gossip/batch-size.ts';
 import type { ProtocolLimits } from '../../core/options.ts';
 import { userEventBytesHardMax } from '../../model/message-bounds.ts';
 import { boolean, duration, integer } from '../../model/option-table.ts';
@@ -39,7 +40,7 @@ export const limitOptions = {
     },
   },
   packetBytesMax: {
-    ...integer(1_400, { min: 1_024, max: packetBytesHardMax }),
+    ...integer(packetBytesDefault, { min: 1_024, max: packetBytesHardMax }),
     agent: { key: 'packet_bytes_max', help: 'maximum size of a UDP packet, in bytes' },
   },
   broadcastTimeoutMs: {

@@ -302,8 +302,8 @@ it('the answers to the outdated accusations of one packet share packets, within 
   const sizes = outputs.flatMap((output) =>
     output.kind === 'send' ? [output.message.length] : [],
   );
-  expect(sizes).toHaveLength(2);
-  expect(Math.max(...sizes)).toBeLessThanOrEqual(1_400);
+  expect(sizes).toHaveLength(3);
+  expect(Math.max(...sizes)).toBeLessThanOrEqual(1_200);
   expect(node.sent.map(({ message }) => message)).toMatchObject(
     names.map((name) => ({ kind: 'alive', node: name })),
   );
