@@ -48,7 +48,8 @@ const bundlerHelpers = /rolldown-runtime|usingCtx/;
 const peers = Object.keys(manifest.peerDependencies);
 /**
  * For each optional peer: the program that uses it, the `oldest` and `newest` version that it must work with, and an
- * `older` one that must give an error with the peer's name. docs/operations/PACKAGING.md lists these ranges.
+ * `older` one that must give an error with the peer's name, or work if `isOlderAccepted`.
+ * docs/operations/PACKAGING.md lists these ranges.
  */
 const versions = {
   '@grpc/grpc-js': { program: 'grpc', older: '1.13.4', oldest: '1.14.0', newest: '1.14.7' },
@@ -69,6 +70,7 @@ const versions = {
   undici: {
     program: 'fetch',
     older: '6.21.3',
+    isOlderAccepted: true,
     oldest: '7.0.0',
     newest: '8.14.1',
     newestNeedsNode: 22,
@@ -234,9 +236,9 @@ function tryVersions(age, { archive }) {
   must('npm', ['install', ...flags, ...specs, archive], { cwd: folder });
   if (age in nodeTypes) compile(join(folder, 'tsconfig.peers.json'));
   for (const name of peers) {
-    const { program, newestNeedsNode = 0 } = versions[name];
+    const { program, isOlderAccepted = false, newestNeedsNode = 0 } = versions[name];
     const path = join(folder, `${program}.mjs`);
-    if (age === 'older') demandRefusal(path, name);
+    if (age === 'older' && !isOlderAccepted) demandRefusal(path, name);
     else if (age === 'newest' && parseInt(process.versions.node, 10) < newestNeedsNode) {
       console.log(
         `Skipped: ${name} ${versions[name].newest}, which needs Node.js ${newestNeedsNode}`,

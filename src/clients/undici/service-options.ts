@@ -20,7 +20,7 @@ import {
 import type { OptionTable, OptionValues } from '../../model/option-table.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { demandUndiciVersion } from './undici-version.ts';
+import { demandRealUndici } from './real-undici.ts';
 
 /** The options of `registryInterceptor`. `registryDispatcher` takes them too. */
 export interface RegistryInterceptorOptions extends ClientOptions {
@@ -105,7 +105,7 @@ export function resolveServiceOptions(
   options: RegistryInterceptorOptions,
   others: readonly string[] = [],
 ): ResolvedServiceOptions {
-  demandUndiciVersion();
+  demandRealUndici();
   refuseUnknown('', options, [...clientOptions, ...Object.keys(serviceOptions), ...others]);
   return {
     ...resolveClientOptions(options),
