@@ -139,6 +139,19 @@ export class Chooser {
     return asked.length < this.#shared.options.attemptsMax ? this.beside(asked, key) : undefined;
   }
 
+  /** Whether the registry still offers the address of `instance` under this host name. */
+  offers(instance: ServiceInstance): boolean {
+    return this.#resolve(undefined).map(addressOf).includes(addressOf(instance));
+  }
+
+  /** Whether a new request would find a better instance than `slow`, which has not accepted a connection in time. */
+  hasBetter(slow: ServiceInstance, failures: readonly FailedAttempt[]): boolean {
+    const instances = this.#observed(undefined);
+    if (!this.offers(slow)) return instances.length > 0;
+    const tried = new Set([slow, ...failures.map(({ instance }) => instance)].map(addressOf));
+    return instances.some((one) => !tried.has(addressOf(one)) && !this.balancer.isAvoided(one));
+  }
+
   /**
    * Waits until the registry is ready, and then waits at most `waitMs` for an instance.
    *

@@ -9,6 +9,7 @@ import type { Socket } from 'node:net';
 
 import { addressOf } from '../address-of.ts';
 import type { Chooser, FailedAttempt, Failure } from '../chooser.ts';
+import { startConnectTimer } from '../connect-timer.ts';
 import type { Departures } from '../departures.ts';
 import { isRead } from '../hedging.ts';
 import type { Router } from '../router.ts';
@@ -51,7 +52,7 @@ export class ServiceLink implements ConnectionOwner {
   /** A connection to a second instance, which gets a copy of the current request. */
   #spare: Connection | undefined;
   #departing: Departing | undefined;
-  #connectTimer: NodeJS.Timeout | undefined;
+  #stopTimer: (() => void) | undefined;
   #waiting: AbortController | undefined;
   #request: ClientRequest | undefined;
   /** How many bytes the connection had received when the current request began. */
@@ -125,7 +126,7 @@ export class ServiceLink implements ConnectionOwner {
     if (connection !== this.#connection) return;
     const { instance } = connection;
     const { router, departures } = this.#context;
-    clearTimeout(this.#connectTimer);
+    this.#stopTimer?.();
     router.ejections.delete(instance);
     // After a failover, the socket leads to another instance than its pool key says.
     this.isReusable = this.#chosen !== undefined && addressOf(this.#chosen) === addressOf(instance);
@@ -164,20 +165,21 @@ export class ServiceLink implements ConnectionOwner {
     this.socket.follow(socket);
     const connection = new Connection(socket, instance, this);
     this.#connection = connection;
-    // If the event loop was blocked, the connection may already be there. So let the loop poll once before giving up.
-    const expire = (): void => void setImmediate(() => this.#timedOut(connection));
-    this.#connectTimer = setTimeout(expire, this.#context.options.connectTimeoutMs).unref();
+    this.#stopTimer = startConnectTimer(this.#context.options.connectTimeoutMs, () =>
+      this.#failOver(() => this.#timedOut(connection)),
+    );
     this.#watch(connection);
   }
 
   #timedOut(connection: Connection): void {
-    if (connection !== this.#connection || connection.isEstablished) return;
     const { connectTimeoutMs, isConnectTimeoutSet } = this.#context.options;
     const message = `No connection within ${connectTimeoutMs} ms.`;
     const error = Object.assign(new Error(message), { code: 'ETIMEDOUT' });
-    // Node's own agent has no such timeout. So by default, the last possible attempt keeps waiting.
-    if (isConnectTimeoutSet) this.failed(connection, error);
-    else this.#move(connection, 'refused', error);
+    // Node's own agent has no such timeout. So by default, the attempt keeps waiting while there is no other instance.
+    if (isConnectTimeoutSet) return this.failed(connection, error);
+    this.#move(connection, 'refused', error);
+    if (connection !== this.#connection) return;
+    if (this.chooser.hasBetter(connection.instance, this.#failures)) this.failed(connection, error);
   }
 
   /** Gives up a connection attempt, but only if another instance can be tried instead. */
@@ -193,7 +195,7 @@ export class ServiceLink implements ConnectionOwner {
   #abandon(connection: Connection, failure: Failure, error: Error): void {
     const { instance } = connection;
     const { ejections, silences } = this.#context.router;
-    clearTimeout(this.#connectTimer);
+    this.#stopTimer?.();
     silences.delete(connection);
     connection.socket.destroy();
     if (failure === 'refused') ejections.add(instance);
@@ -270,7 +272,7 @@ export class ServiceLink implements ConnectionOwner {
 
   #close(): void {
     this.end();
-    clearTimeout(this.#connectTimer);
+    this.#stopTimer?.();
     this.#waiting?.abort();
     if (this.#departing !== undefined) this.#context.departures.delete(this.#departing);
   }

@@ -1,11 +1,10 @@
 /** Decides which instances a socket tries, and when it gives one up. */
 
-import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
-
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { Chooser, FailedAttempt } from '../chooser.ts';
 import type { ResolvedClientOptions, ServiceReader } from '../client-options.ts';
+import { startConnectTimer } from '../connect-timer.ts';
 import { InFlight } from '../in-flight.ts';
 import type { Router } from '../router.ts';
 import { meaningOf } from '../service-host.ts';
@@ -55,9 +54,9 @@ export class Dial {
   readonly #caller: Caller;
   readonly #failures: FailedAttempt[] = [];
   /** The instances that were given up although they might still have accepted. */
-  readonly #slow: ServiceInstance[] = [];
+  #slow: ServiceInstance[] = [];
   #attempt: Attempt | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #stopTimer: (() => void) | undefined;
   #waiting: AbortController | undefined;
   #isOver = false;
 
@@ -89,6 +88,7 @@ export class Dial {
     this.#step(() => {
       const { chooser, key } = this.#route;
       this.#giveUp(error);
+      this.#slow = this.#slow.filter((instance) => chooser.offers(instance));
       const next = this.#caller.canMove()
         ? (chooser.retry(this.#failures, key) ?? this.#slow.shift())
         : undefined;
@@ -133,19 +133,21 @@ export class Dial {
     const attempt = new Attempt(instance, this);
     this.#attempt = attempt;
     this.#route.router.silences.add(attempt);
-    // After the event loop was blocked, timers run before I/O, so give up only after the next poll.
-    const expire = (): void => void setImmediate(() => this.#timedOut(attempt));
-    this.#timer = setTimeout(expire, this.#route.options.connectTimeoutMs).unref();
+    this.#stopTimer = startConnectTimer(this.#route.options.connectTimeoutMs, () =>
+      this.#step(() => this.#timedOut(attempt)),
+    );
     this.#caller.attempt(instance);
   }
 
   #timedOut(attempt: Attempt): void {
-    if (attempt !== this.#attempt) return;
-    const { connectTimeoutMs, isConnectTimeoutSet } = this.#route.options;
+    const { options, chooser } = this.#route;
+    const { connectTimeoutMs, isConnectTimeoutSet } = options;
     const error = new FolkmootError('ERR_TIMEOUT', `No connection within ${connectTimeoutMs} ms.`);
-    // A plain socket has no such timeout. So by default, the last possible attempt keeps waiting.
-    if (isConnectTimeoutSet) this.failed(error);
-    else this.move(error);
+    // A plain socket has no such timeout. So by default, the attempt keeps waiting while there is no other instance.
+    if (isConnectTimeoutSet) return this.failed(error);
+    this.move(error);
+    if (attempt === this.#attempt && chooser.hasBetter(attempt.instance, this.#failures))
+      this.failed(error);
   }
 
   #giveUp(error: Error): void {
@@ -157,7 +159,7 @@ export class Dial {
   }
 
   #endAttempt(): void {
-    clearTimeout(this.#timer);
+    this.#stopTimer?.();
     if (this.#attempt !== undefined) this.#route.router.silences.delete(this.#attempt);
     this.#attempt = undefined;
   }
