@@ -4,6 +4,9 @@ export type OptionalKey<T> = {
   [Key in keyof T]-?: object extends Pick<T, Key> ? Key : never;
 }[keyof T];
 
+/** The type of what remains after a record is destructured. It fails to compile if a field has not been named. */
+export type NoFields = Readonly<Record<string, never>>;
+
 /** Builds a record from all its fields. An optional field must be given too, and is left out if it is `undefined`. */
 export function definedFields<T>(fields: { readonly [Key in keyof Required<T>]: T[Key] }): T {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T;

@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Entry } from '../backend.ts';
 import { checkDetails, laterFields, ttlOf } from '../entry-json.ts';
 import type { LaterField } from '../entry-json.ts';
+import type { NoFields } from '../../model/every-field.ts';
 import type {
   CheckOutput,
   CheckStatus,
@@ -78,9 +79,23 @@ const verdictTtl = '87600h';
 /** The shortest delay that Consul allows for deregistering a critical service. */
 const deregisterAfter = '1m';
 
+/** The fields that `serviceId`, `writtenChecks`, `metaOf` and `maintenanceCheck` write. */
+type WrittenApart =
+  'id' | 'checks' | 'nodeHealth' | 'meta' | 'zone' | 'restartGraceMs' | keyof Reasons;
+
 export function toConsul(entry: Entry, ttlMs: number, id = serviceId(entry)): ConsulRegistration {
   const { record, outputs } = entry;
-  const { service, address, port, tags, weight, mode, taggedAddresses = [] } = record;
+  const {
+    service,
+    address,
+    port,
+    tags,
+    weight,
+    mode,
+    ...optional
+  }: Omit<ServiceRecord, WrittenApart> = record;
+  const { taggedAddresses = [], warningWeight, enableTagOverride, ...unwritten } = optional;
+  void (unwritten satisfies NoFields);
   const checks = writtenChecks(record);
   const tagged = [...taggedAddresses].map(
     ([name, { address: Address, port: Port }]) => [name, { Address, Port }] as const,
@@ -97,9 +112,9 @@ export function toConsul(entry: Entry, ttlMs: number, id = serviceId(entry)): Co
     Port: port,
     Tags: tags,
     Meta: metaOf(entry),
-    Weights: { Passing: share, Warning: record.warningWeight ?? share },
+    Weights: { Passing: share, Warning: warningWeight ?? share },
     ...(tagged.length > 0 && { TaggedAddresses: Object.fromEntries(tagged) }),
-    ...(record.enableTagOverride === true && { EnableTagOverride: true }),
+    ...(enableTagOverride === true && { EnableTagOverride: true }),
     Checks: [
       {
         CheckID: aliveCheckId(id),

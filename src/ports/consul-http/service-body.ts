@@ -1,8 +1,8 @@
 /** Converts a service from Consul's format to the registry's format. Omitted fields get Consul's defaults. */
 
 import type { TaggedAddress } from '../../model/service.ts';
-import type { ServiceInput } from '../../registry/api.ts';
 import type { NamedService } from '../../registry/own-services/local-registration.ts';
+import { definedFields } from '../../model/every-field.ts';
 import { isObject } from '../../model/is-object.ts';
 import {
   booleanAt,
@@ -51,6 +51,8 @@ const serviceFields: readonly string[] = [
   ...Object.keys(refusedFields),
 ];
 
+type NotInConsul = 'zone' | 'mode' | 'restartGraceMs';
+
 /**
  * Converts a service definition to the registry's format.
  *
@@ -69,22 +71,22 @@ export function serviceOfDefinition(value: unknown, rules: CheckRules): NamedSer
   }
   const taggedAddresses = addressesOf(fields);
   const checks = [fields.get('check'), ...listOf(fields.get('checks') ?? [], 'Checks')];
-  return {
+  return definedFields<Omit<NamedService, NotInConsul>>({
     service: name,
     id,
     port: numberAt(fields, 'Port'),
-    ...(address !== '' && { address }),
+    address: address || undefined,
     tags: textsAt(fields, 'Tags'),
     meta: metaOf(fields),
     ...weightsOf(fields),
-    ...(Object.keys(taggedAddresses).length > 0 && { taggedAddresses }),
-    ...(booleanAt(fields, 'EnableTagOverride') && { enableTagOverride: true }),
+    taggedAddresses: Object.keys(taggedAddresses).length > 0 ? taggedAddresses : undefined,
+    enableTagOverride: booleanAt(fields, 'EnableTagOverride') || undefined,
     checks: checksOfService(
       checks.map((check) => check ?? {}),
       { id, name },
       rules,
     ),
-  };
+  });
 }
 
 export function isAnyAddress(address: string): boolean {
@@ -98,8 +100,8 @@ function asksForSidecar(definition: unknown): boolean {
   return isObject(at(at(definition, 'connect'), 'sidecarservice'));
 }
 
-function weightsOf(fields: Fields): Pick<ServiceInput, 'weight' | 'warningWeight'> {
-  if (!fields.has('weights')) return { weight: 1 };
+function weightsOf(fields: Fields): { weight: number; warningWeight: number | undefined } {
+  if (!fields.has('weights')) return { weight: 1, warningWeight: undefined };
   const weights = fieldsOf(fields.get('weights'), ['Passing', 'Warning']);
   const [weight, warningWeight] = [numberAt(weights, 'Passing'), numberAt(weights, 'Warning')];
   if (weight < 1)

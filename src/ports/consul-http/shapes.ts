@@ -4,7 +4,9 @@ import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 
 import { unmapIp } from '../../model/address.ts';
+import type { NoFields } from '../../model/every-field.ts';
 import type { Member, MemberStatus, Tags } from '../../model/member.ts';
+import type { TaggedAddress } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { registryTag } from '../../registry/index.ts';
 import type { OwnServices } from './own-services.ts';
@@ -121,39 +123,64 @@ interface ServiceAddress {
 }
 
 /** The `TaggedAddresses` of a service. As in Consul, the `lan_…` and `wan_…` entries default to the service's IP. */
-function taggedAddresses(
-  instance: ServiceInstance,
+function taggedAddressesOf(
+  place: TaggedAddress,
+  given: ServiceInstance['taggedAddresses'],
 ): Readonly<Record<string, ServiceAddress>> | undefined {
-  const { givenAddress: address = '', port } = instance;
-  const version = isIP(address);
-  const place = { address, port };
+  const version = isIP(place.address);
   const derived =
     version === 0 ? {} : { [`lan_ipv${version}`]: place, [`wan_ipv${version}`]: place };
-  const all = Object.entries({ ...derived, ...instance.taggedAddresses })
+  const all = Object.entries({ ...derived, ...given })
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([tag, one]) => [tag, { Address: one.address, Port: one.port }] as const);
   return all.length === 0 ? undefined : Object.fromEntries(all);
 }
 
-function weightsOf({ weight, warningWeight }: ServiceInstance) {
+function weightsOf(weight: number, warningWeight: number | undefined) {
   const Passing = Math.max(1, Math.round(weight));
   return { Passing, Warning: Math.ceil(warningWeight ?? Passing) };
 }
 
-/** An instance in the format of `agent/services`. */
-export function agentServiceShape(instance: ServiceInstance) {
-  const { id, service, tags, meta, port } = instance;
-  const TaggedAddresses = taggedAddresses(instance);
+/** The fields that Consul's format lacks, or shows with the node or as checks. */
+type NotInService =
+  | 'node'
+  | 'address'
+  | 'zone'
+  | 'restartGraceMs'
+  | 'epoch'
+  | 'version'
+  | 'time'
+  | 'mode'
+  | 'checks'
+  | 'status'
+  | 'nodeStatus'
+  | 'nodeHealth'
+  | 'isStale'
+  | 'maintenanceReason'
+  | 'nodeMaintenanceReason';
+
+/** An instance in the format of `agent/services`. The other formats are made from this one. */
+export function agentServiceShape(instance: Omit<ServiceInstance, NotInService>) {
+  const { id, service, tags, meta, port, weight, ...optional } = instance;
+  const {
+    givenAddress = '',
+    taggedAddresses,
+    warningWeight,
+    enableTagOverride,
+    ...unshown
+  } = optional;
+  void (unshown satisfies NoFields);
+  const TaggedAddresses = taggedAddressesOf({ address: givenAddress, port }, taggedAddresses);
   return {
     ID: id,
     Service: service,
     Tags: tags,
     Meta: meta,
     Port: port,
-    Address: instance.givenAddress ?? '',
+    Address: givenAddress,
     ...(TaggedAddresses !== undefined && { TaggedAddresses }),
-    Weights: weightsOf(instance),
-    EnableTagOverride: instance.enableTagOverride ?? false,
+    Weights: weightsOf(weight, warningWeight),
+    EnableTagOverride: enableTagOverride ?? false,
   };
 }
 
@@ -162,7 +189,9 @@ const noProxy = { MeshGateway: {}, Expose: {} };
 /** An instance in the format of `catalog/service`. */
 export function catalogServiceShape(instance: ServiceInstance, context: ShapeContext) {
   const member = context.member(instance.node);
-  const ServiceTaggedAddresses = taggedAddresses(instance);
+  const { ID, Service, Tags, Address, Port, ...details } = agentServiceShape(instance);
+  const { TaggedAddresses, Weights, Meta, EnableTagOverride, ...unshown } = details;
+  void (unshown satisfies NoFields);
   return {
     ID: nodeId(member ?? { name: instance.node, tags: new Map() }),
     Node: instance.node,
@@ -171,15 +200,15 @@ export function catalogServiceShape(instance: ServiceInstance, context: ShapeCon
     TaggedAddresses: member === undefined ? {} : addressesOf(member),
     NodeMeta: metaOf(member?.tags ?? new Map()),
     ServiceKind: '',
-    ServiceID: instance.id,
-    ServiceName: instance.service,
-    ServiceTags: instance.tags,
-    ServiceAddress: instance.givenAddress ?? '',
-    ...(ServiceTaggedAddresses !== undefined && { ServiceTaggedAddresses }),
-    ServiceWeights: weightsOf(instance),
-    ServiceMeta: instance.meta,
-    ServicePort: instance.port,
-    ServiceEnableTagOverride: instance.enableTagOverride ?? false,
+    ServiceID: ID,
+    ServiceName: Service,
+    ServiceTags: Tags,
+    ServiceAddress: Address,
+    ...(TaggedAddresses !== undefined && { ServiceTaggedAddresses: TaggedAddresses }),
+    ServiceWeights: Weights,
+    ServiceMeta: Meta,
+    ServicePort: Port,
+    ServiceEnableTagOverride: EnableTagOverride,
     ServiceProxy: noProxy,
     ServiceConnect: {},
     ...indexes(context.indexOf(instance)),

@@ -4,6 +4,7 @@ import { isIPv6 } from 'node:net';
 
 import { summaryOf } from '../../checks/check-spec.ts';
 import type { CheckSpec } from '../../checks/check-spec.ts';
+import { definedFields } from '../../model/every-field.ts';
 import {
   isServiceAddress,
   nodeRecordId,
@@ -164,6 +165,8 @@ export function resolveNodeRecord(
   return resolveRecord(names, input, setting);
 }
 
+type SetWhileRunning = 'checks' | 'nodeHealth' | 'maintenanceReason' | 'nodeMaintenanceReason';
+
 function resolveRecord(
   names: Pick<ServiceRecord, 'service' | 'id'>,
   input: Partial<ServiceInput>,
@@ -172,7 +175,7 @@ function resolveRecord(
   const given = readOptions(serviceOptions, { ...input, zone: input.zone ?? zone });
   const { address, port, tags, meta, taggedAddresses, warningWeight, restartGraceMs } = given;
   demandLimits(tags, meta, limits);
-  const record = {
+  const record = definedFields<Omit<ServiceRecord, SetWhileRunning>>({
     ...names,
     address,
     port,
@@ -182,11 +185,11 @@ function resolveRecord(
     zone: given.zone,
     mode: given.mode,
     // A record omits these fields if they have their defaults.
-    ...(taggedAddresses.size > 0 && { taggedAddresses }),
-    ...(warningWeight !== undefined && { warningWeight }),
-    ...(restartGraceMs > 0 && { restartGraceMs }),
-    ...(given.enableTagOverride && { enableTagOverride: true }),
-  };
+    taggedAddresses: taggedAddresses.size > 0 ? taggedAddresses : undefined,
+    warningWeight,
+    restartGraceMs: restartGraceMs > 0 ? restartGraceMs : undefined,
+    enableTagOverride: given.enableTagOverride || undefined,
+  });
   const own = { address: address === '' ? nodeAddress : address, port };
   const checks = resolveChecks(given.checks, own, limits);
   demandSize({ ...record, checks: checks.specs.map(asCritical) }, limits);
