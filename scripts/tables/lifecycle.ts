@@ -2,7 +2,16 @@
 
 import { lifecycleMachine } from '../../src/machines/lifecycle-machine.ts';
 import { code, tableOf } from './markdown.ts';
-import { diagramOf } from './state-diagram.ts';
+import { changesOf, diagramOf } from './state-diagram.ts';
+
+/** The diagram for the README. It leaves out how a member is forgotten, and how a leave overtakes or is undone. */
+export function lifecycleSketch(): string {
+  const changes = changesOf(lifecycleMachine).filter(
+    ({ from, to, event }) =>
+      to !== 'none' && event !== 'join-intent' && (from !== 'none' || to === 'alive'),
+  );
+  return ['```mermaid', `${diagramOf(lifecycleMachine, changes)}  direction LR`, '```'].join('\n');
+}
 
 export function lifecycleTable(): string {
   const rows = Object.entries(lifecycleMachine.states).map(([name, { description = '' }]) => [

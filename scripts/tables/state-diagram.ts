@@ -23,9 +23,9 @@ export function changesOf(machine: AnyStateMachine): readonly Change[] {
 }
 
 /** One arrow from each state to each other that it leads to, with all the events that do it. */
-export function diagramOf(machine: AnyStateMachine): string {
+export function diagramOf(machine: AnyStateMachine, changes = changesOf(machine)): string {
   const arrows = new Map<string, Set<string>>();
-  for (const { from, to, event } of changesOf(machine)) {
+  for (const { from, to, event } of changes) {
     const arrow = `${from} --> ${to}`;
     arrows.set(arrow, (arrows.get(arrow) ?? new Set()).add(event));
   }

@@ -6,7 +6,7 @@ import { conformanceTable } from './conformance.ts';
 import { consulDifferencesTable } from './consul-differences.ts';
 import { dropReasonsTable } from './drop-reasons.ts';
 import { errorsTable } from './errors.ts';
-import { lifecycleTable } from './lifecycle.ts';
+import { lifecycleSketch, lifecycleTable } from './lifecycle.ts';
 import { nodeLimitsTable, registryLimitsTable, timingTable } from './limits.ts';
 import { metricsTable } from './metrics.ts';
 import { optionsTable } from './options.ts';
@@ -26,6 +26,7 @@ export const tables: Readonly<Record<string, () => string>> = {
   errors: errorsTable,
   'etcd-options': () => optionsTable(['backends/etcd/connect-etcd.ts', 'EtcdOptions']),
   lifecycle: lifecycleTable,
+  'lifecycle-sketch': lifecycleSketch,
   metrics: metricsTable,
   'node-limits': nodeLimitsTable,
   'node-options': () => optionsTable(['node/options/node-options.ts', 'NodeOptions']),
