@@ -16,6 +16,9 @@ export const trials = {
   "the user's RxJS and XState": consumer('streams-and-machines.mjs'),
   '`fetch`, undici 7': consumer('fetch.mjs', 'undici'),
   '`fetch`, undici 8': consumer('fetch.mjs', 'undici-8'),
+  'sockets by name': sockets,
+  'sockets by name, under TLS': (project) => sockets(project, 'tls'),
+  'gRPC client and server': consumer('grpc.mjs'),
   'Fastify 4': consumer('fastify.mjs', 'fastify-4'),
   'simulator, fast-check 5': consumer('property.mjs', 'fast-check-5'),
   'agent and subcommands': subcommands,
@@ -33,6 +36,15 @@ function consumer(file, peer) {
     await program.says(/^whole$/m);
     await program.succeeds();
   };
+}
+
+async function sockets(project, ...args) {
+  for (const file of ['ca.pem', 'server.pem', 'server-key.pem']) {
+    project.write(file, readFileSync(join(root, 'test/support/tls', file)));
+  }
+  const program = project.start('sockets.mjs', ...args);
+  await program.says(/^whole$/m);
+  await program.succeeds();
 }
 
 async function twoServers(project, code, greeting) {

@@ -10,6 +10,7 @@ import { Router } from '../router.ts';
 import { ChoosingSocket } from './choosing-socket.ts';
 import type { Route } from './dial.ts';
 import { EarlySocket } from './early-socket.ts';
+import { demandSocketInternals } from './node-internals.ts';
 import type { ServiceSocket } from './service-socket.ts';
 
 /** Maximum number of different sets of options whose `Router` is kept for one registry. */
@@ -87,6 +88,7 @@ export function connect(
 }
 
 function routeOf(registry: ServiceReader, name: string, options: ConnectOptions): Route {
+  demandSocketInternals();
   demandRegistry(registry, 'resolve');
   refuseUnknown('', options, optionNames);
   const { rendezvousKey: key } = options;

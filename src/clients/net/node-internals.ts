@@ -6,9 +6,20 @@
 
 import { Socket } from 'node:net';
 
+import { FolkmootError } from '../../model/error.ts';
+
 interface Internals {
   readonly _handle?: object | null;
   _undestroy(this: Socket): void;
+}
+
+/** @throws FolkmootError `ERR_STATE` if the runtime lacks a part, because a socket could then hang in silence. */
+export function demandSocketInternals(): void {
+  const plain = new Socket();
+  const missing = ['_handle', '_parent', '_undestroy'].find((name) => !(name in plain));
+  if (missing === undefined) return;
+  const message = `folkmoot/net needs the private member ${missing} of net.Socket, which this runtime lacks. Update Folkmoot, or connect to the address that registry.pick() returns.`;
+  throw new FolkmootError('ERR_STATE', message, { state: 'unsupported' });
 }
 
 /** Whether a TLS socket has taken over the socket's handle. It keeps that handle, so the handle must not be replaced. */

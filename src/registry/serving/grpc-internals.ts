@@ -2,6 +2,15 @@
 
 import { Server } from 'node:net';
 
+/** Names the private fields that this version of grpc-js lacks, in a sentence. `undefined` if it has both. */
+export function missingFieldsOf(server: object): string | undefined {
+  const missing = ['http2Servers', 'handlers'].filter(
+    (field) => keysOf(server, field) === undefined,
+  );
+  if (missing.length === 0) return undefined;
+  return `This version of @grpc/grpc-js lacks a private field that Folkmoot reads (${missing.join(', ')}).`;
+}
+
 /** The HTTP/2 servers that listen for a gRPC server, or `undefined` if this version of grpc-js does not show them. */
 export function listenersOf(server: object): readonly Server[] | undefined {
   return keysOf(server, 'http2Servers')?.filter(

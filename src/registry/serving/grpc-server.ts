@@ -6,7 +6,7 @@ import { optionError } from '../../model/option-error.ts';
 import { GracefulClose } from './graceful-close.ts';
 import { GrpcHealthService } from './grpc-health-service.ts';
 import type { MethodTable } from './grpc-health-service.ts';
-import { listenersOf, onListenerAdded } from './grpc-internals.ts';
+import { listenersOf, missingFieldsOf, onListenerAdded } from './grpc-internals.ts';
 import { GrpcStatus } from './grpc-status.ts';
 import { grpcProgressInterceptor } from './progress.ts';
 import type { GrpcServer, ServeOptions } from './serve-options.ts';
@@ -34,8 +34,15 @@ export function grpcEndpoint(server: FullServer, options: ServeOptions): Endpoin
     const remedy = 'In a gRPC server, call withDeadlineOf(call, work) in the handlers.';
     throw optionError('deadlines', deadlines, remedy);
   }
+  const missing = missingFieldsOf(server);
   if (listenersOf(server) === undefined && port === undefined) {
-    throw optionError('port', port, 'Give the port that bindAsync has reported.');
+    throw optionError('port', port, `${missing} Give the port that bindAsync has reported.`);
+  }
+  if (missing !== undefined) {
+    process.emitWarning(
+      `${missing} The server runs, with the limits that docs/operations/PACKAGING.md#private-apis names.`,
+      'FolkmootWarning',
+    );
   }
   const shared = (): PreparedServer => (server[prepared] ??= new PreparedServer(server));
   return {
