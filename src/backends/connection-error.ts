@@ -1,11 +1,21 @@
-/** Builds the error for a failed first connection, with advice that matches the cause. */
+/** Tells the failures of a server apart, and gives advice that matches the cause. */
 
 import { reasonOf } from '../model/check-result.ts';
 import { FolkmootError } from '../model/error.ts';
 
+/** The server has no room for a write. It still deletes entries and renews leases. */
+export class FullError extends Error {}
+
+const aboutCertificate = /certificate|handshake failure|unknown ca/;
+
+/** Whether a server is there, but does not accept this registry, or is not accepted by it. */
+export function isRefusal(error: unknown): boolean {
+  return FolkmootError.is(error) || aboutCertificate.test(reasonOf(error));
+}
+
 const remedies: readonly (readonly [RegExp, string])[] = [
   [/wrong version number|packet length too long/, 'It does not speak TLS at this port.'],
-  [/certificate|handshake failure/, 'Check the option tls, and the certificates that it names.'],
+  [aboutCertificate, 'Check the option tls, and the certificates that it names.'],
   [/ENOTFOUND|EAI_AGAIN/, 'Check its host name.'],
   [/ECONNREFUSED|UNREACH|ETIMEDOUT|not answer|no answer/, 'Check that it runs, and its address.'],
   [

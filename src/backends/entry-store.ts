@@ -2,11 +2,12 @@
 
 import { isDeepStrictEqual } from 'node:util';
 
-import { nameKey, recordStatus } from '../model/service.ts';
+import { nameKey } from '../model/service.ts';
 import type { ServiceRecord } from '../model/service.ts';
 import type { KnownService } from '../registry/view/catalogue-store.ts';
 import type { Entries, Entry } from './backend.ts';
 import type { HoldWindow } from './hold-window.ts';
+import { isHealthy } from './offered.ts';
 
 export interface Stored {
   readonly key: string;
@@ -19,11 +20,16 @@ export interface Stored {
   readonly instead?: Entry | undefined;
 }
 
+/** For each node, the service ids and the keys of its entries that have changed. */
+export type Changed = Map<string, Set<string>>;
+
 type Window = Pick<HoldWindow, 'isOpen' | 'uptimeMs'>;
 
 export class EntryStore {
   readonly #byKey = new Map<string, Stored>();
   readonly #byNode = new Map<string, Set<string>>();
+  readonly #byId = new Map<string, Set<string>>();
+  readonly #byEndpoint = new Map<string, Set<string>>();
   /** Maps each service name to the keys of its entries. {@link nameKey} makes names case-insensitive, as in Consul. */
   readonly #byService = new Map<string, Set<string>>();
   /** Maps each TTL in milliseconds to the keys of the entries that have this TTL. */
@@ -53,21 +59,21 @@ export class EntryStore {
     return [...this.#byTtl.keys()].reduce((a, b) => Math.min(a, b), Infinity);
   }
 
-  get all(): Iterable<Stored> {
-    return this.#byKey.values();
+  /** The entries of a node: all of them, or those with one of these service ids. */
+  of(node: string, ids?: Iterable<string>): readonly Stored[] {
+    const wanted =
+      ids ?? new Set(this.#listed(this.#byNode.get(node)).map(({ known }) => known.id));
+    return [...wanted].flatMap((id) => this.#listed(this.#byId.get(idKey(node, id))));
   }
 
-  get(key: string): Stored | undefined {
-    return this.#byKey.get(key);
+  /** The entries with the service name, the address and the port of `record`. */
+  at(record: ServiceRecord): readonly Stored[] {
+    return this.#listed(this.#byEndpoint.get(endpointKey(record)));
   }
 
-  of(node: string): readonly Stored[] {
-    return this.#listed(this.#byNode.get(node));
-  }
-
-  /** Replaces the entries of one service, or of all services. Returns the nodes whose entries changed. */
-  replace(entries: Entries, service?: string): ReadonlySet<string> {
-    const changed = new Set<string>();
+  /** Replaces the entries of one service, or of all services. */
+  replace(entries: Entries, service?: string): Changed {
+    const changed: Changed = new Map();
     const before =
       service === undefined ? this.#byKey.keys() : (this.#byService.get(nameKey(service)) ?? []);
     for (const key of before) if (!entries.has(key)) this.#drop(key, changed);
@@ -75,9 +81,9 @@ export class EntryStore {
     return changed;
   }
 
-  /** Drops the entries of every service that is not in `names`. Returns the nodes whose entries changed. */
-  keepServices(names: ReadonlySet<string>): ReadonlySet<string> {
-    const changed = new Set<string>();
+  /** Drops the entries of every service that is not in `names`. */
+  keepServices(names: ReadonlySet<string>): Changed {
+    const changed: Changed = new Map();
     const kept = new Set(Array.from(names, nameKey));
     for (const [service, keys] of this.#byService) {
       if (!kept.has(service)) for (const key of keys) this.#drop(key, changed);
@@ -85,16 +91,16 @@ export class EntryStore {
     return changed;
   }
 
-  set(key: string, entry: Entry | undefined): ReadonlySet<string> {
-    const changed = new Set<string>();
+  set(key: string, entry: Entry | undefined): Changed {
+    const changed: Changed = new Map();
     if (entry === undefined) this.#drop(key, changed);
     else this.#put(key, entry, changed);
     return changed;
   }
 
   /** Drops each entry that has been held since `heldAt` or longer, or replaces it with the server's entry. */
-  release(heldAt: number): ReadonlySet<string> {
-    const changed = new Set<string>();
+  release(heldAt: number): Changed {
+    const changed: Changed = new Map();
     for (const [key, at] of this.#heldAt) {
       if (at > heldAt) continue;
       const instead = this.#byKey.get(key)?.instead;
@@ -104,58 +110,64 @@ export class EntryStore {
     return changed;
   }
 
-  #put(key: string, entry: Entry, changed: Set<string>): void {
+  #put(key: string, entry: Entry, changed: Changed): void {
     const before = this.#byKey.get(key);
     if (before !== undefined && isLoss(before, entry) && this.#hold(before, entry, changed)) return;
     this.#write(key, entry, changed);
   }
 
-  #write(key: string, entry: Entry, changed: Set<string>): void {
+  #write(key: string, entry: Entry, changed: Changed): void {
     const before = this.#byKey.get(key);
     const known = knownOf(entry, before);
-    this.#unlist(before);
-    this.#byKey.set(key, { key, entry, known, isHeld: false });
-    list(this.#byNode, entry.node, key);
-    list(this.#byTtl, entry.ttlMs ?? Infinity, key);
-    list(this.#byService, nameKey(entry.record.service), key);
+    const stored = { key, entry, known, isHeld: false };
+    this.#byKey.set(key, stored);
+    this.#reindex(key, before?.entry, entry);
     if (before !== undefined && before.known === known && isSame(before, entry)) return;
-    changed.add(entry.node);
-    if (before !== undefined) changed.add(before.entry.node);
+    note(changed, stored);
+    if (before !== undefined) note(changed, before);
   }
 
-  #drop(key: string, changed: Set<string>): void {
+  #drop(key: string, changed: Changed): void {
     const stored = this.#byKey.get(key);
     if (stored !== undefined && !this.#hold(stored, undefined, changed)) this.#delete(key, changed);
   }
 
-  #delete(key: string, changed: Set<string>): void {
+  #delete(key: string, changed: Changed): void {
     const stored = this.#byKey.get(key);
     if (stored === undefined) return;
-    this.#unlist(stored);
+    this.#reindex(key, stored.entry, undefined);
     this.#byKey.delete(key);
-    changed.add(stored.entry.node);
+    note(changed, stored);
   }
 
   /**
    * Keeps an entry that has vanished from the server, if the window is open. Returns whether the entry was kept. An
    * entry with `epoch` 0 is never kept. It comes from other software, which might not write the entry again.
    */
-  #hold(stored: Stored, instead: Entry | undefined, changed: Set<string>): boolean {
+  #hold(stored: Stored, instead: Entry | undefined, changed: Changed): boolean {
     const { key, entry, isHeld } = stored;
     if (entry.epoch === 0 || !entry.isAlive || !(isHeld || this.#window.isOpen)) return false;
     this.#byKey.set(key, { ...stored, isHeld: true, instead });
     if (isHeld) return true;
     this.#heldAt.set(key, this.#window.uptimeMs);
-    changed.add(entry.node);
+    note(changed, stored);
     return true;
   }
 
-  #unlist(stored: Stored | undefined): void {
-    if (stored === undefined) return;
-    this.#heldAt.delete(stored.key);
-    unlist(this.#byNode, stored.entry.node, stored.key);
-    unlist(this.#byTtl, stored.entry.ttlMs ?? Infinity, stored.key);
-    unlist(this.#byService, nameKey(stored.entry.record.service), stored.key);
+  /** A key keeps its position where it stays, because the order decides between entries with the same id. */
+  #reindex(key: string, before: Entry | undefined, now: Entry | undefined): void {
+    const move = <T>(index: Map<T, Set<string>>, nameOf: (entry: Entry) => T): void => {
+      const [from, to] = [before && nameOf(before), now && nameOf(now)];
+      if (from === to) return;
+      if (from !== undefined) unlist(index, from, key);
+      if (to !== undefined) list(index, to, key);
+    };
+    this.#heldAt.delete(key);
+    move(this.#byNode, ({ node }) => node);
+    move(this.#byId, ({ node, record }) => idKey(node, record.id));
+    move(this.#byEndpoint, ({ record }) => endpointKey(record));
+    move(this.#byService, ({ record }) => nameKey(record.service));
+    move(this.#byTtl, ({ ttlMs }) => ttlMs ?? Infinity);
   }
 
   #listed(keys: Iterable<string> = []): readonly Stored[] {
@@ -175,8 +187,17 @@ function isLoss({ entry: known, instead }: Stored, entry: Entry): boolean {
   return isOlder && isHealthy(known.record) && !isHealthy(entry.record);
 }
 
-function isHealthy(record: ServiceRecord): boolean {
-  return record.mode === 'serving' && recordStatus(record) !== 'critical';
+function idKey(node: string, id: string): string {
+  return `${node.length} ${node}${id}`;
+}
+
+function endpointKey({ port, address, service }: ServiceRecord): string {
+  return `${port} ${address} ${service}`;
+}
+
+function note(changed: Changed, { key, entry }: Stored): void {
+  list(changed, entry.node, entry.record.id);
+  list(changed, entry.node, key);
 }
 
 function knownOf({ record, version, epoch }: Entry, before: Stored | undefined): KnownService {

@@ -8,9 +8,11 @@ import { recordStatus, weightOf } from '../model/service.ts';
 
 /** Whether an instance accepts requests and has a port. */
 export function isOffered(record: ServiceRecord): boolean {
-  const { mode, port } = record;
-  const status = recordStatus(record);
-  return (
-    mode === 'serving' && port > 0 && status !== 'critical' && weightOf({ ...record, status }) > 0
-  );
+  const weight = weightOf({ ...record, status: recordStatus(record) });
+  return isHealthy(record) && record.port > 0 && weight > 0;
+}
+
+/** Whether readers that use Folkmoot resolve an instance. */
+export function isHealthy(record: ServiceRecord): boolean {
+  return record.mode === 'serving' && recordStatus(record) !== 'critical';
 }

@@ -12,6 +12,9 @@ import type { CheckOutput, ServiceRecord } from '../model/service.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { decodeServiceRecord } from '../wire/service-record.ts';
 import type { Backend, Entry } from './backend.ts';
+import { FullError } from './connection-error.ts';
+import type { Stored } from './entry-store.ts';
+import { isHealthy } from './offered.ts';
 import type { ServerView } from './server-view.ts';
 import type { WritePatience } from './write-patience.ts';
 
@@ -44,6 +47,10 @@ interface Own {
   isSeen: boolean;
   /** Whether a newer process with the same node name has overwritten the entry. */
   isTaken: boolean;
+  /** Whether the server may have a version of the entry that readers take for healthy. */
+  mayLookHealthy: boolean;
+  /** Whether the server has refused to list the instance as unhealthy. The entry is then deleted, and not renewed. */
+  isOut: boolean;
   writing: Promise<void> | undefined;
 }
 
@@ -66,18 +73,20 @@ export class OwnEntries {
     this.#version += 1;
     own.record = body === null ? null : this.#decoded(id, body);
     own.version = this.#version;
+    own.isOut &&= own.record === null || !isHealthy(own.record);
     this.#show(own);
     const isWithdrawal = before !== null && own.record?.mode !== 'serving';
     try {
       await this.#options.patience.wait(this.#write(own), isWithdrawal);
-      return { ok: true, value: { kind: 'put-services', version: own.version, complete: true } };
     } catch (error) {
       if (!FolkmootError.is(error)) throw error;
       // The server refused the write. If the service is new, forget the service.
       // If the service already existed, the caller restores the old record.
       if (before === null) this.#forget(own);
-      return { ok: false, error: error.toRecord() };
+      const isWithdrawn = isWithdrawal && own.isOut && !own.mayLookHealthy;
+      if (!isWithdrawn) return { ok: false, error: error.toRecord() };
     }
+    return { ok: true, value: { kind: 'put-services', version: own.version, complete: true } };
   }
 
   /**
@@ -86,7 +95,7 @@ export class OwnEntries {
    * @throws if the connection is lost.
    */
   async renew(signal: AbortSignal): Promise<void> {
-    const entries = this.#entries((own) => own.written > 0);
+    const entries = this.#entries((own) => own.written > 0 && !own.isOut);
     this.#unwrite(await this.#options.backend.renew(entries, signal));
   }
 
@@ -115,17 +124,17 @@ export class OwnEntries {
 
   /** Deletes the entries of earlier processes with the same node name. If a deletion fails, the entry expires. */
   async removeFormerLife(): Promise<void> {
-    const { session, node, backend } = this.#options;
+    const { session, view, backend } = this.#options;
     const signal = session();
     if (signal === undefined || backend.isNameShared) return;
-    await this.#removeLeft((entry) => entry.node === node, signal);
+    await this.#removeLeft(view.leftOver(), signal);
   }
 
   /** Called when the server reports a change to an entry that has this registry's node name. */
-  seen(): void {
-    const entries = this.#options.view.ownEntries();
-    for (const own of this.#byId.values()) {
-      if (own.record !== null) this.#seen(own, entries.get(own.id));
+  seen(ids: Iterable<string>): void {
+    for (const id of ids) {
+      const own = this.#byId.get(id);
+      if (own?.record) this.#seen(own, this.#options.view.ownEntry(id));
     }
   }
 
@@ -178,6 +187,8 @@ export class OwnEntries {
       entry: undefined,
       isSeen: false,
       isTaken: false,
+      mayLookHealthy: false,
+      isOut: false,
       writing: undefined,
     };
     this.#byId.set(id, own);
@@ -258,28 +269,50 @@ export class OwnEntries {
     const entry = { node, record, epoch, version, ...lease, outputs: await outputs(id) };
     own.isSeen = false;
     own.entry = entry;
-    await backend.put(entry, signal);
+    own.mayLookHealthy ||= isHealthy(record);
+    try {
+      await backend.put(entry, signal);
+    } catch (error) {
+      const isRefused = FolkmootError.is(error) || error instanceof FullError;
+      const isMisleading = own.mayLookHealthy && !isHealthy(record) && own.version === version;
+      if (isRefused && isMisleading) await this.#takeOut(own, entry, signal, error);
+      throw error;
+    }
+    own.mayLookHealthy = isHealthy(record);
+    own.isOut = false;
     // Write the new entry before deleting an earlier process's entry, so that the service is always listed.
     await this.#removeFormer(record, signal);
   }
 
-  /** Prevents a duplicate instance: deletes entries that earlier processes wrote for this service, address and port. */
-  async #removeFormer(record: ServiceRecord, signal: AbortSignal): Promise<void> {
-    const { service, address, port, id } = record;
-    // Delete nothing if the service has no port. Without a port, the service name and the address could also match the
-    // entry of another live process on this machine.
-    if (port === 0) return;
-    await this.#removeLeft(({ record: other, node }) => {
-      const isReplaced = node === this.#options.node && other.id === id;
-      const isHere = other.service === service && other.address === address && other.port === port;
-      return isHere && !isReplaced;
-    }, signal);
+  /** Deletes an entry that cannot be updated, so that it attracts no requests. The next successful write restores it. */
+  async #takeOut(own: Own, entry: Entry, signal: AbortSignal, cause: unknown): Promise<void> {
+    const { backend, log } = this.#options;
+    if (own.isTaken) return;
+    own.isOut = true;
+    await backend.remove(entry, signal);
+    own.mayLookHealthy = false;
+    const text = `an unhealthy instance is removed from ${backend.product} until its state can be written`;
+    log.warn({ id: own.id, reason: reasonOf(cause) }, text);
   }
 
-  /** Deletes the matching entries of earlier processes. If a deletion fails, the entry expires with its lease. */
-  async #removeLeft(isLeft: (entry: Entry) => boolean, signal: AbortSignal): Promise<void> {
+  /** Prevents a duplicate instance: deletes entries that earlier processes wrote for this service, address and port. */
+  async #removeFormer(record: ServiceRecord, signal: AbortSignal): Promise<void> {
+    const { view, node } = this.#options;
+    // Delete nothing if the service has no port. Without a port, the service name and the address could also match the
+    // entry of another live process on this machine.
+    if (record.port === 0) return;
+    const isReplaced = ({ entry }: Stored): boolean =>
+      entry.node === node && entry.record.id === record.id;
+    await this.#removeLeft(
+      view.leftOver(record).filter((stored) => !isReplaced(stored)),
+      signal,
+    );
+  }
+
+  /** Deletes entries of earlier processes. If a deletion fails, the entry expires with its lease. */
+  async #removeLeft(left: readonly Stored[], signal: AbortSignal): Promise<void> {
     const { backend, view, log } = this.#options;
-    for (const { key, entry } of view.leftBy(isLeft)) {
+    for (const { key, entry } of left) {
       try {
         await backend.remove(entry, signal);
         view.entry(key, undefined);

@@ -61,7 +61,7 @@ export class ServerConnection {
       clock,
       holdMs: ttlMs,
       log,
-      ownChanged: () => this.#own.seen(),
+      ownChanged: (ids) => this.#own.seen(ids),
     });
     const patience = new WritePatience(clock);
     backend.onAnswer?.(() => patience.answered());

@@ -13,7 +13,7 @@ import type { Random } from '../model/random.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { reasonOf } from '../model/check-result.ts';
 import type { Backend, Sink } from './backend.ts';
-import { connectionError } from './connection-error.ts';
+import { connectionError, isRefusal } from './connection-error.ts';
 import type { OwnEntries } from './own-entries.ts';
 import type { ServerView } from './server-view.ts';
 import type { WritePatience } from './write-patience.ts';
@@ -108,12 +108,12 @@ export class ServerLink {
       if (!isOpen && FolkmootError.is(this.#reason)) return refused(this.#reason);
       patience.end();
       const reason = reasonOf(this.#reason);
-      if (isOpen && !view.guard.freeze.isFrozen) {
-        const text = `The connection to ${backend.product} is lost: ${reason}. The last known services are kept until the connection is back.`;
-        view.lost(text);
+      if (isOpen) {
+        const text = `The connection to ${backend.product} is lost: ${reason.replace(/[.\s]+$/, '')}. The last known services are kept until the connection is back.`;
+        view.lost(text, isRefusal(this.#reason));
+        // Log every failed reconnect, because the reason can change, for example from a timeout to a wrong password.
+        log.warn({ reason }, `the connection to ${backend.product} is lost`);
       }
-      // Log every failed reconnect, because the reason can change, for example from a timeout to a wrong password.
-      if (isOpen) log.warn({ reason }, `the connection to ${backend.product} is lost`);
       if (now() - startedAt >= steadyMs) failures = 0;
       // Keep the delay short. A restarted server may have lost this registry's entries. Other registries drop those
       // entries unless this registry writes them again within one TTL.

@@ -6,6 +6,7 @@
 import { BehaviorSubject, Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import type { ServiceRecord } from '../model/service.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import type { Freeze } from '../registry/api.ts';
 import type { KnownService } from '../registry/view/catalogue-store.ts';
@@ -15,7 +16,7 @@ import type { InstanceState, Offer, ServiceChanges } from '../registry/view/serv
 import { currentAndChanges } from '../system/current-value.ts';
 import type { Entries, Entry, Sink } from './backend.ts';
 import { EntryStore } from './entry-store.ts';
-import type { Stored } from './entry-store.ts';
+import type { Changed, Stored } from './entry-store.ts';
 import { HoldWindow } from './hold-window.ts';
 import type { HoldWindowOptions } from './hold-window.ts';
 
@@ -26,13 +27,13 @@ export interface ServerViewOptions extends Omit<HoldWindowOptions, 'release'> {
   readonly epoch: number;
   readonly log: NodeLogger;
   /** Called when the server reports a change to an entry that has this registry's node name. */
-  ownChanged(this: void): void;
+  ownChanged(this: void, ids: ReadonlySet<string>): void;
 }
 
 const steady: Freeze = { isFrozen: false };
 
 export class ServerView implements RegistryView, Omit<Sink, 'current'> {
-  readonly index = new ServiceIndex((node) => this.#offer(node));
+  readonly index = new ServiceIndex((node, ids) => this.#offer(node, ids));
   readonly #options: ServerViewOptions;
   readonly #window: HoldWindow;
   readonly #store: EntryStore;
@@ -118,17 +119,29 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   setOwn(id: string, known: KnownService | undefined): void {
     if (known === undefined) this.#own.delete(id);
     else this.#own.set(id, known);
-    this.#refresh([this.#options.self]);
+    this.#refresh(new Map([[this.#options.self, new Set([id])]]));
   }
 
   /** Marks all entries as stale after the connection to the server is lost. `text` tells the user why. */
-  lost(text: string): void {
-    if (this.#state.isFrozen) return;
+  lost(text: string, isRefused: boolean): void {
+    const state = this.#state;
+    if (state.isFrozen) {
+      const { isRefused: wasRefused = false, ...rest } = state;
+      if (isRefused !== wasRefused) this.#enter({ ...rest, text, ...(isRefused && { isRefused }) });
+      return;
+    }
     const members = [...this.#store.nodes].filter((node) => node !== this.#options.self);
     const since = this.#options.clock.now();
     this.#freezes += 1;
     this.#window.lost();
-    this.#enter({ isFrozen: true, reason: 'disconnected', text, since, members });
+    this.#enter({
+      isFrozen: true,
+      reason: 'disconnected',
+      text,
+      since,
+      members,
+      ...(isRefused && { isRefused }),
+    });
   }
 
   /** Records that a watch has ended, and that the entries are being read again. */
@@ -142,24 +155,17 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     if (this.#state.isFrozen) this.#enter(steady);
   }
 
-  /** Returns the server's entries that have this registry's node name, keyed by service id. */
-  ownEntries(): ReadonlyMap<string, Entry> {
-    const entries = new Map<string, Entry>();
-    for (const { entry, isHeld } of this.#store.of(this.#options.self)) {
-      const other = entries.get(entry.record.id);
-      if (!isHeld && (other === undefined || entry.epoch > other.epoch)) {
-        entries.set(entry.record.id, entry);
-      }
-    }
-    return entries;
+  /** Returns the server's newest entry that has this registry's node name and this service id. */
+  ownEntry(id: string): Entry | undefined {
+    const stored = this.#store.of(this.#options.self, [id]).filter(({ isHeld }) => !isHeld);
+    return stored.map(({ entry }) => entry).sort((a, b) => b.epoch - a.epoch)[0];
   }
 
-  /** Returns the entries that come from earlier processes and match `isFormer`. */
-  leftBy(isFormer: (entry: Entry) => boolean): readonly Stored[] {
-    const { epoch } = this.#options;
-    return [...this.#store.all].filter(
-      ({ entry }) => entry.epoch > 0 && entry.epoch < epoch && isFormer(entry),
-    );
+  /** Returns what earlier processes have left: at the address and port of `record`, or else under this node name. */
+  leftOver(record?: ServiceRecord): readonly Stored[] {
+    const { epoch, self } = this.#options;
+    const stored = record === undefined ? this.#store.of(self) : this.#store.at(record);
+    return stored.filter(({ entry }) => entry.epoch > 0 && entry.epoch < epoch);
   }
 
   isOwn(id: string): boolean {
@@ -179,27 +185,37 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
 
   #enter(state: Freeze): void {
     this.#state = state;
-    this.#refresh(this.#store.nodes);
+    this.#emit(this.index.refresh(this.#store.nodes));
     this.#freeze.next(state);
   }
 
-  #commit(nodes: ReadonlySet<string>): void {
-    if (nodes.size === 0) return;
-    this.#refresh(nodes);
-    const { self, ownChanged } = this.#options;
-    if (nodes.has(self)) ownChanged();
+  #commit(changed: Changed): void {
+    this.#refresh(changed);
+    const own = changed.get(this.#options.self);
+    if (own !== undefined) this.#options.ownChanged(own);
   }
 
-  #refresh(nodes: Iterable<string>): void {
-    const services = this.index.refresh(nodes);
+  #refresh(changed: Changed): void {
+    const idsOf = (node: string): ReadonlySet<string> => {
+      const ids = changed.get(node) ?? [];
+      // A duplicate of a changed entry may have been listed under its key.
+      return new Set([...ids, ...this.#store.of(node, ids).map(({ key }) => key)]);
+    };
+    this.#emit(this.index.refresh(changed.keys(), idsOf));
+  }
+
+  #emit(services: ServiceChanges): void {
     if (services.size > 0) this.#changed.next(services);
   }
 
-  #offer(node: string): Offer {
-    const listed = this.#listed(node);
+  #offer(node: string, ids?: ReadonlySet<string>): Offer {
+    const listed = this.#listed(node, ids);
     const services = new Map([...listed].map(([id, { known }]) => [id, known]));
     const { self, epoch } = this.#options;
-    if (node === self) for (const [id, known] of this.#own) services.set(id, known);
+    for (const id of node === self ? (ids ?? this.#own.keys()) : []) {
+      const known = this.#own.get(id);
+      if (known !== undefined) services.set(id, known);
+    }
     return {
       services,
       stateOf: (known): InstanceState => {
@@ -221,11 +237,11 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
    * between Consul agents. If Folkmoot wrote both entries, only the newer entry is listed. If other software wrote the
    * duplicate, the duplicate is listed under its key on the server.
    */
-  #listed(node: string): ReadonlyMap<string, Stored> {
+  #listed(node: string, ids?: ReadonlySet<string>): ReadonlyMap<string, Stored> {
     const { self, epoch } = this.#options;
     const listed = new Map<string, Stored>();
     const others: Stored[] = [];
-    for (const stored of this.#store.of(node)) {
+    for (const stored of this.#store.of(node, ids)) {
       const { entry, known } = stored;
       // Skip this registry's own entries, because the view takes them from `#own`.
       if (node === self && entry.epoch === epoch) continue;

@@ -255,6 +255,8 @@ export class Registrar {
     const result = await this.#announce(registered, awaitSpread);
     if (result.ok) return done;
     registered.state = before;
+    // A backend repeats its latest write, so the refused mode would otherwise take effect later.
+    if (result.error.code === 'ERR_BACKEND') this.#publish(registered);
     return result;
   }
 

@@ -158,6 +158,8 @@ export type Freeze =
       readonly reason: 'mass-failure' | 'paused' | 'disconnected';
       /** The reason as human-readable text. */
       readonly text: string;
+      /** Set while the server refuses this registry, for example its token or certificate. `text` has the cause. */
+      readonly isRefused?: boolean;
       /** When the freeze began, in Unix milliseconds. */
       readonly since: number;
       /** The names of the failed members whose services are kept. */

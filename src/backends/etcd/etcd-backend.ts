@@ -1,6 +1,7 @@
 /** The backend for etcd. All entries of a registry share one lease, so they vanish when the lease expires. */
 
 import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
+import { FullError } from '../connection-error.ts';
 import { isOfNewerProcess } from '../entry-json.ts';
 import { unbracketed } from '../../checks/tls-options.ts';
 import { isLoopback } from '../../model/address.ts';
@@ -9,7 +10,7 @@ import { isUnknownLease, refusal } from './etcd-client.ts';
 import { base64, deletionOf, putOf, textOf } from './etcd-keys.ts';
 import { endpointKey, endpointValue, serviceKey, serviceValue } from './etcd-layout.ts';
 import { EtcdReader } from './etcd-reader.ts';
-import type { EtcdReaderOptions } from './etcd-reader.ts';
+import type { EtcdReaderOptions, RangeAnswer } from './etcd-reader.ts';
 
 /** Maximum number of operations in one transaction. This is etcd's default limit. */
 const operationsMax = 128;
@@ -31,7 +32,7 @@ interface MembersAnswer {
 
 interface ReadsAnswer {
   readonly responses?: readonly {
-    readonly response_range: { readonly kvs?: readonly KeyValue[] };
+    readonly response_range: RangeAnswer;
   }[];
 }
 
@@ -43,6 +44,8 @@ export class EtcdBackend implements Backend {
   readonly #reader: EtcdReader;
   /** The etcd keys that were written for each service, indexed by service id. */
   readonly #written = new Map<string, Written>();
+  /** The ids of the services that could not be deleted. */
+  readonly #undeleted = new Set<string>();
   #lease: Promise<string> | undefined;
 
   constructor(client: EtcdClient, options: EtcdReaderOptions) {
@@ -106,6 +109,7 @@ export class EtcdBackend implements Backend {
     }
     if (answer.status >= 300) throw refusal('kv/txn', answer);
     this.#written.set(id, { keys: new Set([key]), lease });
+    this.#undeleted.delete(id);
     return true;
   }
 
@@ -119,18 +123,36 @@ export class EtcdBackend implements Backend {
         ? { target: 'MOD', mod_revision: `${entry.version}` }
         : { target: 'LEASE', lease: own.lease };
     const compare = [{ key: base64(key), ...condition }];
-    const success = [...(own?.keys ?? [key])].flatMap((each) => this.#deletions(each));
-    await this.#client.ask('kv/txn', { compare, success }, signal);
-    if (own !== undefined) this.#written.delete(entry.record.id);
+    const keys = [...(own?.keys ?? [key])].flatMap((each) => this.#bothKeys(each));
+    if (own !== undefined) this.#undeleted.add(entry.record.id);
+    try {
+      await this.#client.ask('kv/txn', { compare, success: keys.map(deletionOf) }, signal);
+    } catch (error) {
+      if (!(error instanceof FullError) || own === undefined) throw error;
+      for (const each of keys) await this.#deleteAlone(each, own.lease, signal);
+    }
+    if (own === undefined) return;
+    this.#written.delete(entry.record.id);
+    this.#undeleted.delete(entry.record.id);
+  }
+
+  /** Deletes a key of this lease without a transaction. Past its quota, etcd 3.4 refuses even those that only delete. */
+  async #deleteAlone(key: string, lease: string, signal: AbortSignal): Promise<void> {
+    const range = { key: base64(key) };
+    const { kvs } = (await this.#client.ask('kv/range', range, signal)) as RangeAnswer;
+    if (kvs?.[0]?.lease === lease) await this.#client.ask('kv/deleterange', range, signal);
   }
 
   async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
     const pending = this.#lease;
-    if (pending === undefined) {
+    // The write that has asked for a lease reports the failure.
+    const lease = await pending?.catch(() => undefined);
+    // etcd renews leases even for a user who may not delete their keys. Only expiry removes these keys.
+    const isUnwanted = entries.length === 0 && this.#undeleted.size > 0;
+    if (lease === undefined || isUnwanted) {
       await this.#reader.probe(signal);
       return entries;
     }
-    const lease = await pending;
     const answer = await this.#client.ask('lease/keepalive', { ID: lease }, signal);
     // `keepalive` is a streaming method, so etcd wraps the response in a `result` object.
     const { result } = answer as { readonly result?: { readonly TTL?: string } };
@@ -140,7 +162,7 @@ export class EtcdBackend implements Backend {
   }
 
   async audit({ entries, has }: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
-    const lease = await this.#lease;
+    const lease = await this.#lease?.catch(() => undefined);
     if (lease === undefined) return [];
     const { prefixes } = this.#options;
     const answer = await this.#client.ask('lease/timetolive', { ID: lease, keys: true }, signal);

@@ -4,6 +4,7 @@
  */
 
 import type { Login } from '../access-options.ts';
+import { FullError } from '../connection-error.ts';
 import { firstLine, HttpServers, jsonOf } from '../http-servers.ts';
 import type { ServerAnswer, HttpRequest } from '../http-servers.ts';
 import { objectOf, parseJson } from '../entry-json.ts';
@@ -91,10 +92,7 @@ export class EtcdClient {
   /** Like `ask`, but returns the raw response, even for a refusal. */
   async send(method: string, body: object, signal: AbortSignal): Promise<ServerAnswer> {
     const token = this.#login === undefined ? undefined : this.#logIn(signal);
-    const answer = await this.#send(method, body, signal, await token).catch((error: unknown) => {
-      this.#token = undefined;
-      throw error;
-    });
+    const answer = await this.#send(method, body, signal, await token);
     if (token === undefined || !isOldToken(answer)) return answer;
     if (this.#token === token) this.#token = undefined;
     const again = await this.#send(method, body, signal, await this.#logIn(signal));
@@ -136,13 +134,21 @@ export class EtcdClient {
     this.#servers.close();
   }
 
-  #send(
+  async #send(
     method: string,
     body: object,
     signal: AbortSignal,
     token: string | undefined,
   ): Promise<ServerAnswer> {
-    return this.#servers.send(requestOf(method, JSON.stringify(body), {}, token), signal, isServed);
+    const request = requestOf(method, JSON.stringify(body), {}, token);
+    const answer = await this.#servers.send(request, signal, isServed).catch((error: unknown) => {
+      this.#token = undefined;
+      throw error;
+    });
+    if (!isFull(answer)) return answer;
+    throw new FullError(
+      `${faultOf(answer)?.message}: compact and defragment etcd, and disarm its alarm`,
+    );
   }
 
   #logIn(signal: AbortSignal): Promise<string> {
@@ -205,7 +211,7 @@ function faultOf({ status, text }: Answer): Fault | undefined {
 
 function isServed(answer: Answer): boolean {
   const fault = faultOf(answer);
-  if (fault === undefined || isOldToken(answer)) return true;
+  if (fault === undefined || isOldToken(answer) || isFull(answer)) return true;
   const { status } = answer;
   return fault.code === undefined ? status < 500 && status !== 429 : !passing.has(fault.code);
 }
@@ -220,6 +226,11 @@ const outdatedLogin = /revision in header is old|revision of auth store is old|u
 function isOldToken(answer: Answer): boolean {
   const { code, message = '' } = faultOf(answer) ?? {};
   return code === codes.unauthenticated || outdatedLogin.test(message);
+}
+
+/** Whether etcd has reached its quota. That holds for all members, but has the status code of an overloaded one. */
+function isFull(answer: Answer): boolean {
+  return faultOf(answer)?.message.includes('database space exceeded') === true;
 }
 
 /** Whether the response says that the lease does not exist. */
@@ -243,6 +254,9 @@ export function cancellation({ cancel_reason = '', compact_revision }: WatchAnsw
 }
 
 function remedyOf(answer: Answer): string {
+  if (reasonIn(answer).includes('CommonName')) {
+    return "With authentication on, etcd's HTTP gateway takes only client certificates without a CN. Use such a certificate, with a user and a password.";
+  }
   if (/auth|permission|user|password/.test(reasonIn(answer))) {
     return 'Check the user, the password, and the permissions of its roles.';
   }

@@ -29,7 +29,7 @@ export interface EtcdReaderOptions {
   readonly services: readonly string[] | undefined;
 }
 
-interface RangeAnswer {
+export interface RangeAnswer {
   readonly header: { readonly revision?: string };
   readonly kvs?: readonly KeyValue[];
   readonly more?: boolean;

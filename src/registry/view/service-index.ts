@@ -21,8 +21,11 @@ export interface Offer {
   stateOf(this: void, service: KnownService): InstanceState;
 }
 
-/** Returns the current services of the member named `owner`, or `undefined` if it has none. */
-export type Offers = (owner: string) => Offer | undefined;
+/**
+ * Returns the current services of the member named `owner`, or `undefined` if it has none. With `ids`, the result
+ * needs to hold only these services.
+ */
+export type Offers = (owner: string, ids?: ReadonlySet<string>) => Offer | undefined;
 
 interface Listed {
   /** The lower-case name ({@link nameKey}) of the instance's service. */
@@ -46,7 +49,7 @@ export class ServiceIndex {
   readonly #offers: Offers;
   /** The instances of each service, keyed by lower-case name ({@link nameKey}). An empty list is removed. */
   readonly #services = new Map<string, InstanceList>();
-  readonly #byOwner = new Map<string, ReadonlyMap<string, Listed>>();
+  readonly #byOwner = new Map<string, Map<string, Listed>>();
   #revision = 0;
 
   constructor(offers: Offers) {
@@ -92,35 +95,48 @@ export class ServiceIndex {
     return this.#byOwner.get(node)?.get(id)?.instance;
   }
 
-  /** Reloads the instances of the members named in `owners`, and returns the changes. */
-  refresh(owners: Iterable<string>): ServiceChanges {
+  /**
+   * Reloads the instances of the members named in `owners`, and returns the changes. If `idsOf` tells which instances
+   * of an owner may have changed, the time does not depend on how many others it has.
+   */
+  refresh(
+    owners: Iterable<string>,
+    idsOf?: (owner: string) => ReadonlySet<string>,
+  ): ServiceChanges {
     const changed = new Map<string, InstanceChange[]>();
-    for (const owner of owners) this.#refreshOwner(owner, changed);
+    for (const owner of owners) this.#refreshOwner(owner, idsOf?.(owner), changed);
     if (changed.size > 0) this.#revision += 1;
     return changed;
   }
 
-  #refreshOwner(owner: string, changed: Map<string, InstanceChange[]>): void {
-    const before = this.#byOwner.get(owner);
-    const after = this.#listOwner(owner, before);
+  #refreshOwner(
+    owner: string,
+    ids: ReadonlySet<string> | undefined,
+    changed: Map<string, InstanceChange[]>,
+  ): void {
+    const listed = this.#byOwner.get(owner) ?? new Map<string, Listed>();
+    const after = this.#listOwner(owner, ids, listed);
     const note = (service: string, change: InstanceChange): void => {
       const changes = changed.get(service);
       if (changes === undefined) changed.set(service, [change]);
       else changes.push(change);
     };
-    for (const [id, listed] of before ?? []) {
-      if (after.get(id)?.key === listed.key) continue;
-      this.#remove(listed);
-      note(listed.key, { before: listed.instance, now: undefined });
+    for (const id of ids ?? listed.keys()) {
+      const old = listed.get(id);
+      if (old === undefined || after.get(id)?.key === old.key) continue;
+      listed.delete(id);
+      this.#remove(old);
+      note(old.key, { before: old.instance, now: undefined });
     }
-    for (const [id, { key, instance }] of after) {
-      const old = before?.get(id);
-      if (old?.instance === instance) continue;
-      this.#listOf(key).put(instance);
-      note(key, { before: old?.key === key ? old.instance : undefined, now: instance });
+    for (const [id, now] of after) {
+      const old = listed.get(id);
+      if (old === now) continue;
+      listed.set(id, now);
+      this.#listOf(now.key).put(now.instance);
+      note(now.key, { before: old?.instance, now: now.instance });
     }
-    if (after.size === 0) this.#byOwner.delete(owner);
-    else this.#byOwner.set(owner, after);
+    if (listed.size === 0) this.#byOwner.delete(owner);
+    else this.#byOwner.set(owner, listed);
   }
 
   #listOf(service: string): InstanceList {
@@ -139,13 +155,14 @@ export class ServiceIndex {
 
   #listOwner(
     owner: string,
-    before: ReadonlyMap<string, Listed> | undefined,
+    ids: ReadonlySet<string> | undefined,
+    before: ReadonlyMap<string, Listed>,
   ): ReadonlyMap<string, Listed> {
     const listed = new Map<string, Listed>();
-    const offer = this.#offers(owner);
+    const offer = this.#offers(owner, ids);
     for (const [id, known] of offer?.services ?? []) {
       const state = offer?.stateOf(known) as InstanceState; // The loop runs only if `offer` is defined.
-      const old = before?.get(id);
+      const old = before.get(id);
       const isSameRecord = old !== undefined && old.known === known;
       listed.set(id, isSameRecord ? inState(old, state) : listedAs(owner, known, state));
     }

@@ -11,6 +11,8 @@ export class FakeServer {
   hang: Promise<void> | undefined;
   /** What it refuses, if anything. */
   refuse: (entry: Entry) => Error | undefined = () => undefined;
+  /** Whether `refuse` applies to deletions too. */
+  refusesDeletions = false;
   /** What was asked of it, in order. */
   readonly log: string[] = [];
 
@@ -63,6 +65,8 @@ export class FakeServer {
       remove: async (entry) => {
         demandUp(`remove ${keyOf(entry)}`);
         if (this.hang !== undefined) await this.hang;
+        const refusal = this.refusesDeletions ? this.refuse(entry) : undefined;
+        if (refusal !== undefined) throw refusal;
         this.delete(keyOf(entry));
       },
       renew: async (entries) => {

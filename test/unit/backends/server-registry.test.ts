@@ -4,6 +4,7 @@ import { firstValueFrom } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 
 import type { Entry } from '../../../src/backends/backend.ts';
+import { FullError } from '../../../src/backends/connection-error.ts';
 import { resolveServerOptions } from '../../../src/backends/server-options.ts';
 import { openServerRegistry } from '../../../src/backends/server-registry.ts';
 import { patienceMs, withdrawalPatienceMs } from '../../../src/backends/write-patience.ts';
@@ -359,6 +360,65 @@ describe('a registry on a server', () => {
     const foreign = recordOf('log', { address: '10.0.0.1', port: 81 });
     server.set(entryOf('a', { record: { ...foreign, id: 'log' }, epoch: 0 }));
     expect(new Set(registry.resolve('log').map(({ port }) => port))).toEqual(new Set([80, 81]));
+    await registry.close();
+  });
+});
+
+describe('a registry on a server that refuses', () => {
+  const refusal = new FolkmootError('ERR_BACKEND', 'the token has expired', {});
+  const check = { name: 'up', ttlMs: 600_000, initialStatus: 'passing' } as const;
+
+  it.each([refusal, new FullError('full')])(
+    'removes what it cannot mark as unhealthy, and returns: %s',
+    async (error) => {
+      const server = new FakeServer();
+      const { registry, clock } = await open(server);
+      const resting = await registry.register({ service: 'resting', port: 1 });
+      const sick = await registry.register({ service: 'sick', port: 2, checks: [check] });
+      const slow = await registry.register({ service: 'slow', port: 3, checks: [check] });
+      server.refuse = () => error;
+      await resting.maintenance(true);
+      await sick.report('up', 'critical');
+      await slow.report('up', 'warning');
+      expect([...server.entries.keys()]).toEqual(['a/slow']);
+      server.refuse = () => undefined;
+      await passUntil(clock, () => server.entries.size === 3);
+      expect(server.entries.get('a/resting')?.record.mode).toBe('maintenance');
+      await registry.close();
+    },
+  );
+
+  it('does not apply a refused change of the mode later', async () => {
+    const server = new FakeServer();
+    const { registry, clock } = await open(server);
+    const log = await registry.register({ service: 'log', port: 1, mode: 'maintenance' });
+    server.refuse = () => refusal;
+    await expect(log.maintenance(false)).rejects.toMatchObject({ code: 'ERR_BACKEND' });
+    server.refuse = () => undefined;
+    await pass(clock, ttlMs);
+    expect(server.entries.get('a/log')?.record.mode).toBe('maintenance');
+    await registry.close();
+  });
+
+  it('shows the refusal that follows an outage in its freeze', async () => {
+    const server = new FakeServer();
+    const backend = server.connect();
+    let isRefused = false;
+    server.connect = () => ({
+      ...backend,
+      renew: (...given) => (isRefused ? Promise.reject(refusal) : backend.renew(...given)),
+    });
+    const { registry, clock } = await open(server);
+    server.fail();
+    await pass(clock, 1_000);
+    expect(registry.freeze).not.toHaveProperty('isRefused');
+    isRefused = true;
+    await pass(clock, ttlMs);
+    expect(registry.freeze).toMatchObject({
+      isRefused,
+      text: expect.stringContaining('has expired'),
+    });
+    expect(await registry.stats()).toMatchObject({ freezes: 1 });
     await registry.close();
   });
 });

@@ -112,6 +112,7 @@ describe('a dual registry', () => {
     ['update to serving', 'a drain of the registry', 'draining'],
   ] as const)('does not let a retried %s undo %s in the shadow', async (refused, later, mode) => {
     const log = await dual.register('log', { port: 1 });
+    store.refusesDeletions = true;
     store.refuse = ({ record }) =>
       record.mode === mode ? undefined : new FolkmootError('ERR_BACKEND', 'no', {});
     await calls[refused](log);

@@ -1,0 +1,64 @@
+/** The view applies each change of an entry without looking at the other entries of its owner. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+
+import type { Entry } from '../../../src/backends/backend.ts';
+import { ServerView } from '../../../src/backends/server-view.ts';
+import { silentLogger as log } from '../../../src/node/logger.ts';
+import { seedOr } from '../../support/seed.ts';
+import { recordOf } from '../../support/service-record.ts';
+import { FakeClock } from '../registry/fake-clock.ts';
+
+function open(): ServerView {
+  const clock = new FakeClock();
+  return new ServerView({
+    self: 'a',
+    epoch: 2,
+    clock,
+    holdMs: 1,
+    log,
+    ownChanged: () => undefined,
+  });
+}
+
+function entryOf(node: string, id: string, epoch = 1, service = 'log'): Entry {
+  const record = { ...recordOf(service, { address: '10.0.0.9' }), id };
+  return { node, record, epoch, version: 1, isAlive: true, outputs: [] };
+}
+
+it('leaves nothing for a complete refresh to correct, also among entries with the same id', () => {
+  const step = fc.record({
+    kind: fc.constantFrom('put', 'put', 'delete', 'register', 'deregister'),
+    key: fc.constantFrom('k', 'l', 'm'),
+    node: fc.constantFrom('a', 'b'),
+    id: fc.constantFrom('x', 'y'),
+    epoch: fc.constantFrom(0, 0, 1, 2, 3),
+    service: fc.constantFrom('log', 'web'),
+  });
+  const property = fc.property(fc.array(step, { minLength: 30 }), (steps) => {
+    const view = open();
+    for (const { kind, key, node, id, epoch, service } of steps) {
+      const entry = entryOf(node, id, epoch, service);
+      const known = { id, version: 1, time: 0, record: entry.record };
+      if (kind.endsWith('register')) view.setOwn(id, kind === 'register' ? known : undefined);
+      else view.entry(key, kind === 'put' ? entry : undefined);
+      expect(view.index.refresh(['a', 'b']).size).toBe(0);
+    }
+  });
+  fc.assert(property, { seed: seedOr(1), numRuns: 300 });
+});
+
+it('does not read an entry again while its owner adds and removes a thousand others', () => {
+  const view = open();
+  let reads = 0;
+  view.entry(
+    'first',
+    new Proxy(entryOf('b', 'first'), { get: (...given) => ((reads += 1), Reflect.get(...given)) }),
+  );
+  reads = 0;
+  for (let at = 0; at < 1_000; at += 1) view.entry(`${at}`, entryOf('b', `id-${at}`));
+  expect(view.index.instancesOf('log')).toHaveLength(1_001);
+  for (let at = 0; at < 1_000; at += 1) view.entry(`${at}`, undefined);
+  expect([view.index.instancesOf('log').length, reads]).toEqual([1, 0]);
+});
