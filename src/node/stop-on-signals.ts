@@ -112,9 +112,11 @@ async function inTime(what: string, work: unknown, ms: number): Promise<void> {
   await abortable(Promise.resolve(work), late.signal).finally(() => clearTimeout(timer));
 }
 
-async function attempt(step: () => Promise<void>): Promise<void> {
+async function attempt(step: () => Promise<unknown>): Promise<void> {
   try {
-    await step();
+    // A stop that has left data behind resolves to an error.
+    const result = await step();
+    if (FolkmootError.is(result)) fail(result);
   } catch (error) {
     fail(error);
   }

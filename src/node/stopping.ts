@@ -1,13 +1,23 @@
 /** Stops a node gracefully: runs the `beforeLeave` tasks, such as closing servers, and then leaves the cluster. */
 
+import type { FolkmootError } from '../model/error.ts';
 import { refuseMistyped } from '../model/known-options.ts';
 import { parseInteger } from '../model/parse-option.ts';
 import { timerMsMax } from '../model/timer.ts';
 import { abortable } from './abort.ts';
 import type { NodeLogger } from './logger.ts';
 
+/**
+ * What a stop resolves to: an error if it has left data behind that no other server has, and otherwise nothing. The
+ * `void` keeps the promise assignable to `Promise<void>`.
+ */
+export type StopResult = (FolkmootError & void) | undefined;
+
+/** Makes an error the result of the stop, which goes on. */
+export type FailStop = (error: FolkmootError) => void;
+
 /** A task to run before the node leaves the cluster. The signal `deadline` is aborted when the task must stop. */
-export type BeforeLeave = (deadline: AbortSignal) => Promise<void>;
+export type BeforeLeave = (deadline: AbortSignal, fail: FailStop) => Promise<void>;
 
 /** The default `timeoutMs` of `stop`. It is below 30 s, because Kubernetes kills a terminating pod after 30 s. */
 export const stopTimeoutMsDefault = 25_000;
@@ -30,7 +40,9 @@ export interface StopSteps {
 }
 
 /** Runs the `beforeLeave` tasks, then leaves the cluster. Resolves within `timeoutMs`, and never rejects. */
-export async function windDown(steps: StopSteps, timeoutMs: number): Promise<void> {
+export async function windDown(steps: StopSteps, timeoutMs: number): Promise<StopResult> {
+  let result: StopResult;
+  const fail: FailStop = (error) => void (result ??= error as StopResult);
   const reserveMs = Math.min(leaveReserveMsMax, timeoutMs / 4);
   const [work, grace, all] = [new AbortController(), new AbortController(), new AbortController()];
   const timers = [
@@ -47,12 +59,13 @@ export async function windDown(steps: StopSteps, timeoutMs: number): Promise<voi
     }
   };
   const stopping = Array.from(steps.beforeLeave, (step) =>
-    attempt(() => step(work.signal), 'a service did not stop cleanly', grace.signal),
+    attempt(() => step(work.signal, fail), 'a service did not stop cleanly', grace.signal),
   );
   // Skip the `await` if there are no tasks, so that the node enters the state `leaving` before `stop` returns.
   if (stopping.length > 0) await Promise.all(stopping);
   await attempt(steps.leave, 'shutting down without having left', all.signal);
   for (const timer of timers) clearTimeout(timer);
+  return result;
 }
 
 function timeUp(): DOMException {

@@ -6,6 +6,7 @@ import { internalsOf } from '../../node/internals.ts';
 import { silentLogger } from '../../node/logger.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import { stopTimeoutOf, windDown } from '../../node/stopping.ts';
+import type { FailStop } from '../../node/stopping.ts';
 import type { ServiceInput } from '../options/service-options.ts';
 
 /** `ready`, or the reason why a server should not get requests. */
@@ -14,7 +15,7 @@ export type ServingStatus = 'ready' | 'starting' | 'critical' | 'maintenance' | 
 export interface RunningServer {
   readonly status: ServingStatus;
   /** Drains, closes and deregisters the server. Stops waiting when `deadline` is aborted. Never rejects. */
-  stopBy(deadline: AbortSignal): Promise<void>;
+  stopBy(deadline: AbortSignal, fail: FailStop): Promise<void>;
 }
 
 interface RunningFollower {
@@ -101,9 +102,9 @@ export class Lifetime {
    * Stops the servers first, and then everything that `follow` started. The order matters: requests that are still
    * running may need the connections that `follow` opened.
    */
-  readonly #windUp = async (deadline: AbortSignal): Promise<void> => {
+  readonly #windUp = async (deadline: AbortSignal, fail: FailStop): Promise<void> => {
     this.#isStopping = true;
-    await Promise.all(Array.from(this.#servers, (server) => server.stopBy(deadline)));
+    await Promise.all(Array.from(this.#servers, (server) => server.stopBy(deadline, fail)));
     await this.#stopFollowers();
   };
 
