@@ -5,6 +5,7 @@
 export { FolkmootError } from './model/error.ts';
 export { formatAddress } from './model/address.ts';
 export { defineEvent, defineQuery } from './node/messaging/definitions.ts';
+export { missedEvents } from './node/missed-events.ts';
 export { createNode } from './node/node.ts';
 export { defaultLimits, profiles } from './node/options/profiles.ts';
 export { readinessOf } from './registry/serving/readiness.ts';
@@ -51,6 +52,7 @@ export type {
   QueryPayloads,
 } from './node/messaging/definitions.ts';
 export type { CandidateOrigin, Delegates, DelegateVerdict } from './node/delegates.ts';
+export type { MissedEvents } from './node/messaging/event-losses.ts';
 export type { EmitOptions, EmitResult, EventApi } from './node/messaging/events.ts';
 export type { Follower, Following, FollowOptions, PeerHandler } from './node/follow.ts';
 export type {

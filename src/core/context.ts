@@ -28,6 +28,8 @@ import type { KeyringAccess } from './messaging/keyring.ts';
 import type { EngineOptions } from './options.ts';
 import type { Output } from './output.ts';
 import { EarlySync } from './joining/early-sync.ts';
+import { EarlyEvents } from './messaging/early-events.ts';
+import { EventGaps } from './messaging/event-gaps.ts';
 import { EventCopies } from './messaging/event-copies.ts';
 import { EventWindow } from './messaging/event-window.ts';
 import { RecentIntents } from './membership/recent-intents.ts';
@@ -127,6 +129,8 @@ export class Context implements StepScope {
   readonly queryClock: LamportClock;
 
   readonly events: EventWindow;
+  readonly earlyEvents: EarlyEvents;
+  readonly eventGaps: EventGaps;
   readonly eventCopies = new EventCopies();
   readonly sentEvents = new SentEvents();
 
@@ -163,6 +167,8 @@ export class Context implements StepScope {
     this.queryClock = new LamportClock(queryTime);
     this.events = new EventWindow(options.eventSlots);
     this.events.ignoreBefore(ignoredBefore(options).eventTime);
+    this.earlyEvents = new EarlyEvents(options.eventSlots);
+    this.eventGaps = new EventGaps(eventTime);
     this.awareness = new Awareness(options.awarenessMax);
     const { name, membersMax } = options;
     this.coordinates = options.coordinates

@@ -33,9 +33,11 @@ import type { Output } from './output.ts';
 import { answerGone, isPingForUs, receivePacket, receiveSerfStream } from './packets.ts';
 import type { Receivers } from './packets.ts';
 import { OwnEvents } from './messaging/own-events.ts';
+import { considerEvents } from './messaging/user-events.ts';
 import { Prober } from './detection/prober.ts';
 import {
   armFirstPushPull,
+  catchUpPushPull,
   mergeQuietly,
   pushPullTick,
   earlyPushPull,
@@ -120,7 +122,10 @@ export class Engine {
     ctx.now = Math.max(ctx.now, now);
     ctx.outputs = [];
     const { liveChanges } = ctx;
+    const eventTime = ctx.eventClock.time;
+    const { unsent } = ctx.earlyEvents;
     this.#take(input);
+    considerEvents(ctx, eventTime, unsent);
     this.#conflict.consider(ctx, this.#queries);
     this.#nameContests.consider(ctx);
     // Most packets are probes or repeated broadcasts, which change no member.
@@ -288,6 +293,8 @@ export class Engine {
         return pushPullTick(ctx);
       case 'early-sync':
         return earlyPushPull(ctx);
+      case 'event-gap':
+        return catchUpPushPull(ctx);
       case 'rejoin':
         return rejoin(ctx);
       case 'final-sync':

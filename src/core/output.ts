@@ -122,6 +122,8 @@ export type Output =
   | { readonly kind: 'release-tether'; readonly tether: number }
   | { readonly kind: 'fact'; readonly fact: Fact }
   | { readonly kind: 'user-event'; readonly event: ReceivedEvent }
+  /** User events may have been lost. The reason `blocked` comes from the outbox, and not from the engine. */
+  | { readonly kind: 'events-missed'; readonly reason: 'network' | 'blocked' }
   | { readonly kind: 'query'; readonly query: ReceivedQuery }
   /** The query of command `id` was sent and is running. */
   | { readonly kind: 'query-asked'; readonly id: number }

@@ -49,6 +49,8 @@ export type Timer =
   /** Time for an extra push/pull, because the cluster grows fast. */
   | { readonly kind: 'early-sync' }
   | { readonly kind: 'final-sync' }
+  /** Time for an extra push/pull, if user events are still missing. */
+  | { readonly kind: 'event-gap' }
   /** Time for a push/pull with the node that has pinged this node, if this node still knows nobody. */
   | { readonly kind: 'rejoin' }
   | { readonly kind: 'reap' }

@@ -10,6 +10,7 @@ import type { SeedSource } from '../seeds/source.ts';
 import type { SeedStats } from './joining/join-reports.ts';
 import { optionError } from './options/option-values.ts';
 import type { NodeLogger } from './logger.ts';
+import type { MissedEvents } from './messaging/event-losses.ts';
 import type { Commander } from './pending-commands.ts';
 import type { Readiness } from './readiness.ts';
 import type { Shortages } from './observing/shortages.ts';
@@ -71,6 +72,7 @@ export interface NodeInternals {
     'openCatalogue' | 'registrar' | 'coordinates' | 'stats' | 'ref' | 'unref'
   >;
   readonly feed: RegistryFeed;
+  readonly missedEvents$: Observable<MissedEvents>;
   readonly timing: ProtocolTiming;
   readonly readiness: Readiness;
   readonly shortages: Shortages;

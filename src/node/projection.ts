@@ -92,6 +92,10 @@ export class Projection implements RuntimeListener {
     this.#options.inbox.userEvent(event);
   }
 
+  eventsMissed(reason: 'network' | 'blocked'): void {
+    this.#options.inbox.losses.report(reason);
+  }
+
   query(query: ReceivedQuery): void {
     this.#options.inbox.query(query);
   }
@@ -144,6 +148,8 @@ export class Projection implements RuntimeListener {
       case 'restored':
         log.info({ restarts }, `the ${isShared ? 'shared node' : 'worker thread'} is back`);
         this.lifecycle.send({ type: 'worker-restored' });
+        // The new engine does not know which events the old one was still waiting for.
+        inbox.losses.report('restart');
         // A node that is leaving must not register its services again.
         if (this.lifecycle.state !== 'leaving') this.#reports.restored$.next();
         return;

@@ -14,6 +14,7 @@ import type { StateObservable } from '../streams/state-observable.ts';
 import { observed } from '../system/operations.ts';
 import type { OperationInfo } from '../system/operations.ts';
 import { processNow } from '../system/process-now.ts';
+import { within } from '../system/within.ts';
 import { idSuffix } from '../workers/sharing/protocol.ts';
 import { abortable, admitSignal } from './abort.ts';
 import { AddressWatch } from './joining/address-watch.ts';
@@ -63,6 +64,9 @@ const arrivalTimeoutMs = 10_000;
 /** A safety margin that `await using` adds to its time limit for leaving the cluster. */
 const disposeSlackMs = 1_000;
 
+/** Maximum time for which a stop waits for the seeds, if the node has emitted events and met nobody. */
+const earlyEventsWaitMs = 3_000;
+
 /** Starts a node, and resolves when the node appears in its own member list. */
 export async function startNode(
   options: ResolvedOptions,
@@ -97,6 +101,7 @@ export async function startNode(
   const node = Object.assign(new RunningNode(parts), messagingOf(parts), observingOf(parts));
   obeyDelegates(parts);
   if (!options.seeding.isDeferred) node[internals].seeder.start();
+  void inbox.losses.whileEntering(node[internals].readiness.reached()); // Never rejects.
   return node;
 }
 
@@ -208,7 +213,9 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
       attributes: { 'folkmoot.node': this.name },
     });
     return observed(info, async () => {
-      const result = await runJoin(this.#parts, addresses, options);
+      const joining = runJoin(this.#parts, addresses, options);
+      const isFirst = this.members.size === 1;
+      const result = await (isFirst ? this.#parts.inbox.losses.whileEntering(joining) : joining);
       if (result.joined.length > 0) await this[internals].afterJoin?.(options.signal);
       return result;
     });
@@ -313,12 +320,17 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 
   async #runStop(command: LeaveCommand, timeoutMs: number): Promise<void> {
-    const { beforeLeave, log } = this[internals];
+    const { beforeLeave, log, seeder } = this[internals];
     const leave = async (): Promise<void> => {
       if (this.state !== 'shutdown') await this.#leaveOnce(command);
       await this.#followers.stop();
     };
-    await windDown({ beforeLeave, leave, log }, timeoutMs);
+    const tasks = [...beforeLeave];
+    // The events of a node that is still searching for its cluster would end with the node.
+    if (this.#parts.inbox.hasEvents && !this.isReady && this.members.size === 1) {
+      tasks.push(() => within(earlyEventsWaitMs, seeder.reached('tried')));
+    }
+    await windDown({ beforeLeave: tasks, leave, log }, timeoutMs);
     await this.shutdown();
   }
 
@@ -356,6 +368,7 @@ function internalsOfParts(parts: NodeParts): NodeInternals {
       unref: () => commands.release(),
     },
     feed: projection.feed,
+    missedEvents$: parts.inbox.losses.missed$,
     timing: options.runtime.engine,
     readiness,
     shortages,

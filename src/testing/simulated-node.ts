@@ -419,6 +419,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
         const verdict = { kind: 'verdict', consult: output.id, verdict: { accept: true } } as const;
         return this.world.plan(() => this.#step(verdict));
       }
+      case 'events-missed':
       case 'paused':
         return undefined;
       case 'catalogue-changed':

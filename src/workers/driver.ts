@@ -398,6 +398,7 @@ export class Driver {
       case 'query-asked':
       case 'query-progress':
       case 'consult':
+      case 'events-missed':
       case 'paused':
         this.#listener.message(output);
         return;

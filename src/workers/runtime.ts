@@ -117,6 +117,8 @@ export interface RuntimeListener {
    * dropped only if the main thread is blocked for a long time.
    */
   userEvent?(event: ReceivedEvent): void;
+  /** Reports that user events may have been lost, in the network or while the main thread was blocked. */
+  eventsMissed?(reason: 'network' | 'blocked'): void;
   /** Receives a query, to be answered with a `respond` command. The guarantees of {@link userEvent} apply. */
   query?(query: ReceivedQuery): void;
   /**

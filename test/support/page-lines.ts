@@ -16,3 +16,12 @@ export function linesOf(
     return all.replaceAll(from, to);
   }, lines);
 }
+
+/** The first code block of a page that contains `part`. */
+export function blockWith(page: string, part: string): string {
+  const text = readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8');
+  const blocks = Array.from(text.matchAll(/^```\w+\n([^]*?)^```$/gm), ([, lines = '']) => lines);
+  const block = blocks.find((lines) => lines.includes(part));
+  if (block === undefined) throw new Error(`docs/${page} has no code with ${part}`);
+  return block;
+}

@@ -15,6 +15,7 @@ import type { PushPullPurpose } from './exchanges.ts';
 import { smallClusterNodes } from './final-sync.ts';
 import { applyAlive, applyDead, applySuspect, isStaleAlive } from '../membership/nodes.ts';
 import { addressOf, pingFor } from '../detection/prober.ts';
+import { offerEarlyEvents } from '../messaging/merge-events.ts';
 import { pushPullIntervalMs } from '../scaling.ts';
 import { localSerfState, mergeSerfState } from './serf-state.ts';
 import type { MergeOptions, OldEvents } from './serf-state.ts';
@@ -43,6 +44,11 @@ export function earlyPushPull(ctx: Context): void {
 /** Runs an extra push/pull in a large cluster ({@link ./final-sync.ts}). */
 export function finalPushPull(ctx: Context): void {
   if (ctx.finalSync.isDue(ctx)) pushPullWithAnyone(ctx);
+}
+
+/** Runs an extra push/pull if user events are still missing ({@link ../messaging/event-gaps.ts}). */
+export function catchUpPushPull(ctx: Context): void {
+  if (ctx.localState === 'alive' && ctx.eventGaps.isDue(ctx)) pushPullWithAnyone(ctx);
 }
 
 function pushPullWithAnyone(ctx: Context): void {
@@ -96,6 +102,7 @@ export interface PushPullRequest {
 
 /** Sends the reply before the merge, as memberlist does. So the reply cannot report a refused merge. */
 export function answerPushPull(ctx: Context, { stream, message, from }: PushPullRequest): void {
+  offerEarlyEvents(ctx, message);
   const state = localState(ctx, message.join);
   const nodes = state.nodes.concat(tombstonesFor(ctx, message));
   ctx.outputs.push({ kind: 'stream-reply', stream, message: { ...state, nodes } });
@@ -167,7 +174,9 @@ export function mergeState(
     const { liveChanges } = ctx;
     retireKnownAlives(ctx, remote.nodes);
     for (const entry of remote.nodes) mergeEntry(ctx, entry, origin);
-    if (remote.userState.length > 0) mergeSerfState(ctx, remote, origin, options);
+    const isNewCluster = !ctx.hasMerged || (options.isEntering && ctx.roster.size > nodes);
+    if (remote.userState.length > 0)
+      mergeSerfState(ctx, remote, origin, { ...options, isNewCluster });
     ctx.finalSync.synced(ctx, ctx.liveChanges - liveChanges, !ctx.hasMerged);
     ctx.hasMerged = true;
     ctx.earlySync.synced(ctx, ctx.roster.size - nodes);

@@ -12,10 +12,11 @@ import { retireKnownJoins } from '../gossip/backlog.ts';
 import type { Context } from '../context.ts';
 import type { Origin } from '../membership/held-alive.ts';
 import { handleJoinIntent, handleLeaveIntent } from '../membership/members.ts';
-import { handleUserEvent, receiveUserEvent } from '../messaging/user-events.ts';
+import { mergeEvents } from '../messaging/merge-events.ts';
+import type { EventMerge, OldEvents } from '../messaging/merge-events.ts';
+import { publicEventTime } from '../messaging/user-events.ts';
 
-/** What happens to the user events in a remote state. With `defer`, the next push/pull decides. */
-export type OldEvents = 'deliver' | 'ignore' | 'defer';
+export type { OldEvents };
 
 export interface MergeOptions {
   readonly oldEvents: OldEvents;
@@ -39,18 +40,18 @@ export function localSerfState(ctx: Context): Uint8Array {
     time: ctx.memberClock.time,
     statusTimes,
     leftMembers,
-    eventTime: ctx.eventClock.time,
+    eventTime: publicEventTime(ctx),
     events: ctx.events.slots,
     queryTime: ctx.queryClock.time,
   });
 }
 
-/** Merges a remote Serf state. Nothing is rebroadcast, because the other nodes already know the content. */
+/** Merges a remote Serf state. Intents are not rebroadcast, because the other nodes already know them. */
 export function mergeSerfState(
   ctx: Context,
   { userState, nodes }: PushPull,
   origin: Origin,
-  options: MergeOptions,
+  options: MergeOptions & EventMerge,
 ): void {
   const decoded = ctx.codec.decodeSerf(userState);
   if (!decoded.ok) return ctx.drop(decoded.reason);
@@ -60,17 +61,7 @@ export function mergeSerfState(
   witnessClock(ctx, ctx.eventClock, state.eventTime, options);
   witnessClock(ctx, ctx.queryClock, state.queryTime, options);
   mergeIntents(ctx, state, origin, returnedOf(ctx, nodes));
-  if (options.oldEvents === 'defer') return;
-  if (options.oldEvents === 'ignore' && ctx.eventClock.accepts(state.eventTime)) {
-    ctx.events.ignoreBefore(state.eventTime);
-  }
-  for (const { time, events } of state.events?.filter((slot) => slot !== null) ?? []) {
-    for (const { name, payload } of events ?? []) {
-      const event = { kind: 'user-event', time, name, payload, coalesce: false } as const;
-      if (options.oldEvents === 'ignore') handleUserEvent(ctx, event);
-      else receiveUserEvent(ctx, event, () => {});
-    }
-  }
+  mergeEvents(ctx, state, options);
 }
 
 /** The members that a remote state lists as gone, but that have since returned with a higher incarnation. */

@@ -30,6 +30,21 @@ export class EventWindow {
     this.#window.ignoreBefore(time);
   }
 
+  oldestAccepted(clock: number): number {
+    return this.#window.oldestAccepted(clock);
+  }
+
+  has(time: number): boolean {
+    return this.#window.has(time);
+  }
+
+  /** The lowest Lamport time, from `time` on, for which no event is stored. */
+  firstGapFrom(time: number): number {
+    let gap = time;
+    while (this.#window.has(gap)) gap += 1;
+    return gap;
+  }
+
   add(time: number, event: StoredEvent, clock: number): boolean {
     return this.#window.add(time, event, clock);
   }

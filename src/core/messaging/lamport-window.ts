@@ -55,6 +55,15 @@ export class LamportWindow<T> {
     this.#timeMin = Math.max(this.#timeMin, time);
   }
 
+  /** The lowest Lamport time whose items are not too old. */
+  oldestAccepted(clock: LamportTime): LamportTime {
+    return Math.max(this.#timeMin, clock - this.#slots.length);
+  }
+
+  has(time: LamportTime): boolean {
+    return this.#slots[time % this.#slots.length]?.time === time;
+  }
+
   /**
    * Adds an item.
    * @param clock the value of the Lamport clock after it was updated with `time`
@@ -63,7 +72,7 @@ export class LamportWindow<T> {
   add(time: LamportTime, item: T, clock: LamportTime): boolean {
     const { bytesOf } = this.#options;
     const size = this.#slots.length;
-    if (time < this.#timeMin || (clock > size && time < clock - size)) return false;
+    if (time < this.oldestAccepted(clock)) return false;
     const index = time % size;
     const slot = this.#slots[index];
     const known = slot?.time === time ? slot : undefined;

@@ -13,7 +13,7 @@ import { broadcastEvent } from '../gossip/passive-acks.ts';
  * @returns whether the event is new and must be rebroadcast
  */
 export function handleUserEvent(ctx: Context, event: UserEventMessage): boolean {
-  const { time, name, payload, coalesce } = event;
+  const { time, name, payload } = event;
   if (name.length + (payload?.length ?? 0) > broadcastBytesMax(ctx)) {
     ctx.drop('too-large');
     return false;
@@ -24,9 +24,20 @@ export function handleUserEvent(ctx: Context, event: UserEventMessage): boolean 
   }
   ctx.eventClock.witness(time);
   if (!ctx.events.add(time, { name, payload }, ctx.eventClock.time)) return false;
-  const received = { time, name, payload: payload ?? new Uint8Array(0), coalesce, at: ctx.now };
-  ctx.outputs.push({ kind: 'user-event', event: received });
+  deliver(ctx, event);
   return true;
+}
+
+function deliver(ctx: Context, event: UserEventMessage): void {
+  const { time, name, payload, coalesce } = event;
+  const received = {
+    time: Number(time),
+    name,
+    payload: payload ?? new Uint8Array(0),
+    coalesce,
+    at: ctx.now,
+  };
+  ctx.outputs.push({ kind: 'user-event', event: received });
 }
 
 /** Handles a user event from another node. If a join with `ignoreOld` is running, queues the event for later. */
@@ -69,9 +80,56 @@ export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRec
   // Refuse an event that is too large for a packet, because it would stay in the gossip queue forever.
   if (encoded.length > bytesMax) return eventTooLarge(ctx, encoded.length, bytesMax);
   ctx.eventClock.increment();
-  handleUserEvent(ctx, event);
-  broadcastEvent(ctx, encoded, ctx.eventCopies.remember(encoded));
+  if (ctx.hasMerged || ctx.hasPeers) {
+    handleUserEvent(ctx, event);
+    broadcastEvent(ctx, encoded, ctx.eventCopies.remember(encoded));
+  } else {
+    deliver(ctx, event);
+    ctx.earlyEvents.add(event);
+  }
   return time;
+}
+
+/** The event clock as other nodes may see it: without the times of early events that are still unsent. */
+export function publicEventTime(ctx: Context): number {
+  return ctx.eventClock.time - ctx.earlyEvents.unsent;
+}
+
+/** Sends the early events ({@link ./early-events.ts}), with Lamport times of at least `remoteTime`. */
+export function sendEarlyEvents(ctx: Context, remoteTime = 0): void {
+  if (ctx.earlyEvents.unsent === 0) return;
+  publish(ctx, ctx.earlyEvents.take(Math.max(remoteTime, publicEventTime(ctx))));
+  ctx.eventGaps.skipTo(ctx.eventClock.time);
+}
+
+/** Called after each engine step, with the event clock and the number of unsent early events from before the step. */
+export function considerEvents(ctx: Context, timeBefore: number, unsentBefore: number): void {
+  const { time } = ctx.eventClock;
+  if (unsentBefore > 0) {
+    if (ctx.hasPeers) sendEarlyEvents(ctx);
+  } else if (time - timeBefore > ctx.options.eventSlots) {
+    // Servers that start together can meet each other first. Their cluster is then too far ahead to take the events.
+    publish(ctx, ctx.earlyEvents.takeAgain(time, ctx.now));
+  }
+  if (ctx.hasMerged && !ctx.heldEvents.isHolding) ctx.eventGaps.consider(ctx);
+}
+
+/** Stores and gossips events that this node has already delivered to its user. */
+function publish(ctx: Context, events: readonly UserEventMessage[]): void {
+  for (const event of events) {
+    const { name, payload } = event;
+    const time = Number(event.time);
+    ctx.eventClock.witness(time);
+    ctx.events.add(time, { name, payload }, ctx.eventClock.time);
+    gossipEvent(ctx, event);
+  }
+}
+
+/** Gossips a stored event. One that does not fit into a packet is left to push/pulls. */
+export function gossipEvent(ctx: Context, event: UserEventMessage): void {
+  const encoded = ctx.codec.encodeSerf(event);
+  if (encoded.length > gossipBytesMax(ctx)) return;
+  broadcastEvent(ctx, encoded, ctx.eventCopies.remember(encoded));
 }
 
 function eventTooLarge(ctx: Context, bytes: number, bytesMax: number): ErrorRecord {

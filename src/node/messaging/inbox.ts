@@ -12,6 +12,7 @@ import type { NameConflicted } from '../../model/fact.ts';
 import { shownRecord } from '../../streams/json.ts';
 import type { UserEvent } from '../../streams/user-events.ts';
 import type { NodeLogger } from '../logger.ts';
+import { EventLosses } from './event-losses.ts';
 
 /** The value that `invalid$` emits: a message that was not delivered because it is invalid. */
 export interface InvalidMessage {
@@ -75,14 +76,17 @@ export class Inbox {
     answersDropped: 0,
   };
   #enginesLost = 0;
+  #hasEvents = false;
 
   readonly event$: Observable<UserEvent> = this.#event.asObservable();
   readonly query$: Observable<ReceivedQuery> = this.#query.asObservable();
   readonly invalid$: Observable<InvalidMessage> = this.#invalid.asObservable();
   readonly conflict$: Observable<NameConflict> = this.#conflict.asObservable();
+  readonly losses: EventLosses;
 
   constructor(options: InboxOptions) {
     this.#options = options;
+    this.losses = new EventLosses(options.log, () => this.#event.observed);
   }
 
   get stats(): MessageStats {
@@ -94,12 +98,18 @@ export class Inbox {
     return this.#enginesLost;
   }
 
+  /** Whether any user event has arrived, including this node's own. */
+  get hasEvents(): boolean {
+    return this.#hasEvents;
+  }
+
   engineLost(): void {
     this.#enginesLost += 1;
   }
 
   userEvent(event: ReceivedEvent): void {
     const { name, payload } = event;
+    this.#hasEvents = true;
     if (this.isValid({ kind: 'user-event', name, payload, from: undefined })) {
       this.#event.next(shownRecord(event));
     }
@@ -146,6 +156,7 @@ export class Inbox {
   }
 
   close(): void {
+    this.losses.close();
     for (const subject of [this.#event, this.#query, this.#invalid, this.#conflict]) {
       subject.complete();
     }

@@ -79,6 +79,8 @@ export interface NodeOptions {
    * docs/reference/SEEDS.md#ready.
    */
   readonly minMembers?: number | undefined;
+  /** Whether to skip the user events that were sent before the node joined through its `seeds`. Default `false`. */
+  readonly ignoreOld?: boolean | undefined;
   /**
    * The timing of the protocol: `'lan'`, `'wan'`, `'local'`, or a {@link ProtocolTiming} object such as
    * `{ ...profiles.lan, probeIntervalMs: 500 }`. Fields that you omit get the values of `'lan'`. Use the same timing on

@@ -66,13 +66,14 @@ export function resolveOptions(options: NodeOptions, interfaces?: Interfaces): R
     const remedy = `Give blocks that hold this node's own address ${ip} too.`;
     throw optionError('allowedCidrs', options.allowedCidrs, remedy);
   }
+  const seeding = parseSeeds(options);
   return {
     ...mainThread,
-    runtime: withSharing({ ...addresses, ...runtimeOf(values, consul) }, options),
+    runtime: withSharing({ ...addresses, ...runtimeOf(values, consul, seeding) }, options),
     runtimeKind: values.runtime,
     delegates: values.delegates.delegates,
     consul,
-    seeding: parseSeeds(options),
+    seeding,
     host: { openResolver, interfaces: networkInterfaces },
   };
 }
@@ -91,6 +92,7 @@ function addressesOf(
 function runtimeOf(
   values: Values,
   consul: ConsulMembership | undefined,
+  { ignoreOld }: SeedPlan,
 ): Omit<RuntimeOptions, 'bind' | 'advertise'> {
   const { label, keyringFile, snapshot, recorder } = values;
   const { encryptVerify: keyStage, labelVerify: labelStage } = values;
@@ -100,6 +102,8 @@ function runtimeOf(
       name: values.name,
       tags: parseTags(withConsulTags(values.tags, consul)),
       ...(consul !== undefined && { consulPool: consul.pool }),
+      // A node with a snapshot must receive the events that it missed.
+      ...(ignoreOld && snapshot === undefined && { rejoinIgnoresOld: true }),
       ...values.profile,
       ...values.limits,
       allowedCidrs: values.allowedCidrs,

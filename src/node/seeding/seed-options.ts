@@ -1,8 +1,8 @@
-/** The options `seeds`, `seedIntervalMs` and `minMembers`. */
+/** The options `seeds`, `seedIntervalMs`, `minMembers` and `ignoreOld`. */
 
 import { isLoopback, parseIp } from '../../model/address.ts';
 import { optionError } from '../../model/option-error.ts';
-import { duration, integer, readOptions } from '../../model/option-table.ts';
+import { boolean, duration, integer, readOptions } from '../../model/option-table.ts';
 import type { OptionTable } from '../../model/option-table.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
 import type { SeedSource } from '../../seeds/source.ts';
@@ -22,6 +22,7 @@ export interface SeedOptions {
   readonly seeds?: readonly Seed[] | undefined;
   readonly seedIntervalMs?: number | undefined;
   readonly minMembers?: number | undefined;
+  readonly ignoreOld?: boolean | undefined;
 }
 
 export interface SeedPlan {
@@ -57,16 +58,17 @@ export const seedOptions = {
       help: 'the agent is ready only when it knows this many live members, including itself',
     },
   },
+  ignoreOld: boolean(false),
 } as const satisfies OptionTable<SeedOptions>;
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function parseSeeds(options: SeedOptions): SeedPlan {
-  const { seeds, seedIntervalMs, minMembers } = readOptions(seedOptions, options);
+  const { seeds, seedIntervalMs, minMembers, ignoreOld } = readOptions(seedOptions, options);
   return {
     sources: seeds,
     intervalMs: seedIntervalMs,
     minMembers,
-    ignoreOld: false,
+    ignoreOld,
     isDeferred: false,
   };
 }

@@ -191,6 +191,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
         return false;
       case 'query-asked':
       case 'consult':
+      case 'events-missed':
       case 'paused':
         listener.message(output);
         return true;

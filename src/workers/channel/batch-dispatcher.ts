@@ -105,6 +105,9 @@ export class BatchDispatcher {
       case 'user-event':
         listener.userEvent?.(message.event);
         return;
+      case 'events-missed':
+        listener.eventsMissed?.(message.reason);
+        return;
       case 'query':
         listener.query?.(message.query);
         return;

@@ -52,6 +52,7 @@ export class Outbox {
   #facts: Fact[] = [];
   #messages: PositionedMessage[] = [];
   #messagesDropped = 0;
+  #hasDroppedEvents = false;
   #answers: CommandAnswer[] = [];
   #notes: Note[] = [];
   #notesDropped = 0;
@@ -106,6 +107,7 @@ export class Outbox {
     if (this.#messages.length >= messagesPerBatchMax && this.#hasCredit()) this.#post();
     if (this.#messages.length >= messagesPerBatchMax) {
       this.#messagesDropped += 1;
+      this.#hasDroppedEvents ||= message.kind === 'user-event' || message.kind === 'events-missed';
       return;
     }
     this.#messages.push({ facts: this.#facts.length, message });
@@ -214,6 +216,10 @@ export class Outbox {
     if (this.#messagesDropped > 0) {
       this.#notes.push(droppedNote('messages', this.#messagesDropped));
     }
+    if (this.#hasDroppedEvents) {
+      const message = { kind: 'events-missed', reason: 'blocked' } as const;
+      this.#messages.push({ facts: this.#facts.length, message });
+    }
     const batch: Batch = {
       kind: 'batch',
       number: this.#lastBatch,
@@ -230,6 +236,7 @@ export class Outbox {
     this.#facts = [];
     this.#messages = [];
     this.#messagesDropped = 0;
+    this.#hasDroppedEvents = false;
     this.#answers = [];
     this.#notes = [];
     this.#notesDropped = 0;

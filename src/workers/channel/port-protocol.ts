@@ -45,7 +45,14 @@ export const requestsPendingMax = 1024;
 export type EngineMessage = Extract<
   Output,
   {
-    readonly kind: 'user-event' | 'query' | 'query-asked' | 'query-progress' | 'consult' | 'paused';
+    readonly kind:
+      | 'user-event'
+      | 'events-missed'
+      | 'query'
+      | 'query-asked'
+      | 'query-progress'
+      | 'consult'
+      | 'paused';
   }
 >;
 

@@ -60,6 +60,12 @@ function hear(
   } else node.hearSerf('w', messageAt(clock, time));
 }
 
+/** A node that has never merged a state would renumber its events at the first one. */
+function inCluster(node: Harness): Harness {
+  hear(node, { kind: 'hears', clock: 'eventTime', distance: 0, byState: true }, 0);
+  return node;
+}
+
 function stateAt(clock: Clock, time: number): SerfMessage {
   return {
     kind: 'serf-state',
@@ -110,7 +116,7 @@ function take(node: Harness, step: Step): readonly [Harness, Partial<Record<Cloc
       return [node, { ...before, eventTime: send(node) + 1 }];
     case 'restarts': {
       const past = step.hasMemory ? { resume: node.engine.checkpoint() } : { startClocks: before };
-      return [new Harness(past), {}];
+      return [inCluster(new Harness(past)), {}];
     }
     default:
       return step satisfies never;
@@ -120,7 +126,7 @@ function take(node: Harness, step: Step): readonly [Harness, Partial<Record<Cloc
 it('Lamport clocks never fall, and a node’s next message is later than all that it has heard', () => {
   fc.assert(
     fc.property(steps, (story) => {
-      let node = new Harness();
+      let node = inCluster(new Harness());
       for (const step of story) {
         const before = timesOf(node);
         const [next, expected] = take(node, step);

@@ -42,6 +42,11 @@ class Cluster {
   );
   readonly #told = names.map(() => new Set<string>());
 
+  /** The nodes have met, so their events keep their Lamport times. */
+  constructor() {
+    for (const index of names.keys()) this.merge(index, (index + 1) % names.length);
+  }
+
   take(index: number, outputs: readonly Output[]): void {
     for (const output of outputs) {
       if (output.kind !== 'user-event') continue;

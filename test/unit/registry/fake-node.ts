@@ -116,6 +116,7 @@ export class FakeNode implements RegistryNode {
         unref: () => undefined,
       },
       feed: this.feed,
+      missedEvents$: NEVER,
       timing: profiles.lan,
       readiness: new Readiness(),
       beforeLeave: new Set(),

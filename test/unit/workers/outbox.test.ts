@@ -227,6 +227,21 @@ describe('the outbox of an engine', () => {
     expect(bench.batches.at(-1)?.notes).toMatchObject([{ level: 'warn', fields: { count: 5 } }]);
   });
 
+  it('reports dropped user events once, after the events that it has kept', () => {
+    const bench = new Bench();
+    const kept = (batchesUntakenMax + 1) * messagesPerBatchMax;
+    const event = { time: 1, name: 'a', payload: new Uint8Array(), coalesce: false, at: 0 };
+    for (let at = 0; at < kept + 5; at += 1) bench.outbox.message({ kind: 'user-event', event });
+    for (let number = 1; number <= batchesUntakenMax + 1; number += 1) bench.taken(number);
+    bench.outbox.message(progress('later'));
+    bench.tick();
+    const messages = bench.batches.flatMap((batch) => batch.messages).slice(kept);
+    expect(messages.map(({ message }) => message)).toEqual([
+      { kind: 'events-missed', reason: 'blocked' },
+      progress('later'),
+    ]);
+  });
+
   it('sends messages after the checkpoint that replaces the facts before them', () => {
     const bench = new Bench();
     bench.say((batchesUntakenMax + 1) * factsPerBatchMax);

@@ -1,0 +1,58 @@
+/** Merges the user events of a push/pull. */
+
+import type { PushPull } from '../../model/message.ts';
+import type { SerfState } from '../../model/serf-message.ts';
+import type { Context } from '../context.ts';
+import {
+  gossipEvent,
+  handleUserEvent,
+  publicEventTime,
+  receiveUserEvent,
+  sendEarlyEvents,
+} from './user-events.ts';
+
+/** What happens to the user events in a remote state. With `defer`, the next push/pull decides. */
+export type OldEvents = 'deliver' | 'ignore' | 'defer';
+
+export interface EventMerge {
+  readonly oldEvents: OldEvents;
+  /** Whether the state comes from a cluster that this node was no part of. */
+  readonly isNewCluster: boolean;
+}
+
+/** Call this after the event clock has witnessed the remote clock. */
+export function mergeEvents(ctx: Context, state: SerfState, merge: EventMerge): void {
+  const remoteTime = ctx.eventClock.accepts(state.eventTime) ? state.eventTime : 0;
+  if (merge.oldEvents === 'ignore') ctx.events.ignoreBefore(remoteTime);
+  if (merge.oldEvents !== 'defer') receiveAll(ctx, state, merge);
+  if (merge.isNewCluster) ctx.eventGaps.entered(ctx, remoteTime);
+  if (!ctx.hasMerged) ctx.earlyEvents.keepUntil(ctx.now + ctx.options.streamTimeoutMs);
+  sendEarlyEvents(ctx, remoteTime);
+}
+
+function receiveAll(ctx: Context, state: SerfState, merge: EventMerge): void {
+  for (const { time, events } of state.events?.filter((slot) => slot !== null) ?? []) {
+    // Both sides of a cut use the same Lamport times. The other members then see no gap, so they need the gossip.
+    const isConcurrent = !merge.isNewCluster && ctx.events.has(Number(time));
+    for (const { name, payload } of events ?? []) {
+      const event = { kind: 'user-event', time, name, payload, coalesce: false } as const;
+      if (merge.oldEvents === 'ignore') handleUserEvent(ctx, event);
+      else {
+        receiveUserEvent(ctx, event, (isNew) => {
+          if (isNew && isConcurrent) gossipEvent(ctx, event);
+        });
+      }
+    }
+  }
+}
+
+/**
+ * Called before the reply to a push/pull. The early events of a cluster's first node keep their Lamport times, and
+ * belong in the reply like any other recent events.
+ */
+export function offerEarlyEvents(ctx: Context, { userState }: PushPull): void {
+  if (ctx.earlyEvents.unsent === 0) return;
+  const remote = ctx.codec.decodeSerf(userState);
+  if (!remote.ok || remote.value.kind !== 'serf-state') return;
+  if (remote.value.eventTime <= publicEventTime(ctx)) sendEarlyEvents(ctx);
+}

@@ -1,0 +1,97 @@
+/** After cuts, pauses and starts, a cache that follows the manual's recipe is fresh, but for the losses that it names. */
+
+import { compileFunction } from 'node:vm';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { missedEvents } from '../../../src/index.ts';
+import type { FolkmootNode } from '../../../src/index.ts';
+import { startCluster } from '../../../src/testing/index.ts';
+import type { TestCluster } from '../../../src/testing/index.ts';
+import { blockWith } from '../../support/page-lines.ts';
+
+const recipe = blockWith('reference/MESSAGING.md', 'keepFresh').replace(/^import .*/, '');
+const keepFresh = compileFunction(`${recipe}; return keepFresh;`, ['missedEvents'])(
+  missedEvents,
+) as (node: FolkmootNode, cache: Set<string>) => Promise<unknown>;
+
+const eventSlots = 32;
+
+interface Server {
+  readonly cache: Set<string>;
+  /** The Lamport time of each event that has arrived, by its key. */
+  readonly times: Map<string, number>;
+}
+
+const steps = fc.record({
+  fault: fc.constantFrom('none', 'cut', 'heal', 'pause', 'start'),
+  victim: fc.nat(9),
+  writer: fc.nat(9),
+  writes: fc.nat(2 * eventSlots),
+  restMs: fc.constantFrom(0, 300, 2_000, 15_000),
+});
+type Step = typeof steps extends fc.Arbitrary<infer Value> ? Value : never;
+
+function serve(node: FolkmootNode): Server {
+  const server: Server = { cache: new Set(), times: new Map() };
+  node.event$.subscribe(({ payload, time }) =>
+    server.times.set(Buffer.from(payload).toString(), time),
+  );
+  void keepFresh(node, server.cache);
+  return server;
+}
+
+/** Every cache holds the old value of a key when that key is written. */
+async function write(cluster: TestCluster<Server>, name: string, key: string): Promise<void> {
+  for (const { cache } of cluster.apps.values()) cache.add(key);
+  await cluster.until(cluster.node(name).emit('invalidate', key));
+  await cluster.run(20);
+}
+
+async function play(cluster: TestCluster<Server>, step: Step, number: number): Promise<void> {
+  const nameAt = (index: number) => cluster.names[index % cluster.names.length] as string;
+  const [victim, writer] = [nameAt(step.victim), nameAt(step.writer)];
+  if (step.fault === 'cut') cluster.faults.isolate([victim]);
+  if (step.fault === 'heal') cluster.faults.heal();
+  if (step.fault === 'pause' && !cluster.isPaused(victim)) cluster.faults.pause(victim, 3_000);
+  if (step.fault === 'start') {
+    const name = cluster.add();
+    await cluster.until(() => cluster.apps.has(name));
+    await write(cluster, name, `early ${number}`);
+  }
+  for (let at = 0; at < step.writes && !cluster.isPaused(writer); at += 1) {
+    await write(cluster, writer, `${number}.${at}`);
+  }
+  await cluster.run(step.restMs);
+}
+
+it('leaves a key stale only if its event shares an old Lamport time with one that has arrived', () =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.nat(),
+      fc.boolean(),
+      fc.array(steps, { minLength: 2, maxLength: 7 }),
+      async (seed, ignoreOld, story) => {
+        const node = { seeds: ['n1', 'n2', 'n3'], ignoreOld, limits: { eventSlots } };
+        const cluster = await startCluster({ nodes: 3, seed, join: false, node }, serve);
+        await cluster.settle({ quietMs: 1_000 });
+        for (const [number, step] of story.entries()) await play(cluster, step, number);
+        await cluster.settle({ quietMs: 150_000 });
+
+        const servers = [...cluster.apps.values()];
+        const clock = Math.max(...servers.flatMap(({ times }) => [...times.values()])) + 1;
+        const hasCut = story.some(({ fault }) => fault === 'cut' || fault === 'pause');
+        for (const [name, { cache, times }] of cluster.apps) {
+          const seen = new Set(times.values());
+          const isNamedLoss = (key: string): boolean => {
+            const time = Math.max(...servers.map((server) => server.times.get(key) ?? 0));
+            return hasCut && seen.has(time) && time < clock - eventSlots;
+          };
+          expect(
+            [...cache].filter((key) => !isNamedLoss(key)),
+            name,
+          ).toEqual([]);
+        }
+      },
+    ),
+    { numRuns: 20 },
+  ));

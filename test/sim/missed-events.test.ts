@@ -1,0 +1,180 @@
+/** An event arrives, or the node says that it may have missed some. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import { describe, expect, it } from 'vitest';
+import { missedEvents, profiles } from '../../src/index.ts';
+import type { FolkmootNode } from '../../src/index.ts';
+import { startCluster } from '../../src/testing/index.ts';
+import type { TestCluster } from '../../src/testing/index.ts';
+import { keptWarnings } from '../support/kept-log.ts';
+
+interface Heard {
+  readonly got: string[];
+  readonly missed: string[];
+}
+
+function listen(node: FolkmootNode): Heard {
+  const heard: Heard = { got: [], missed: [] };
+  node.event$.subscribe(({ name }) => heard.got.push(name));
+  missedEvents(node).subscribe(({ reason }) => heard.missed.push(reason));
+  return heard;
+}
+
+/** Emits `count` events, 50 a second. */
+function stream(cluster: TestCluster<Heard>, from: string, count: number): Promise<void> {
+  return cluster.call(from, async (_, node) => {
+    for (let sent = 0; sent < count; sent += 1) {
+      await node.emit(`stream of ${from}`);
+      await pause(20);
+    }
+  });
+}
+
+const heardBy = (cluster: TestCluster<Heard>, name: string) => cluster.apps.get(name) as Heard;
+const copiesAt = (cluster: TestCluster<Heard>, name: string) =>
+  heardBy(cluster, name).got.filter((event) => event === 'early').length;
+const allMissed = (cluster: TestCluster<Heard>) =>
+  [...cluster.apps.values()].flatMap(({ missed }) => missed);
+
+const limits = { eventSlots: 32 };
+/** No regular push/pull repairs anything during a test. */
+const profile = { ...profiles.lan, pushPullIntervalMs: 36_000_000 };
+const slowSeeds = [() => pause(300, ['a'])];
+
+/** Servers `a` and `b` have carried `count` events. Of the servers that a test adds, only `new` has seeds. */
+async function usedCluster(count: number, ignoreOld = false): Promise<TestCluster<Heard>> {
+  const node = (name: string) => ({
+    limits,
+    profile,
+    ignoreOld,
+    seeds: name === 'new' ? slowSeeds : [],
+  });
+  const cluster = await startCluster({ nodes: ['a', 'b'], join: false, node }, listen);
+  await stream(cluster, 'a', count);
+  await cluster.until(cluster.node('b').join(['a'], { ignoreOld: true }));
+  await cluster.run(3_000);
+  return cluster;
+}
+
+async function addAndEmit(cluster: TestCluster<Heard>, name: string): Promise<void> {
+  cluster.add(name);
+  await cluster.until(() => cluster.apps.has(name));
+  await cluster.until(cluster.node(name).emit('early'), { withinMs: 1 });
+}
+
+describe('an event from before the first join', () => {
+  it.each([0, 5, 31, 32, 33, 100])('arrives once after %i earlier events', async (count) => {
+    const cluster = await usedCluster(count);
+    await addAndEmit(cluster, 'new');
+    await cluster.run(20_000);
+    expect(cluster.names.map((name) => copiesAt(cluster, name))).toEqual([1, 1, 1]);
+    expect(allMissed(cluster)).toEqual([]);
+  });
+
+  it('arrives if the cluster finds the node', async () => {
+    const cluster = await usedCluster(100);
+    await addAndEmit(cluster, 'x');
+    await cluster.until(cluster.node('a').join(['x']));
+    await cluster.run(1_000);
+    expect(cluster.names.map((name) => copiesAt(cluster, name))).toEqual([1, 1, 1]);
+  });
+
+  it('arrives if the node first meets another new node', async () => {
+    const cluster = await usedCluster(100);
+    await addAndEmit(cluster, 'x');
+    cluster.add('y');
+    await cluster.run(10);
+    await cluster.until(cluster.node('x').join(['y']));
+    await cluster.until(cluster.node('x').join(['a']));
+    await cluster.run(2_000);
+    expect(['a', 'b', 'x'].map((name) => copiesAt(cluster, name))).toEqual([1, 1, 1]);
+  });
+
+  it('is not sent again after a later cut', async () => {
+    const cluster = await usedCluster(5);
+    await addAndEmit(cluster, 'new');
+    await cluster.run(15_000);
+    cluster.faults.isolate(['new']);
+    await stream(cluster, 'a', 100);
+    cluster.faults.heal();
+    await stream(cluster, 'a', 100);
+    expect(copiesAt(cluster, 'a')).toBe(1);
+  });
+
+  it('arrives if the node stops at once', async () => {
+    const cluster = await usedCluster(100);
+    await addAndEmit(cluster, 'new');
+    await cluster.stop('new');
+    await cluster.run(1_000);
+    expect([copiesAt(cluster, 'a'), copiesAt(cluster, 'b')]).toEqual([1, 1]);
+  });
+});
+
+describe('a new member', () => {
+  it.each([
+    [false, 32],
+    [true, 0],
+  ])('with seeds and ignoreOld %s gets %i old events', async (ignoreOld, count) => {
+    const cluster = await usedCluster(100, ignoreOld);
+    cluster.add('new');
+    await cluster.run(20_000);
+    expect(heardBy(cluster, 'new').got).toHaveLength(count);
+    expect(heardBy(cluster, 'b').got).toEqual([]);
+    expect(allMissed(cluster)).toEqual([]);
+  });
+});
+
+describe('a node that was cut off for 2 s', () => {
+  async function cut(node: object, ownEvents = 0): Promise<TestCluster<Heard>> {
+    const nodes = ['a', 'b', 'c', 'd', 'e'];
+    const cluster = await startCluster({ nodes, node: { profile, ...node } }, listen);
+    await stream(cluster, 'a', 50);
+    await cluster.run(500);
+    cluster.faults.isolate(['c']);
+    await Promise.all([stream(cluster, 'a', 100), stream(cluster, 'c', ownEvents)]);
+    cluster.faults.heal();
+    await stream(cluster, 'a', 100);
+    await cluster.run(20_000);
+    return cluster;
+  }
+
+  it.each([0, 10])('catches up, and hands over its own %i events', async (own) => {
+    const cluster = await cut({}, own);
+    for (const { got } of cluster.apps.values()) expect(got).toHaveLength(250 + own);
+    expect(allMissed(cluster)).toEqual([]);
+  });
+
+  it.each([
+    ['are too old', { limits }],
+    ['cannot be fetched', { profile: { ...profile, pushPullIntervalMs: 0 } }],
+  ])('says so if the events %s', async (_, options) => {
+    const { warnings, logger } = keptWarnings();
+    const cluster = await cut({ ...options, logger });
+    expect(heardBy(cluster, 'c').missed).toContain('network');
+    expect(allMissed(cluster).length).toBeLessThanOrEqual(2);
+    expect(warnings.filter(({ text }) => text === 'events may have been missed')).toHaveLength(1);
+  });
+});
+
+it('a healthy stream of several senders causes no push/pull and no report', async () => {
+  const cluster = await startCluster({ nodes: 10, node: { profile } }, listen);
+  const dialled = async () => {
+    const stats = await cluster.until(
+      Promise.all(cluster.names.map((name) => cluster.node(name).stats())),
+    );
+    return stats.map(({ streamsDialled }) => streamsDialled);
+  };
+  await cluster.run(20_000);
+  const before = await dialled();
+  await Promise.all(['n1', 'n4', 'n8'].map((name) => stream(cluster, name, 300)));
+  await cluster.run(15_000);
+  expect(await dialled()).toEqual(before);
+  expect(allMissed(cluster)).toEqual([]);
+});
+
+it('a restart of the worker thread is reported', async () => {
+  const cluster = await startCluster({ nodes: ['a', 'b'] }, listen);
+  cluster.crash('a', { thread: true });
+  await cluster.run(5_000);
+  expect(allMissed(cluster)).toEqual(['restart']);
+});
