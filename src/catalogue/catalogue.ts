@@ -55,6 +55,10 @@ export class Catalogue {
   /** The version that each member had when it left the cluster. If the member rejoins, older versions are ignored. */
   readonly #gone = new Map<string, CatalogueVersion>();
   readonly #refusals = new Map<string, Refusal>();
+  /** The logs that nodes compare: all but those of members that are long gone, whom younger nodes do not know. */
+  readonly #current = new Set<OwnerLog>();
+  readonly #currentDigest = new BucketDigest();
+  /** The digest of all logs, which releases before 0.6.0 compare. */
   readonly #digest = new BucketDigest();
   #bytes = 0;
   #refused = 0;
@@ -64,6 +68,7 @@ export class Catalogue {
     this.limits = start.limits;
     this.own = new OwnerLog(self, start.epoch);
     this.#logs.set(self, this.own);
+    this.#current.add(this.own);
   }
 
   get bytes(): number {
@@ -87,6 +92,20 @@ export class Catalogue {
     for (const log of this.#logs.values()) yield log.head;
   }
 
+  /** Like {@link heads}, but without the members that are long gone. */
+  currentHeads(): OwnerHead[] {
+    return Array.from(this.#current, ({ head }) => head);
+  }
+
+  /** Takes a member's services out of the comparisons with peers, or puts them back. They stay stored. */
+  setLongGone(owner: string, isLongGone: boolean): void {
+    const log = this.#logs.get(owner);
+    if (log === undefined || isLongGone !== this.#current.has(log)) return;
+    if (isLongGone) this.#current.delete(log);
+    else this.#current.add(log);
+    this.#currentDigest.toggle(log.key, log.head);
+  }
+
   /** See {@link import('./view.ts').CatalogueView.since}. */
   since(owner: string, known: CatalogueVersion | undefined): OwnerDelta | undefined {
     const log = this.#logs.get(owner);
@@ -108,12 +127,20 @@ export class Catalogue {
     return this.#digest.toBytes();
   }
 
-  /** Compares a peer's digest with the local digest. Returns the version of each member whose bucket differs. */
-  headsThatDiffer(hashes: Uint8Array): OwnerHead[] {
-    const buckets = this.#digest.differing(hashes);
+  /** The digest without the members that are long gone; `undefined` if there are none. */
+  currentDigestBytes(): Uint8Array | undefined {
+    return this.#current.size < this.#logs.size ? this.#currentDigest.toBytes() : undefined;
+  }
+
+  /** Returns the current heads in the buckets that differ from a peer's, both with and without long-gone members. */
+  headsThatDiffer(hashes: Uint8Array, current = hashes): OwnerHead[] {
+    const buckets = this.#currentDigest.differing(current);
     if (buckets.size === 0) return [];
+    const ofAll = this.#digest.differing(hashes);
     const heads: OwnerHead[] = [];
-    for (const { key, head } of this.#logs.values()) if (buckets.has(key.bucket)) heads.push(head);
+    for (const { key, head } of this.#current) {
+      if (buckets.has(key.bucket) && ofAll.has(key.bucket)) heads.push(head);
+    }
     return heads;
   }
 
@@ -124,7 +151,9 @@ export class Catalogue {
   meet(owner: string, epoch: number): boolean {
     const log = this.#logs.get(owner);
     if (log === undefined) {
-      this.#logs.set(owner, new OwnerLog(owner, epoch));
+      const added = new OwnerLog(owner, epoch);
+      this.#logs.set(owner, added);
+      this.#current.add(added);
       return false;
     }
     log.announced = epoch;
@@ -145,6 +174,7 @@ export class Catalogue {
     const { head } = log;
     this.#edit(log, () => log.reset(head.epoch));
     this.#logs.delete(owner);
+    this.#current.delete(log);
     this.#refusals.delete(owner);
     if (head.version > 0) this.#gone.set(owner, head);
     return head.version > 0;
@@ -312,11 +342,16 @@ export class Catalogue {
 
   /** Runs `change`, which modifies `log`, and keeps the digest and the total byte count up to date. */
   #edit(log: OwnerLog, change: () => void): void {
-    this.#digest.toggle(log.key, log.head);
+    this.#toggle(log);
     this.#bytes -= log.size.bytes;
     change();
-    this.#digest.toggle(log.key, log.head);
+    this.#toggle(log);
     this.#bytes += log.size.bytes;
+  }
+
+  #toggle(log: OwnerLog): void {
+    this.#digest.toggle(log.key, log.head);
+    if (this.#current.has(log)) this.#currentDigest.toggle(log.key, log.head);
   }
 }
 

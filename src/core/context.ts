@@ -88,6 +88,8 @@ export class Context implements StepScope {
   readonly contested: ContestedAlive[] = [];
   readonly recentIntents = new RecentIntents();
   readonly tombstones = new Tombstones();
+  /** The members whose last answer to a probe came only by TCP. A reconnect by UDP would not find them. */
+  readonly tcpOnly = new Set<string>();
   /** The members whose removal was requested. The removal waits until SWIM reports the member as failed or left. */
   readonly pendingPrunes = new Set<string>();
   /** How long a failed or left member stays listed, in ms, keyed by member name. Overrides the general timeouts. */
@@ -231,7 +233,10 @@ export class Context implements StepScope {
         this.liveChanges += 1;
       }
     }
-    if (fact.kind === 'member-reaped') this.coordinates?.forget(fact.name);
+    if (fact.kind === 'member-reaped') {
+      this.coordinates?.forget(fact.name);
+      this.tcpOnly.delete(fact.name);
+    }
     this.tombstones.fact(fact, before);
     this.tally.fact(fact);
     this.outputs.push({ kind: 'fact', fact });

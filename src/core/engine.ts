@@ -128,6 +128,7 @@ export class Engine {
     considerEvents(ctx, eventTime, unsent);
     this.#conflict.consider(ctx, this.#queries);
     this.#nameContests.consider(ctx);
+    this.#failedMembers.consider(ctx);
     // Most packets are probes or repeated broadcasts, which change no member.
     if (input.kind !== 'packet' || ctx.liveChanges > liveChanges) {
       ctx.earlySync.consider(ctx);

@@ -21,6 +21,7 @@ import {
 import { broadcastEvent } from './gossip/passive-acks.ts';
 import type { AddressChecks } from './detection/address-checks.ts';
 import type { DemandProbes } from './detection/demand-probes.ts';
+import { sendDeath } from './membership/failed-members.ts';
 import type { FailedMembers } from './membership/failed-members.ts';
 import { notePinger } from './joining/rejoin.ts';
 import type { Leaving } from './membership/leaving.ts';
@@ -253,9 +254,7 @@ export function answerGone(ctx: Context, ping: Ping, from: Address): void {
   const member = ctx.members.get(ping.sourceNode);
   if (member === undefined || isLive(member)) return;
   if (member.nodeState === 'unknown' && member.memberState !== 'left') return;
-  const [node, incarnation] = [member.name, ctx.tombstones.incarnationOf(member)];
-  const dead = { kind: 'dead', incarnation, node, from: ctx.options.name } as const;
-  sendParts(ctx, replyAddress(ping, from), [ctx.codec.encode(dead)], false);
+  sendDeath(ctx, member, replyAddress(ping, from));
 }
 
 /**

@@ -26,7 +26,7 @@ export function readCatalogueMessage(bytes: Uint8Array): CatalogueMessage {
     case catalogueTypes.deltas:
       return readStruct(reader, 1, readDeltasMessage, 2);
     case catalogueTypes.digest:
-      return readStruct(reader, 1, readDigest);
+      return readStruct(reader, 1, readDigest, 2);
     case catalogueTypes.notice:
       return readStruct(reader, 2, () => ({
         kind: 'catalogue-notice',
@@ -51,10 +51,15 @@ export function readCatalogueMessage(bytes: Uint8Array): CatalogueMessage {
   }
 }
 
-function readDigest(reader: MsgpackReader): CatalogueDigest {
+function readDigest(reader: MsgpackReader, fields: number): CatalogueDigest {
+  const digest = { kind: 'catalogue-digest', hashes: readHashes(reader) } as const;
+  return fields < 2 || reader.isNil() ? digest : { ...digest, current: readHashes(reader) };
+}
+
+function readHashes(reader: MsgpackReader): Uint8Array {
   const hashes = reader.bytesAtMost(limits.catalogueDigestBytes);
   if (hashes?.length !== limits.catalogueDigestBytes) throw wireErrors.malformed;
-  return { kind: 'catalogue-digest', hashes };
+  return hashes;
 }
 
 function readDeltasMessage(reader: MsgpackReader, fields: number): CatalogueDeltas {

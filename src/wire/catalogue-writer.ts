@@ -2,6 +2,7 @@
 
 import type {
   CatalogueDeltas,
+  CatalogueDigest,
   CatalogueEntry,
   CatalogueMessage,
   OwnerDelta,
@@ -22,10 +23,7 @@ export function writeCatalogueMessage(writer: MsgpackWriter, message: CatalogueM
     case 'catalogue-deltas':
       return writeDeltas(writer, message);
     case 'catalogue-digest':
-      assertSendable(message.hashes.length === limits.catalogueDigestBytes, 'no 16 hashes');
-      writer.byte(catalogueTypes.digest);
-      writer.list(1);
-      return writer.bytes(message.hashes);
+      return writeDigest(writer, message);
     case 'catalogue-notice':
       writer.byte(catalogueTypes.notice);
       writer.list(2);
@@ -46,6 +44,16 @@ export function writeCatalogueMessage(writer: MsgpackWriter, message: CatalogueM
       return writeBody(writer, message.body, limits.catalogueOutputsBytesMax);
     default:
       message satisfies never;
+  }
+}
+
+function writeDigest(writer: MsgpackWriter, { hashes, current }: CatalogueDigest): void {
+  const items = current === undefined ? [hashes] : [hashes, current];
+  writer.byte(catalogueTypes.digest);
+  writer.list(items.length);
+  for (const item of items) {
+    assertSendable(item.length === limits.catalogueDigestBytes, 'no 16 hashes');
+    writer.bytes(item);
   }
 }
 

@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: f9285359f9f92ecd",
-        "seed 20260801: 8cbcfcaf29e2d2af",
-        "seed 4294967295: ed06caf812dc3249",
+        "seed 1: ff1f26395de4ecbc",
+        "seed 20260801: 5c2b6fb14b68244a",
+        "seed 4294967295: 7be2911fafa382c1",
       ]
     `);
   });

@@ -5,7 +5,12 @@
  */
 
 import type { Address } from '../../model/address.ts';
-import type { CatalogueNotice, OwnerDelta, OwnerHead } from '../../model/catalogue-message.ts';
+import type {
+  CatalogueDigest,
+  CatalogueNotice,
+  OwnerDelta,
+  OwnerHead,
+} from '../../model/catalogue-message.ts';
 import { randomInteger } from '../../model/random.ts';
 import { isAhead } from '../../catalogue/order.ts';
 import type { CataloguePulls } from './pulls.ts';
@@ -79,9 +84,9 @@ export class CatalogueDigests {
    * Handles another node's digest. A digest divides the members into buckets and has one hash per bucket. This node
    * replies with the catalogue versions of all members in the buckets that differ.
    */
-  received(hashes: Uint8Array, from: Address): void {
+  received({ hashes, current }: CatalogueDigest, from: Address): void {
     const { peers, ctx } = this.#state;
-    const heads = this.#state.catalogue.headsThatDiffer(hashes);
+    const heads = this.#state.catalogue.headsThatDiffer(hashes, current);
     if (heads.length === 0) return;
     const packets = this.#noticePackets(heads, false);
     const peer = peers.at(from);
@@ -118,7 +123,10 @@ export class CatalogueDigests {
     if (to === undefined) return;
     state.digests += 1;
     const hashes = state.catalogue.digestBytes();
-    state.send(to, [state.encode({ kind: 'catalogue-digest', hashes })]);
+    const current = state.catalogue.currentDigestBytes();
+    state.send(to, [
+      state.encode({ kind: 'catalogue-digest', hashes, ...(current && { current }) }),
+    ]);
   }
 
   /**

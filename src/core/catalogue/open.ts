@@ -9,6 +9,7 @@ import type { Address } from '../../model/address.ts';
 import type { CatalogueMessage, OwnerDelta, OwnerHead } from '../../model/catalogue-message.ts';
 import type { ErrorRecord } from '../../model/error.ts';
 import type { Fact } from '../../model/fact.ts';
+import { isLongGone } from '../../model/long-gone.ts';
 import type { StreamMessage } from '../../model/message.ts';
 import { CatalogueCatchUp } from './catch-up.ts';
 import { CatalogueDigests } from './digests.ts';
@@ -23,7 +24,7 @@ import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import type { Timer } from '../timer.ts';
 
-/** Interval at which old tombstones are removed. */
+/** Interval at which old tombstones are removed, and members that are long gone leave the digest. */
 const collectEveryMs = 60_000;
 
 /** Minimum interval between two notices that tell a restarted member to raise its epoch. */
@@ -122,7 +123,7 @@ export class OpenCatalogue implements CatalogueView {
         return;
       }
       case 'catalogue-digest':
-        return this.#digests.received(message.hashes, from);
+        return this.#digests.received(message, from);
       case 'catalogue-notice':
         this.#checkHeads(message.heads);
         return this.#digests.noticed(message, from);
@@ -186,6 +187,7 @@ export class OpenCatalogue implements CatalogueView {
       case 'collect':
         state.arm(collectEveryMs, 'collect');
         state.catalogue.collect(state.ctx.now);
+        for (const { owner } of state.catalogue.currentHeads()) this.#noteAge(owner);
         for (const head of state.catalogue.refillable()) this.#pulls.refill(head);
         return undefined;
       default:
@@ -323,9 +325,16 @@ export class OpenCatalogue implements CatalogueView {
       return this.#lost(name, catalogue.drop(name));
     }
     this.#lost(name, catalogue.meet(name, epoch));
+    this.#noteAge(name);
     if (isLive(member)) peers.add(member, ctx.now);
     else peers.remove(name, ctx.now);
     return this.#pulls.consider();
+  }
+
+  #noteAge(name: string): void {
+    const { ctx, catalogue } = this.#state;
+    const member = ctx.members.get(name);
+    if (member !== undefined) catalogue.setLongGone(name, isLongGone(member, ctx.now));
   }
 
   /** Called when this node has discarded the services that it had stored for `owner`. */

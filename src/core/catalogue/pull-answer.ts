@@ -45,7 +45,8 @@ export function answerToPull(
 function owedDeltas(state: CatalogueState, { isComplete, heads }: CataloguePull): OwnerDelta[] {
   const { catalogue, ctx } = state;
   const asked = new Map(heads.map((head) => [head.owner, head]));
-  const owners = isComplete ? [...catalogue.logs.keys()] : [...asked.keys()];
+  const offered = isComplete ? catalogue.currentHeads().map(({ owner }) => owner) : [];
+  const owners = [...new Set([...offered, ...asked.keys()])];
   // Starts at a random member, so that the size limit does not always exclude the same members.
   const start = randomInteger(ctx.random, Math.max(1, owners.length));
   const deltas: OwnerDelta[] = [];

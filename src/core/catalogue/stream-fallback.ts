@@ -46,6 +46,6 @@ export class StreamFallback {
     const [peer] = peers.sample(1, ctx.random, (name) => !this.#heard.has(name));
     this.#heard.clear();
     this.#comparedAt = ctx.now;
-    if (peer !== undefined) this.#pulls.compare(peer, [...catalogue.heads()]);
+    if (peer !== undefined) this.#pulls.compare(peer, catalogue.currentHeads());
   }
 }

@@ -84,7 +84,8 @@ export class Prober {
       const { name: member } = probe.target;
       const text = 'a member answered a probe by TCP only: is UDP blocked?';
       ctx.noteThrottled('warn', text, { member }, member);
-    }
+      ctx.tcpOnly.add(member);
+    } else ctx.tcpOnly.delete(probe.target.name);
     if (by === 'packet' && !probe.isLate) {
       takeAckPayload(ctx, probe.target.name, ack.payload, ctx.now - probe.startedAt);
     }

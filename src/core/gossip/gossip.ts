@@ -213,7 +213,10 @@ interface Filling {
  */
 function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling): void {
   const { counts, copies } = filling;
-  const { retransmitMult } = ctx.options;
+  // Serf also counts the members that went hours ago, and so sends each event several times as often in an old cluster.
+  const transmitsMax = counts
+    ? retransmitLimit(ctx.options.retransmitMult, ctx.roster.size)
+    : undefined;
   const firstBroadcast = parts.length;
   // Whether to take only broadcasts that were sent before. first-gossip.ts sends new broadcasts in separate packets.
   // A node that knows nobody has no first rounds, so its acks carry everything.
@@ -221,25 +224,25 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
   // A broadcast that is too large for a batch travels alone, unless probes are the only packets that can carry it.
   const oversizeAt = ctx.options.gossipNodes > 0 ? 0 : firstBroadcast;
   let { bytesFree } = filling;
-  const take = (queue: BroadcastQueue, nodes: number): void => {
+  const take = (queue: BroadcastQueue): void => {
     if (queue.size === 0) return;
     const space: PacketSpace = {
       bytesFree,
       extraForFirst: parts.length === oversizeAt ? oversizeBytes(ctx) : 0,
       overhead: compoundPartBytes,
       partsMax: compoundPartsMax,
-      transmitsMax: counts ? retransmitLimit(retransmitMult, nodes) : undefined,
+      transmitsMax,
       isForSent,
     };
     bytesFree =
       copies === undefined ? queue.take(parts, space) : queue.takeUnsent(parts, space, copies);
   };
-  take(ctx.nodeBroadcasts, ctx.roster.size);
+  take(ctx.nodeBroadcasts);
   const firstIntent = parts.length;
-  take(ctx.intentBroadcasts, ctx.knownMembers);
+  take(ctx.intentBroadcasts);
   const intents = parts.length - firstIntent;
-  take(ctx.queryBroadcasts, ctx.knownMembers);
-  take(ctx.eventBroadcasts, ctx.knownMembers);
+  take(ctx.queryBroadcasts);
+  take(ctx.eventBroadcasts);
   ctx.tally.gossiped(parts, firstIntent, copies ?? 1);
   if (intents > 0 && firstIntent > firstBroadcast) {
     parts.splice(firstBroadcast, 0, ...parts.splice(firstIntent, intents));

@@ -68,7 +68,7 @@ function isApplicable(ctx: Context): boolean {
 }
 
 function transmitsMax(ctx: Context): number {
-  return retransmitLimit(ctx.options.retransmitMult, ctx.knownMembers);
+  return retransmitLimit(ctx.options.retransmitMult, ctx.roster.size);
 }
 
 /** Returns no members if the membership has changed so much that acknowledgements prove nothing. */

@@ -1,55 +1,103 @@
 /**
- * Reconnects to failed members, in order to heal partitions. A node of another cluster might have taken over a failed
- * member's address. So this node first pings the member by name, and sends data only after an ack.
+ * Contacts members that are listed as gone, to heal partitions and to let members return. A node of another cluster might
+ * have taken over a member's address. So this node first pings the member by name, and sends data only after an ack.
  */
 
+import type { Address } from '../../model/address.ts';
+import { sameAddress } from '../../model/address.ts';
+import { isLongGone } from '../../model/long-gone.ts';
 import type { Member } from '../../model/member.ts';
+import { randomInteger, sample } from '../../model/random.ts';
 import type { Context } from '../context.ts';
+import { isLive } from '../context.ts';
 import { gossipTo, sendParts } from '../gossip/gossip.ts';
 import { addressOf, pingFor } from '../detection/prober.ts';
-import { startPushPullByName } from '../joining/push-pull.ts';
+import { startPushPull, startPushPullByName } from '../joining/push-pull.ts';
 
-/** Maximum number of pending pings to failed members. Above this limit, the oldest ping is forgotten. */
-const greetingsMax = 64;
+/** Maximum number of pending pings. Above this limit, the oldest ping is forgotten. */
+const pendingMax = 256;
+
+/** Maximum number of a node's reconnects in one interval: to the latest failures, and to random earlier ones. */
+const attemptsMax = { latest: 4, earlier: 12 } as const;
+
+type Target = Address & { readonly name: string };
 
 export class FailedMembers {
-  /** The names of the failed members that were pinged, keyed by the ping's sequence number. */
-  readonly #greeted = new Map<number, string>();
+  /** What to do after the ack of each pending ping, keyed by the ping's sequence number. */
+  readonly #pending = new Map<number, { name: string; onAck: (member: Member) => void }>();
 
-  /** Pings a recently failed member. The member gets gossip only if it answers. */
-  greet(ctx: Context, member: Member): void {
-    const sequence = ctx.nextSequence();
-    const [oldest] = this.#greeted.keys();
-    if (oldest !== undefined && this.#greeted.size >= greetingsMax) this.#greeted.delete(oldest);
-    this.#greeted.set(sequence, member.name);
-    sendParts(ctx, member, [ctx.codec.encode(pingFor(ctx, member, sequence))], false);
+  /** Sends gossip to a recently failed member if it answers. The member thus learns that it was declared failed. */
+  greet(ctx: Context, failed: Member): void {
+    this.#ping(ctx, failed, (member) => gossipTo(ctx, member));
   }
 
-  /** Sends gossip to a failed member that has answered a ping. The member thus learns that it was declared failed. */
+  /** Shows its tombstone to each member that has returned through a node that never knew of its leave. */
+  consider(ctx: Context): void {
+    if (ctx.tombstones.challenges.length === 0) return;
+    for (const target of ctx.tombstones.challenges.splice(0)) {
+      this.#ping(ctx, target, (member) => {
+        if (!isLive(member)) sendDeath(ctx, member, target);
+      });
+    }
+  }
+
   acknowledged(ctx: Context, sequence: number): void {
-    const name = this.#greeted.get(sequence);
-    if (name === undefined) return;
-    this.#greeted.delete(sequence);
-    const member = ctx.members.get(name);
-    if (member !== undefined) gossipTo(ctx, member);
+    const ping = this.#pending.get(sequence);
+    if (ping === undefined) return;
+    this.#pending.delete(sequence);
+    const member = ctx.members.get(ping.name);
+    if (member !== undefined) ping.onAck(member);
   }
 
   /**
-   * Tries to reconnect to a random failed member by a push/pull. Every live node does so, and skips some attempts at
-   * random. The whole cluster then makes about one attempt per failed member in each interval.
+   * Tries to reconnect to this node's share of the failed members. As in Serf, one attempt opens a connection. The
+   * others cost one datagram each, and so do those to members that are long gone.
    */
   reconnect(ctx: Context): void {
     ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
-    const alive = Math.max(1, ctx.knownMembers - ctx.failedMembers - ctx.leftMembers);
-    if (ctx.failedMembers === 0 || ctx.random() > ctx.failedMembers / alive) return;
-    const failed = [...ctx.members.values()]
-      .filter(({ memberState }) => memberState === 'failed')
-      .sort((a, b) => (b.goneSince ?? 0) - (a.goneSince ?? 0));
-    // Recent failures are preferred. Otherwise most attempts would go to the dead members of earlier deployments.
-    const member = failed[Math.floor((failed.length + 1) ** ctx.random()) - 1];
-    if (member === undefined) return;
-    const [{ name }, to] = [member, addressOf(member)];
-    ctx.note('info', 'trying to reconnect to a failed member', { member: name });
-    startPushPullByName(ctx, { name, ...to }, { kind: 'reconnect', name, to });
+    for (const [rank, member] of shareOfFailed(ctx).entries()) {
+      const [{ name }, to] = [member, addressOf(member)];
+      const purpose = { kind: 'reconnect', name, to } as const;
+      const isLikely = rank === 0 && !isLongGone(member, ctx.now);
+      if (isLikely) ctx.note('info', 'trying to reconnect to a failed member', { member: name });
+      if (isLikely || ctx.tcpOnly.has(name)) startPushPullByName(ctx, member, purpose);
+      else this.#ping(ctx, member, () => startPushPull(ctx, to, purpose));
+    }
   }
+
+  #ping(ctx: Context, target: Target, onAck: (member: Member) => void): void {
+    const sequence = ctx.nextSequence();
+    const [oldest] = this.#pending.keys();
+    if (oldest !== undefined && this.#pending.size >= pendingMax) this.#pending.delete(oldest);
+    this.#pending.set(sequence, { name: target.name, onAck });
+    sendParts(ctx, target, [ctx.codec.encode(pingFor(ctx, target, sequence))], false);
+  }
+}
+
+/** Tells a running member that it is listed as gone. The member refutes that with a higher incarnation. */
+export function sendDeath(ctx: Context, member: Member, to: Address): void {
+  const [node, incarnation] = [member.name, ctx.tombstones.incarnationOf(member)];
+  const dead = { kind: 'dead', incarnation, node, from: ctx.options.name } as const;
+  sendParts(ctx, to, [ctx.codec.encode(dead)], false);
+}
+
+/**
+ * A systematic sample of the failed members, latest failure first: each of n live nodes takes every n-th, from a random
+ * start. The cluster thus tries each about once, and earlier failures take no attempt from later ones.
+ */
+function shareOfFailed(ctx: Context): readonly Member[] {
+  if (ctx.failedMembers === 0) return [];
+  const stride = Math.max(1, ctx.liveNodes);
+  const start = randomInteger(ctx.random, stride);
+  if (start >= ctx.failedMembers) return [];
+  const members = [...ctx.members.values()];
+  const share = members
+    .filter(({ memberState }) => memberState === 'failed')
+    .sort((a, b) => (b.goneSince ?? 0) - (a.goneSince ?? 0))
+    .filter((_, rank) => rank % stride === start);
+  const live = members.filter(isLive);
+  // A live member that has taken over the address would drop the ping, and a Serf agent would log a warning.
+  const isVacant = (member: Member): boolean => !live.some((other) => sameAddress(other, member));
+  const latest = share.splice(0, attemptsMax.latest).filter(isVacant);
+  return [...latest, ...sample(share, attemptsMax.earlier, ctx.random, isVacant)];
 }

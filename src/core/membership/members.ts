@@ -90,6 +90,8 @@ export function handleLeaveIntent(
     if (time >= member.statusTime) refuteLeaveIntent(ctx, origin);
     return false;
   }
+  // Each push/pull reports a leave one Lamport time later. Serf stores that time, which therefore rises for ever.
+  if (member.memberState === 'left' && origin.kind === 'push-pull') return false;
   if (!isNewerIntent(time, member)) return false;
   step(ctx, node, { type: 'leave-intent', time }, { cause: intentCause(origin, time) });
   if (prune) pruneMember(ctx, node);

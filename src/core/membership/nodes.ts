@@ -54,6 +54,9 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   if ((!isKnown || addressChanged) && !isIpAllowed(ip, ctx.options.allowedCidrs)) {
     return ctx.drop('not-allowed');
   }
+  if (member !== undefined && hasTombstone(ctx, member, alive.incarnation)) {
+    return ctx.tombstones.challenge(ctx, alive.node, address);
+  }
   if (!isKnown && ctx.roster.size >= ctx.options.membersMax) {
     const text = 'a new member is ignored, because there are too many: raise membersMax';
     ctx.noteThrottled('warn', text, { member: alive.node, max: ctx.options.membersMax });
@@ -66,22 +69,24 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
   });
 }
 
-/** Whether an alive message says nothing new: its incarnation is old, and the member has left or has not moved. */
+/** Whether an alive message says nothing new: its incarnation is old, and the member has neither left nor moved. */
 export function isStaleAlive(
   ctx: Context,
   name: string,
   alive: Pick<Alive, 'incarnation' | 'port' | 'address'>,
 ): boolean {
   const member = ctx.members.get(name);
-  if (member === undefined) return false;
-  if (ctx.tombstones.covers(member, alive.incarnation) && ctx.options.actsAtOnce !== true)
-    return true;
+  if (member === undefined || hasTombstone(ctx, member, alive.incarnation)) return false;
   return (
     !isNewerIncarnation(alive, member) &&
     member.nodeState !== 'unknown' &&
     portOf(ctx, alive) === member.port &&
     ctx.codec.ipText(alive.address) === member.ip
   );
+}
+
+function hasTombstone(ctx: Context, member: Member, incarnation: number): boolean {
+  return ctx.tombstones.covers(member, incarnation) && ctx.options.actsAtOnce !== true;
 }
 
 /** Returns the port in an alive message. Port 0 stands for this node's own port. */

@@ -126,7 +126,10 @@ export class ReferenceSerf {
     if (serf.time > 0) this.#witness(serf.time - 1);
     for (const name of serf.left) {
       if (name !== this.self && hasReturned(name, this.nodes.get(name), entries)) continue;
-      this.leaveIntent(name, (serf.statusTimes.get(name) ?? 0) + 1);
+      const time = (serf.statusTimes.get(name) ?? 0) + 1;
+      // Unlike Serf, Folkmoot does not store a later time for a leave that it knows.
+      if (this.members.get(name)?.status === 'left') this.#witness(time);
+      else this.leaveIntent(name, time);
     }
     for (const [name, time] of serf.statusTimes) {
       if (serf.left.includes(name)) continue;

@@ -56,10 +56,14 @@ export const catalogueMessage: fc.Arbitrary<CatalogueMessage> = fc.oneof(
     kind: fc.constant('catalogue-deltas' as const),
     deltas: fc.array(delta, { maxLength: 20 }),
   }),
-  fc.record({
-    kind: fc.constant('catalogue-digest' as const),
-    hashes: fc.uint8Array({ minLength: 128, maxLength: 128 }),
-  }),
+  fc.record(
+    {
+      kind: fc.constant('catalogue-digest' as const),
+      hashes: fc.uint8Array({ minLength: 128, maxLength: 128 }),
+      current: fc.uint8Array({ minLength: 128, maxLength: 128 }),
+    },
+    { requiredKeys: ['kind', 'hashes'] },
+  ),
   fc.record({
     kind: fc.constant('catalogue-notice' as const),
     isReply: fc.boolean(),

@@ -140,7 +140,7 @@ describe('messages of the catalogue', () => {
         unsure: ['p'],
       },
     });
-    expect(reasonFor(foreign(1, [Buffer.from(hashes), 1]))).toBe('read');
+    expect(reasonFor(foreign(1, [Buffer.from(hashes), null, 1]))).toBe('read');
     expect(codec.decodeSerf(foreign(2, [false, [['o', 1, 2, null, 3]], 'x']))).toEqual({
       ok: true,
       value: {
