@@ -6,6 +6,7 @@ import { transportCounters } from '../workers/network/transport.ts';
 export class MachineTally {
   readonly counters = transportCounters();
   readonly drops = new Map<DropReason, number>();
+  readonly streamDrops = new Map<DropReason, number>();
   streamsDialled = 0;
   streamsServed = 0;
   pausedMsMax = 0;
@@ -29,6 +30,12 @@ export class MachineTally {
   streamReceived(bytes: number): void {
     this.counters.bytesReceived += bytes;
     this.counters.streamBytesReceived += bytes;
+  }
+
+  streamRefused(reason: DropReason): void {
+    for (const counts of [this.drops, this.streamDrops]) {
+      counts.set(reason, (counts.get(reason) ?? 0) + 1);
+    }
   }
 
   paused(forMs: number): void {

@@ -334,6 +334,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
       return;
     }
     this.#trace('drop', `<- ${dialler.id}/${diallerEpoch} stream: ${read.reason}`);
+    this.tally.streamRefused(read.reason);
     const message = read.answer ? ({ kind: 'error', text: read.text } as const) : null;
     this.world.reply(this, { stream, message });
   }

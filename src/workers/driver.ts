@@ -151,7 +151,7 @@ export class Driver {
       tally: this.#tally,
       tethers: this.#tethers,
       request: report,
-      countDrop,
+      countDrop: (reason, from) => drops.countStream(reason, from),
     });
   }
 
@@ -230,6 +230,7 @@ export class Driver {
       receiveBufferBytes,
       pausedMsMax: Math.round(this.#alarm.pausedMsMax),
       wireDrops: this.#drops.counts,
+      streamDrops: this.#drops.streamCounts,
       ...(snapshot !== undefined && { snapshot: snapshot.stats }),
     };
   }

@@ -93,6 +93,8 @@ export interface RuntimeStats extends EngineStats {
   readonly snapshot?: SnapshotStats;
   readonly measures: RuntimeMeasures;
   readonly wireDrops: Readonly<Partial<Record<DropReason, number>>>;
+  /** The part of `wireDrops` that concerns incoming TCP connections. */
+  readonly streamDrops?: Readonly<Partial<Record<DropReason, number>>>;
 }
 
 /** The statistics of a single engine. `restarts` is omitted, because the runtime counts the restarts. */

@@ -109,6 +109,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
       receiveBufferBytes: this.#options.receiveBufferBytes,
       pausedMsMax,
       wireDrops: Object.fromEntries(drops),
+      streamDrops: Object.fromEntries(tally.streamDrops),
       ...(snapshot !== undefined && { snapshot: snapshot.stats }),
     };
   }

@@ -23,6 +23,7 @@ export interface WireDropsOptions {
 export class WireDrops {
   readonly #options: WireDropsOptions;
   readonly #counts = new Map<DropReason, number>();
+  readonly #streamCounts = new Map<DropReason, number>();
   readonly #throttle = new LogThrottle();
 
   constructor(options: WireDropsOptions) {
@@ -31,6 +32,16 @@ export class WireDrops {
 
   get counts(): Readonly<Partial<Record<DropReason, number>>> {
     return Object.fromEntries(this.#counts);
+  }
+
+  get streamCounts(): Readonly<Partial<Record<DropReason, number>>> {
+    return Object.fromEntries(this.#streamCounts);
+  }
+
+  /** Like {@link count}, for an incoming connection. */
+  countStream(reason: DropReason, from?: Address): void {
+    this.#streamCounts.set(reason, (this.#streamCounts.get(reason) ?? 0) + 1);
+    this.count(reason, from);
   }
 
   count(reason: DropReason, from?: Address): void {

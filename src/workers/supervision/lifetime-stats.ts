@@ -63,6 +63,7 @@ function total(earlier: DriverStats, now: DriverStats): DriverStats {
     pausedMsMax: Math.max(earlier.pausedMsMax, now.pausedMsMax),
     drops: sumsOfAll(earlier.drops, now.drops),
     wireDrops: sumsOfAll(earlier.wireDrops, now.wireDrops),
+    streamDrops: sumsOfAll(earlier.streamDrops ?? {}, now.streamDrops ?? {}),
     measures: measuresOf(earlier.measures, now.measures),
     ...(catalogue !== undefined && {
       catalogue: { ...catalogue, ...sums(catalogueCounters, earlier.catalogue, catalogue) },
