@@ -38,6 +38,7 @@ import { Tombstones } from './membership/tombstones.ts';
 import { ignoredBefore, startTimes } from './start-times.ts';
 import { LogThrottle } from './log-throttle.ts';
 import type { StepScope } from './step-scope.ts';
+import { RoundTrips } from './detection/round-trips.ts';
 import { Suspicions } from './detection/suspicions.ts';
 import { Tally } from './tally.ts';
 import type { Timer } from './timer.ts';
@@ -77,6 +78,7 @@ export class Context implements StepScope {
   readonly finalSync = new FinalSync();
   readonly heldEvents = new HeldEvents();
   readonly suspicions = new Suspicions();
+  readonly roundTrips = new RoundTrips();
   readonly flapDamping = new FlapDamping();
   readonly #throttle = new LogThrottle();
   readonly staleAnsweredAt = new Map<string, number>();
@@ -238,6 +240,7 @@ export class Context implements StepScope {
       this.tcpOnly.delete(fact.name);
     }
     this.tombstones.fact(fact, before);
+    if (!isLive(after)) this.roundTrips.forget(fact.name);
     this.tally.fact(fact);
     this.outputs.push({ kind: 'fact', fact });
     this.onFact?.(fact);

@@ -23,6 +23,7 @@ const graceMsMin = 20;
 
 interface AddressCheck {
   readonly startedAt: number;
+  readonly ackMs: number;
   readonly done: (outcome: AddressCheckOutcome) => void;
   isRefused: boolean;
 }
@@ -41,13 +42,15 @@ export class AddressChecks {
   ): boolean {
     if (this.#running.size >= addressChecksMax) return false;
     const sequence = ctx.nextSequence();
-    this.#running.set(sequence, { startedAt: ctx.now, done, isRefused: false });
+    const ackMs = ctx.roundTrips.ackMs(target.name);
+    this.#running.set(sequence, { startedAt: ctx.now, ackMs, done, isRefused: false });
     const ping = pingFor(ctx, target, sequence);
     const to = { ip: target.ip, port: target.port };
     // Skips the UDP ping if the target has this node's name. A UDP ack could carry gossip, which would make this node
     // part of the cluster. This node must stay out of the cluster while another node uses the same name.
     if (!ctx.isSelf(target.name)) sendParts(ctx, to, [ctx.codec.encode(ping)], false);
-    const timeoutMs = ctx.options.probeTimeoutMs;
+    // A ping by TCP takes two round trips.
+    const timeoutMs = Math.max(ctx.options.probeTimeoutMs, 2 * ackMs);
     ctx.outputs.push({
       kind: 'exchange',
       exchange: ctx.exchanges.open({ kind: 'address-check', sequence }),
@@ -65,12 +68,12 @@ export class AddressChecks {
     this.#end(sequence, 'answers');
   }
 
-  /** Called when the TCP ping has failed. Only a refused connection proves that no process listens at the address. */
+  /** Called when the TCP ping has failed. Only a refused connection suggests that no process listens at the address. */
   failed(ctx: Context, sequence: number, { reason }: ExchangeFailure): void {
     const check = this.#running.get(sequence);
     if (check === undefined || reason !== 'refused') return;
     check.isRefused = true;
-    const graceMs = Math.max(graceMsMin, 2 * (ctx.now - check.startedAt));
+    const graceMs = Math.max(graceMsMin, check.ackMs, 2 * (ctx.now - check.startedAt));
     ctx.arm(graceMs, { kind: 'address-check', sequence });
   }
 

@@ -42,8 +42,9 @@ interface Check {
   readonly witnesses: Set<string>;
   /** The other nodes that asked this node to run the check. */
   readonly requesters: Set<string>;
-  /** `sequence`, `attemptedAt` and `incarnation` describe the latest connection attempt and its ping. */
-  sequence: number;
+  /** All pings of a check have this sequence number, so that a late ack still counts. */
+  readonly sequence: number;
+  /** `attemptedAt` and `incarnation` describe the latest connection attempt. */
   attemptedAt: number;
   incarnation: number;
   refusals: number;
@@ -103,7 +104,7 @@ export class DeathChecks {
     if (this.#running.get(name)?.token === token) this.#running.delete(name);
   }
 
-  /** Called when a connection has failed. Only a refusal proves that no process listens at the address. */
+  /** Called when a connection has failed. Only a refusal suggests that no process listens at the address. */
   failed(
     ctx: Context,
     { name, token }: { readonly name: string; readonly token: number },
@@ -125,8 +126,9 @@ export class DeathChecks {
     check.refusals += 1;
     this.#report(ctx, check);
     if (check.refusals >= refusalsWanted) return this.#judge(ctx, check);
-    // Waits at least two round trips before the next attempt, so that a live process has time to ack the UDP ping.
-    const delayMs = Math.max(secondAttemptMs, 2 * (ctx.now - check.attemptedAt));
+    // The refusal may come from a proxy or a firewall, so a live process gets time to ack the UDP ping.
+    const ackMs = Math.max(ctx.roundTrips.ackMs(name), 2 * (ctx.now - check.attemptedAt));
+    const delayMs = Math.max(secondAttemptMs, ackMs);
     ctx.arm(delayMs, { kind: 'death-check', name, token: check.token });
   }
 
@@ -160,7 +162,7 @@ export class DeathChecks {
       token: this.#tokens,
       witnesses: new Set(),
       requesters: new Set(),
-      sequence: 0,
+      sequence: ctx.nextSequence(),
       attemptedAt: ctx.now,
       incarnation: 0,
       refusals: 0,
@@ -182,7 +184,6 @@ export class DeathChecks {
   #attempt(ctx: Context, check: Check): void {
     const member = ctx.members.get(check.name);
     if (member === undefined) return;
-    check.sequence = ctx.nextSequence();
     check.attemptedAt = ctx.now;
     check.incarnation = member.incarnation;
     const ping = pingFor(ctx, member, check.sequence);

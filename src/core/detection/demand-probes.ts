@@ -10,6 +10,7 @@
 
 import { TokenBucket } from '../../catalogue/token-bucket.ts';
 import type { Address } from '../../model/address.ts';
+import type { Member } from '../../model/member.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import { sendMessages } from '../gossip/gossip.ts';
@@ -20,7 +21,7 @@ import type { Probe } from './prober.ts';
 /** Rate limit for on-demand probes. Above the limit, no probe is sent and the result is `isSilent: false`. */
 export const demandProbes = { perSecond: 100, burst: 100 } as const;
 
-/** Time to wait for an ack, as a fraction of the probe timeout. After that time, the member is reported as silent. */
+/** Least time to wait for an ack, as a fraction of the probe timeout. After that time, the member is reported as silent. */
 const silenceShare = 0.7;
 
 /** Maximum number of direct pings per probe. Several pings make it unlikely that packet loss causes a false alarm. */
@@ -29,6 +30,8 @@ const pingsMax = 4;
 interface DemandProbe extends Probe {
   /** The ids of the commands that wait for the result. */
   readonly commands: number[];
+  /** How much longer than usual the probe waits, because the member is distant. */
+  readonly extraMs: number;
   pings: number;
   isAcked: boolean;
 }
@@ -91,7 +94,7 @@ export class DemandProbes {
     this.#budget ??= new TokenBucket(demandProbes, ctx.now);
     if (this.#budget.available(ctx.now) < 1) return undefined;
     this.#budget.spend(1, ctx.now);
-    const probe = { ...newProbe(ctx, target), commands: [], pings: 0, isAcked: false };
+    const probe = newDemandProbe(ctx, target);
     this.#byName.set(name, probe);
     this.#bySequence.set(probe.sequence, probe);
     // Tells the member about the suspicion. A member that has recovered can then refute the suspicion. After that,
@@ -108,6 +111,18 @@ export class DemandProbes {
   }
 }
 
+function newDemandProbe(ctx: Context, target: Member): DemandProbe {
+  const probe = newProbe(ctx, target);
+  // A ping through a relay or by TCP takes two round trips.
+  const extraMs = Math.max(0, 2 * ctx.roundTrips.ackMs(target.name) - usualSilenceMs(ctx));
+  const deadlineAt = probe.deadlineAt + extraMs;
+  return { ...probe, deadlineAt, extraMs, commands: [], pings: 0, isAcked: false };
+}
+
+function usualSilenceMs(ctx: Context): number {
+  return ctx.awareness.scale(silenceShare * ctx.options.probeTimeoutMs);
+}
+
 /** Sends the next ping. The first ping usually gets an ack, so indirect probes start only with the second ping. */
 function ping(ctx: Context, probe: DemandProbe): void {
   const { target, sequence } = probe;
@@ -115,7 +130,7 @@ function ping(ctx: Context, probe: DemandProbe): void {
   sendMessages(ctx, target, [ctx.codec.encode(pingFor(ctx, target, sequence))]);
   probe.pings += 1;
   if (probe.pings === 2) probeIndirectly(ctx, probe);
-  const silenceMs = ctx.awareness.scale(silenceShare * ctx.options.probeTimeoutMs);
+  const silenceMs = usualSilenceMs(ctx) + probe.extraMs;
   ctx.arm(silenceMs / pingsMax, { kind: 'demand-probe', sequence });
 }
 

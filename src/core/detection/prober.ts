@@ -87,6 +87,7 @@ export class Prober {
       ctx.tcpOnly.add(member);
     } else ctx.tcpOnly.delete(probe.target.name);
     if (by === 'packet' && !probe.isLate) {
+      ctx.roundTrips.measured(probe.target.name, ctx.now - probe.startedAt);
       takeAckPayload(ctx, probe.target.name, ack.payload, ctx.now - probe.startedAt);
     }
     ctx.awareness.apply(-1);

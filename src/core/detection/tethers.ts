@@ -59,7 +59,8 @@ interface PassedOver {
 
 export class Tethers {
   readonly #held = new Map<number, Tether>();
-  readonly #dialling = new Set<string>();
+  /** When each pending request for a tether began, keyed by name. */
+  readonly #dialling = new Map<string, number>();
   /** The nodes that this node does not dial for now, because an earlier attempt failed. Keyed by name. */
   readonly #passedOver = new Map<string, PassedOver>();
   #last = 0;
@@ -125,6 +126,9 @@ export class Tethers {
     reply: StreamMessage,
   ): void {
     const { name, tether } = asked;
+    // In a large cluster, the first probe of this member may be minutes away. The request took two round trips.
+    const roundTripMs = (ctx.now - (this.#dialling.get(name) ?? -Infinity)) / 2;
+    if (roundTripMs < ctx.options.probeTimeoutMs) ctx.roundTrips.measured(name, roundTripMs);
     this.#dialling.delete(name);
     if (holdsTether(reply)) {
       this.#held.set(tether, { name, isDialled: true });
@@ -212,7 +216,7 @@ export class Tethers {
   #dial(ctx: Context, member: Member): void {
     const { name } = member;
     if (this.#dialling.has(name)) return;
-    this.#dialling.add(name);
+    this.#dialling.set(name, ctx.now);
     // The peer refuses unknown nodes, and might not know this node yet. So send this node's alive message first.
     if (this.#isNewcomer) sendMessages(ctx, member, [ctx.codec.encode(aliveOf(ctx, ctx.self))]);
     this.#last += 1;

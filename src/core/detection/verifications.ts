@@ -44,6 +44,8 @@ interface Verification {
   sequence: number | undefined;
   /** The part of the probe interval that the pings so far have covered, from 0 to 1. */
   progress: number;
+  /** The time by which a live member has acked the first ping. */
+  ackDueAt: number;
 }
 
 export class Verifications {
@@ -91,10 +93,12 @@ export class Verifications {
     this.#startWaiting(ctx);
   }
 
-  /** Called when the TCP ping has failed. Only a refusal proves that no process listens at the address. */
+  /** Called when the TCP ping has failed. A refusal may come from a proxy, so it counts only once the ack is overdue. */
   failed(ctx: Context, sequence: number, { reason }: ExchangeFailure): void {
     const verification = this.#running.get(sequence);
-    if (verification !== undefined && reason === 'refused') this.#confirm(ctx, verification);
+    if (verification === undefined || reason !== 'refused') return;
+    verification.progress = 1;
+    this.#due(ctx, sequence);
   }
 
   /** Called halfway through the shortest timeout of a suspicion. */
@@ -119,7 +123,8 @@ export class Verifications {
     if (verification === undefined) return;
     if (verification.progress < 1 && isCurrent(ctx, verification))
       ping(ctx, verification, sequence);
-    else this.#confirm(ctx, verification);
+    else if (ctx.now >= verification.ackDueAt) this.#confirm(ctx, verification);
+    else ctx.deadlines.arm(verification.ackDueAt, { kind: 'verification', sequence });
   }
 
   /** Returns the verification of a member. Queues a new one if there is none for this accusation. */
@@ -136,6 +141,7 @@ export class Verifications {
       expired: known?.expired,
       sequence: undefined,
       progress: 0,
+      ackDueAt: Infinity,
     };
     this.#byName.set(target.name, verification);
     this.#waiting.add(verification);
@@ -154,6 +160,7 @@ export class Verifications {
   #start(ctx: Context, verification: Verification): void {
     const sequence = ctx.nextSequence();
     verification.sequence = sequence;
+    verification.ackDueAt = ctx.now + ctx.roundTrips.ackMs(verification.target.name);
     this.#running.set(sequence, verification);
     ping(ctx, verification, sequence);
     if (verification.verdict !== undefined) dial(ctx, verification.target, sequence);
