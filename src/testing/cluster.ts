@@ -187,6 +187,10 @@ export class Cluster implements World<SimulatedNode> {
     this.#streams.reply(node, reply);
   }
 
+  resetTethers(node: SimulatedNode): void {
+    this.#tethers.reset(node);
+  }
+
   releaseTether(node: SimulatedNode, tether: number): void {
     this.#tethers.release(node, tether);
   }

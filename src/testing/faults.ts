@@ -55,6 +55,19 @@ export class Faults {
     this.#addRule(from, to, protocol, conditions);
   }
 
+  /**
+   * Resets the tethers of these nodes, and refuses their new TCP connections for `forMs`, as when their sidecars restart.
+   * UDP and the open connections of the servers' own code go on.
+   */
+  reject(ids: readonly string[], forMs: number): void {
+    const cluster = this.#cluster;
+    const conditions = { isRejected: true };
+    this.#addRule(ids, undefined, 'tcp', conditions);
+    for (const id of ids) cluster.resetTethers(this.#node(id));
+    const run = (): void => cluster.network.removeRules((rule) => rule.conditions === conditions);
+    cluster.schedule({ kind: 'plan', run, time: cluster.now + forMs });
+  }
+
   /** Removes all partitions. Other changes to the network conditions stay in effect. */
   heal(): void {
     this.#cluster.network.removeRules((rule) => rule.conditions.isBlocked === true);

@@ -28,7 +28,14 @@ export interface LinkConditions {
   readonly datagramBytesMax: number;
   /** Whether all traffic in this direction is blocked. */
   readonly isBlocked: boolean;
+  /** Whether a proxy on the sender's machine accepts each TCP connection, and hangs up if the target does not. */
+  readonly isProxied?: boolean;
+  /** Whether the sender's own machine refuses new TCP connections at once. */
+  readonly isRejected?: boolean;
 }
+
+/** How long a simulated proxy waits for its target to accept. */
+export const proxyConnectMs = 1_000;
 
 /** The largest UDP payload that IPv4 carries. */
 const udpPayloadBytesMax = 65_507;

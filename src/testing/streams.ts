@@ -7,6 +7,7 @@ import type { Address } from '../model/address.ts';
 import { randomInteger } from '../model/random.ts';
 import type { StreamMessage } from '../model/message.ts';
 import { sealStream } from '../wire/stream.ts';
+import { proxyConnectMs } from './link.ts';
 import type { SimulatedNetwork } from './network.ts';
 import { drawNonce } from './nonce.ts';
 import type { SimulatedStream, ExchangeOutcome } from './occurrence.ts';
@@ -20,6 +21,9 @@ type StreamReply = Omit<Extract<Output, { kind: 'stream-reply' }>, 'kind'>;
 /** The lowest source port of an outgoing stream. The port range is the same as on Linux. */
 const ephemeralPortMin = 32_768;
 const ephemeralPortCount = 28_232;
+
+const refused: ExchangeFailure = { reason: 'refused', text: 'connection refused' };
+const closedByProxy: ExchangeFailure = { reason: 'closed', text: 'closed by a proxy' };
 
 /** What streams need from the simulated world. */
 export interface StreamSurroundings {
@@ -74,14 +78,21 @@ export class SimulatedStreams {
     if (host === undefined) {
       return this.#fail(node, exchange, { reason: 'unreachable', text: 'no route to host' }, 0);
     }
+    const { isProxied, isRejected } = this.#network.between(
+      { from: node.index, to: host.index },
+      'tcp',
+    );
+    if (isRejected === true) return this.#fail(node, exchange, refused, 0);
     const roundTripMs = this.#roundTrip(node, host);
-    if (roundTripMs === undefined || host.downReason === 'host-down') return;
+    if (roundTripMs === undefined || host.downReason === 'host-down') {
+      if (isProxied === true) this.#fail(node, exchange, closedByProxy, proxyConnectMs);
+      return;
+    }
     if (host.downReason === 'thread-lost') {
       return this.#fail(node, exchange, { reason: 'closed', text: 'closed at once' }, roundTripMs);
     }
     if (!host.isUp || host.address.port !== to.port) {
-      const failure = { reason: 'refused', text: 'connection refused' } as const;
-      return this.#fail(node, exchange, failure, roundTripMs);
+      return this.#fail(node, exchange, isProxied === true ? closedByProxy : refused, roundTripMs);
     }
     this.#connect({ node, host, output, afterMs: roundTripMs });
   }

@@ -56,6 +56,13 @@ export class TetherLinks {
     this.#links.delete(node);
   }
 
+  /** Closes both ends of a node's tethers, as a middlebox does that has lost its state. */
+  reset(node: SimulatedNode): void {
+    for (const link of this.#of(node)) {
+      for (const end of link.ends) this.#end(link, end, false);
+    }
+  }
+
   #end(link: Link, own: End, hasParted: boolean): void {
     for (const end of link.ends) {
       this.#of(end.node).delete(link);

@@ -4,11 +4,9 @@ import { expect, it } from 'vitest';
 
 import { startCluster } from '../../src/testing/index.ts';
 import type { ServerNodeOptions, TestClusterOptions } from '../../src/testing/index.ts';
+import { tunnel } from '../property/cluster/networks.ts';
 
 type Options = Partial<Omit<TestClusterOptions, 'node'>> & { readonly node: ServerNodeOptions };
-
-/** What the headers of IPv6 and UDP leave of the MTU. */
-const tunnel = { datagramBytesMax: 1_280 - 48 };
 
 /** Emits events of these sizes once a second. Returns the share that arrives, without the help of a push/pull. */
 async function delivered(sizes: readonly number[], options: Options) {

@@ -9,6 +9,7 @@ import type { Cluster } from '../cluster.ts';
 import { forkRandom } from '../fork-random.ts';
 import { TcpEnd } from './tcp-end.ts';
 import type { TcpPath, TcpProcess } from './tcp-end.ts';
+import { relay } from './tcp-proxy.ts';
 
 /** Linux repeats a connection attempt after 1 s, doubles the wait each time, and gives up after 127 s. */
 const connecting = { firstMs: 1_000, attemptsMax: 7 } as const;
@@ -101,6 +102,33 @@ export class TcpNetwork {
       port: this.#freePort(),
     };
     const here = { machine: from, address: local };
+    const route = { from: from.index, to: to.machine.index };
+    const { isProxied, isRejected } = this.#cluster.network.between(route, 'tcp');
+    if (from === to.machine || (isProxied !== true && isRejected !== true))
+      return this.#dial(process, here, to);
+    const middlebox = { machine: from, address: { ip: from.ip, port: to.address.port } };
+    const client = this.#end(process, here, middlebox, to.address);
+    if (isRejected === true) this.#plan(loopbackMs, () => client.arrive(['ECONNREFUSED']));
+    else {
+      const front = this.#end(process, middlebox, here);
+      front.accept(client);
+      relay(front, this.#dial(process, here, to), (afterMs, run) => this.#plan(afterMs, run));
+    }
+    return client;
+  }
+
+  /** Sends a datagram to a gossip port. Calls `refused` a round trip later, if the machine runs but its node does not. */
+  probeByUdp(from: TcpMachine, to: Destination, refused: () => void): void {
+    const { network, nodes } = this.#cluster;
+    if (!this.#isPresent(to) || nodes.get(to.machine.name)?.isUp === true) return;
+    const there = network.datagram({ from: from.index, to: to.machine.index }, 0, this.#random);
+    const back = network.datagram({ from: to.machine.index, to: from.index }, 0, this.#random);
+    if (there.kind === 'delivered' && back.kind === 'delivered')
+      this.#plan(there.delayMs + back.delayMs, refused);
+  }
+
+  #dial(process: TcpProcess, here: Destination, to: Destination): TcpEnd {
+    const from = here.machine;
     const client = this.#end(process, here, to);
     const attempt = (count: number): void => {
       if (client.isClosed) return;
@@ -139,7 +167,7 @@ export class TcpNetwork {
     return listener.isLoopback && !isLoopbackHost(address.ip) ? undefined : listener;
   }
 
-  #end(process: TcpProcess, here: Destination, there: Destination): TcpEnd {
+  #end(process: TcpProcess, here: Destination, there: Destination, remote = there.address): TcpEnd {
     const path: TcpPath = {
       now: () => this.#cluster.now,
       plan: (afterMs, run) => this.#plan(afterMs, run),
@@ -149,7 +177,7 @@ export class TcpNetwork {
       trace: (action, detail) => this.#trace(here.machine, there, action, detail),
     };
     this.#ends += 1;
-    const [local, remote] = [here.address, there.address];
+    const local = here.address;
     const end = new TcpEnd({ id: this.#ends, process, local, remote, path });
     this.#open.add(end);
     return end;

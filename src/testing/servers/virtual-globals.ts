@@ -3,6 +3,7 @@
  * simulated process gets the virtual versions. All other code gets the originals.
  */
 
+import { Socket as UdpSocket } from 'node:dgram';
 import http from 'node:http';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { Server, Socket } from 'node:net';
@@ -23,6 +24,7 @@ import {
   virtualHrtime,
   virtualPerformanceNow,
 } from './virtual-clocks.ts';
+import { virtualUdpConnect } from './virtual-dgram.ts';
 import { virtualFetch } from './virtual-fetch.ts';
 import { virtualAddRequest, virtualUndiciTimers } from './virtual-http.ts';
 import type { UndiciTimers } from './virtual-http.ts';
@@ -101,6 +103,11 @@ function install(): void {
 }
 
 function replaceSockets(): void {
+  globals.replace(
+    UdpSocket.prototype,
+    'connect',
+    virtualUdpConnect(Reflect.get(UdpSocket.prototype, 'connect')),
+  );
   globals.replace(
     Socket.prototype,
     'connect',

@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { it } from 'vitest';
+import { lay, networks } from './networks.ts';
 import { anything, conflicts, newCluster, settle, tell } from './stories.ts';
 import type { SimulationOptions } from '../../../src/testing/index.ts';
 
@@ -26,6 +27,19 @@ it('all nodes agree on the members, even if they act on timeouts before they rea
 
 it('all nodes agree after any conflict of joins, leaves, forced leaves, restarts and tags', () => {
   fc.assert(converges(conflicts), { numRuns: 60 });
+});
+
+it('all nodes agree on the members after any faults, on any network', () => {
+  const property = fc.property(anything, networks, (story, network) => {
+    const cluster = newCluster(story.seed);
+    const { faults, nodes } = cluster.simulation;
+    const names = [...nodes.keys()];
+    lay(network, faults, names);
+    faults.reject(names.slice(story.seed % names.length), 1_000);
+    tell(cluster, story);
+    settle(cluster);
+  });
+  fc.assert(property, { numRuns: 30 });
 });
 
 it('every queue stays within its limit, and the nodes still agree', () => {

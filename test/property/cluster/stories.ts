@@ -172,7 +172,7 @@ const boundMs = 10 * 60_000;
 /** Peace: every fault ends, who did not get in tries again, and time passes until all is settled. */
 export function settle({ simulation, lonely }: Cluster): void {
   const { faults } = simulation;
-  faults.clearLinks();
+  faults.heal();
   faults.network({ lossRate: 0, duplicateRate: 0, reorderRate: 0 });
   simulation.run(60_000);
   const others = simulation.liveNodes.map((node) => node.id);

@@ -1,0 +1,19 @@
+/** Simulates the one use of UDP outside the engine: the datagram by which a client probes a machine's gossip port. */
+
+import type { Socket } from 'node:dgram';
+
+import { gossipPort } from '../../model/default-ports.ts';
+import { currentProcess } from './virtual-process.ts';
+
+/** The socket never reports that it has connected, so nothing real is sent. It only hears of a refusal. */
+export function virtualUdpConnect(before: Socket['connect']) {
+  return function connect(this: Socket, ...args: unknown[]): void {
+    const process = currentProcess();
+    const tcp = process?.world.tcp;
+    const [port, host] = args;
+    const to = port === gossipPort && tcp?.network.find(tcp.machine, String(host), port);
+    if (!process || !tcp || !to) return void Reflect.apply(before, this, args);
+    const error = Object.assign(new Error('recvmsg ECONNREFUSED'), { code: 'ECONNREFUSED' });
+    tcp.network.probeByUdp(tcp.machine, to, () => process.tick(() => this.emit('error', error)));
+  };
+}
