@@ -3,12 +3,9 @@
  * kernel then refuses connections to the gossip port, whereas a machine that has vanished answers nothing.
  */
 
-import { connect } from 'node:net';
-import type { Socket } from 'node:net';
-
-import { errorCode } from '../model/error-message.ts';
 import type { ServiceInstance } from '../registry/api.ts';
 import type { GossipAddresses } from '../registry/gossip-addresses.ts';
+import { probeMachine } from '../registry/machine-probe.ts';
 import type { Address } from '../model/address.ts';
 
 /** A machine is gone after this many probes in a row without an answer. One lost packet must not cut a connection. */
@@ -17,8 +14,8 @@ const unansweredMax = 4;
 /** After an answer, the next probe follows after this many ticks. Otherwise there is a probe in each tick. */
 const ticksPerCheck = unansweredMax + 1;
 
-/** The shortest tick, however low `silenceMs` is. */
-const tickMsMin = 50;
+/** The shortest tick, however low `silenceMs` is. A refusal from another continent must arrive within three. */
+const tickMsMin = 125;
 
 /** A machine is no longer probed if nobody has asked about it for this many ticks. */
 const unaskedTicksMax = 2 * ticksPerCheck;
@@ -26,17 +23,18 @@ const unaskedTicksMax = 2 * ticksPerCheck;
 /** Maximum number of open probes for one machine. The oldest one is closed first. */
 const probesMax = 8;
 
-/** With these errors, this process or its machine lacks the resources to send a probe. */
-const unsentCodes = new Set<unknown>(['EMFILE', 'ENFILE', 'ENOBUFS', 'ENOMEM', 'EADDRNOTAVAIL']);
+/** How long hang-ups without proof keep a machine from being gone. Linux refuses only one datagram a second. */
+const hangUpsMsMax = 10_000;
 
 /** `unknown` means that the first probes are still under way. */
 export type MachineState = 'up' | 'unknown' | 'gone';
 
 interface Machine {
   readonly address: Address;
-  readonly probes: Socket[];
+  /** The functions that end the open probes. */
+  readonly probes: (() => void)[];
   hasAnswered: boolean;
-  hasRefused: boolean;
+  hasHungUp: boolean;
   unanswered: number;
   /** Time is counted in ticks, so that a blocked event loop cannot make a machine look gone. */
   ticksSinceProbe: number;
@@ -61,7 +59,8 @@ export class MachineWatch {
     const machine = this.#machines.get(key) ?? this.#add(key, instance);
     if (machine === undefined) return 'gone';
     machine.ticksSinceAsked = 0;
-    if (machine.unanswered >= unansweredMax) return 'gone';
+    const limit = machine.hasHungUp ? hangUpsMsMax / this.#tickMs : unansweredMax;
+    if (machine.unanswered >= limit) return 'gone';
     return machine.hasAnswered ? 'up' : 'unknown';
   }
 
@@ -73,7 +72,7 @@ export class MachineWatch {
     const address = this.#registry.gossipAddressOf?.(instance);
     if (address === undefined) return undefined;
     const counts = { unanswered: 0, ticksSinceProbe: 0, ticksSinceAsked: 0 };
-    const machine = { address, probes: [], hasAnswered: false, hasRefused: false, ...counts };
+    const machine = { address, probes: [], hasAnswered: false, hasHungUp: false, ...counts };
     this.#machines.set(key, machine);
     this.#timer ??= setInterval(() => this.#tick(), this.#tickMs).unref();
     probe(machine);
@@ -81,7 +80,7 @@ export class MachineWatch {
   }
 
   #delete(key: string): void {
-    for (const socket of this.#machines.get(key)?.probes ?? []) socket.destroy();
+    for (const end of this.#machines.get(key)?.probes ?? []) end();
     this.#machines.delete(key);
     if (this.#machines.size > 0) return;
     clearInterval(this.#timer);
@@ -98,28 +97,19 @@ export class MachineWatch {
   }
 }
 
-/**
- * Connects, and hangs up at once. The kernel refuses, or an agent that has restarted hangs up too. An accepted
- * connection alone is no answer, because the kernel also accepts for a process that is frozen, with all its services.
- * After a refusal it is one, because an agent that starts may listen well before it can hang up.
- */
+/** After one proof, an accepted connection is answer enough, because an agent that starts listens before it replies. */
 function probe(machine: Machine): void {
   const { address, probes } = machine;
-  const answered = (): void => {
-    machine.hasAnswered = true;
-    machine.unanswered = 0;
-    for (const socket of probes.splice(0)) socket.destroy();
-  };
-  const socket = connect({ host: address.ip, port: address.port });
-  if (machine.hasRefused) socket.on('connect', answered);
-  socket.on('end', answered).on('error', (error) => {
-    const code = errorCode(error);
-    machine.hasRefused ||= code === 'ECONNREFUSED';
-    if (code === 'ECONNREFUSED' || code === 'ECONNRESET') answered();
-    else if (unsentCodes.has(code)) machine.unanswered = Math.max(0, machine.unanswered - 1);
+  // One late ack must leave no warning in an agent's log.
+  const wantsReply = machine.hasHungUp && machine.unanswered > 2 * unaskedTicksMax;
+  const end = probeMachine(address, wantsReply, (event) => {
+    if (event === 'unsent') machine.unanswered = Math.max(0, machine.unanswered - 1);
+    else if (event === 'proof' || machine.hasAnswered) {
+      Object.assign(machine, { hasAnswered: true, hasHungUp: false, unanswered: 0 });
+      for (const endOther of probes.splice(0)) endOther();
+    } else if (event === 'hung-up') machine.hasHungUp = true;
   });
-  socket.end().resume().unref();
   machine.unanswered += 1;
   machine.ticksSinceProbe = 0;
-  if (probes.push(socket) > probesMax) probes.shift()?.destroy();
+  if (probes.push(end) > probesMax) probes.shift()?.();
 }

@@ -20,6 +20,9 @@ const ticksPerQuiet = 2;
  */
 const usualTicksMax = 32;
 
+/** By how many ticks each quicker ack lowers the expected round trip. */
+const ackTicksDecay = 0.25;
+
 /** Maximum number of nodes whose usual latency is stored. When the map is full, the oldest node is forgotten. */
 const peersMax = 4_096;
 
@@ -28,6 +31,8 @@ interface Peer {
   heardAt: number;
   /** How many ticks without data are normal for this node. The value is twice the length of the latest silence. */
   usualTicks: number;
+  /** The longest of the recent round trips, in ticks. */
+  ackTicks: number;
   /** The tick at which the current series of pings began, or `undefined` if the node is not being pinged. */
   pingedAt: number | undefined;
 }
@@ -38,8 +43,8 @@ export class PingWatch {
   readonly #machines: MachineWatch;
   /** The ping state of each node, by name. A node is added when a request to it gets no data for one timer tick. */
   readonly #peers = new BoundedMap<string, Peer>(peersMax);
-  /** The names of the nodes that are late in answering a ping. New requests avoid these nodes. */
-  readonly avoided = new Set<string>();
+  /** The nodes that new requests avoid. A `late` ack is only a hint, but a `silent` node has failed a whole probe. */
+  readonly avoided = new Map<string, 'late' | 'silent'>();
   #tick = 0;
 
   constructor(reachability: Reachability, requests: Iterable<InFlight>, machines: MachineWatch) {
@@ -80,15 +85,15 @@ export class PingWatch {
     const peer = this.#peers.get(node) ?? {
       heardAt: -Infinity,
       usualTicks: 0,
+      ackTicks: 0,
       pingedAt: undefined,
     };
     if (!this.#peers.has(node)) this.#peers.set(node, peer);
     request.quietTicks += 1;
     if (this.#tick - peer.heardAt < ticksPerQuiet) return;
-    // If a ping has had no answer for a whole tick, new requests avoid the node. A false alarm is harmless.
     const { pingedAt = this.#tick } = peer;
-    if (pingedAt < this.#tick && peer.heardAt < pingedAt) {
-      this.avoided.add(node);
+    if (pingedAt + Math.ceil(peer.ackTicks) < this.#tick && peer.heardAt < pingedAt) {
+      if (!this.avoided.has(node)) this.avoided.set(node, 'late');
       // The first question starts the probes, so that their result is there when the ping times out.
       this.#machines.stateOf(request.instance);
     }
@@ -104,14 +109,17 @@ export class PingWatch {
   async #ping(node: string, peer: Peer): Promise<void> {
     const pingedAt = this.#tick;
     peer.pingedAt = pingedAt;
+    let isFirst = true;
     while ((await this.#reachability.isSilent(node)) && peer.heardAt < pingedAt) {
-      this.avoided.add(node);
+      isFirst = false;
+      this.avoided.set(node, 'silent');
       for (const request of this.#requests) {
         const { instance } = request;
         if (instance.node === node && this.#machines.stateOf(instance) !== 'up')
           request.unreachable();
       }
     }
+    if (isFirst) peer.ackTicks = Math.max(this.#tick - pingedAt, peer.ackTicks - ackTicksDecay);
     this.avoided.delete(node);
     peer.pingedAt = undefined;
     peer.heardAt = this.#tick;

@@ -39,9 +39,10 @@ export class SilenceWatch {
       registry.reachability && new PingWatch(registry.reachability, this.#requests, this.#machines);
   }
 
-  /** Whether the instance's node is being pinged and does not answer. */
-  isAvoided({ node }: ServiceInstance): boolean {
-    return this.#pings?.avoided.has(node) === true;
+  /** Whether the instance's node is being pinged and does not answer. A late ack alone takes no key from its owner. */
+  isAvoided({ node }: ServiceInstance, isKeyed = false): boolean {
+    const reason = this.#pings?.avoided.get(node);
+    return isKeyed ? reason === 'silent' : reason !== undefined;
   }
 
   /** Starts to watch a request. For the `node:http` client, `request` is the request's connection. */

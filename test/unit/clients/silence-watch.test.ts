@@ -99,17 +99,19 @@ describe('the node of a silent instance', () => {
   let watch: SilenceWatch;
   let pingedAt: number[];
   let isGone: boolean;
+  let roundTripMs: number;
 
   beforeEach(() => {
     vi.useFakeTimers({ now: 0 });
-    [pingedAt, isGone] = [[], false];
+    [pingedAt, isGone, roundTripMs] = [[], false, 0];
     const registry = new FakeRegistry();
     registry.set([instance]);
     registry.reachability = {
       quietMs: 150,
       isSilent: async () => {
         pingedAt.push(Date.now());
-        if (isGone) await new Promise((resolve) => void setTimeout(resolve, 350));
+        const ms = isGone ? 350 : roundTripMs;
+        if (ms > 0) await new Promise((resolve) => void setTimeout(resolve, ms));
         return isGone;
       },
     };
@@ -176,6 +178,25 @@ describe('the node of a silent instance', () => {
     isGone = false;
     await vi.advanceTimersByTimeAsync(350);
     expect([watch.isAvoided(instance), asked.errors]).toEqual([false, []]);
+  });
+
+  it('keeps its keys while its ack is only late, and loses them when the ping times out', async () => {
+    isGone = true;
+    begin();
+    await vi.advanceTimersByTimeAsync(500);
+    expect([watch.isAvoided(instance), watch.isAvoided(instance, true)]).toEqual([true, false]);
+    await vi.advanceTimersByTimeAsync(200);
+    expect(watch.isAvoided(instance, true)).toBe(true);
+  });
+
+  it('is not avoided for an ack that takes as long as the last one', async () => {
+    roundTripMs = 280;
+    begin();
+    await vi.advanceTimersByTimeAsync(600);
+    while (pingedAt.length < 5) {
+      await vi.advanceTimersByTimeAsync(25);
+      expect(watch.isAvoided(instance)).toBe(false);
+    }
   });
 
   it('is used again as soon as data arrives, even if pings remain unanswered', async () => {

@@ -1,0 +1,56 @@
+/** What a client concludes if something accepts connections at the gossip port of a silent node. */
+
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import type { Socket } from 'node:net';
+
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import { MachineWatch } from '../../../src/clients/machine-watch.ts';
+import { instanceAt } from '../../support/fake-registry.ts';
+import { freePort } from '../../support/ports.ts';
+
+const ip = '127.0.0.1';
+const replying = (reply: string) => (socket: Socket) => socket.on('data', () => socket.end(reply));
+
+it.each([
+  {
+    who: 'a proxy, and the machine refuses UDP',
+    serve: replying(''),
+    refusesUdp: true,
+    state: 'up',
+  },
+  { who: 'a proxy that hangs up', serve: replying(''), state: 'gone' },
+  {
+    who: 'a proxy that resets',
+    serve: (socket: Socket) => socket.resetAndDestroy(),
+    state: 'gone',
+  },
+  {
+    who: 'a proxy with an error page',
+    serve: replying('HTTP/1.1 400 Bad Request\r\n\r\n'),
+    state: 'gone',
+  },
+  { who: 'an agent with a key', serve: replying('\u000A'), state: 'up' },
+])('the machine is $state if it is $who', async ({ serve, refusesUdp = false, state }) => {
+  const port = await freePort(ip);
+  const server = createServer((socket) =>
+    serve(socket.on('error', () => {}).on('close', () => server.emit('served'))),
+  );
+  const udp = createSocket('udp4');
+  await once(server.listen(port, ip), 'listening');
+  if (!refusesUdp) await once(udp.bind(port, ip), 'listening');
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  const watch = new MachineWatch({ gossipAddressOf: () => ({ ip, port }) }, 1_000);
+  onTestFinished(() => {
+    for (const one of [watch, server, udp]) one.close();
+    vi.useRealTimers();
+  });
+  const instance = instanceAt({ port: 1 });
+  while (watch.stateOf(instance) === 'unknown') {
+    await once(server, 'served');
+    vi.advanceTimersToNextTimer();
+  }
+  expect(watch.stateOf(instance)).toBe(state);
+});
