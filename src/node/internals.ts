@@ -3,7 +3,7 @@
 import type { Observable } from 'rxjs';
 
 import type { CheckRun, CheckRunResult, Expiry } from '../checks/registrar-protocol.ts';
-import type { ProtocolTiming } from '../core/options.ts';
+import type { ProtocolLimits, ProtocolTiming } from '../core/options.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 import type { Cause } from '../model/fact.ts';
 import type { SeedSource } from '../seeds/source.ts';
@@ -74,6 +74,7 @@ export interface NodeInternals {
   readonly feed: RegistryFeed;
   readonly missedEvents$: Observable<MissedEvents>;
   readonly timing: ProtocolTiming;
+  readonly limits: Omit<ProtocolLimits, 'packetOverheadBytes'>;
   readonly readiness: Readiness;
   readonly shortages: Shortages;
   readonly seeder: NodeSeeder;
@@ -81,6 +82,8 @@ export interface NodeInternals {
   readonly beforeLeave: Set<BeforeLeave>;
   /** A hook that `join` calls after a successful join. `join` waits for the hook before it resolves. */
   afterJoin?: ((signal: AbortSignal | undefined) => Promise<void>) | undefined;
+  /** Which address to advertise instead, if no ack has arrived at the advertised one. */
+  addressAdvice?: string | undefined;
   /** The time at which the node was created, as returned by `processNow`. */
   readonly startedAt: number;
   /** The suffix that this process adds to its service ids. It exists only if several processes share the node. */

@@ -17,6 +17,7 @@ import { processNow } from '../system/process-now.ts';
 import { within } from '../system/within.ts';
 import { idSuffix } from '../workers/sharing/protocol.ts';
 import { abortable, admitSignal } from './abort.ts';
+import { adviseOnAddress } from './joining/address-advice.ts';
 import { AddressWatch } from './joining/address-watch.ts';
 import { isPublic } from './joining/advertise.ts';
 import type {
@@ -100,6 +101,7 @@ export async function startNode(
   const parts = { options, projection, inbox, runtime, commands, startMs: processNow() - begunAt };
   const node = Object.assign(new RunningNode(parts), messagingOf(parts), observingOf(parts));
   obeyDelegates(parts);
+  adviseOnAddress(node, node[internals], options.host.interfaces);
   if (!options.seeding.isDeferred) node[internals].seeder.start();
   void inbox.losses.whileEntering(node[internals].readiness.reached()); // Never rejects.
   return node;
@@ -369,6 +371,7 @@ function internalsOfParts(parts: NodeParts): NodeInternals {
     },
     feed: projection.feed,
     missedEvents$: parts.inbox.losses.missed$,
+    limits: options.runtime.engine,
     timing: options.runtime.engine,
     readiness,
     shortages,

@@ -133,6 +133,10 @@ describe.runIf(hasNamespaces).concurrent('the doctor', () => {
       });
       expect(findings.filter(({ verdict }) => verdict === 'fail')).toEqual([]);
     }
+    await on.on(1, 'ip', 'link', 'set', 'eth0', 'mtu', '1280');
+    await expectFindings(one, {
+      'udp-out': { verdict: 'ok', text: /with packets of 1,200 bytes/ },
+    });
     // What is larger is dropped before it comes in; what goes out is cut in pieces.
     await on.on(1, 'ip', 'link', 'set', 'eth0', 'mtu', '1000');
     await expectFindings(one, {
@@ -199,6 +203,42 @@ describe.runIf(hasNamespaces).concurrent('the doctor', () => {
         text: /does not lead here: another program or node answers there/,
       },
     });
+  });
+
+  it('names the address on the shared network, and a subnet that chooses it', async () => {
+    await using crew = new Crew();
+    await using agents = new Crew();
+    const on = await ward(crew, agents, 3);
+    // As under Vagrant, all machines have the same address on the interface of their default route.
+    const nat =
+      'ip link add nat type veth peer gate; ip addr add 10.0.2.15/24 dev nat; ip link set nat up; ip link set gate up; ip route add default dev nat; until ip link show nat | grep -q "state UP"; do sleep 0.1; done';
+    await Promise.all(on.hosts.map((_, index) => on.on(index, 'sh', '-ec', nat)));
+    const anywhere = `-bind=0.0.0.0:${port}`;
+    const wrong = [await on.start(0, anywhere), await on.start(1, anywhere)];
+    for (const patient of wrong) {
+      const advice = `set advertise to ${patient.host.ip}, or to 198.18.7.0/24 on all machines`;
+      await patient.agent.says(advice);
+      const findings = await expectFindings(patient, {
+        advertise: { verdict: 'fail', text: '10.0.2.15' },
+      });
+      expect(findings.find(({ check }) => check === 'advertise')?.remedy).toContain(advice);
+    }
+    await Promise.all(wrong.map(({ agent }) => agent.kill()));
+    const flags = [anywhere, '-advertise=198.18.7.0/24'];
+    const right = await on.start(0, ...flags);
+    await on.start(1, ...flags);
+    await expectFindings(right, { 'udp-in': { verdict: 'ok', text: '1 of 1' } });
+
+    // An address that members can reach needs no advice, although the route begins at another one.
+    for (const index of [0, 1])
+      await on.on(index, 'ip', 'route', 'add', '10.7.0.1', 'via', on.at(2).ip);
+    await on.on(2, 'ip', 'addr', 'add', '10.7.0.1/32', 'dev', 'nat');
+    const routed = await on.start(2, anywhere, '-advertise=10.7.0.1');
+    await expectFindings(routed, {
+      'udp-in': { verdict: 'ok', text: '2 of 2' },
+      advertise: { verdict: 'ok', text: 'leads here' },
+    });
+    expect(routed.agent.text).not.toContain('no ack arrives');
   });
 
   it('finds that somebody with another key has taken the place of a member', async () => {

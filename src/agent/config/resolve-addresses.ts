@@ -6,11 +6,12 @@ import { networkInterfaces } from 'node:os';
 import ipaddr from 'ipaddr.js';
 
 import { errorMessage } from '../../model/error-message.ts';
-import { isLoopback, parseIp } from '../../model/address.ts';
+import { isLoopback, parseCidr, parseIp } from '../../model/address.ts';
 import { consulHttpPort } from '../../ports/consul-http/access.ts';
 import { dnsPort } from '../../ports/dns/dns-limits.ts';
 import { consulGossipPort, gossipPort, rpcPort } from '../../model/default-ports.ts';
 import type { Address } from '../../model/address.ts';
+import { addressIn } from '../../node/joining/advertise.ts';
 import type { Interfaces } from '../../node/joining/advertise.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
@@ -53,7 +54,8 @@ export async function resolveAddresses(
   return {
     bind: onInterface ?? bound,
     // If `advertise` has no port, use the default gossip port, as Serf does. The port of `bind` is not used.
-    advertise: await resolve('advertise', '', port),
+    advertise:
+      inSubnet(onInterface ?? bound, merged, network) ?? (await resolve('advertise', '', port)),
     rpc: (await resolve('rpcAddr', anyIp, rpcPort)) ?? { ip: '127.0.0.1', port: rpcPort },
     dns: await resolve('dnsAddr', '127.0.0.1', dnsPort),
     http: await resolve('httpAddr', '127.0.0.1', consulHttpPort),
@@ -62,6 +64,29 @@ export async function resolveAddresses(
         ? []
         : [`Using interface '${merged.config.interface}' address '${onInterface.ip}'`],
   };
+}
+
+/** Returns the address to advertise, if the setting is a subnet. It has the port of `bind`. */
+function inSubnet(
+  bind: Address,
+  { config, origin }: MergedConfig,
+  network: HostNetwork,
+): Address | undefined {
+  const text = config.advertise;
+  if (text?.includes('/') !== true || text.includes('{{')) return undefined;
+  const where = origin('advertise');
+  const subnet = parseCidr(text);
+  if (subnet === undefined)
+    throw configError(
+      where,
+      `'${text}' is not a valid subnet. Write it as 10.9.0.0/24, without a port.`,
+    );
+  const interfaces = interfacesOf(network, where);
+  try {
+    return addressIn(subnet, bind, interfaces);
+  } catch (error) {
+    throw configError(where, errorMessage(error), error);
+  }
 }
 
 type TextName = Extract<ConfigName, 'bind' | 'advertise' | 'rpcAddr' | 'dnsAddr' | 'httpAddr'>;
@@ -85,7 +110,8 @@ async function addressOf({
   if (text === undefined) return undefined;
   const where = merged.origin(name);
   if (text.includes('{{')) {
-    const remedy = 'Give an IP address, or the name of a network interface as interface (-iface).';
+    const remedy =
+      'Give an IP address, a subnet as advertise, or the name of a network interface as interface (-iface).';
     throw configError(
       where,
       `'${text}' is a go-sockaddr template, which only Consul expands. ${remedy}`,

@@ -16,6 +16,10 @@ export interface AdvertisedAddress {
   readonly ownIps: ReadonlySet<string>;
   /** Why this node's ping to its own advertised address failed; `undefined` if the ping reached this node. */
   readonly self: PingFault | undefined;
+  /** Which address to advertise instead, if the route to the cluster begins at another one. */
+  readonly advice?: string | undefined;
+  /** The other live members that advertise the same address. */
+  readonly twins?: readonly { readonly name: string }[];
 }
 
 const check = 'advertise';
@@ -26,12 +30,26 @@ export function advertiseFinding(
   tests: readonly PeerTest[],
   advertised: AdvertisedAddress,
 ): Finding {
-  const { address, ip, ownIps, self } = advertised;
+  const { address, ip, ownIps, self, advice, twins = [] } = advertised;
   const others = tests.filter(({ out }) => !isLoopback(parseHostPort(out.dialled)?.host ?? ''));
   if (isLoopback(ip) && others.length > 0) {
     const text = `${address} is this machine's own loopback, and ${namesOf(others)} are elsewhere`;
-    const remedy = 'advertise the address of a network interface (-advertise, -iface)';
+    const remedy = advice ?? 'advertise the address of a network interface (-advertise, -iface)';
     return { check, verdict: 'fail', text, remedy };
+  }
+  // Members send their acks to this node's advertised address. An ack therefore proves that the address works.
+  const isHeard = tests.some(({ out }) => out.udp > 0);
+  if (self === undefined && !isHeard && twins.length > 0) {
+    const text = `${address} is also advertised by ${namesOf(twins)}`;
+    return { check, verdict: 'fail', text, remedy: advice ?? anotherRemedy };
+  }
+  if (self === undefined && !isHeard && advice !== undefined) {
+    return {
+      check,
+      verdict: 'fail',
+      text: `no ack of a member arrives at ${address}`,
+      remedy: advice,
+    };
   }
   const whose = ownIps.has(ip)
     ? `${address} is an address of this machine`
@@ -45,11 +63,9 @@ export function advertiseFinding(
     return { check, verdict: 'ok', text };
   }
   const text = `${whose}, and does not lead here: ${inWords(self)}`;
-  const isHeard = tests.some(({ out }) => out.udp > 0);
-  // Members send their acks to this node's advertised address. An ack therefore proves that the address works.
   if (isHeard) return { check, verdict: 'ok', text: `${whose}, and acks of members arrive there` };
   const isProven = tests.length > 0 || isTaken(self);
-  return { check, verdict: isProven ? 'fail' : 'warn', text, remedy: anotherRemedy };
+  return { check, verdict: isProven ? 'fail' : 'warn', text, remedy: advice ?? anotherRemedy };
 }
 
 /** Whether something other than this node answers at the address. */

@@ -4,7 +4,7 @@ import { networkInterfaces } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 
 import { processNow } from '../../system/process-now.ts';
-import { formatAddress } from '../../model/address.ts';
+import { formatAddress, sameAddress } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
 import { shuffle } from '../../model/random.ts';
 import type { FolkmootNode, NodeStats } from '../../index.ts';
@@ -61,7 +61,7 @@ export async function examine(subject: Subject): Promise<Examination> {
   // per second.
   if (hasStrangers(before)) await delay(watchMs);
   const after = await node.stats();
-  const { shortages } = internalsOf(node);
+  const { shortages, addressAdvice: advice } = internalsOf(node);
   const address = formatAddress(node.address);
   const members = Array.from(node.members.values());
   const nameOf = ({ name }: Member): string => name;
@@ -73,7 +73,14 @@ export async function examine(subject: Subject): Promise<Examination> {
     ...seedFindings(after),
     ...missingFindings(missing),
     ...peerFindings(tests, address),
-    advertiseFinding(tests, { address, ip: node.address.ip, ownIps: ownIps(), self }),
+    advertiseFinding(tests, {
+      address,
+      ip: node.address.ip,
+      ownIps: ownIps(),
+      self,
+      advice,
+      twins: twinsOf(node),
+    }),
     ...addressFindings(after, node.address.ip),
     ...accessFindings(after, node.bound),
     ...wireFindings({ before, after }),
@@ -123,6 +130,15 @@ function chosen({ members, name: own }: FolkmootNode, count: number): readonly M
 function gone({ members }: FolkmootNode): readonly Member[] {
   const failed = Array.from(members.values()).filter(({ status }) => status === 'failed');
   return shuffle(failed, Math.random).slice(0, missingMax);
+}
+
+function twinsOf({ members, name, address }: FolkmootNode): readonly Member[] {
+  return Array.from(members.values()).filter(
+    (member) =>
+      member.name !== name &&
+      ['alive', 'suspect'].includes(member.status) &&
+      sameAddress(member, address),
+  );
 }
 
 function ownIps(): ReadonlySet<string> {

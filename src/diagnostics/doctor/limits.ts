@@ -9,8 +9,6 @@ export const missingMax = 8;
 export const visitsMax = 4;
 /** Maximum number of name conflicts that are remembered. The oldest are forgotten first. */
 export const conflictsMax = 64;
-/** Size of the largest gossip packet that memberlist sends, including all overhead. */
-export const fullBytes = 1_400;
 /** Size of a test message over TCP. Like a real push/pull, the message needs many packets. */
 export const streamBytes = 20_000;
 /** Maximum time to wait for a TCP connection, or for an answer on that connection. */

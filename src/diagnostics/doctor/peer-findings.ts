@@ -1,9 +1,11 @@
 /** Turns the results of the tests with other members into findings, with remedies. */
 
+import { packetBytesDefault } from '../../core/gossip/batch-size.ts';
+import { packetBytesHardMin } from '../../node/options/limits.ts';
 import type { Finding } from './examination.ts';
-import { fullBytes, streamBytes } from './limits.ts';
-import { isFull } from './peer-tests.ts';
+import { streamBytes } from './limits.ts';
 import type { PeerTest } from './peer-tests.ts';
+import type { Reachability } from './reachability.ts';
 import { goodOf, listed, namesOf } from './words.ts';
 
 /** One finding for each direction and protocol that could be tested. */
@@ -73,7 +75,7 @@ function streams(tests: readonly PeerTest[]): readonly Finding[] {
   const hasTimeout = tests.some(({ out: { stream } }) => stream?.reason === 'timeout');
   const remedy = hasTimeout
     ? 'small TCP packets come through and large ones do not: check the MTU of the route, and let ICMP "fragmentation needed" through'
-    : 'the program at that address does not understand this node: compare keys (folkmoot keys -list) and labels, and check whether the address now belongs to another node';
+    : 'the program at that address does not understand this node: compare keys (folkmoot keys -list) and labels, and check whether the address now belongs to another node, or a proxy answers for it';
   const text = `TCP connects, but messages of ${streamBytes.toLocaleString('en')} bytes are not answered${listed(all, (one) => one)}`;
   return [{ check: 'tcp-stream', verdict: 'fail', text, remedy }];
 }
@@ -86,11 +88,11 @@ function udpOut(tests: readonly PeerTest[]): readonly Finding[] {
   const known = tests.filter(({ out, report }) => out.udp > 0 || isAble(report));
   if (known.length === 0) return [];
   const deaf = known.filter(({ out, report }) => out.udp === 0 && report?.hears === false);
-  const clipped = known.filter(({ out }) => out.udp > 0 && !isFull(out.udp));
+  const paths = known.map(({ name, out }) => pathOf(name, out));
+  const clipped = paths.filter(isClipped);
   if (deaf.length === 0 && clipped.length > 0) return [tooLarge(check, clipped, 'to')];
   const faults = listed(deaf, ({ name, out }) => `${name} at ${out.dialled} does not`);
-  const isWhole = known.some(({ out }) => isFull(out.udp));
-  const text = `${goodOf(deaf, known)} hear this node by UDP${isWhole ? sizeText() : ''}${faults}`;
+  const text = `${goodOf(deaf, known)} hear this node by UDP${sizeText(paths)}${faults}`;
   if (deaf.length === 0) return [{ check, verdict: 'ok', text }];
   return [{ check, verdict: 'fail', text, remedy: openUdp }];
 }
@@ -102,37 +104,54 @@ function udpIn(tests: readonly PeerTest[]): readonly Finding[] {
   const known = tests.filter(({ out, report }) => out.udp > 0 || report?.hears === true);
   if (known.length === 0) return [];
   const unheard = known.filter(({ out }) => out.udp === 0);
-  const clipped = visitors(known).filter(
-    ({ out, report }) => out.udp > 0 && report.udp > 0 && !isFull(report.udp),
-  );
+  const paths = visitors(known).map(({ name, report }) => pathOf(name, report));
+  const clipped = paths.filter(isClipped);
   if (unheard.length === 0 && clipped.length > 0) return [tooLarge(check, clipped, 'from')];
   const faults = listed(unheard, ({ name, out }) => `${name} at ${out.dialled} is not`);
-  const isWhole = known.some(({ report }) => report !== undefined && isFull(report.udp));
-  const text = `${goodOf(unheard, known)} are heard by UDP${isWhole ? sizeText() : ''}${faults}`;
+  const text = `${goodOf(unheard, known)} are heard by UDP${sizeText(paths)}${faults}`;
   if (unheard.length === 0) return [{ check, verdict: 'ok', text }];
   return [{ check, verdict: 'fail', text, remedy: openUdp }];
 }
 
-/** Describes the packet size. The text is not a constant, because `toLocaleString` would delay start-up by 20 ms. */
-function sizeText(): string {
-  return `, with packets of ${fullBytes.toLocaleString('en')} bytes`;
+/** The largest UDP packet that has passed between this node and a member, and the largest that the sender uses. */
+interface Path {
+  readonly name: string;
+  readonly passed: number;
+  readonly inUse: number;
+}
+
+function pathOf(name: string, { udp, udpInUse }: Pick<Reachability, 'udp' | 'udpInUse'>): Path {
+  return { name, passed: udp, inUse: udpInUse ?? packetBytesDefault };
+}
+
+function isClipped({ passed, inUse }: Path): boolean {
+  return passed > 0 && passed < inUse;
+}
+
+function sizeText(paths: readonly Path[]): string {
+  const sizes = paths.filter(({ passed, inUse }) => passed >= inUse).map(({ passed }) => passed);
+  return sizes.length === 0
+    ? ''
+    : `, with packets of ${Math.min(...sizes).toLocaleString('en')} bytes`;
 }
 
 function isAble(report: PeerTest['report']): boolean {
   return report !== undefined && !report.busy;
 }
 
-function tooLarge(
-  check: string,
-  clipped: readonly { readonly name: string }[],
-  way: 'from' | 'to',
-): Finding {
+function tooLarge(check: string, clipped: readonly Path[], way: 'from' | 'to'): Finding {
+  const lost = Math.min(...clipped.map(({ inUse }) => inUse));
+  const passed = Math.min(...clipped.map((path) => path.passed));
+  const setting = 'packet_bytes_max (limits.packetBytesMax)';
+  const lower =
+    passed < packetBytesHardMin
+      ? `${setting} helps only if at least ${packetBytesHardMin} bytes pass`
+      : `or set ${setting} to ${passed} on all members`;
   return {
     check,
     verdict: 'fail',
-    text: `only small UDP packets come through ${way} ${namesOf(clipped)}: those of ${fullBytes.toLocaleString('en')} bytes are lost`,
-    remedy:
-      'check the MTU of the route (tunnels, VPNs): it must fit 1,400 bytes plus headers; also check for firewalls that drop fragments',
+    text: `only small UDP packets come through ${way} ${namesOf(clipped)}: those of ${lost.toLocaleString('en')} bytes are lost`,
+    remedy: `raise the MTU of the route (tunnels, VPNs), or let fragments through; ${lower}`,
   };
 }
 

@@ -2,7 +2,7 @@
 
 import type { Member } from '../../model/member.ts';
 import type { FolkmootNode, PingFault } from '../../index.ts';
-import { dialMsMax, echoMsMax, fullBytes, pingTriesMax, visitMsMax } from './limits.ts';
+import { dialMsMax, echoMsMax, pingTriesMax, visitMsMax } from './limits.ts';
 import { echoQuery, readReport, visitQuery } from './visit.ts';
 import type { VisitReport } from './visit.ts';
 import { smallBytes, testReachability } from './reachability.ts';
@@ -55,10 +55,6 @@ async function ask(node: TestingNode, query: string, to: string, timeoutMs: numb
   for await (const { payload } of asked) answer = payload;
   const { acks, responses } = await asked.summary;
   return { isHeard: acks.length + responses.length > 0, answer };
-}
-
-export function isFull(bytes: number): boolean {
-  return bytes >= fullBytes;
 }
 
 /** Pings a member by TCP. Returns the fault, or `undefined` if the member answers. */

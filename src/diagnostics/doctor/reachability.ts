@@ -2,11 +2,16 @@
 
 import { connect } from 'node:net';
 
+import { batchBytesMax } from '../../core/gossip/batch-size.ts';
 import { formatAddress, unmapIp } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
 import type { FolkmootNode, PingFault } from '../../index.ts';
-import { dialMsMax, fullBytes, pingMsMax, pingTriesMax, streamBytes } from './limits.ts';
+import { internalsOf } from '../../node/internals.ts';
+import type { NodeInternals } from '../../node/internals.ts';
+import { packetBytesHardMin } from '../../node/options/limits.ts';
+import { defaultLimits } from '../../node/options/profiles.ts';
+import { dialMsMax, pingMsMax, pingTriesMax, streamBytes } from './limits.ts';
 
 export interface Reachability {
   /** The member's address as the testing node knows it. The test connects to this address. */
@@ -17,6 +22,8 @@ export interface Reachability {
   readonly stream: PingFault | undefined;
   /** Size of the largest UDP packet that was acknowledged; 0 if none was. */
   readonly udp: number;
+  /** Size of the largest UDP packet that the testing node sends. Releases before 0.6.0 do not report it. */
+  readonly udpInUse?: number;
 }
 
 /** The `bytes` option for the smallest possible ping. Such a ping has no padding. */
@@ -28,11 +35,27 @@ export async function testReachability(
   member: Member,
   everyMs = pingMsMax,
 ): Promise<Reachability> {
+  const { limits } = internalsOf(node);
+  const { packetBytesMax } = limits;
+  const sizes = new Set([
+    packetBytesMax,
+    batchBytesMax(Math.min(packetBytesMax, defaultLimits.packetBytesMax)),
+    packetBytesHardMin,
+    smallBytes,
+  ]);
   const [{ tcp, stream }, udp] = await Promise.all([
     tryTcp(node, member),
-    tryUdp(node, member.name, everyMs),
+    tryUdp(node, member.name, [...sizes], everyMs),
   ]);
-  return { dialled: formatAddress(member), tcp, stream, udp };
+  return { dialled: formatAddress(member), tcp, stream, udp, udpInUse: bytesInUse(limits) };
+}
+
+/** Only a raised limit for events, queries or responses lets one message be larger than a batch. */
+function bytesInUse(limits: NodeInternals['limits']): number {
+  const { packetBytesMax, userEventBytesMax, queryBytesMax, queryResponseBytesMax } = limits;
+  const isRaised =
+    Math.max(userEventBytesMax, queryBytesMax, queryResponseBytesMax) > defaultLimits.queryBytesMax;
+  return isRaised ? packetBytesMax : batchBytesMax(packetBytesMax);
 }
 
 async function tryTcp(
@@ -49,13 +72,19 @@ async function tryTcp(
 async function tryUdp(
   node: Pick<FolkmootNode, 'ping'>,
   name: string,
+  sizes: readonly number[],
   timeoutMs: number,
 ): Promise<number> {
-  for (const bytes of [fullBytes, smallBytes]) {
+  const passed = async (bytes: number): Promise<number> => {
     for (let tried = 0; tried < pingTriesMax; tried += 1) {
-      const { rttMs } = await node.ping(name, { bytes, timeoutMs });
-      if (rttMs !== undefined) return bytes;
+      if ((await node.ping(name, { bytes, timeoutMs })).rttMs !== undefined) return bytes;
     }
+    return 0;
+  };
+  // Two at a time keep the test of many members below the node's limit for pings.
+  for (let next = 0; next < sizes.length; next += 2) {
+    const largest = Math.max(...(await Promise.all(sizes.slice(next, next + 2).map(passed))));
+    if (largest > 0) return largest;
   }
   return 0;
 }

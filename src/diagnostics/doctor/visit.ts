@@ -81,7 +81,7 @@ export function readReport(answer: Uint8Array): VisitReport | undefined {
     return undefined;
   }
   if (!isObject(value)) return undefined;
-  const { dialled, tcp, stream, udp, hears, busy } = value;
+  const { dialled, tcp, stream, udp, udpInUse, hears, busy } = value;
   const isReport =
     typeof dialled === 'string' &&
     typeof tcp === 'string' &&
@@ -89,5 +89,14 @@ export function readReport(answer: Uint8Array): VisitReport | undefined {
     typeof udp === 'number' &&
     typeof hears === 'boolean' &&
     typeof busy === 'boolean';
-  return isReport ? { dialled, tcp, stream, udp, hears, busy } : undefined;
+  if (!isReport) return undefined;
+  return {
+    dialled,
+    tcp,
+    stream,
+    udp,
+    hears,
+    busy,
+    ...(typeof udpInUse === 'number' && { udpInUse }),
+  };
 }

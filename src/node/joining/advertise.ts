@@ -6,10 +6,11 @@ import type { NetworkInterfaceInfo } from 'node:os';
 
 import ipaddr from 'ipaddr.js';
 
-import type { Address } from '../../model/address.ts';
-import { formatAddress, parseIp } from '../../model/address.ts';
+import type { Address, Cidr } from '../../model/address.ts';
+import { formatAddress, isIpAllowed, parseIp } from '../../model/address.ts';
 import { gossipPort } from '../../model/default-ports.ts';
 import { FolkmootError } from '../../model/error.ts';
+import { isWildcard, optionError } from '../options/option-values.ts';
 
 /** The machine's interfaces, in the form of `os.networkInterfaces()`. */
 export type Interfaces = NodeJS.Dict<readonly NetworkInterfaceInfo[]>;
@@ -59,6 +60,27 @@ export function privateAddress(
   if (reserved !== undefined) return { ip: reserved, port: 0 };
   const message = `No interface of this machine has a private IP address that others could reach. ${remedyFor(others)}`;
   throw new FolkmootError('ERR_OPTION', message, { option: 'advertise', value: undefined });
+}
+
+/**
+ * Returns the first address in `subnet` on which the node listens.
+ *
+ * @throws FolkmootError `ERR_OPTION` if there is none.
+ */
+export function addressIn(
+  subnet: Cidr,
+  bind: Address,
+  interfaces: Interfaces = systemInterfaces(),
+): Address {
+  const own = Object.values(interfaces)
+    .flatMap((list) => list ?? [])
+    .toSorted((one, other) => Number(one.internal) - Number(other.internal))
+    .flatMap(({ address }) => parseIp(address) ?? []);
+  const ips = isWildcard(bind.ip) ? own : [bind.ip];
+  const ip = ips.find((one) => isIpAllowed(one, [subnet]));
+  if (ip !== undefined) return { ip, port: bind.port };
+  const remedy = `The node listens on no address in this subnet, only on ${ips.join(', ')}. Correct the subnet or bind, or start after that network is up.`;
+  throw optionError('advertise', subnet.join('/'), remedy);
 }
 
 function remedyFor(publicIps: readonly string[]): string {

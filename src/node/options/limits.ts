@@ -15,6 +15,8 @@ export type LimitsInput = Partial<
 /** Maximum size of a packet: the size of the largest UDP datagram, minus room for headers. */
 export const packetBytesHardMax = 65_000;
 
+export const packetBytesHardMin = 1_024;
+
 const dayMs = 24 * 60 * 60 * 1_000;
 
 /** The range of a duration that starts a timer. */
@@ -40,7 +42,7 @@ export const limitOptions = {
     },
   },
   packetBytesMax: {
-    ...integer(packetBytesDefault, { min: 1_024, max: packetBytesHardMax }),
+    ...integer(packetBytesDefault, { min: packetBytesHardMin, max: packetBytesHardMax }),
     agent: { key: 'packet_bytes_max', help: 'maximum size of a UDP packet, in bytes' },
   },
   broadcastTimeoutMs: {

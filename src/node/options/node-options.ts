@@ -29,6 +29,7 @@ import type { ConsulMemberInput } from './consul-option.ts';
 import { limitOptions } from './limits.ts';
 import type { LimitsInput } from './limits.ts';
 import {
+  parseAdvertise,
   parseCidrs,
   parseKey,
   parseKeys,
@@ -60,7 +61,8 @@ export interface NodeOptions {
   readonly bind?: string | undefined;
   /**
    * The address at which other members reach this node. It has the same forms as `bind`, and its port defaults to the
-   * bound port. Default: the `bind` address, or a private IP address if `bind` is a wildcard.
+   * bound port. A subnet, such as `'10.9.0.0/24'`, stands for this machine's address in it.
+   * Default: the `bind` address, or a private IP address if `bind` is a wildcard.
    */
   readonly advertise?: string | undefined;
   /**
@@ -226,12 +228,12 @@ export const runtimeOptions = {
   },
   advertise: {
     kind: 'text',
-    parse: optional((option, text) => parseSocketAddress(option, text, { ip: '', port: 0 })),
+    parse: optional(parseAdvertise),
     agent: {
       key: 'advertise',
       flag: 'advertise',
       inSerf: true,
-      help: 'address at which other members reach this node',
+      help: 'address at which other members reach this node, or the subnet that holds it',
     },
   },
   profile: {

@@ -1,6 +1,6 @@
 /** Parses the values of individual options. Each error says what is wrong and how to correct it. */
 
-import type { Cidr } from '../../model/address.ts';
+import type { Address, Cidr } from '../../model/address.ts';
 import { parseCidr, parseIp } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { Tags } from '../../model/member.ts';
@@ -40,6 +40,19 @@ export function parseSocketAddress<Port extends number | undefined>(
     throw optionError(option, text, "Give an IP address and port, such as '127.0.0.1:7946'.");
   }
   return { ip, port: parts.port ?? defaults.port };
+}
+
+/** Parses the address to advertise, or the subnet that holds it. Port 0 stands for the bound port. */
+export function parseAdvertise(option: string, text: unknown): Address | { readonly subnet: Cidr } {
+  if (typeof text !== 'string' || !text.includes('/'))
+    return parseSocketAddress(option, text, { ip: '', port: 0 });
+  const subnet = parseCidr(text);
+  if (subnet !== undefined) return { subnet };
+  throw optionError(
+    option,
+    text,
+    "Give an IP address, or a subnet without a port, such as '10.9.0.0/24'.",
+  );
 }
 
 /**

@@ -13,7 +13,7 @@ import type { OpenResolver } from '../../seeds/name-resolver.ts';
 import type { RuntimeOptions } from '../../workers/runtime.ts';
 import { loadKeyringFile } from '../../workers/storage/keyring-file.ts';
 import type { Delegates } from '../delegates.ts';
-import { privateAddress } from '../joining/advertise.ts';
+import { addressIn, privateAddress } from '../joining/advertise.ts';
 import type { Interfaces } from '../joining/advertise.ts';
 import { parseSeeds } from '../seeding/seed-options.ts';
 import type { SeedPlan } from '../seeding/seed-options.ts';
@@ -84,6 +84,9 @@ function addressesOf(
 ): Pick<RuntimeOptions, 'bind' | 'advertise'> {
   const { ip, port = values.consul === undefined ? gossipPort : consulGossipPort } = values.bind;
   const bind = { ip, port };
+  if (values.advertise !== undefined && 'subnet' in values.advertise) {
+    return { bind, advertise: addressIn(values.advertise.subnet, bind, interfaces) };
+  }
   const advertise =
     values.advertise ?? (isWildcard(ip) ? privateAddress(bind, interfaces) : undefined);
   return { bind, advertise };

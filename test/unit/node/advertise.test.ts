@@ -2,8 +2,34 @@ import { describe, expect, it } from 'vitest';
 
 import type { Interfaces } from '../../../src/node/joining/advertise.ts';
 import { defaultRoute, isPublic, privateAddress } from '../../../src/node/joining/advertise.ts';
+import { resolveOptions } from '../../../src/node/options/options.ts';
 
 const everywhere = { ip: '0.0.0.0', port: 1 };
+
+describe('a subnet to advertise', () => {
+  const interfaces = machine(
+    ['lo', '127.0.0.1'],
+    ['eth0', '10.0.2.15'],
+    ['eth1', '10.9.0.2'],
+    ['wg0', 'fd00::4'],
+  );
+  const advertised = (advertise: string, bind = ':8000') =>
+    resolveOptions({ advertise, bind }, interfaces).runtime.advertise;
+
+  it.each([
+    ['10.9.0.0/24', '10.9.0.2'],
+    ['fd00::/8', 'fd00::4'],
+    ['0.0.0.0/0', '10.0.2.15'],
+  ])('%s chooses %s, with the bound port', (subnet, ip) => {
+    expect(advertised(subnet)).toEqual({ ip, port: 8_000 });
+  });
+
+  it('is refused if it is malformed, or if the node listens on no address in it', () => {
+    expect(() => advertised('10.9.0.0/24:7946')).toThrow('a subnet without a port');
+    expect(() => advertised('10.8.0.0/24')).toThrow('only on 10.0.2.15, 10.9.0.2');
+    expect(() => advertised('10.9.0.0/24', '10.0.2.15')).toThrow('only on 10.0.2.15.');
+  });
+});
 
 describe('the address to advertise', () => {
   it('is a private one of the first interface that has one', () => {

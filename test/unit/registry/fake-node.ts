@@ -28,7 +28,7 @@ import type { CheckStatus, ServiceRecord } from '../../../src/model/service.ts';
 import { internals } from '../../../src/node/internals.ts';
 import type { NodeInternals, RegistryFeed } from '../../../src/node/internals.ts';
 import { silentLogger } from '../../../src/node/logger.ts';
-import { profiles } from '../../../src/node/options/profiles.ts';
+import { defaultLimits, profiles } from '../../../src/node/options/profiles.ts';
 import { Readiness } from '../../../src/node/readiness.ts';
 import { Shortages } from '../../../src/node/observing/shortages.ts';
 import { RequestTally } from '../../../src/node/observing/request-tally.ts';
@@ -117,6 +117,7 @@ export class FakeNode implements RegistryNode {
       },
       feed: this.feed,
       missedEvents$: NEVER,
+      limits: defaultLimits,
       timing: profiles.lan,
       readiness: new Readiness(),
       beforeLeave: new Set(),

@@ -61,6 +61,25 @@ describe('the doctor', () => {
     expect(remedyOf(back, 'udp-in')).toContain('MTU');
   });
 
+  it('judges by the packet size in use, and names the value that helps', () => {
+    expect(verdicts(out({ udp: 1_200, udpInUse: 1_200 }))).toMatchObject({ 'udp-out': 'ok' });
+    expect(remedyOf(out({ udp: 1_024, udpInUse: 1_200 }), 'udp-out')).toContain(
+      'packet_bytes_max (limits.packetBytesMax) to 1024',
+    );
+  });
+
+  it('does not accept an address that leads here only on this machine', () => {
+    const advised = { ...place, advice: 'set advertise to 10.9.0.2' };
+    expect(advertiseFinding([deaf(false)], advised)).toMatchObject({
+      verdict: 'fail',
+      remedy: advised.advice,
+    });
+    expect(advertiseFinding([sound], advised).verdict).toBe('ok');
+    expect(advertiseFinding([deaf(false)], { ...place, twins: [sound] }).text).toContain(
+      'also advertised by b',
+    );
+  });
+
   it('finds in which direction UDP is lost, if another member relays the result', () => {
     expect(verdicts(deaf(true), sound)).toMatchObject({ 'udp-out': 'ok', 'udp-in': 'fail' });
     expect(verdicts(deaf(false), sound)).toMatchObject({ 'udp-out': 'fail', 'udp-in': 'ok' });
