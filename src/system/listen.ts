@@ -24,6 +24,22 @@ export function tcpHost(ip: string): string | undefined {
   return ip === '0.0.0.0' || ip === '::' ? undefined : ip;
 }
 
+/**
+ * Calls `open` with the `host` for `server.listen`. If another program has the port for IPv6, `0.0.0.0` still takes it
+ * for IPv4.
+ */
+export async function onBothVersions(
+  ip: string,
+  open: (host: string | undefined) => Promise<void>,
+): Promise<void> {
+  try {
+    await open(tcpHost(ip));
+  } catch (error) {
+    if (ip !== '0.0.0.0' || errorCode((error as Error).cause) !== 'EADDRINUSE') throw error;
+    await open(ip);
+  }
+}
+
 /** Whether a UDP socket on `::` also receives IPv4. With Linux's `net.ipv6.bindv6only` it does not, whatever it asks for. */
 export function hasDualStackUdp(): boolean {
   try {

@@ -18,6 +18,9 @@ export const hasPriorityLogger = succeeds('logger', '--prio-prefix', '--version'
 /** Whether a server can listen on 127.0.0.2. macOS has only 127.0.0.1. */
 export const hasLoopbackRange = probed('127.0.0.2', await canListenOn('127.0.0.2'));
 
+/** Whether a server can listen on `::1`. Many containers have no IPv6. */
+export const hasIpv6 = await canListenOn('::1');
+
 /** The name of the loopback interface: `lo` on Linux, and `lo0` on macOS. */
 export const loopbackName =
   Object.entries(networkInterfaces()).find(([, list]) => list?.[0]?.internal)?.[0] ?? 'lo';

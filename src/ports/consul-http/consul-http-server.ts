@@ -9,7 +9,7 @@ import type { Address } from '../../model/address.ts';
 import { optionError } from '../../node/options/option-values.ts';
 import { isAmongLast } from '../../system/descriptors.ts';
 import type { Lack } from '../../system/descriptors.ts';
-import { listen, tcpHost } from '../../system/listen.ts';
+import { listen, onBothVersions } from '../../system/listen.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 import { resolveServerTls } from './server-tls.ts';
 import type { ServerTls, ServerTlsOptions } from './server-tls.ts';
@@ -123,8 +123,9 @@ export class ConsulHttpServer implements AsyncDisposable {
   async open(): Promise<void> {
     const { ip, port } = this.#address;
     const server = this.#server;
-    const host = tcpHost(ip);
-    await listen('HTTP', this.#address, server, () => server.listen({ host, port, backlog }));
+    await onBothVersions(ip, (host) =>
+      listen('HTTP', this.#address, server, () => server.listen({ host, port, backlog })),
+    );
     this.#address = { ip, port: (this.#server.address() as AddressInfo).port };
   }
 

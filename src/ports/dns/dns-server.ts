@@ -8,7 +8,7 @@ import type { Address } from '../../model/address.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
 import { lackFor } from '../../system/descriptors.ts';
 import type { Lack } from '../../system/descriptors.ts';
-import { hasDualStackUdp, listen, tcpHost } from '../../system/listen.ts';
+import { hasDualStackUdp, listen, onBothVersions } from '../../system/listen.ts';
 import { dnsLimits, queryBytesMax } from './dns-limits.ts';
 import type { DnsLimits } from './dns-limits.ts';
 import { refusal } from './message.ts';
@@ -73,11 +73,15 @@ export class DnsServer implements AsyncDisposable {
   }
 
   /** @throws FolkmootError `ERR_BIND` */
-  async open(): Promise<void> {
+  open(): Promise<void> {
+    return onBothVersions(this.#address.ip, (host) => this.#open(host));
+  }
+
+  async #open(host: string | undefined): Promise<void> {
     const { ip, port } = this.#address;
     for (let tries = 1; ; tries += 1) {
       // TCP comes first. UDP sockets can share a port, so only TCP finds out that another server has it.
-      this.#tcp = await this.#listenTcp({ ip, port });
+      this.#tcp = await this.#listenTcp({ ip, port }, host);
       const bound = this.#tcp.address() as AddressInfo;
       const address = { ip, port: bound.port };
       // For a wildcard, the TCP socket has found out whether the kernel has IPv6.
@@ -85,8 +89,10 @@ export class DnsServer implements AsyncDisposable {
         ...address,
         ip: isWildcard(ip) && hasDualStackUdp() ? bound.address : ip,
       };
-      this.#udp = new UdpListener(udpAddress, (bytes, from, reply) =>
-        this.#hear(bytes, from, reply),
+      this.#udp = new UdpListener(
+        udpAddress,
+        (bytes, from, reply) => this.#hear(bytes, from, reply),
+        { isIpv4Only: bound.family === 'IPv4' },
       );
       try {
         await this.#udp.open();
@@ -115,11 +121,9 @@ export class DnsServer implements AsyncDisposable {
     return this.close();
   }
 
-  async #listenTcp(address: Address): Promise<Server> {
+  async #listenTcp(address: Address, host: string | undefined): Promise<Server> {
     const server = createServer((socket) => this.#accept(socket));
-    await listen('DNS', address, server, () =>
-      server.listen({ host: tcpHost(address.ip), port: address.port }),
-    );
+    await listen('DNS', address, server, () => server.listen({ host, port: address.port }));
     server.on('error', () => undefined);
     return server;
   }

@@ -32,9 +32,11 @@ export class UdpListener {
   readonly #sockets = new Map<string, Socket>();
   readonly #address: Address;
   readonly #hasSocketPerAddress: boolean;
+  readonly #isIpv4Only: boolean;
   #scannedAt = -Infinity;
 
-  constructor(address: Address, hear: Hear) {
+  constructor(address: Address, hear: Hear, { isIpv4Only = false } = {}) {
+    this.#isIpv4Only = isIpv4Only;
     this.#address = address;
     this.#hear = hear;
     this.#hasSocketPerAddress = process.platform === 'linux' && isWildcard(address.ip);
@@ -94,7 +96,9 @@ export class UdpListener {
     const present = ownAddresses();
     if (present === undefined || !this.#sockets.has(wildcard)) return;
     const lost = [...this.#sockets.keys()].filter((ip) => ip !== wildcard && !present.has(ip));
-    const added = [...present].filter((ip) => !this.#sockets.has(ip));
+    const added = [...present].filter(
+      (ip) => !this.#sockets.has(ip) && !(this.#isIpv4Only && ip.includes(':')),
+    );
     await Promise.allSettled([
       ...lost.map((ip) => this.#release(ip)),
       ...added.map((ip) => this.#bind(ip)),

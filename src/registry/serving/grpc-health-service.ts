@@ -6,6 +6,7 @@ import {
   encodeHealthResponse,
 } from '../../checks/grpc-health.ts';
 import type { ServingStatus } from '../../checks/grpc-health.ts';
+import { within } from '../../system/within.ts';
 import { servicesOf } from './grpc-internals.ts';
 import type { GrpcStatus } from './grpc-status.ts';
 import { ownCheckHeader } from './health.ts';
@@ -16,6 +17,12 @@ const watchPath = '/grpc.health.v1.Health/Watch';
 
 /** How often the statuses are read while a client watches. */
 const watchEveryMs = 100;
+
+/** How often `health` is called while a client watches. */
+const askEveryMs = 1_000;
+
+/** A call without a deadline is treated as if it had this much time. */
+const deadlineMsMax = 600_000;
 
 /** Maximum number of services in the response to `List`, as health.proto demands. */
 const listedServicesMax = 100;
@@ -40,6 +47,7 @@ interface Call {
   /** The name of the service that the client asks about. The empty name stands for the whole server. */
   readonly request: { readonly service: string };
   readonly metadata: { get(name: string): readonly unknown[] };
+  getDeadline(): Date | number;
 }
 
 interface WatchCall extends Call {
@@ -58,10 +66,10 @@ type Statuses = ReadonlyMap<string, ServingStatus>;
 export class GrpcHealthService {
   readonly #server: MethodTable;
   readonly #services = new Set<GrpcStatus>();
-  /** The open `Watch` calls, each with the status that it got last. */
+  /** The open `Watch` calls, each with the status that it got last. A new call has none until `health` is done. */
   readonly #watchers = new Map<WatchCall, ServingStatus | undefined>();
   #paths: readonly string[] = [];
-  #timer: NodeJS.Timeout | undefined;
+  #timers: readonly NodeJS.Timeout[] = [];
 
   constructor(server: MethodTable) {
     this.#server = server;
@@ -79,8 +87,9 @@ export class GrpcHealthService {
 
   /** Sends the present status to each watcher that does not have it. */
   refresh(): void {
-    for (const call of this.#watchers.keys())
-      this.#send(call, this.#statusOf(call.request.service));
+    for (const [call, sent] of this.#watchers) {
+      if (sent !== undefined) this.#send(call, this.#statusOf(call.request.service));
+    }
   }
 
   /** Removes the handlers and ends all watches, which would keep the server from closing. */
@@ -100,8 +109,8 @@ export class GrpcHealthService {
       void this.#check(call, answer); // Never rejects.
     // If the application has its own health service, that one answers.
     if (!this.#server.register(checkPath, check, ...codec, 'unary')) return;
-    const watch = (call: WatchCall): void => this.#watch(call);
-    const list = (_: Call, answer: Answer<Statuses>): void => this.#list(answer);
+    const watch = (call: WatchCall): void => void this.#watch(call); // Never rejects.
+    const list = (call: Call, answer: Answer<Statuses>): void => void this.#list(call, answer); // Never rejects.
     const hasWatch = this.#server.register(watchPath, watch, ...codec, 'serverStream');
     const hasList = this.#server.register(
       listPath,
@@ -113,7 +122,9 @@ export class GrpcHealthService {
     this.#paths = [checkPath, ...(hasWatch ? [watchPath] : []), ...(hasList ? [listPath] : [])];
   }
 
-  async #check({ request, metadata }: Call, answer: Answer<ServingStatus>): Promise<void> {
+  async #check(call: Call, answer: Answer<ServingStatus>): Promise<void> {
+    const { request, metadata } = call;
+    await this.#askHealth(call);
     const isOwnCheck = metadata.get(ownCheckHeader).length > 0;
     await Promise.all((this.#meant(request.service) ?? []).map((one) => one.started(isOwnCheck)));
     const status = this.#statusOf(request.service, isOwnCheck);
@@ -121,7 +132,8 @@ export class GrpcHealthService {
     else answer(null, status);
   }
 
-  #list(answer: Answer<Statuses>): void {
+  async #list(call: Call, answer: Answer<Statuses>): Promise<void> {
+    await this.#askHealth(call);
     const served = Array.from(this.#services, (one) => one.served.name);
     const names = [...new Set(['', ...served, ...servicesOf(this.#server)])];
     if (names.length > listedServicesMax) {
@@ -130,18 +142,37 @@ export class GrpcHealthService {
     } else answer(null, new Map(names.map((name) => [name, this.#statusOf(name)])));
   }
 
-  #watch(call: WatchCall): void {
+  async #watch(call: WatchCall): Promise<void> {
     this.#watchers.set(call, undefined);
     call.on('cancelled', () => this.#forget(call));
-    this.#timer ??= setInterval(() => this.refresh(), watchEveryMs).unref();
-    this.#send(call, this.#statusOf(call.request.service));
+    if (this.#watchers.size === 1) {
+      this.#timers = [
+        setInterval(() => this.refresh(), watchEveryMs).unref(),
+        setInterval(() => this.#askWatched(), askEveryMs).unref(),
+      ];
+    }
+    await this.#askHealth(call);
+    if (this.#watchers.has(call)) this.#send(call, this.#statusOf(call.request.service));
+  }
+
+  /** A slow `health` function gets half of the caller's time. The caller then gets the previous result. */
+  #askHealth(call: Call): Promise<void> {
+    const leftMs = Math.min(Number(call.getDeadline()) - Date.now(), deadlineMsMax);
+    const meant = this.#meant(call.request.service) ?? [];
+    return within(Math.max(0, leftMs / 2), Promise.all(meant.map((one) => one.askHealth())));
+  }
+
+  #askWatched(): void {
+    const watched = [...this.#watchers.keys()].flatMap(
+      ({ request }) => this.#meant(request.service) ?? [],
+    );
+    for (const one of new Set(watched)) void one.askHealth(); // Never rejects.
   }
 
   #forget(call: WatchCall): void {
     this.#watchers.delete(call);
     if (this.#watchers.size > 0) return;
-    clearInterval(this.#timer);
-    this.#timer = undefined;
+    for (const timer of this.#timers) clearInterval(timer);
   }
 
   #send(call: WatchCall, status: ServingStatus): void {

@@ -56,7 +56,7 @@ export function grpcEndpoint(server: FullServer, options: ServeOptions): Endpoin
     },
     share: () => shared().closer,
     attach: (served) =>
-      options.healthPath === false ? () => undefined : shared().health.add(new GrpcStatus(served)),
+      options.healthPath === false ? () => undefined : shared().health.add(new GrpcStatus(served, options.check)),
   };
 }
 

@@ -83,13 +83,17 @@ export class UdpTcpTransport implements Transport {
         return { ip: bind.ip, port };
       } catch (error) {
         udp.close();
-        if (this.#isDualStack && lacksIpv6(error)) {
+        const isTaken = systemCode(error) === 'EADDRINUSE';
+        // Another program may have the port for IPv6 only.
+        const mayTryIpv4 =
+          isTaken && bind.ip === '0.0.0.0' && bind.port !== 0 && this.#isKnownByIpv4;
+        if (this.#isDualStack && (lacksIpv6(error) || mayTryIpv4)) {
           ip = '0.0.0.0';
           this.#isDualStack = false;
           this.#isIpv6 = false;
           continue;
         }
-        const mayRetry = bind.port === 0 && systemCode(error) === 'EADDRINUSE';
+        const mayRetry = bind.port === 0 && isTaken;
         if (!mayRetry || attempt >= bindAttemptsMax) throw bindError(bind, error);
       }
     }

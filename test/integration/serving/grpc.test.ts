@@ -35,9 +35,9 @@ function clientOf(target: string | number) {
   const address = typeof target === 'number' ? `${ip}:${target}` : target;
   const client = new Client(address, credentials.createInsecure(), { 'grpc.enable_http_proxy': 0 });
   /** Resolves with the answer in hexadecimal, or with the name of the error's status. */
-  const call = (path: string, request: Buffer = Buffer.alloc(0)) =>
+  const call = (path: string, request: Buffer = Buffer.alloc(0), deadline = Infinity) =>
     new Promise<string | undefined>((resolve) => {
-      client.makeUnaryRequest(path, bytes, bytes, request, (error, answer) =>
+      client.makeUnaryRequest(path, bytes, bytes, request, { deadline }, (error, answer) =>
         resolve(error === null ? answer?.toString('hex') : status[error.code]),
       );
     });
@@ -73,10 +73,7 @@ describe.concurrent('a served gRPC server', () => {
     const { server } = prices();
     using client = clientOf(await bind(server));
     let isHealthy = true;
-    const served = await one.registry.serve('prices', server, {
-      health: () => isHealthy,
-      check: { intervalMs: 100, timeoutMs: 60_000 },
-    });
+    const served = await one.registry.serve('prices', server, { health: () => isHealthy });
     const check = (name: string) => client.call(checkPath, about(name));
     const answers = await Promise.all(['', 'prices', 'shop.Prices', 'shop'].map(check));
     expect(answers).toEqual([serving, serving, serving, 'NOT_FOUND']);
@@ -86,7 +83,6 @@ describe.concurrent('a served gRPC server', () => {
     await waitFor(() => known.statuses.length + other.statuses.length === 2);
     isHealthy = false;
     await waitFor(() => known.statuses.length === 2);
-    expect([await check(''), one.registry.resolve('prices')]).toEqual([notServing, []]);
     expect([known.statuses, other.statuses]).toEqual([[serving, notServing], [unknown]]);
     isHealthy = true;
     await waitFor(() => known.statuses.at(-1) === serving);
@@ -148,17 +144,41 @@ describe.concurrent('a served gRPC server', () => {
     await waitFor(() => late.statuses.at(-1) === serving);
   });
 
-  it('answers with the status in the registry, and does not call health', async () => {
+  it.each([false as const, { intervalMs: 600_000 }, { name: 'db', intervalMs: 600_000 }])(
+    'follows health at once and both ways, with check: %j',
+    async (check) => {
+      await using one = await member();
+      const { server } = prices();
+      using client = clientOf(await bind(server));
+      let isHealthy = false;
+      await one.registry.serve('prices', server, {
+        health: () => isHealthy,
+        check,
+        eventLoopCheck: false,
+      });
+      for (const path of [checkPath, listPath]) {
+        for (isHealthy of [false, true]) {
+          expect((await client.call(path))?.slice(-4)).toBe(isHealthy ? serving : notServing);
+        }
+      }
+    },
+  );
+
+  it('answers before the deadline if health is slow, and keeps the latest result', async () => {
     await using one = await member();
     const { server } = prices();
     using client = clientOf(await bind(server));
-    let calls = 0;
-    const health = () => (calls += 1) === 1;
-    const check = { intervalMs: 60_000, timeoutMs: 60_000 };
-    await one.registry.serve('prices', server, { health, check });
-    await one.registry.waitFor('prices');
-    await client.call(listPath);
-    expect([await client.call(checkPath), calls]).toEqual([serving, 1]);
+    const calls: ((isWell: boolean) => void)[] = [];
+    const health = () => new Promise<boolean>((resolve) => void calls.push(resolve));
+    await one.registry.serve('prices', server, { health, check: false, eventLoopCheck: false });
+    const ask = () => client.call(checkPath, about(''), Date.now() + 4_000);
+    const earlier = ask();
+    await waitFor(() => calls.length === 1);
+    const later = ask();
+    (await waitFor(() => calls[1]))(true);
+    await later;
+    calls[0]?.(false);
+    expect([await earlier, await later, await ask()]).toEqual([serving, serving, serving]);
   });
 
   it.each(['node.stop', 'tryShutdown'])(

@@ -4,7 +4,7 @@ import { createServer, isIP } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 
 import { lackFor } from '../../../system/descriptors.ts';
-import { listen as listenAs, tcpHost } from '../../../system/listen.ts';
+import { listen as listenAs, onBothVersions } from '../../../system/listen.ts';
 import { formatAddress, isLoopback } from '../../../model/address.ts';
 import type { Address } from '../../../model/address.ts';
 import { FolkmootError } from '../../../model/error.ts';
@@ -215,8 +215,7 @@ export class RpcServer implements AsyncDisposable {
 
 /** @throws FolkmootError `ERR_BIND` */
 function listenOn(server: Server, { ip, port }: Address): Promise<void> {
-  const host = tcpHost(ip);
-  return listenAs('RPC', { ip, port }, server, () =>
-    server.listen({ host, port, exclusive: true }),
+  return onBothVersions(ip, (host) =>
+    listenAs('RPC', { ip, port }, server, () => server.listen({ host, port, exclusive: true })),
   );
 }
