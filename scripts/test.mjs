@@ -23,7 +23,7 @@ import { root, show } from './run.mjs';
 const isAll = process.argv.includes('--all');
 const isLong = isAll || process.argv.includes('--long');
 /** These projects need nothing but npm packages. */
-const selfContained = new Set(['unit', 'property', 'sim']);
+const selfContained = new Set(['unit', 'property', 'sim', 'released-sim']);
 /**
  * Tracks run beside each other, and the projects of a track one after the other. Of the projects with deadlines, only
  * one at a time needs much CPU time: `interop` mostly waits for the timers of other programs.
@@ -36,14 +36,16 @@ const tracks = [
   { names: isLong ? ['released'] : [], after: ['integration', 'interop'], isShownAtEnd: false },
   // The long simulations fill both cores for minutes, which even at a low priority delays real nodes.
   {
-    names: ['property', 'sim'],
+    names: ['property', 'sim', ...(isLong ? ['released-sim'] : [])],
     after: isLong ? ['integration', 'interop', 'released'] : [],
     isShownAtEnd: !isLong,
   },
 ];
 const projects = tracks.flatMap(({ names }) => names);
 /** What has no deadlines must not make those late that have, and takes the time that these leave. */
-const niceness = { sim: 5, property: 5 };
+const niceness = { sim: 5, property: 5, 'released-sim': 5 };
+/** The projects of `test/released/vitest.config.ts` that these names stand for. */
+const released = { released: 'integration-*', 'released-sim': 'sim-*' };
 /** Ends tests that hang. */
 const projectTimeoutMs = (isLong ? 45 : 20) * 60_000;
 const reports = join(root, '.cache', 'test');
@@ -109,8 +111,8 @@ async function runProject(name, how) {
   for (const file of [report, log]) rmSync(file, { force: true });
   const startedAt = Date.now();
   const selection =
-    name === 'released'
-      ? ['--config', 'test/released/vitest.config.ts']
+    name in released
+      ? ['--config', 'test/released/vitest.config.ts', '--project', released[name]]
       : ['--project', name, ...(isAll ? [] : [`--tags-filter=${isLong ? 'long' : '!long'}`])];
   const reporter = join(root, 'scripts', 'sum-reporter.mjs');
   // The titles of the properties are the list of what Folkmoot guarantees.
@@ -135,6 +137,7 @@ async function runVitest(args, { nice, isShownAtEnd, report, log }) {
       // Hundreds of processes and threads run the same code.
       NODE_COMPILE_CACHE: reports,
       FOLKMOOT_TEST_COMPILED: 'true',
+      FOLKMOOT_TEST_ONLY_CHANGED: String(named.length === 0),
       FOLKMOOT_TEST_REPORT: report,
     },
     stdio: ['ignore', isShownAtEnd ? 'pipe' : 'inherit', 'pipe'],

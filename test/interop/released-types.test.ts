@@ -11,7 +11,7 @@ import { entriesOf, present, releaseOf, typesDeclaredIn } from '../support/relea
 
 const run = promisify(execFile);
 const all = releases.map((id) => releaseOf(id));
-const latest = releaseOf('released-8377dd1a');
+const latest = all.at(-1)!;
 
 describe.skipIf(!all.every(({ isReady }) => isReady))('the types', () => {
   describe.each(all)('of the release $commit', ({ root }) => {

@@ -1,82 +1,74 @@
-/**
- * Runs the public integration tests of the latest release, unchanged, against the current build. A test is public if it
- * reaches Folkmoot only as a user does: through the package's exports and its command.
- */
+/** Runs the public tests of the releases, unchanged, against the current build. The projects are `sim-0.5.0` and so on. */
 
-import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
+import type { Plugin } from 'vitest/config';
 
-const commit = '8377dd1a';
-const present = resolve(import.meta.dirname, '../..');
-const root = join(present, '.cache', 'released-tests');
-const folder = join(root, 'test', 'integration');
+import { LongestFirst } from '../support/longest-first.ts';
+import { releases } from './releases.ts';
+import type { TestedRelease } from './releases.ts';
+import { changedSince, checkOut, entries, present, publicTests, rewrittenBy } from './selection.ts';
+import type { Kind } from './selection.ts';
 
-/** These files test the release's own repository, and not the package. */
-const aboutTheRepository = new Set([
-  'package/dockerfile.test.ts',
-  'package/install.test.ts',
-  'node/start-command.test.ts',
-]);
+/** Set if the current projects run too. A test that has not changed since its release then need not run twice. */
+const isOnlyChanged = process.env['FOLKMOOT_TEST_ONLY_CHANGED'] === 'true';
 
-/** The names of the tests that are left out, each with its reason. */
-const leftOut = [
-  // It fails on any version if the machine needs more than the 5 s of the grace period to restart an agent.
-  'never lets another member see a healthy service vanish',
-  // It expects `Check` to say NOT_SERVING while the registry still lists the instance as passing. An instance now has
-  // one status (see UPGRADING.md). The current version of the test has all its other assertions.
-  'reports its health and its maintenance through the standard health service',
-];
+const settings = {
+  integration: { testTimeout: 120_000, hookTimeout: 120_000, maxConcurrency: 2 },
+  sim: { testTimeout: 900_000, execArgv: ['--single-threaded-gc', '--max-semi-space-size=256'] },
+};
 
-checkOut();
+/** The simulator's tests import the package's exports by the paths of their sources. */
+function currentExports(root: string): Plugin {
+  return {
+    name: 'current-exports',
+    enforce: 'pre',
+    resolveId: (id, importer = '') => entries.get(relative(root, join(dirname(importer), id))),
+  };
+}
+
+function testsOf(release: TestedRelease, root: string, kind: Kind): string[] {
+  const tests = publicTests(root, kind);
+  const next = releases[releases.indexOf(release) + 1];
+  if (next !== undefined) return rewrittenBy(next.commit, release.commit, tests);
+  return isOnlyChanged ? changedSince(release.commit, root, tests) : tests;
+}
+
+function project(release: TestedRelease, kind: Kind) {
+  const root = checkOut(release.commit);
+  return {
+    root,
+    plugins: kind === 'sim' ? [currentExports(root)] : [],
+    test: {
+      name: `${kind}-${release.version}`,
+      include: testsOf(release, root, kind),
+      tags: [{ name: 'long' }],
+      setupFiles: [join(import.meta.dirname, 'leave-out.ts')],
+      server: { deps: { external: [/\/(?:build|dist)\/.*\.js$/] } },
+      env: {
+        // The ports of the current project of that kind, which has ended by now.
+        FOLKMOOT_TEST_PROJECT: kind === 'sim' ? '2' : '3',
+        // These releases' tests inject faults into the gossip thread through a preload.
+        PRELOADS_IN_FOLKMOOT_THREAD: 'true',
+        FOLKMOOT_TEST_LEFT_OUT: JSON.stringify([
+          ...release.assertsWrongResult,
+          ...release.measuresMachine,
+        ]),
+      },
+      isolate: false,
+      ...settings[kind],
+    },
+  };
+}
 
 export default defineConfig({
-  root,
+  root: present,
   test: {
-    name: 'released',
-    include: publicTests(),
-    tags: [{ name: 'long' }],
-    testNamePattern: `^(?!.*(?:${leftOut.join('|')}))`,
-    server: { deps: { external: [/\/(?:build|dist)\/.*\.js$/] } },
-    // The ports of the project `integration`, which has ended by now.
-    env: { FOLKMOOT_TEST_PROJECT: '3' },
-    isolate: false,
     maxWorkers: 2,
-    maxConcurrency: 2,
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
+    sequence: { sequencer: LongestFirst },
+    projects: releases.flatMap((release) => [
+      project(release, 'integration'),
+      project(release, 'sim'),
+    ]),
   },
 });
-
-/** Lays out the release's files, with the current package in the place of its own. */
-function checkOut(): void {
-  rmSync(root, { recursive: true, force: true });
-  mkdirSync(join(root, '.cache'), { recursive: true });
-  const input = execFileSync('git', ['archive', commit], { cwd: present, maxBuffer: Infinity });
-  execFileSync('tar', ['-x', '-C', root], { input });
-  cpSync(join(present, 'package.json'), join(root, 'package.json'));
-  for (const path of ['dist', 'build', 'node_modules', '.cache/peers.json']) {
-    symlinkSync(join(present, path), join(root, path));
-  }
-}
-
-function publicTests(): string[] {
-  return readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.test.ts') && !aboutTheRepository.has(path))
-    .map((path) => join(folder, path))
-    .filter((file) => !usesInternals(file))
-    .map((file) => relative(root, file));
-}
-
-/** Whether a test, or a file of the integration tests that it imports, loads an internal module. */
-function usesInternals(file: string): boolean {
-  const text = readFileSync(file, 'utf8');
-  if (text.includes('/build/')) return true;
-  return [...text.matchAll(/^import (?!type )[^;]*? from '(\.[^']*)';/gm)]
-    .map(([, path = '']) => resolve(dirname(file), path))
-    .filter((path) => !path.endsWith('/src/ports/rpc/index.ts'))
-    .some((path) =>
-      path.startsWith(folder) ? usesInternals(path) : path.includes(`${root}/src/`),
-    );
-}

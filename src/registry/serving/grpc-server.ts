@@ -56,7 +56,9 @@ export function grpcEndpoint(server: FullServer, options: ServeOptions): Endpoin
     },
     share: () => shared().closer,
     attach: (served) =>
-      options.healthPath === false ? () => undefined : shared().health.add(new GrpcStatus(served, options.check)),
+      options.healthPath === false
+        ? () => undefined
+        : shared().health.add(new GrpcStatus(served, options.check)),
   };
 }
 

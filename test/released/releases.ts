@@ -1,0 +1,38 @@
+/** The releases whose tests run against the current build, oldest first. */
+
+export interface TestedRelease {
+  readonly version: string;
+  readonly commit: string;
+  /** Parts of the names of tests that are left out. There are only these two reasons for that. */
+  readonly assertsWrongResult: readonly string[];
+  readonly measuresMachine: readonly string[];
+}
+
+export const releases: readonly TestedRelease[] = [
+  {
+    version: '0.4.0',
+    commit: '28549116',
+    assertsWrongResult: [
+      // These expect a refusal of what works now: a change of `copies`, and a snapshot in the simulator.
+      "about 'copies' is an error",
+      'gets an error that names an option which a simulated node does not support',
+    ],
+    measuresMachine: [],
+  },
+  {
+    version: '0.5.0',
+    commit: '8377dd1a',
+    assertsWrongResult: [
+      // It expects SERVING from a gRPC server whose `health` function fails.
+      'answers with the status in the registry, and does not call health',
+      // A hash covers every packet of a run, so it also asserts each wrong result that is corrected later.
+      'has the hash that was recorded',
+    ],
+    measuresMachine: [
+      'keeps probes under 50 ms and memory bounded',
+      'has failed for all before anybody could have suspected it',
+      'three overloaded servers answer as many requests by name as by a fixed list',
+      'converges after 300 registrations and deregistrations a second',
+    ],
+  },
+];
