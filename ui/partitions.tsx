@@ -64,11 +64,20 @@ function Details({ status }: { readonly status: PartitionStatus }): JSX.Element 
         </p>
       ))}
       <Rows
-        items={byNode(servers)}
+        items={[
+          ...(troubles.some(({ conditions }) => lackOf(conditions)) ? [null] : []),
+          ...byNode(servers),
+        ]}
         columns={['Server', 'Holds', 'Can stop', 'Partitions']}
         caption={`Partitions of ${service} by server`}
         none="No server takes part."
-        row={(server) => <ServerRow key={placeOf(server)} server={server} status={status} />}
+        row={(server) =>
+          server === null ? (
+            <LackRow key="" status={status} />
+          ) : (
+            <ServerRow key={placeOf(server)} server={server} status={status} />
+          )
+        }
       />
       <p class="sum legend">
         {roles.map((role) => (
@@ -117,6 +126,46 @@ function byNode(servers: readonly PartitionServer[]): readonly PartitionServer[]
     });
   }
   return [...rows.values()];
+}
+
+function lackOf(conditions: PartitionReport['conditions']): string | undefined {
+  return conditions.find((one) => one === 'no-holder' || one === 'under-replicated');
+}
+
+/** A copy that is missing has no cell in any server's row. */
+function LackRow({ status }: { readonly status: PartitionStatus }): JSX.Element {
+  const text = countsText({ ...status.counts, stuck: 0, moving: 0 });
+  const cellOf = ({ partition, conditions }: PartitionReport): JSX.Element | undefined => {
+    const lack = lackOf(conditions);
+    if (lack === undefined) return undefined;
+    return (
+      <rect
+        key={partition}
+        class={lack}
+        x={partition}
+        width={0.85}
+        height={lack === 'no-holder' ? 4 : 2}
+      >
+        <title>{`${partition}: ${lack}`}</title>
+      </rect>
+    );
+  };
+  return (
+    <tr>
+      <th scope="row">Missing</th>
+      <td colSpan={2}>{text}</td>
+      <td class="lack">
+        <svg
+          viewBox={`0 0 ${status.count} 4`}
+          preserveAspectRatio="none"
+          role="img"
+          aria-label={text}
+        >
+          {status.partitions.map(cellOf)}
+        </svg>
+      </td>
+    </tr>
+  );
 }
 
 interface ServerRowProps {

@@ -10,6 +10,7 @@ import { lifecycleSketch, lifecycleTable } from './lifecycle.ts';
 import { nodeLimitsTable, registryLimitsTable, timingTable } from './limits.ts';
 import { metricsTable } from './metrics.ts';
 import { optionsTable } from './options.ts';
+import { partitionStates } from './partition-states.ts';
 
 import { serviceRecordTable } from './service-record.ts';
 import { sizingTable } from './sizing.ts';
@@ -30,6 +31,7 @@ export const tables: Readonly<Record<string, () => string>> = {
   metrics: metricsTable,
   'node-limits': nodeLimitsTable,
   'node-options': () => optionsTable(['node/options/node-options.ts', 'NodeOptions']),
+  'partition-states': partitionStates,
   'registry-limits': registryLimitsTable,
   'registry-options': () =>
     optionsTable(['registry/options/registry-options.ts', 'RegistryOptions']),

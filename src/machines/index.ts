@@ -42,7 +42,7 @@ export type { MemberPair } from './member-product.ts';
 export { nodeMachine } from './node-machine.ts';
 export type { NodeMachineContext, NodeMachineEvent } from './node-machine.ts';
 export { partitionMachine } from './partition-machine.ts';
-export type { PartitionEvent, PartitionState } from './partition-machine.ts';
+export type { PartitionContext, PartitionEvent, PartitionState } from './partition-machine.ts';
 export { supervisionMachine } from './supervision-machine.ts';
 export type {
   SupervisionContext,

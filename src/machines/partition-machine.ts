@@ -1,6 +1,6 @@
 /** The life of one partition on one instance: from fetching its data to deleting it. */
 
-import { setup } from 'xstate';
+import { assign, setup } from 'xstate';
 
 /** The state of a partition on this instance. It takes requests in the states `held`, `surplus` and `replaced`. */
 export type PartitionState =
@@ -41,10 +41,112 @@ export type PartitionEvent =
   /** That call has succeeded. */
   | { readonly type: 'succeeded' }
   /** That call has failed, and will be retried. */
-  | { readonly type: 'failed' };
+  | { readonly type: 'failed' }
+  /** The program has reported its copy as bad. `fault` is the code of the error. */
+  | { readonly type: 'damaged'; readonly fault: string }
+  /** A `sync` to `receivers` has started. `others` are all other usable holders. */
+  | {
+      readonly type: 'sync-started';
+      readonly others: readonly string[];
+      readonly receivers: readonly string[];
+    }
+  /** That `sync` has succeeded. */
+  | { readonly type: 'synced' }
+  /** The holders have changed since that `sync` started, or one of them has missed a write. */
+  | { readonly type: 'sync-outdated' }
+  /** The running `acquire` may be loading the only copy from the disk. */
+  | { readonly type: 'loading' }
+  /** An operator lets the partition start empty. */
+  | { readonly type: 'given-up' }
+  /** A partition that was given up has a holder again. */
+  | { readonly type: 'found' }
+  /** `acquire` has failed so often that another instance should own the partition. */
+  | { readonly type: 'declined'; readonly fault: string }
+  /** It is time to try a declined partition again. */
+  | { readonly type: 'rested' }
+  /** A declined partition now belongs elsewhere in any case. */
+  | { readonly type: 'excused' };
+
+/** What `partitionMachine` remembers. It starts empty. */
+export type PartitionContext = {
+  /** The instance's copy, if it has one. A copy from the disk is `stored` until its first `sync`. */
+  readonly copy?: 'stored' | 'sound' | 'bad' | undefined;
+  /** The latest `sync`, unless it is outdated. */
+  readonly sync?:
+    | {
+        readonly others: readonly string[];
+        readonly receivers: readonly string[];
+        readonly isDone: boolean;
+      }
+    | undefined;
+  /** Whether `acquire` may be loading the only copy, which `sync` may be unable to send until then. */
+  readonly mustFinish?: boolean;
+  /** Whether an operator has let the partition start empty on this instance. */
+  readonly isGivenUp?: boolean;
+  /** Set from when `acquire` has failed too often until it succeeds. During a rest, a substitute spares the retries. */
+  readonly declined?: { readonly isResting: boolean } | undefined;
+  /** The code of the error for which the copy is bad, or the partition is declined. */
+  readonly fault?: string;
+};
 
 // This value is never read at run time. XState infers the machine's types from it.
-const types = {} as { events: PartitionEvent };
+const types = {} as { context: PartitionContext; events: PartitionEvent };
+
+/** How an event changes the context, in the states that remember it. */
+function changeOf({ copy, sync }: PartitionContext, event: PartitionEvent): PartitionContext {
+  switch (event.type) {
+    case 'stored':
+      return { copy: 'stored', sync: undefined };
+    // `release` has started.
+    case 'started':
+      return { copy: undefined };
+    // `acquire` has succeeded.
+    case 'succeeded':
+      return {
+        copy: copy === 'stored' ? copy : 'sound',
+        mustFinish: false,
+        isGivenUp: false,
+        declined: undefined,
+      };
+    case 'damaged':
+      return { copy: 'bad', fault: event.fault, sync: undefined };
+    case 'sync-started':
+      return { sync: { others: event.others, receivers: event.receivers, isDone: false } };
+    case 'synced':
+      return { copy: copy === 'stored' ? 'sound' : copy, sync: sync && { ...sync, isDone: true } };
+    // An `acquire` follows, which may bring records that some holders lack.
+    case 'assigned':
+    case 'sync-outdated':
+      return { sync: undefined };
+    case 'loading':
+      return { mustFinish: true };
+    case 'given-up':
+      return { isGivenUp: true, declined: undefined };
+    case 'found':
+      return { isGivenUp: false };
+    case 'declined':
+      return { declined: { isResting: true }, fault: event.fault };
+    case 'rested':
+      return { declined: { isResting: false } };
+    case 'excused':
+      return { declined: undefined };
+    case 'unassigned':
+    case 'covered':
+    case 'failed':
+      return {};
+    default:
+      return event satisfies never;
+  }
+}
+
+const remember = { actions: 'remember' } as const;
+const withData = {
+  damaged: { target: 'dormant', ...remember },
+  'sync-started': remember,
+  synced: remember,
+  'sync-outdated': remember,
+} as const;
+const notHolding = { 'given-up': remember, found: remember, rested: remember, excused: remember };
 
 /**
  * The life of one partition on one instance. The usual way is `absent`, `wanted`, `acquiring`, `held`, and later
@@ -54,25 +156,60 @@ const types = {} as { events: PartitionEvent };
 export const partitionMachine = setup({
   types,
   guards: { isEnough: ({ event }) => event.type === 'covered' && event.isEnough },
+  actions: { remember: assign(({ context, event }) => changeOf(context, event)) },
 }).createMachine({
   id: 'partition',
+  context: {},
   initial: 'absent',
   states: {
-    absent: { on: { assigned: 'wanted', stored: 'dormant' } },
-    wanted: { on: { started: 'acquiring', unassigned: 'absent', covered: 'absent' } },
-    // An aborted `acquire` may leave data behind, which must be synced and then released.
-    acquiring: { on: { succeeded: 'held', unassigned: 'dormant', covered: 'dormant' } },
-    held: { on: { unassigned: 'surplus', covered: 'surplus' } },
-    surplus: { on: { assigned: 'held', covered: 'replaced' } },
-    replaced: { on: { started: 'handing-over', assigned: 'held', unassigned: 'surplus' } },
-    'handing-over': {
-      on: { succeeded: 'dormant', failed: 'replaced', assigned: 'held', unassigned: 'surplus' },
+    absent: {
+      on: {
+        assigned: { target: 'wanted', ...remember },
+        stored: { target: 'dormant', ...remember },
+      },
     },
-    dormant: { on: { assigned: 'acquiring', covered: { guard: 'isEnough', target: 'releasing' } } },
+    wanted: {
+      on: { ...notHolding, started: 'acquiring', unassigned: 'absent', covered: 'absent' },
+    },
+    acquiring: {
+      on: {
+        ...notHolding,
+        loading: remember,
+        declined: remember,
+        damaged: remember,
+        succeeded: { target: 'held', ...remember },
+        // An aborted `acquire` may leave data behind, which must be synced and then released.
+        unassigned: 'dormant',
+        covered: 'dormant',
+      },
+    },
+    held: { on: { ...withData, unassigned: 'surplus', covered: 'surplus' } },
+    surplus: { on: { ...withData, assigned: 'held', covered: 'replaced' } },
+    replaced: {
+      on: { ...withData, started: 'handing-over', assigned: 'held', unassigned: 'surplus' },
+    },
+    'handing-over': {
+      on: {
+        ...withData,
+        succeeded: 'dormant',
+        failed: 'replaced',
+        assigned: 'held',
+        unassigned: 'surplus',
+      },
+    },
+    dormant: {
+      on: {
+        ...withData,
+        ...notHolding,
+        assigned: { target: 'acquiring', ...remember },
+        covered: { guard: 'isEnough', target: 'releasing' },
+      },
+    },
     releasing: {
       on: {
+        started: remember,
         succeeded: 'absent',
-        assigned: 'acquiring',
+        assigned: { target: 'acquiring', ...remember },
         unassigned: 'dormant',
         covered: [{ guard: 'isEnough' }, { target: 'dormant' }],
       },

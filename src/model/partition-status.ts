@@ -7,8 +7,9 @@ import type { ServiceCondition } from './service-summary.ts';
 export const partitionConditions = ['no-holder', 'under-replicated', 'stuck', 'moving'] as const;
 
 /**
- * `no-holder`: no usable instance holds the partition. `under-replicated`: some do, but fewer than `copies`. `stuck`:
- * `acquire`, `sync` or `release` keeps failing. `moving`: an instance is acquiring it, syncing it or giving it up.
+ * `no-holder`: no usable instance holds the partition. `under-replicated`: some do, but fewer than `copies` are in
+ * sync. `stuck`: a copy is bad, or a call hangs or keeps failing. `moving`: an instance is acquiring it, syncing it from
+ * its disk or giving it up.
  */
 export type PartitionCondition = 'no-holder' | 'under-replicated' | 'stuck' | 'moving';
 
@@ -37,7 +38,7 @@ export interface PartitionServer {
   readonly state: 'serving' | 'draining' | 'restarting' | 'in maintenance' | 'critical' | 'failed';
   /** The number of partitions that it holds. */
   readonly holds: number;
-  /** Whether each of its partitions has all its other copies, and at least one, on other nodes. */
+  /** Whether each of its partitions has all its other copies, and at least one, sound and in sync on other nodes. */
   readonly canStop: boolean;
   /** Why it cannot stop; empty if it can. */
   readonly reason: string;
@@ -58,7 +59,7 @@ export interface PartitionReport {
   readonly leaving: readonly string[];
   /** The nodes with a copy that they do not serve, or have not synced yet. */
   readonly stored: readonly string[];
-  /** The nodes on which a call for it keeps failing. */
+  /** The nodes whose copy is bad, or on which a call for it hangs or keeps failing. */
   readonly failing: readonly string[];
 }
 

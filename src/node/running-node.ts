@@ -332,8 +332,9 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     if (this.#parts.inbox.hasEvents && !this.isReady && this.members.size === 1) {
       tasks.push(() => within(earlyEventsWaitMs, seeder.reached('tried')));
     }
-    await windDown({ beforeLeave: tasks, leave, log }, timeoutMs);
+    const result = await windDown({ beforeLeave: tasks, leave, log }, timeoutMs);
     await this.shutdown();
+    return result;
   }
 
   async #close(): Promise<CloseReason> {

@@ -8,7 +8,7 @@ import { abortable } from '../node/abort.ts';
 import { internalsOf } from '../node/internals.ts';
 import type { NodeInternals } from '../node/internals.ts';
 import { unmapIp } from '../model/address.ts';
-import type { RegistryWithPartitions } from './partitions/api.ts';
+import type { FolkmootRegistry } from './partitions/api.ts';
 import { CatalogueReadiness } from './view/catalogue-readiness.ts';
 import { CheckRuns } from './own-services/check-runs.ts';
 import { systemClock } from './clock.ts';
@@ -53,7 +53,7 @@ export type RegistryNode = Pick<
 export async function createRegistry(
   node: RegistryNode,
   options: RegistryOptions = {},
-): Promise<RegistryWithPartitions> {
+): Promise<FolkmootRegistry> {
   return openRegistry(node, options, systemClock);
 }
 
@@ -62,7 +62,7 @@ export async function openRegistry(
   node: RegistryNode,
   options: RegistryOptions,
   clock: Clock,
-): Promise<RegistryWithPartitions> {
+): Promise<FolkmootRegistry> {
   const internals = internalsOf(node);
   const resolved = resolveRegistryOptions(options);
   const catalogue = catalogueOf(internals);

@@ -9,6 +9,7 @@ import { ReadOnlyMap } from '../streams/read-only-map.ts';
 import { within } from '../system/within.ts';
 import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
+import type { StopResult } from '../node/stopping.ts';
 import { optionError, refuseUnknown } from '../node/options/option-values.ts';
 import type { GossipAddresses } from './gossip-addresses.ts';
 import { lifetimes, lifetimesOf } from './serving/lifetime.ts';
@@ -31,7 +32,7 @@ import type {
 import { systemClock } from './clock.ts';
 import { compareInstances } from './comparison.ts';
 import type { Difference } from './comparison.ts';
-import type { Partitions, PartitionsOptions, RegistryWithPartitions } from './partitions/api.ts';
+import type { FolkmootPartitions, FolkmootRegistry, PartitionsOptions } from './partitions/api.ts';
 import { ServicePartitions } from './partitions/service-partitions.ts';
 import type { PartitionsHost } from './partitions/service-partitions.ts';
 import type { ServiceRegistry } from './service-registry.ts';
@@ -83,7 +84,7 @@ type Target = string | ServiceDefinition<never, unknown>;
  * registry.disagreement$.subscribe(({ service, differences }) => console.warn(service, differences));
  * ```
  */
-export function dualRegistry(options: DualRegistryOptions): DualRegistry & RegistryWithPartitions {
+export function dualRegistry(options: DualRegistryOptions): FolkmootRegistry & DualRegistry {
   refuseUnknown('', options, ['read', 'shadow']);
   for (const name of ['read', 'shadow'] as const) {
     if (typeof options[name]?.resolve === 'function') continue;
@@ -92,7 +93,7 @@ export function dualRegistry(options: DualRegistryOptions): DualRegistry & Regis
   return new TwoRegistries(options);
 }
 
-class TwoRegistries implements DualRegistry, RegistryWithPartitions {
+class TwoRegistries implements DualRegistry, FolkmootRegistry {
   readonly #read: Registry;
   readonly #shadow: Registry;
   readonly #partitionsHost: PartitionsHost;
@@ -210,16 +211,17 @@ class TwoRegistries implements DualRegistry, RegistryWithPartitions {
   }
 
   /** The holders come from `read`. This process publishes its own partitions in both registries. */
-  partitions(service: string, options: PartitionsOptions): Partitions {
+  partitions(service: string, options: PartitionsOptions): FolkmootPartitions {
     return new ServicePartitions(this.#partitionsHost, service, options);
   }
 
   /** Stops both registries. */
-  async stop(options?: StopOptions): Promise<void> {
-    await Promise.all([
+  async stop(options?: StopOptions): Promise<StopResult> {
+    const [result] = await Promise.all([
       this.#read.stop(options),
       this.#inShadow('', 'stop', () => this.#shadow.stop(options)),
     ]);
+    return result as StopResult;
   }
 
   resolve(target: Target, options?: ResolveOptions): readonly ServiceInstance<never>[] {

@@ -62,8 +62,11 @@ export type { Difference, FieldDifference } from './comparison.ts';
 export type { RegistryNode } from './create-registry.ts';
 export type { Disagreement, DualRegistry, DualRegistryOptions } from './dual-registry.ts';
 export type {
+  FolkmootPartitions,
+  FolkmootRegistry,
   HoldersChange,
   OwnOptions,
+  OwnPartitionsOptions,
   PartitionOrigin,
   Partitions,
   PartitionsOptions,

@@ -12,6 +12,7 @@ import type { CheckOutput } from '../model/service.ts';
 import { admitSignal } from '../node/abort.ts';
 import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
+import type { StopResult } from '../node/stopping.ts';
 import type { Follower, Following } from '../node/follow.ts';
 import { parseInteger } from '../model/parse-option.ts';
 import { optionError, refuseUnknown } from '../node/options/option-values.ts';
@@ -39,7 +40,7 @@ import { timerMsMax } from '../model/timer.ts';
 import { instancesMax, isText } from './options/service-values.ts';
 import { positionOf } from './view/instance-list.ts';
 import { OwnRegistrations } from './own-services/own-registrations.ts';
-import type { Partitions, PartitionsOptions, RegistryWithPartitions } from './partitions/api.ts';
+import type { FolkmootPartitions, FolkmootRegistry, PartitionsOptions } from './partitions/api.ts';
 import { ServicePartitions } from './partitions/service-partitions.ts';
 import type { PartitionsHost } from './partitions/service-partitions.ts';
 import { Avoidances } from './lookup/avoidances.ts';
@@ -57,7 +58,7 @@ import { waitUntil } from './lookup/wait-for.ts';
 
 type Definition<Meta> = ServiceDefinition<never, Meta>;
 
-export class ServiceRegistry implements RegistryWithPartitions {
+export class ServiceRegistry implements FolkmootRegistry {
   /** Manages this node's services and checks. Used by servers that accept registrations, such as the Consul API. */
   readonly own: OwnRegistrations;
   /** Counts and logs the instances that clients avoid. */
@@ -202,7 +203,7 @@ export class ServiceRegistry implements RegistryWithPartitions {
     return followService(service, follower, options);
   }
 
-  partitions(service: string, options: PartitionsOptions): Partitions {
+  partitions(service: string, options: PartitionsOptions): FolkmootPartitions {
     return new ServicePartitions(this.#partitionsHost, service, options);
   }
 
@@ -211,8 +212,9 @@ export class ServiceRegistry implements RegistryWithPartitions {
     return statusOfInstances(this.listed(service), this.freeze.isFrozen);
   }
 
-  stop(options?: StopOptions): Promise<void> {
-    return this[lifetimes][0].stop(options);
+  stop(options?: StopOptions): Promise<StopResult> {
+    // A node's `stop` has this result too, although its type does not say so.
+    return this[lifetimes][0].stop(options) as Promise<StopResult>;
   }
 
   /**

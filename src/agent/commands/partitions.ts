@@ -1,4 +1,4 @@
-/** `folkmoot partitions`: shows the state of partitioned services, and tells whether a server may stop. */
+/** `folkmoot partitions`: shows the state of partitioned services, tells whether servers may stop, and drains one. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -8,12 +8,14 @@ import { firstValueFrom } from 'rxjs';
 import type { Snapshot } from '../../backends/mirror/side.ts';
 import type { PartitionStatus } from '../../model/partition-status.ts';
 import { nameKey } from '../../model/service.ts';
+import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { statusOfInstances } from '../../registry/partitions/status.ts';
 import { processNow } from '../../system/process-now.ts';
 import type { CommandContext } from './command-context.ts';
-import { demandFormat, durationMs, formatOption, optionWithDefault } from './flags.ts';
+import { demandFormat, durationMs, formatOption, optionWithDefault, repeated } from './flags.ts';
 import { json, ownFailure } from './own.ts';
+import { changeMode, drainRestOf } from './partitions-drain.ts';
 import { partitionsText } from './partitions-view.ts';
 import { printable } from './printable.ts';
 import { openOneSide } from './sides.ts';
@@ -23,14 +25,18 @@ import { interrupted, withAgent } from './with-agent.ts';
 
 interface PartitionsFlags {
   readonly format: string;
-  readonly canStop?: string;
+  readonly canStop?: readonly string[];
+  readonly drain?: string;
+  readonly undrain?: string;
   readonly wait: string;
   readonly from: string;
 }
 
 interface Question {
   readonly service: string | undefined;
-  readonly node: string | undefined;
+  /** The nodes that would stop together. One text can name several, with commas. */
+  readonly nodes: readonly string[];
+  readonly isDrain: boolean;
   readonly waitMs: number;
   readonly format: 'text' | 'json';
 }
@@ -38,44 +44,91 @@ interface Question {
 /** The delay between two looks at the registry while `-wait` is in effect. */
 const againMs = 250;
 
+const ageNote =
+  'A store lists a dead server until its ttlMs has passed, by default 15 s. This answer can be that old.';
+
 export const partitionsSubcommand: SubcommandSpec<PartitionsFlags> = {
   name: 'partitions',
-  summary: 'Show which partitions lack copies or are moving, and whether a server may stop.',
+  summary:
+    'Show which partitions lack copies or are moving, ask whether servers may stop, or drain one.',
   usage: '[flags] [service]',
-  failure: 'the service has no partitions, or the node of -can-stop must not stop',
+  failure: 'the service has no partitions, or a node of -can-stop or -drain must not stop',
   details:
-    'A node can stop if each of its partitions has all its other copies, and at least one, on other nodes.',
+    'A node can stop if each of its partitions has all its other copies, and at least one, sound and in sync on nodes that stay. -drain and -undrain need the RPC port of that node.',
   examples: [
     ['folkmoot partitions', 'all partitioned services'],
     ['folkmoot partitions -can-stop=b -wait=10m log', 'wait until b may stop'],
+    ['folkmoot partitions -drain=b -rpc-addr=b:7373', 'move everything off b'],
     ['folkmoot partitions -from=etcd://127.0.0.1:2379 -format=json', 'read etcd, and print JSON'],
   ],
   options: [
-    new Option('--can-stop <node>', 'succeed only if this node can stop safely'),
-    optionWithDefault('--wait <duration>', 'with -can-stop, keep trying for this long', '0'),
+    repeated('--can-stop <node>', 'succeed only if all these nodes can stop together'),
+    new Option('--drain <node>', 'hand its partitions over, and wait until it can stop'),
+    new Option('--undrain <node>', 'call a drain off'),
+    optionWithDefault(
+      '--wait <duration>',
+      'keep trying for this long; with -drain, 0 is no limit',
+      '0',
+    ),
     optionWithDefault('--from <registry>', 'gossip, or a URL as for compare', 'gossip'),
     formatOption(),
   ],
   isRemote: true,
   run: async (context, { flags, positionals: [service, ...more] }) => {
     const [format, waitMs] = [demandFormat(flags.format), durationMs('wait', flags.wait)];
-    if (more.length > 0) return misuse(context, 'partitions', 'Give at most one service.');
-    if (waitMs > 0 && flags.canStop === undefined) {
-      return misuse(context, 'partitions', '-wait needs -can-stop.');
-    }
-    const question = { service, node: flags.canStop, waitMs, format };
+    const fault = more.length > 0 ? 'Give at most one service.' : faultOf(flags, waitMs);
+    if (fault !== undefined) return misuse(context, 'partitions', fault);
+    const { canStop = [], drain } = flags;
+    const question =
+      drain === undefined
+        ? { service, format, nodes: canStop, isDrain: false, waitMs }
+        : { service, format, nodes: [drain], isDrain: true, waitMs: waitMs || Infinity };
     const services = service === undefined ? undefined : [service];
     const failed = (error: unknown): Promise<number> => ownFailure(context, error);
     if (flags.from !== 'gossip') {
       return askBackend(context, question, flags.from, services).catch(failed);
     }
-    return withAgent(context, { isOwn: true }, (client) => {
-      // The cast is safe: the agent sends this type.
-      const read = () => client.ask('folkmoot-instances', { services }) as Promise<Snapshot>;
-      return answer(context, question, read).catch(failed);
-    });
+    return withAgent(context, { isOwn: true }, (client) =>
+      askAgent(context, question, flags, client).catch(failed),
+    );
   },
 };
+
+function faultOf(
+  { canStop, drain, undrain, from }: PartitionsFlags,
+  waitMs: number,
+): string | undefined {
+  if ([canStop, drain, undrain].filter((flag) => flag !== undefined).length > 1) {
+    return 'Give only one of -can-stop, -drain and -undrain.';
+  }
+  if (waitMs > 0 && (canStop ?? drain) === undefined) return '-wait needs -can-stop or -drain.';
+  if (from === 'gossip' || (drain ?? undrain) === undefined) return undefined;
+  return 'A server on a store has no RPC port. Let it call registry.drain(), and ask with -can-stop and -wait.';
+}
+
+async function askAgent(
+  context: CommandContext,
+  question: Question,
+  { drain, undrain }: PartitionsFlags,
+  client: RpcClient,
+): Promise<number> {
+  const services = question.service === undefined ? undefined : [question.service];
+  // The cast is safe: the agent sends this type.
+  const read = () => client.ask('folkmoot-instances', { services }) as Promise<Snapshot>;
+  const node = drain ?? undrain;
+  if (node !== undefined) {
+    const snapshot = await read();
+    const mode = question.isDrain ? 'draining' : 'serving';
+    const refusal = await changeMode(client, {
+      node,
+      mode,
+      snapshot,
+      statuses: statusesIn(snapshot),
+    });
+    if (refusal !== '') return fail(context, printable(refusal));
+  }
+  return answer(context, question, read);
+}
 
 async function askBackend(
   context: CommandContext,
@@ -84,33 +137,46 @@ async function askBackend(
   services: readonly string[] | undefined,
 ): Promise<number> {
   await using side = await openOneSide(context, url, services);
-  return await answer(context, question, () => firstValueFrom(side.snapshot$));
+  const code = await answer(context, question, () => firstValueFrom(side.snapshot$));
+  if (code === 0) context.err(`${ageNote}\n`);
+  return code;
 }
 
 async function answer(
   context: CommandContext,
-  { service, node, waitMs, format }: Question,
+  { service, nodes: given, isDrain, waitMs, format }: Question,
   read: () => Promise<Snapshot>,
 ): Promise<number> {
   const deadline = processNow() + waitMs;
-  for (;;) {
-    const statuses = statusesIn(await read());
+  for (let shown = ''; ;) {
+    const snapshot = await read();
     if (context.signal.aborted) return interrupted;
-    const obstacle = node === undefined ? '' : obstacleOf(node, statuses);
+    const isName = (text: string): boolean => snapshot.instances.some(({ node }) => node === text);
+    const nodes = [...new Set(given.flatMap((text) => (isName(text) ? text : text.split(','))))];
+    const statuses = statusesIn(snapshot, nodes);
+    const obstacle = nodes
+      .map((node) => (isDrain && drainRestOf(node, statuses)) || obstacleOf(node, statuses))
+      .filter(Boolean)
+      .join(' ');
     if (obstacle !== '' && processNow() < deadline) {
+      if (isDrain && obstacle !== shown) context.err(`${printable(obstacle)}\n`);
+      shown = obstacle;
       await pause(againMs);
       continue;
     }
     if (format === 'json') context.out(json(statuses));
-    else if (node === undefined) context.out(partitionsText(statuses));
-    else if (obstacle === '') context.out(`${printable(node)} can stop.\n`);
+    else if (nodes.length === 0) context.out(partitionsText(statuses));
+    else if (obstacle === '') context.out(`${printable(nodes.join(' and '))} can stop.\n`);
     if (obstacle !== '') return fail(context, printable(obstacle));
     if (service === undefined || statuses.length > 0) return 0;
     return fail(context, `No instance of ${printable(service)} owns partitions.`);
   }
 }
 
-function statusesIn({ instances, outdated }: Snapshot): readonly PartitionStatus[] {
+function statusesIn(
+  { instances, outdated }: Snapshot,
+  stopping: readonly string[] = [],
+): readonly PartitionStatus[] {
   const byService = new Map<string, ServiceInstance[]>();
   for (const instance of instances) {
     const key = nameKey(instance.service);
@@ -118,7 +184,7 @@ function statusesIn({ instances, outdated }: Snapshot): readonly PartitionStatus
   }
   return [...byService.keys()]
     .sort()
-    .flatMap((key) => statusOfInstances(byService.get(key) ?? [], outdated !== '') ?? []);
+    .flatMap((key) => statusOfInstances(byService.get(key) ?? [], outdated !== '', stopping) ?? []);
 }
 
 /** An unknown node is an obstacle too, so that a mistyped name never passes for a safe one. */

@@ -4,22 +4,37 @@ import type { Observable } from 'rxjs';
 
 import type { PartitionState } from '../../machines/partition-machine.ts';
 import type { FolkmootError } from '../../model/error.ts';
+import type { PartitionStatus } from '../../model/partition-status.ts';
+import type { StopOptions } from '../../node/api.ts';
+import type { StopResult } from '../../node/stopping.ts';
 import type { Registry, ServiceInstance } from '../api.ts';
 
-/** A registry as `createRegistry` and the `connect` functions return it. */
+/** A registry that has partitions. Folkmoot's own registries are of the wider type {@link FolkmootRegistry}. */
 export interface RegistryWithPartitions extends Registry {
+  /** Divides the keys of a service into partitions, and tracks which instances hold each partition. */
+  partitions(service: string, options: PartitionsOptions): Partitions;
+}
+
+/** A registry as `createRegistry` and the `connect` functions return it. */
+export interface FolkmootRegistry extends RegistryWithPartitions {
   /**
    * Divides the keys of a service into partitions, and tracks which instances hold each partition. A server then calls
    * `own` on the result. A client only reads it. More: docs/reference/PARTITIONS.md.
    *
    * @throws FolkmootError `ERR_OPTION` for an invalid name or option.
+   *
    * @example
    * ```ts
    * const partitions = registry.partitions('log', { count: 64, copies: 3 });
-   * const [holder] = partitions.holdersOf('customer-42');
+   * console.log(partitions.holdersOf('user-7').map(({ node }) => node));
    * ```
    */
-  partitions(service: string, options: PartitionsOptions): Partitions;
+  partitions(service: string, options: PartitionsOptions): FolkmootPartitions;
+  /**
+   * Stops gracefully: drains and closes the servers, deregisters the services, and lets the node leave, if there is one.
+   * A step that fails is logged, and the stop goes on. Resolves to an error if the last copy of a partition stays behind.
+   */
+  stop(options?: StopOptions): Promise<StopResult>;
 }
 
 /** The options of `registry.partitions`. All servers and clients of a service must give the same `count`. */
@@ -59,7 +74,7 @@ export interface OwnOptions {
     partition: number,
     context: {
       readonly from: readonly ServiceInstance[];
-      /** Folkmoot always gives it. */
+      /** Required in {@link OwnPartitionsOptions}. */
       readonly origin?: PartitionOrigin;
       readonly signal: AbortSignal;
     },
@@ -72,7 +87,7 @@ export interface OwnOptions {
     partition: number,
     context: { readonly to: readonly ServiceInstance[]; readonly signal: AbortSignal },
   ): unknown;
-  /** Deletes a partition's data. Called only when `copies` other instances own and hold the partition, and `sync` has reached them. */
+  /** Deletes a partition's data. Called only when `copies` other instances own it, have sound copies, and wait for no `sync`. */
   release(partition: number, context: { readonly signal: AbortSignal }): unknown;
   /** The partitions that are on this instance's disk. Each is synced to its holders, or served if it has none. Needs `sync`. */
   readonly stored?: Iterable<number>;
@@ -88,6 +103,24 @@ export interface OwnOptions {
   readonly concurrency?: number;
   /** The `id` of the registration that holds the partitions. Default: this process's first instance of the service. */
   readonly id?: string;
+}
+
+/** The options of `own`. */
+export interface OwnPartitionsOptions extends OwnOptions {
+  /**
+   * Fetches a partition's data from its holders, which `from` lists best first. If `from` is empty, `origin` says why.
+   * This instance becomes a holder when the call has finished.
+   */
+  acquire(
+    partition: number,
+    context: {
+      readonly from: readonly ServiceInstance[];
+      readonly origin: PartitionOrigin;
+      readonly signal: AbortSignal;
+    },
+  ): unknown;
+  /** After how many milliseconds the status shows a running call as `stuck`. The call goes on. Default 60,000. */
+  readonly stuckAfterMs?: number;
 }
 
 /** The options of `planRestart`. */
@@ -157,4 +190,42 @@ export interface Partitions extends Disposable {
   >;
   /** Stops tracking the holders, and withdraws this instance's partitions without a hand-over. Safe to call twice. */
   close(): void;
+}
+
+/** The partitions of one service, as `registry.partitions` returns them. */
+export interface FolkmootPartitions extends Partitions {
+  /**
+   * Makes this process's instance of the service take its share of the partitions. Register the instance before or after
+   * this call. From then on, a drain or a graceful stop first hands the partitions over.
+   *
+   * @throws FolkmootError `ERR_OPTION` for an invalid option, or if the disk or most running instances have another `count`.
+   * `ERR_STATE` if `own` was already called for the instance, or the registry is closed.
+   */
+  own(options: OwnPartitionsOptions): Promise<void>;
+  /** Which partitions lack copies, and which servers may stop; `undefined` if no instance owns partitions. */
+  status(): PartitionStatus | undefined;
+  /**
+   * Says that this instance can no longer read or write its copy. The copy stops counting, and `holds` is `false` until
+   * `acquire` has succeeded again. The status shows the code of `error`. Does nothing if the instance has no copy.
+   */
+  reportBadCopy(partition: number, error?: unknown): void;
+  /**
+   * Says that another holder may have missed a write that this instance has. `sync` runs again, and the other copies do
+   * not count until it has succeeded. Does nothing unless the instance is a holder.
+   */
+  requestSync(partition: number): void;
+  /**
+   * Lets the next drain or graceful stop of this process's instance keep its data. The other instances then wait for its
+   * return, and move nothing. If a partition lacks its other copies by then, the instance hands over as usual.
+   *
+   * @throws FolkmootError `ERR_OPTION` for an invalid option. `ERR_STATE` before `own`, or after `close`.
+   */
+  planRestart(options?: PlanRestartOptions): Promise<void>;
+  /**
+   * Accepts the loss of partitions that have no holder, by default of all of them. They start empty, whatever
+   * `startEmpty` says. Call it on any one server. Returns the partitions that it has given up.
+   *
+   * @throws FolkmootError `ERR_OPTION` for an invalid number. `ERR_STATE` before `own`, or after `close`.
+   */
+  giveUp(numbers?: readonly number[]): readonly number[];
 }

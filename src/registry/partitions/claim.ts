@@ -11,10 +11,17 @@ import type { Layout } from './placement.ts';
 export const countMax = 4_096;
 /** Maximum number of copies of a partition. */
 export const copiesMax = 16;
-/** A claim that would be longer leaves out `wanted` and most of `failing`, which only the status reads. */
+/** A claim that would be longer leaves out details, beginning with those that only the status reads. */
 const detailedLengthMax = 2_200;
 /** So many failing partitions are always named, so that the alert for stuck partitions fires. */
 const failingMin = 16;
+/** Maximum number of nodes in `lastSeen`. */
+const lastSeenMax = 4;
+
+/** Stands for the call in a claim's `failure`, if the program has reported a bad copy. */
+export const badCopyCall = 'copy';
+/** Stands for the error code in a claim's `failure`, if the call does not end. */
+export const hangCode = 'timeout';
 
 /** What an instance publishes. All lists are sorted, and no partition is both held and surplus. */
 export interface Claim extends Layout {
@@ -24,11 +31,15 @@ export interface Claim extends Layout {
   readonly surplus: readonly number[];
   /** The partitions of which the instance has a copy that it does not serve, or has not synced since its start. */
   readonly stored: ReadonlySet<number>;
+  /** The partitions of which the instance may have writes that the other holders lack. Since 0.6.0. */
+  readonly unsynced: ReadonlySet<number>;
+  /** The nodes that have gone with the last copy of partitions that the instance wants. Since 0.6.0. */
+  readonly lastSeen: ReadonlyMap<string, ReadonlySet<number>>;
   /** The partitions that the instance is about to acquire. */
   readonly wanted: ReadonlySet<number>;
   /** The partitions that the instance cannot acquire, so that another instance should own them. */
   readonly declined: ReadonlySet<number>;
-  /** The partitions for which a call keeps failing. */
+  /** The partitions whose copy is bad, or for which a call hangs or keeps failing. */
   readonly failing: ReadonlySet<number>;
   /** The first of these calls and its error code, such as `acquire-ENOSPC`. */
   readonly failure: string;
@@ -56,9 +67,19 @@ export function encodeClaim(claim: Claim): string {
     field('e', claim.failure) +
     list('s', claim.stored) +
     list('d', claim.declined);
-  const detailed = needed + list('w', claim.wanted) + list('f', claim.failing);
-  if (detailed.length <= detailedLengthMax) return detailed;
-  return needed + list('f', new Set([...claim.failing].slice(0, failingMin)));
+  const unsynced = list('u', claim.unsynced);
+  const lastSeen = [...claim.lastSeen]
+    .slice(0, lastSeenMax)
+    .map(([node, set]) => `${list('l', set)}~${Buffer.from(node).toString('base64url')}`)
+    .join('');
+  const brief = needed + list('f', new Set([...claim.failing].slice(0, failingMin)));
+  const choices = [
+    needed + unsynced + lastSeen + list('w', claim.wanted) + list('f', claim.failing),
+    brief + unsynced + lastSeen,
+    brief + unsynced,
+  ];
+  // Without room for the list, all partitions count as unsynced, which errs on the safe side.
+  return choices.find(({ length }) => length <= detailedLengthMax) ?? brief + (unsynced && '.uall');
 }
 
 /** Returns `undefined` if the text is not a claim. Numbers that are not partitions are dropped. */
@@ -75,12 +96,20 @@ export function decodeClaim(text: string): Claim | undefined {
   const list = (name: string): Set<number> => new Set(partitionsIn(field(name, /^[bg][\w-]*$/)));
   const held = new Set(partitionsIn(heldText));
   const age = field('a', /^\w+$/);
+  const lastSeen = new Map<string, ReadonlySet<number>>();
+  for (const one of further) {
+    const [, set, node] = /^l([bg][\w-]*)~([\w-]+)$/.exec(one) ?? [];
+    if (set && node)
+      lastSeen.set(Buffer.from(node, 'base64url').toString(), new Set(partitionsIn(set)));
+  }
   return {
     count,
     copies,
     held: [...held],
     surplus: partitionsIn(surplusText).filter((one) => !held.has(one)),
     stored: list('s'),
+    unsynced: further.includes('uall') ? new Set(Array(count).keys()) : list('u'),
+    lastSeen,
     wanted: list('w'),
     declined: list('d'),
     failing: list('f'),

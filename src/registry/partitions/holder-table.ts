@@ -62,26 +62,18 @@ export class HolderTable {
     this.#peers = peers;
     const changed: number[] = [];
     for (const [partition, copies] of touched) {
-      const before = this.holdersOf(partition);
+      const before = usableProcessesOf(this.copiesOf(partition));
       this.#copies[partition] = copies.sort((a, b) => a.rank - b.rank);
       const now = copies.filter(({ peer }) => peer.isUsable).map(({ peer }) => peer.instance);
       this.#holders[partition] = Object.freeze(now);
-      const isSame = (one: ServiceInstance, at: number): boolean => isSameProcess(one, before[at]);
-      if (now.length !== before.length || !now.every(isSame)) changed.push(partition);
+      if (usableProcessesOf(copies) !== before) changed.push(partition);
     }
     return changed;
   }
 }
 
-/** Whether two records come from the same run of the same instance. */
-export function isSameProcess(a: ServiceInstance, b: ServiceInstance | undefined): boolean {
-  return (
-    a.node === b?.node &&
-    a.id === b.id &&
-    a.epoch === b.epoch &&
-    a.address === b.address &&
-    a.port === b.port
-  );
+function usableProcessesOf(copies: readonly Copy[]): string {
+  return copies.flatMap(({ peer }) => (peer.isUsable ? peer.process : [])).join();
 }
 
 /**

@@ -5,19 +5,30 @@ import type { Clock } from '../clock.ts';
 
 export type Job = 'acquire' | 'sync' | 'hand-over' | 'release';
 
+export interface Failure {
+  readonly job: Job;
+  readonly error: unknown;
+  /** The number of failures in a row. */
+  readonly failures: number;
+}
+
 export interface JobQueueOptions {
   readonly clock: Clock;
   /** The limit for each kind of job. The kinds do not share it, so that hanging calls of one kind starve no other. */
   readonly concurrency: number;
+  readonly stuckAfterMs: number;
   run(partition: number, job: Job, signal: AbortSignal): unknown;
   succeeded(partition: number, job: Job): void;
-  /** `failures` counts the failures in a row. */
-  failed(partition: number, job: Job, failure: { error: unknown; failures: number }): void;
+  failed(partition: number, failure: Failure): void;
+  /** A call has run for `stuckAfterMs`. It goes on, because it may only be slow. */
+  hangs(partition: number, job: Job): void;
+  /** Such a call has ended. */
+  recovered(): void;
 }
 
 interface Wanted {
   readonly job: Job;
-  failures: number;
+  failure: Failure | undefined;
   /** Set while the job waits for its delay or its back-off. */
   cancelWait: (() => void) | undefined;
 }
@@ -28,10 +39,20 @@ export class JobQueue {
   readonly #options: JobQueueOptions;
   readonly #wanted = new Map<number, Wanted>();
   readonly #running = new Map<number, AbortController>();
+  readonly #hanging = new Map<number, Job>();
   readonly #lanes = new Map<Job, { readonly due: Set<number>; running: number }>();
 
   constructor(options: JobQueueOptions) {
     this.#options = options;
+  }
+
+  /** The latest failure of the job that a partition needs. */
+  failureOf(partition: number): Failure | undefined {
+    return this.#wanted.get(partition)?.failure;
+  }
+
+  hangingJobOf(partition: number): Job | undefined {
+    return this.#hanging.get(partition);
   }
 
   /** Sets the job that a partition needs, and aborts any other job of it. A new job waits for `delayMs`. */
@@ -44,7 +65,7 @@ export class JobQueue {
       this.#wanted.delete(partition);
     }
     if (job !== undefined) {
-      const wanted = { job, failures: 0, cancelWait: undefined };
+      const wanted = { job, failure: undefined, cancelWait: undefined };
       this.#wanted.set(partition, wanted);
       this.#enqueue(partition, wanted, delayMs);
     }
@@ -88,11 +109,17 @@ export class JobQueue {
     const controller = new AbortController();
     this.#running.set(partition, controller);
     lane.running += 1;
+    const cancelWatch = this.#options.clock.after(this.#options.stuckAfterMs, () => {
+      this.#hanging.set(partition, job);
+      this.#options.hangs(partition, job);
+    });
     const call = async (): Promise<unknown> => this.#options.run(partition, job, controller.signal);
     const failure = await call().then(
       () => undefined,
       (error: unknown) => ({ error }),
     );
+    cancelWatch();
+    if (this.#hanging.delete(partition)) this.#options.recovered();
     this.#running.delete(partition);
     lane.running -= 1;
     if (controller.signal.aborted) {
@@ -104,9 +131,10 @@ export class JobQueue {
     } else {
       // The call may have left requests running.
       controller.abort();
-      wanted.failures += 1;
-      this.#enqueue(partition, wanted, backOffMs(wanted.failures, retries, Math.random));
-      this.#options.failed(partition, job, { ...failure, failures: wanted.failures });
+      const failures = (wanted.failure?.failures ?? 0) + 1;
+      wanted.failure = { job, ...failure, failures };
+      this.#enqueue(partition, wanted, backOffMs(failures, retries, Math.random));
+      this.#options.failed(partition, wanted.failure);
     }
     this.startDue();
   }

@@ -4,6 +4,7 @@ import { FolkmootError } from '../../model/error.ts';
 import { fieldsOf } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
 import { parseInteger } from '../../model/parse-option.ts';
+import { timerMsMax } from '../../model/timer.ts';
 import { parseChoice } from '../../node/options/option-values.ts';
 import type { OwnOptions } from './api.ts';
 import { countMax } from './claim.ts';
@@ -11,14 +12,24 @@ import { countMax } from './claim.ts';
 export interface OwnSettings {
   readonly id: string | undefined;
   readonly concurrency: number;
+  readonly stuckAfterMs: number;
   /** `undefined` if the program does not say what is on its disk. */
   readonly stored: readonly number[] | undefined;
   readonly startEmpty: NonNullable<OwnOptions['startEmpty']>;
 }
 
 const concurrencyDefault = 4;
+const stuckAfterMsDefault = 60_000;
 const functions = ['acquire', 'sync', 'release'] as const;
-const known = [...functions, 'concurrency', 'id', 'stored', 'storedCount', 'startEmpty'] as const;
+const known = [
+  ...functions,
+  'concurrency',
+  'id',
+  'stored',
+  'storedCount',
+  'startEmpty',
+  'stuckAfterMs',
+] as const;
 const startEmptyChoices = ['always', 'if-new', 'never'] as const;
 
 export function parseOwnOptions(options: OwnOptions, count: number): OwnSettings {
@@ -31,6 +42,7 @@ export function parseOwnOptions(options: OwnOptions, count: number): OwnSettings
   const {
     id,
     concurrency = concurrencyDefault,
+    stuckAfterMs = stuckAfterMsDefault,
     startEmpty = 'always',
     storedCount = count,
   } = given;
@@ -49,6 +61,7 @@ export function parseOwnOptions(options: OwnOptions, count: number): OwnSettings
   return {
     id,
     concurrency: parseInteger('concurrency', concurrency, { min: 1, max: countMax }),
+    stuckAfterMs: parseInteger('stuckAfterMs', stuckAfterMs, { min: 1, max: timerMsMax }),
     stored,
     startEmpty: parseChoice('startEmpty', startEmpty, startEmptyChoices),
   };

@@ -5,21 +5,23 @@ import { Subscription } from 'rxjs';
 import { backOffMs } from '../../model/back-off.ts';
 import { Deferred } from '../../model/deferred.ts';
 import { errorCode } from '../../model/error-message.ts';
+import { FolkmootError } from '../../model/error.ts';
 import { partitionsMetaKey } from '../../model/partitions-meta.ts';
 import { nameKey } from '../../model/service.ts';
 import { abortable } from '../../node/abort.ts';
+import type { FailStop } from '../../node/stopping.ts';
 import { lifetimesOf } from '../serving/lifetime.ts';
 import type { ServingStatus } from '../serving/lifetime.ts';
 import type { Registry } from '../api.ts';
 import { unlessOutage } from '../outage.ts';
 import { LocalRegistration } from '../own-services/local-registration.ts';
 import { encodeClaim } from './claim.ts';
-import type { Self } from './duties.ts';
-import { Keeper } from './keeper.ts';
-import type { KeeperOptions } from './keeper.ts';
+import type { Self } from './policy.ts';
+import { Reconciler } from './reconciler.ts';
+import type { ReconcilerOptions } from './reconciler.ts';
 import { authorOf, identify } from './peers.ts';
 
-export interface OwnershipOptions extends Omit<KeeperOptions, 'wake'> {
+export interface OwnershipOptions extends Omit<ReconcilerOptions, 'wake'> {
   /** The registry that the view reads, and then any other registry that gets the same registrations. */
   readonly registries: readonly Registry[];
   readonly id: string | undefined;
@@ -37,7 +39,7 @@ const batchMs = 20;
 const retries = { firstMs: 500, maxMs: 30_000 };
 
 export class Ownership {
-  readonly keeper: Keeper;
+  readonly reconciler: Reconciler;
   readonly #options: OwnershipOptions;
   readonly #published = new Map<LocalRegistration, Published>();
   readonly #subscription = new Subscription();
@@ -53,7 +55,7 @@ export class Ownership {
   constructor(options: OwnershipOptions) {
     const { registries, service, view } = options;
     this.#options = options;
-    this.keeper = new Keeper({
+    this.reconciler = new Reconciler({
       ...options,
       changed: (transition) => {
         this.#schedule();
@@ -72,7 +74,7 @@ export class Ownership {
       get status() {
         return status();
       },
-      stopBy: (deadline: AbortSignal) => this.#drain(deadline),
+      stopBy: (deadline: AbortSignal, fail: FailStop) => this.#drain(deadline, fail),
     };
     for (const lifetime of registries.flatMap(lifetimesOf)) {
       this.#subscription.add(lifetime.addServer(server));
@@ -92,7 +94,7 @@ export class Ownership {
   close(): void {
     this.#subscription.unsubscribe();
     this.#cancelReview?.();
-    this.keeper.review(undefined);
+    this.reconciler.review(undefined);
     this.#handedOver?.resolve();
     this.#planned?.resolve();
     for (const registration of this.#published.keys()) {
@@ -118,20 +120,21 @@ export class Ownership {
   }
 
   #review(): void {
-    const { count, copies } = this.#options;
+    const { count, copies, view } = this.#options;
     const registrations = this.#registrations();
     const self = this.#selfIn(registrations[0]);
-    this.keeper.review(self);
+    this.reconciler.review(self);
     if (this.#subscription.closed) return;
-    this.#hasFirstPartitions ||= this.#hasJoined && !this.keeper.isAcquiring;
-    const claim = { count, copies, restartMs: this.#restartMs, ...this.keeper.claim };
+    this.#hasFirstPartitions ||= this.#hasJoined && !this.reconciler.isAcquiring;
+    const claim = { count, copies, restartMs: this.#restartMs, ...this.reconciler.claim };
+    const lastSeen = view.lastSeenOf(claim.wanted);
     for (const known of this.#published.keys()) {
       if (!registrations.includes(known)) this.#published.delete(known);
     }
     let isPublished = true;
     for (const registration of registrations) {
       if (registration?.instance === undefined) continue;
-      const text = encodeClaim({ ...claim, author: authorOf(registration.instance) });
+      const text = encodeClaim({ ...claim, lastSeen, author: authorOf(registration.instance) });
       void this.#publish(registration, text); // Never rejects.
       if (registration === registrations[0]) {
         isPublished = this.#published.get(registration)?.text === text;
@@ -141,7 +144,7 @@ export class Ownership {
       this.#planned?.resolve();
       this.#planned = undefined;
     }
-    if (self?.isDraining !== true || this.keeper.toHandOver.length === 0) {
+    if (self?.isDraining !== true || this.reconciler.toHandOver.length === 0) {
       this.#handedOver?.resolve();
       this.#handedOver = undefined;
     }
@@ -153,10 +156,10 @@ export class Ownership {
     const { service, view, log } = this.#options;
     const { key } = identify(registration.instance);
     const { isDraining } = registration;
-    this.#hasJoined ||= view.seats.all.has(key);
+    this.#hasJoined ||= view.assignment.assignees.has(key);
     const isRestarting = isDraining && this.#restartMs > 0;
     const self = { key, isDraining, isRestarting, hasJoined: this.#hasJoined };
-    const partitions = isRestarting ? this.keeper.neededFrom(self) : [];
+    const partitions = isRestarting ? this.reconciler.neededFrom(self) : [];
     if (partitions.length === 0) return self;
     log.warn(
       { service, partitions },
@@ -215,14 +218,20 @@ export class Ownership {
     await abortable(unlessOutage(read as Registry, this.#handedOver.promise), signal);
   }
 
-  async #drain(deadline: AbortSignal): Promise<void> {
+  async #drain(deadline: AbortSignal, fail: FailStop): Promise<void> {
     const { service, log } = this.#options;
     const drains = this.#registrations().map(async (one) =>
       one?.drain({ graceMs: 0, signal: deadline }),
     );
     await Promise.allSettled(drains);
-    const partitions = this.keeper.toHandOver;
-    if (partitions.length === 0) return;
-    log.warn({ service, partitions }, 'stopping without having handed all partitions over');
+    const { toHandOver: partitions, abandoned } = this.reconciler;
+    if (partitions.length > 0) {
+      log.warn({ service, partitions }, 'stopping without having handed all partitions over');
+    }
+    if (abandoned.length === 0) return;
+    const message = `This server has stopped with data of ${abandoned.length} partitions of ${service} that the remaining servers may lack. Keep its disk, start it again, and drain it before the next stop.`;
+    const err = new FolkmootError('ERR_TIMEOUT', message, { service, partitions: abandoned });
+    log.error({ service, err }, 'stopping with the last copy of partitions');
+    fail(err);
   }
 }

@@ -11,7 +11,7 @@ import { HolderTable } from './holder-table.ts';
 import { byLayout, dataOf, hasFailed, isLegacy, peerOf } from './peers.ts';
 import type { Peer } from './peers.ts';
 import type { Layout } from './placement.ts';
-import { Seats } from './seats.ts';
+import { Assignment } from './assignment.ts';
 
 export interface PartitionViewOptions extends Layout {
   readonly registry: Pick<Registry, 'watch' | 'freeze' | 'freeze$'>;
@@ -26,12 +26,14 @@ const namedNodesMax = 10;
 
 export class PartitionView {
   readonly holders: HolderTable;
-  readonly seats: Seats;
+  readonly assignment: Assignment;
   /** Set while some instance has another layout. Such instances are otherwise ignored. */
   conflict: FolkmootError | undefined;
   readonly #options: PartitionViewOptions;
   /** The instances that have another layout. */
   #others: readonly Peer[] = [];
+  /** For each partition that has lost its last copy, the node that had it. */
+  readonly #lastSeen = new Map<number, string>();
   readonly #changed = new Subject<readonly number[]>();
   readonly #subscription = new Subscription();
   #cancelExpiry: (() => void) | undefined;
@@ -40,8 +42,8 @@ export class PartitionView {
     const { registry, service, count } = options;
     this.#options = options;
     this.holders = new HolderTable(count);
-    this.seats = new Seats(options);
-    this.#subscription.add(registry.freeze$.subscribe(() => this.#reseat([])));
+    this.assignment = new Assignment(options);
+    this.#subscription.add(registry.freeze$.subscribe(() => this.#reassign([])));
     this.#subscription.add(
       registry.watch(service, { healthy: false }).subscribe({
         next: ({ instances }) => this.#update(instances),
@@ -73,11 +75,22 @@ export class PartitionView {
       if (key !== except && claim.stored.has(partition) && !claim.declined.has(partition))
         return true;
     }
-    for (const { peer, awaySince } of this.seats.all.values()) {
+    for (const { peer, awaySince } of this.assignment.assignees.values()) {
       if (awaySince === undefined || peer.key === except) continue;
       if (dataOf(peer.claim).includes(partition)) return true;
     }
     return false;
+  }
+
+  /** Groups those of the partitions that have lost their last copy by the node that had it. */
+  lastSeenOf(partitions: Iterable<number>): ReadonlyMap<string, ReadonlySet<number>> {
+    const byNode = new Map<string, Set<number>>();
+    for (const partition of partitions) {
+      const node = this.#lastSeen.get(partition);
+      if (node !== undefined)
+        byNode.set(node, (byNode.get(node) ?? new Set<number>()).add(partition));
+    }
+    return byNode;
   }
 
   close(): void {
@@ -94,17 +107,17 @@ export class PartitionView {
     this.#noteConflict(others);
     const changed = this.holders.update(peers);
     this.#noteLosses([...before.values()].filter((peer) => peers.get(peer.key) !== peer));
-    this.#reseat(changed);
+    this.#reassign(changed);
   }
 
-  /** Brings the seats up to date with the listed instances and the time, and announces the change. */
-  #reseat(changed: readonly number[]): void {
+  /** Brings the assignment up to date with the listed instances and the time, and announces the change. */
+  #reassign(changed: readonly number[]): void {
     const { clock } = this.#options;
     const now = clock.now();
-    const expiresAt = this.seats.update(this.holders.peers, now, this.isFrozen);
+    const expiresAt = this.assignment.update(this.holders.peers, now, this.isFrozen);
     this.#cancelExpiry?.();
     if (expiresAt !== Infinity) {
-      this.#cancelExpiry = clock.after(Math.ceil(expiresAt - now), () => this.#reseat([]));
+      this.#cancelExpiry = clock.after(Math.ceil(expiresAt - now), () => this.#reassign([]));
     }
     this.#changed.next(changed);
   }
@@ -116,12 +129,18 @@ export class PartitionView {
     const isLost = (partition: number): boolean =>
       this.holders.copiesOf(partition).length === 0 &&
       !peers.some(({ claim }) => claim.stored.has(partition));
+    // A server that has started since the loss learns of it from the others.
+    for (const [node, partitions] of peers.flatMap(({ claim }) => [...claim.lastSeen])) {
+      for (const one of partitions) if (!this.#lastSeen.has(one)) this.#lastSeen.set(one, node);
+    }
+    for (const one of this.#lastSeen.keys()) if (!isLost(one)) this.#lastSeen.delete(one);
     for (const { node, claim, instance } of former) {
       // The orderly stop of a whole service is no loss.
       if (instance.mode === 'draining' && peers.every((peer) => peer.instance.mode === 'draining'))
         continue;
       const partitions = [...new Set(dataOf(claim).filter(isLost))];
       if (partitions.length === 0) continue;
+      for (const partition of partitions) this.#lastSeen.set(partition, node);
       log.warn({ service, node, partitions }, 'partitions have lost their last copy');
     }
   }

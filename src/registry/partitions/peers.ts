@@ -13,6 +13,8 @@ import type { Candidate, Layout } from './placement.ts';
 export interface Peer extends Candidate {
   /** The instance's identity, as one string. */
   readonly key: string;
+  /** The same for all records that come from one run of the instance. */
+  readonly process: string;
   readonly instance: ServiceInstance;
   readonly claim: Claim;
   /** Whether the instance should get requests: it is neither critical nor in maintenance. */
@@ -53,7 +55,9 @@ function decodePeer(instance: ServiceInstance, text: string): Peer | undefined {
   const isOwn = authorOf(instance).some((part, at) => part === claim.author[at]);
   if (!isOwn && !isLegacy(claim)) return undefined;
   const isUsable = mode !== 'maintenance' && instance.status !== 'critical';
-  return { ...identify(instance), weight, zone, instance, claim, isUsable };
+  const { node, id, epoch, address, port } = instance;
+  const process = JSON.stringify([node, id, epoch, address, port]);
+  return { ...identify(instance), process, weight, zone, instance, claim, isUsable };
 }
 
 /** Whether the claim comes from 0.4.0, which names no author. */
@@ -70,7 +74,12 @@ export function isCertain({ instance, isUsable }: Peer): boolean {
   return isUsable && instance.nodeStatus === 'alive' && !instance.isStale;
 }
 
-/** The partitions of which an instance has data. */
+/** Whether an instance is certain, and not about to stop. */
+export function isLasting(peer: Peer): boolean {
+  return isCertain(peer) && peer.instance.mode === 'serving';
+}
+
+/** The partitions of which an instance has a sound copy. */
 export function dataOf({ held, surplus, stored }: Claim): readonly number[] {
   return [...held, ...surplus, ...stored];
 }

@@ -8,6 +8,7 @@ import { FolkmootError } from '../../model/error.ts';
 import { fieldsOf } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
 import { parseInteger } from '../../model/parse-option.ts';
+import type { PartitionStatus } from '../../model/partition-status.ts';
 import { nameKey } from '../../model/service.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import { admitSignal } from '../../node/abort.ts';
@@ -17,8 +18,9 @@ import type { Clock } from '../clock.ts';
 import { rendezvousHash } from '../lookup/rendezvous.ts';
 import { parseServiceName } from '../options/service-values.ts';
 import type {
+  FolkmootPartitions,
   HoldersChange,
-  OwnOptions,
+  OwnPartitionsOptions,
   Partitions,
   PartitionsOptions,
   PartitionTransition,
@@ -29,6 +31,7 @@ import { parseOwnOptions } from './own-options.ts';
 import { Ownership } from './ownership.ts';
 import { PartitionView } from './partition-view.ts';
 import { routingOf } from './routing.ts';
+import { partitionStatusOf } from './status.ts';
 
 /** What all `Partitions` of one registry share. */
 export interface PartitionsHost {
@@ -42,7 +45,7 @@ export interface PartitionsHost {
 const graceMsDefault = 10_000;
 const restartMsDefault = 60_000;
 
-export class ServicePartitions implements Partitions {
+export class ServicePartitions implements FolkmootPartitions {
   readonly service: string;
   readonly count: number;
   readonly copies: number;
@@ -98,7 +101,9 @@ export class ServicePartitions implements Partitions {
   }
 
   ownersOfPartition(partition: number): readonly ServiceInstance[] {
-    return (this.#view.seats.owners[this.#parse(partition)] ?? []).map(({ peer }) => peer.instance);
+    return (this.#view.assignment.owners[this.#parse(partition)] ?? []).map(
+      ({ peer }) => peer.instance,
+    );
   }
 
   holds(partition: number): boolean {
@@ -108,10 +113,10 @@ export class ServicePartitions implements Partitions {
 
   stateOf(partition: number): PartitionState {
     this.#parse(partition);
-    return this.#ownership?.keeper.stateOf(partition) ?? 'absent';
+    return this.#ownership?.reconciler.stateOf(partition) ?? 'absent';
   }
 
-  async own(options: OwnOptions): Promise<void> {
+  async own(options: OwnPartitionsOptions): Promise<void> {
     const settings = parseOwnOptions(options, this.count);
     const { registries, clock } = this.#host;
     const lifetime = lifetimeOf(registries[0]);
@@ -139,23 +144,47 @@ export class ServicePartitions implements Partitions {
       changed: (transition) => this.#transitions.next(transition),
     });
     this.#cleanUps.push(giveBack, lifetime.addFollower({ stop: async () => this.close() }));
-    this.#ownership.keeper.start();
+    this.#ownership.reconciler.start();
   }
 
   /** @throws FolkmootError `ERR_STATE` unless `own` has succeeded, and the partitions are open. */
-  get ownership(): Ownership {
+  get #openOwnership(): Ownership {
     if (this.#isClosed) throw this.#closedError();
     if (this.#ownership !== undefined) return this.#ownership;
     const message = `This process does not own partitions of ${this.service}. Call own first.`;
     throw new FolkmootError('ERR_STATE', message, { state: 'reading' });
   }
 
+  status(): PartitionStatus | undefined {
+    return partitionStatusOf(this.#host.registries[0], this.service);
+  }
+
+  reportBadCopy(partition: number, error?: unknown): void {
+    this.#parse(partition);
+    this.#ownership?.reconciler.reportBadCopy(partition, error);
+  }
+
+  requestSync(partition: number): void {
+    this.#parse(partition);
+    this.#ownership?.reconciler.requestSync(partition);
+  }
+
+  async planRestart(options: PlanRestartOptions = {}): Promise<void> {
+    const { withinMs = restartMsDefault } = fieldsOf('options', options, {
+      known: ['withinMs', 'signal'] as const,
+      example: '{ withinMs: 60_000 }',
+    });
+    const restartMs = parseInteger('withinMs', withinMs, { min: 0, max: timerMsMax });
+    admitSignal(options.signal);
+    await this.#openOwnership.planRestart(restartMs, options.signal);
+  }
+
   giveUp(numbers: readonly number[] = [...Array(this.count).keys()]): readonly number[] {
-    const { keeper } = this.ownership;
+    const { reconciler } = this.#openOwnership;
     if (!Array.isArray(numbers)) throw optionError('numbers', numbers, 'Give an array, as [0, 7].');
     const lost = numbers
       .map((partition) => this.#parse(partition))
-      .filter((one) => this.#view.holders.copiesOf(one).length === 0 && keeper.giveUp(one));
+      .filter((one) => this.#view.holders.copiesOf(one).length === 0 && reconciler.giveUp(one));
     const { log } = lifetimeOf(this.#host.registries[0]);
     if (lost.length > 0)
       log.warn({ service: this.service, partitions: lost }, 'giving up partitions');
@@ -210,32 +239,15 @@ export class ServicePartitions implements Partitions {
   }
 }
 
-/**
- * Lets the next drain or graceful stop of this process's instance keep its data. The other instances then wait for its
- * return, and move nothing. If a partition lacks its other copies by then, the instance hands over as usual.
- *
- * @throws FolkmootError `ERR_OPTION` for an invalid argument. `ERR_STATE` before `own`, or after `close`.
- */
+/** The same as `partitions.planRestart(options)`, which is the form to use. */
 export async function planRestart(
   partitions: Partitions,
   options: PlanRestartOptions = {},
 ): Promise<void> {
-  const known = ['withinMs', 'signal'] as const;
-  const { withinMs = restartMsDefault } = fieldsOf('options', options, {
-    known,
-    example: '{ withinMs: 60_000 }',
-  });
-  const restartMs = parseInteger('withinMs', withinMs, { min: 0, max: timerMsMax });
-  admitSignal(options.signal);
-  await implementationOf(partitions).ownership.planRestart(restartMs, options.signal);
+  await implementationOf(partitions).planRestart(options);
 }
 
-/**
- * Accepts the loss of partitions that have no holder, by default of all of them. They start empty, whatever `startEmpty`
- * says. Call it on any one server. Returns the partitions that it has given up.
- *
- * @throws FolkmootError `ERR_OPTION` for an invalid argument. `ERR_STATE` before `own`, or after `close`.
- */
+/** The same as `partitions.giveUp(numbers)`, which is the form to use. */
 export function giveUpPartitions(
   partitions: Partitions,
   numbers?: readonly number[],

@@ -10,16 +10,12 @@ import type {
 } from '../../model/partition-status.ts';
 import type { Registry, ServiceInstance } from '../api.ts';
 import { byNodeAndId } from '../view/instance-list.ts';
-import { byLayout, dataOf, hasFailed, isCertain, isLegacy, peerOf } from './peers.ts';
+import { holdersAmong, inSyncAmong, nodesOf, obstacleOf, sendersAmong } from './can-stop.ts';
+import type { Part } from './can-stop.ts';
+import { badCopyCall, hangCode } from './claim.ts';
+import { byLayout, dataOf, hasFailed, isLegacy, peerOf } from './peers.ts';
 import type { Peer } from './peers.ts';
 import type { Layout } from './placement.ts';
-
-/** What one instance has to do with one partition. */
-interface Part {
-  readonly peer: Peer;
-  readonly isHolder: boolean;
-  readonly isSurplus: boolean;
-}
 
 /**
  * Which partitions of a service have no holder, have too few copies, are moving or are stuck, and which servers may stop.
@@ -33,10 +29,11 @@ export function partitionStatusOf(
   return statusOfInstances(instances, registry.freeze.isFrozen);
 }
 
-/** `instances` are all instances of one service, healthy or not. */
+/** `instances` are all instances of one service, healthy or not. `canStop` assumes that the nodes `stopping` stop too. */
 export function statusOfInstances(
   instances: readonly ServiceInstance[],
   isFrozen: boolean,
+  stopping: readonly string[] = [],
 ): PartitionStatus | undefined {
   const all = instances.flatMap((one) => peerOf(one) ?? []).sort(byNodeAndId);
   const [first] = all;
@@ -62,7 +59,7 @@ export function statusOfInstances(
       moving: countOf('moving'),
     },
     servers: peers.map((peer) =>
-      serverOf(peer, isFrozen ? 'the registry is frozen' : obstacleOf(peer, parts, copies)),
+      serverOf(peer, obstacleOf(peer, [peer.node, ...stopping], { parts, copies, isFrozen })),
     ),
     partitions,
     ignored: [
@@ -96,7 +93,14 @@ function partsOf(peers: readonly Peer[], count: number): readonly (readonly Part
   for (const peer of peers) {
     const { claim } = peer;
     const [held, surplus] = [new Set(claim.held), new Set(claim.surplus)];
-    const concerned = [...dataOf(claim), ...claim.wanted, ...claim.declined, ...claim.failing];
+    const lost = [...claim.lastSeen.values()].flatMap((set) => Array.from(set));
+    const concerned = [
+      ...dataOf(claim),
+      ...lost,
+      ...claim.wanted,
+      ...claim.declined,
+      ...claim.failing,
+    ];
     for (const partition of new Set(concerned)) {
       const isSurplus = surplus.has(partition);
       parts[partition]?.push({ peer, isSurplus, isHolder: isSurplus || held.has(partition) });
@@ -107,7 +111,8 @@ function partsOf(peers: readonly Peer[], count: number): readonly (readonly Part
 
 function reportOf(partition: number, parts: readonly Part[], copies: number): PartitionReport {
   const live = parts.filter(({ peer }) => !hasFailed(peer));
-  const holders = nodesOf(live.filter(({ peer, isHolder }) => isHolder && peer.isUsable));
+  const holders = holdersAmong(parts);
+  const inSync = nodesOf(inSyncAmong(holders, partition));
   const leaving = live.filter(({ isSurplus }) => isSurplus);
   const arriving = live.filter(({ peer }) => peer.claim.wanted.has(partition));
   const stored = live.filter(({ peer }) => peer.claim.stored.has(partition));
@@ -115,22 +120,25 @@ function reportOf(partition: number, parts: readonly Part[], copies: number): Pa
   const hasSource = stored.length > 0 || live.some(({ isHolder }) => isHolder);
   const applies: Record<PartitionCondition, boolean> = {
     'no-holder': holders.length === 0,
-    'under-replicated': holders.length > 0 && holders.length < copies,
+    'under-replicated': holders.length > 0 && inSync.length < copies,
     stuck: failing.length > 0,
     moving:
       failing.length === 0 && hasSource && leaving.length + arriving.length + stored.length > 0,
   };
   const reasons = parts.flatMap((part) => reasonOf(partition, part, hasSource) ?? []);
-  if (!hasSource) reasons.unshift('no running server has a copy');
+  if (!hasSource) reasons.unshift('no running server has a copy', ...lastSeenOf(partition, live));
   if (applies['under-replicated'] && reasons.length === 0) {
-    reasons.push('a server is away, or there are too few');
+    const senders = nodesOf(sendersAmong(holders, partition)).join(' and ');
+    reasons.push(
+      senders ? `copies wait for a sync from ${senders}` : 'a server is away, or there are too few',
+    );
   }
   const conditions = partitionConditions.filter((condition) => applies[condition]);
   return {
     partition,
     conditions,
     reason: conditions.length === 0 ? '' : reasons.join('; '),
-    holders,
+    holders: nodesOf(holders),
     arriving: nodesOf(arriving),
     leaving: nodesOf(leaving),
     stored: nodesOf(stored),
@@ -138,9 +146,10 @@ function reportOf(partition: number, parts: readonly Part[], copies: number): Pa
   };
 }
 
-/** Two instances on one node fail together, so they count as one copy. */
-function nodesOf(parts: readonly Part[]): readonly string[] {
-  return [...new Set(parts.map(({ peer }) => peer.node))];
+function lastSeenOf(partition: number, parts: readonly Part[]): readonly string[] {
+  const seen = parts.flatMap(({ peer }) => [...peer.claim.lastSeen]);
+  const nodes = new Set(seen.flatMap(([node, set]) => (set.has(partition) ? node : [])));
+  return Array.from(nodes, (node) => `the last copy was on the disk of ${node}`);
 }
 
 function isFailing({ claim }: Peer, partition: number): boolean {
@@ -154,6 +163,9 @@ function reasonOf(partition: number, part: Part, hasSource: boolean): string | u
   if (isFailing(peer, partition)) {
     const [call, code] = claim.failure.split('-');
     const gaveWay = claim.declined.has(partition) ? ', which gives way' : '';
+    if (call === badCopyCall)
+      return `the copy is bad${code ? ` (${code})` : ''} on ${node}${gaveWay}`;
+    if (code === hangCode) return `${call} hangs on ${node}${gaveWay}`;
     return `${call || 'a call'} fails${code ? ` with ${code}` : ''} on ${node}${gaveWay}`;
   }
   if (isHolder && !peer.isUsable) return `${node} is ${stateOf(peer)}`;
@@ -168,20 +180,6 @@ function stateOf(peer: Peer): PartitionServer['state'] {
   if (mode === 'draining') return peer.claim.restartMs > 0 ? 'restarting' : 'draining';
   if (mode === 'maintenance') return 'in maintenance';
   return status === 'critical' ? 'critical' : 'serving';
-}
-
-/** Why the sudden end of a server's node would leave a partition with more than one copy missing, or with none. */
-function obstacleOf(server: Peer, parts: readonly (readonly Part[])[], copies: number): string {
-  const { node, claim } = server;
-  const isOtherCopy = ({ peer, isHolder }: Part): boolean =>
-    isHolder && peer.node !== node && isCertain(peer) && peer.instance.mode === 'serving';
-  const needed = [...new Set(dataOf(claim))].filter(
-    (one) => nodesOf((parts[one] ?? []).filter(isOtherCopy)).length < Math.max(1, copies - 1),
-  );
-  if (needed.length > 0) return `too few other servers hold ${needed.length} of its partitions`;
-  // A draining server syncs a partition before it lists it as stored.
-  if (claim.stored.size === 0 || server.instance.mode === 'draining') return '';
-  return `it has not finished syncing ${claim.stored.size} of its stored partitions`;
 }
 
 function serverOf(peer: Peer, obstacle: string): PartitionServer {

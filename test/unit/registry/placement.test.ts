@@ -111,7 +111,14 @@ describe('placement', () => {
 
 describe('a claim', () => {
   const none = new Set<number>();
-  const lists = { stored: none, wanted: none, declined: none, failing: none };
+  const lists = {
+    stored: none,
+    unsynced: none,
+    lastSeen: new Map(),
+    wanted: none,
+    declined: none,
+    failing: none,
+  };
   /** What a claim of 0.4.0 lacks. */
   const plain = { ...lists, failure: '', age: 'unknown', restartMs: 0, author: [] } as const;
 
@@ -127,6 +134,8 @@ describe('a claim', () => {
         held,
         surplus: [...each(3)],
         stored: each(2),
+        unsynced: each(13),
+        lastSeen: new Map(each(17).size === 0 ? [] : [['log.é~1', each(17)]]),
         wanted: each(5),
         declined: each(7),
         failing: each(11),
@@ -154,10 +163,11 @@ describe('a claim', () => {
   it('takes at most 2,900 bytes with all its lists, and still names failing partitions', () => {
     const half = Array.from({ length: countMax / 2 }, (_, at) => 2 * at);
     const set = new Set(half);
-    const full = { stored: set, wanted: set, declined: set, failing: set };
+    const full = { stored: set, unsynced: set, wanted: set, declined: set, failing: set };
     const claim = { ...plain, ...full, count: countMax, copies: 16, held: half, surplus: half };
     expect(encodeClaim(claim).length).toBeLessThan(2_900);
     expect(decodeClaim(encodeClaim(claim))?.failing).toEqual(new Set(half.slice(0, 16)));
+    expect(decodeClaim(encodeClaim(claim))?.unsynced.size).toBe(countMax);
   });
 
   it('from other software lists each partition at most once, or is no claim', () => {

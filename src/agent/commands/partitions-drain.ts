@@ -1,0 +1,52 @@
+/** Begins and ends the drain for `folkmoot partitions`. Only a server itself can change its instances. */
+
+import type { Snapshot } from '../../backends/mirror/side.ts';
+import type { PartitionStatus } from '../../model/partition-status.ts';
+import type { RpcClient } from '../../ports/rpc/client/rpc-client.ts';
+import { peerOf } from '../../registry/partitions/peers.ts';
+
+export interface ModeChange {
+  readonly node: string;
+  readonly mode: 'draining' | 'serving';
+  readonly snapshot: Snapshot;
+  readonly statuses: readonly PartitionStatus[];
+}
+
+/** Changes the mode of the node's instances that own partitions. Returns why it has refused, or an empty string. */
+export async function changeMode(client: RpcClient, change: ModeChange): Promise<string> {
+  const { node, mode, snapshot, statuses } = change;
+  const own = snapshot.instances.filter((one) => one.node === node && peerOf(one));
+  if (own.length === 0) return `No node named ${node} owns partitions.`;
+  const agent = (await client.stats()).get('agent')?.get('name');
+  if (agent !== node)
+    return `This RPC port belongs to ${agent}. Give that of ${node} as -rpc-addr.`;
+  const short = statuses.find((status) => needsNode(status, node));
+  if (mode === 'draining' && short !== undefined) {
+    return `Too few other servers of ${short.service} run to take over from ${node}. Start another one first.`;
+  }
+  for (const { id, mode: before } of own) {
+    // `serving` would also end a maintenance.
+    if (mode === 'draining' || before === 'draining')
+      await client.ask('folkmoot-update', { id, mode });
+  }
+  return '';
+}
+
+/** What a drain still waits for, apart from the other copies. Empty if the node has handed everything over. */
+export function drainRestOf(node: string, statuses: readonly PartitionStatus[]): string {
+  const rests = statuses.flatMap(({ service, servers, partitions }) => {
+    const own = servers.filter((server) => server.node === node);
+    const holds = own.reduce((sum, server) => sum + server.holds, 0);
+    if (holds === 0) return [];
+    const stuck = partitions.find((one) => one.leaving.includes(node) && one.failing.length > 0);
+    return `${holds} partitions of ${service}${stuck ? ` (${stuck.reason})` : ''}`;
+  });
+  return rests.length === 0 ? '' : `${node} still holds ${rests.join(' and ')}.`;
+}
+
+/** Whether a drain could never end in "can stop". */
+function needsNode({ servers, copies }: PartitionStatus, node: string): boolean {
+  const others = servers.filter((server) => server.node !== node && server.state === 'serving');
+  const isShort = new Set(others.map((server) => server.node)).size < Math.max(1, copies - 1);
+  return isShort && servers.some((server) => server.node === node);
+}

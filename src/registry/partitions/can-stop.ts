@@ -1,0 +1,71 @@
+/** Decides which copies of a partition count, and whether nodes can stop without a risk to the data. */
+
+import { dataOf, hasFailed, isLasting } from './peers.ts';
+import type { Peer } from './peers.ts';
+
+/** What one instance has to do with one partition. */
+export interface Part {
+  readonly peer: Peer;
+  readonly isHolder: boolean;
+  readonly isSurplus: boolean;
+}
+
+/** What the instances of a service have published. */
+export interface Census {
+  /** By partition. */
+  readonly parts: readonly (readonly Part[])[];
+  readonly copies: number;
+  readonly isFrozen: boolean;
+}
+
+/** The instances that take a partition's requests. */
+export function holdersAmong(parts: readonly Part[]): readonly Part[] {
+  return parts.filter(({ peer, isHolder }) => isHolder && peer.isUsable && !hasFailed(peer));
+}
+
+/** The holders that may have writes which the others lack. */
+export function sendersAmong(holders: readonly Part[], partition: number): readonly Part[] {
+  return holders.filter(({ peer }) => peer.claim.unsynced.has(partition));
+}
+
+/** The holders that wait for no other holder's `sync`. */
+export function inSyncAmong(holders: readonly Part[], partition: number): readonly Part[] {
+  const senders = sendersAmong(holders, partition);
+  return holders.filter((holder) => senders.every((sender) => sender === holder));
+}
+
+/** Two instances on one node fail together, so they count as one copy. */
+export function nodesOf(parts: readonly Part[]): readonly string[] {
+  return [...new Set(parts.map(({ peer }) => peer.node))];
+}
+
+/** Why a server must not lose its disk together with all of `nodes`, which include its own. Empty if it may. */
+export function obstacleOf(server: Peer, nodes: readonly string[], census: Census): string {
+  const { parts, copies, isFrozen } = census;
+  if (isFrozen) return 'the registry is frozen';
+  const { claim, instance } = server;
+  const sound = new Set(dataOf(claim));
+  const stops = ({ peer }: Part): boolean => nodes.includes(peer.node);
+  const areTooFew = (holders: readonly Part[]): boolean =>
+    nodesOf(holders.filter((one) => !stops(one) && isLasting(one.peer))).length <
+    Math.max(1, copies - 1);
+  let [scarce, unsynced, moving] = [0, 0, 0];
+  // `unsynced` adds the bad and the partial copies, which may be all that is left.
+  for (const partition of new Set([...sound, ...claim.unsynced])) {
+    const all = parts[partition] ?? [];
+    const holders = holdersAmong(all);
+    const stopping = all.filter((one) => one.isHolder && stops(one) && !hasFailed(one.peer));
+    const owesSync = sound.has(partition) && claim.unsynced.has(partition);
+    if (areTooFew(holders)) scarce += 1;
+    else if (owesSync || areTooFew(inSyncAmong(holders, partition))) unsynced += 1;
+    // A client that does not know the new holders yet can still get a write confirmed by the old ones alone.
+    else if (stopping.length > copies / 2) moving += 1;
+  }
+  if (scarce > 0) return `too few other servers hold ${scarce} of its partitions`;
+  // A draining server syncs a partition before it lists it as stored.
+  if (claim.stored.size > 0 && instance.mode !== 'draining') {
+    return `it has not finished syncing ${claim.stored.size} of its stored partitions`;
+  }
+  if (unsynced > 0) return `the other copies of ${unsynced} of its partitions wait for a sync`;
+  return moving > 0 ? `${moving} of its partitions are still moving` : '';
+}

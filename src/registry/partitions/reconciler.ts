@@ -1,0 +1,318 @@
+/** Runs `partitionMachine` for each partition of this process's instance, and calls the user's functions. */
+
+import { compile } from '../../machines/compile.ts';
+import { partitionMachine } from '../../machines/partition-machine.ts';
+import type { PartitionEvent, PartitionState } from '../../machines/partition-machine.ts';
+import { errorCode, errorMessage } from '../../model/error-message.ts';
+import type { NodeLogger } from '../../node/logger.ts';
+import type { ServiceInstance } from '../api.ts';
+import type { Clock } from '../clock.ts';
+import type { OwnPartitionsOptions, PartitionTransition } from './api.ts';
+import { badCopyCall, hangCode } from './claim.ts';
+import type { Claim } from './claim.ts';
+import { ClusterAge } from './cluster-age.ts';
+import { JobQueue } from './job-queue.ts';
+import type { Failure, Job } from './job-queue.ts';
+import type { OwnSettings } from './own-options.ts';
+import type { PartitionView } from './partition-view.ts';
+import type { Peer } from './peers.ts';
+import type { Layout } from './placement.ts';
+import { isHolding, Policy } from './policy.ts';
+import type { PolicyOptions, Replica, Self } from './policy.ts';
+
+export interface ReconcilerOptions extends Layout, Omit<OwnSettings, 'id'> {
+  readonly service: string;
+  readonly view: PartitionView;
+  readonly calls: Pick<OwnPartitionsOptions, 'acquire' | 'sync' | 'release'>;
+  readonly clock: Clock;
+  readonly log: NodeLogger;
+  changed(transition: PartitionTransition): void;
+  /** Asks for a `review`, and for the claim to be published again. */
+  wake(): void;
+}
+
+/**
+ * How long all owners must have held a partition before its hand-over begins. In this time, clients learn of the owners,
+ * and an owner that is giving the partition up at the same moment can say so.
+ */
+export const settleMs = 1_000;
+
+/** A few failures are normal, because a holder refuses requests before the cluster knows that it has given up. */
+const firstWarnedFailure = 5;
+const warnEveryFailures = 60;
+/** So many failures of `acquire` take about 8 s. By then, a source that has died is known to be dead. */
+const failuresBeforeDeclining = 8;
+/** How long an owner that has given way waits before it tries again. */
+const restMs = 30_000;
+
+const table = compile(partitionMachine);
+
+export class Reconciler {
+  readonly #options: ReconcilerOptions;
+  readonly #rules: PolicyOptions;
+  readonly #jobs: JobQueue;
+  /** The partitions that are not `absent`. Only `#send` changes them. */
+  readonly #replicas = new Map<number, Replica>();
+  /** The holders that the latest call for each partition has addressed. */
+  readonly #called = new Map<number, readonly Peer[]>();
+  /** `undefined` while the instance is not registered. */
+  #policy: Policy | undefined;
+  /** Outlasts the registration, which may end before the stop does. */
+  #latestPolicy: Policy | undefined;
+
+  constructor(options: ReconcilerOptions) {
+    const { service, view, calls, count, copies, startEmpty, log, stored = [] } = options;
+    const mayLose = startEmpty === 'always';
+    const isOld = startEmpty === 'never' || stored.length > 0;
+    const age = new ClusterAge({ count, foundersMin: mayLose ? 0 : copies, isOld });
+    this.#options = options;
+    this.#rules = { view, age, mayLose, hasSync: calls.sync !== undefined };
+    this.#jobs = new JobQueue({
+      ...options,
+      run: (partition, job, signal) => this.#run(partition, job, signal),
+      succeeded: (partition, job) => this.#succeeded(partition, job),
+      failed: (partition, failure) => this.#failed(partition, failure),
+      hangs: (partition, job) => {
+        log.warn({ service, partition }, `${callOf(job)} has not ended within stuckAfterMs`);
+        options.wake();
+      },
+      recovered: () => options.wake(),
+    });
+  }
+
+  /** Takes note of the partitions on the disk. */
+  start(): void {
+    for (const partition of this.#options.stored ?? []) this.#send(partition, { type: 'stored' });
+  }
+
+  /** What this instance should publish. A partition is published as held or surplus until its last `sync` has finished. */
+  get claim(): Omit<Claim, keyof Layout | 'author' | 'restartMs' | 'lastSeen'> {
+    const owesSync = (replica: Replica): boolean => this.#policy?.owesSync(replica) ?? false;
+    const isStored = (replica: Replica): boolean =>
+      isHolding(replica)
+        ? replica.copy === 'stored' && owesSync(replica)
+        : replica.copy === 'stored' || replica.copy === 'sound';
+    const troubleOf = (replica: Replica): string | undefined => {
+      const hanging = this.#jobs.hangingJobOf(replica.partition);
+      if (replica.copy === 'bad') return `${badCopyCall}-${replica.fault}`;
+      return hanging === undefined ? this.#failureOf(replica) : `${callOf(hanging)}-${hangCode}`;
+    };
+    const failing = this.#where((replica) => troubleOf(replica) !== undefined);
+    return {
+      held: this.#where(({ state }) => state === 'held'),
+      surplus: this.#where((replica) => replica.state !== 'held' && isHolding(replica)),
+      stored: new Set(this.#where(isStored)),
+      unsynced: new Set(this.#where((replica) => replica.copy === 'bad' || owesSync(replica))),
+      wanted: new Set(this.#where(({ state }) => state === 'wanted' || state === 'acquiring')),
+      declined: new Set(this.#where(({ declined }) => declined !== undefined)),
+      failing: new Set(failing),
+      failure: troubleOf(this.#replicaOf(failing[0] ?? -1)) ?? '',
+      age: this.#rules.age.age,
+    };
+  }
+
+  /** Whether partitions are still on their way here. One that has no source yet does not count, or no cluster could start. */
+  get isAcquiring(): boolean {
+    const all = [...this.#replicas.values()];
+    if (all.some((one) => !one.declined && this.#policy?.jobOf(one) === 'acquire')) return true;
+    return all.some(({ declined }) => declined) && all.every(({ state }) => state !== 'held');
+  }
+
+  /** The partitions that a drain waits for. */
+  get toHandOver(): readonly number[] {
+    return this.#where((one) => this.#policy?.delaysDrain(one, this.#failureOf(one) !== undefined));
+  }
+
+  /** The partitions whose data the remaining servers would lack if this instance ended now. */
+  get abandoned(): readonly number[] {
+    return this.#where((replica) => this.#latestPolicy?.wouldAbandon(replica));
+  }
+
+  /** The partitions that a planned restart would leave with too few holders. */
+  neededFrom(self: Self): readonly number[] {
+    const policy = new Policy(this.#rules, self);
+    return this.#where((one) => isHolding(one) && !policy.hasOtherCopies(one.partition));
+  }
+
+  stateOf(partition: number): PartitionState {
+    return this.#replicas.get(partition)?.state ?? 'absent';
+  }
+
+  /** Starts a partition without a holder on this instance, from which its owners then fetch it. Returns whether it did. */
+  giveUp(partition: number): boolean {
+    const replica = this.#replicaOf(partition);
+    if (replica.copy === 'stored' || replica.copy === 'sound') return false;
+    if (!this.#policy?.wants({ ...replica, isGivenUp: true })) return false;
+    this.#send(partition, { type: 'assigned' });
+    this.#send(partition, { type: 'given-up' });
+    this.#review(partition);
+    this.#jobs.startDue();
+    return true;
+  }
+
+  reportBadCopy(partition: number, err: unknown): void {
+    const { service, log } = this.#options;
+    const { copy } = this.#replicaOf(partition);
+    if (copy === undefined || copy === 'bad') return;
+    log.error({ service, partition, err }, 'the copy of a partition is bad');
+    this.#jobs.want(partition, undefined);
+    this.#send(partition, { type: 'damaged', fault: codeOf(err) });
+    this.#options.wake();
+  }
+
+  requestSync(partition: number): void {
+    const replica = this.#replicaOf(partition);
+    if (!isHolding(replica) || replica.sync === undefined) return;
+    this.#send(partition, { type: 'sync-outdated' });
+    this.#options.wake();
+  }
+
+  /** Brings all partitions up to date with the view. Without an instance, aborts all calls and starts none. */
+  review(self: Self | undefined): void {
+    const { view, count } = this.#options;
+    const policy = self && new Policy(this.#rules, self);
+    this.#policy = policy;
+    if (policy === undefined) return this.#jobs.clear();
+    this.#latestPolicy = policy;
+    this.#rules.age.update(view.holders.peers);
+    for (let partition = 0; partition < count; partition += 1) {
+      if (this.#replicas.has(partition) || policy.isOwner(partition)) this.#review(partition);
+    }
+    this.#jobs.startDue();
+  }
+
+  #review(partition: number): void {
+    const policy = this.#policy;
+    if (policy === undefined) return;
+    const now = (): Replica => this.#replicaOf(partition);
+    const send = (event: PartitionEvent): boolean => this.#send(partition, event);
+    const holders = policy.others(partition).map(({ peer }) => peer.process);
+    if (now().isGivenUp && holders.length > 0) send({ type: 'found' });
+    if (now().declined && !policy.wants(now())) send({ type: 'excused' });
+    do {
+      // The machine forgets the sync, so a holder that leaves and returns counts as a change too.
+      if (policy.isSyncOutdated(now())) send({ type: 'sync-outdated' });
+    } while (send(policy.situationOf(now())));
+    // A subscriber of the transitions may have closed the partitions.
+    if (this.#policy === undefined) return;
+    const job = policy.jobOf(now());
+    this.#jobs.want(partition, job, job === 'hand-over' ? settleMs : 0);
+    // A call to a vanished machine or a dead disk would hang until its timeout, if it has one.
+    const isGone = ({ process }: Peer): boolean => !holders.includes(process);
+    if (this.#called.get(partition)?.some(isGone)) this.#jobs.interrupt(partition);
+  }
+
+  #run(partition: number, job: Job, signal: AbortSignal): unknown {
+    const policy = this.#policy as Policy; // Without an instance, there are no jobs.
+    this.#called.delete(partition);
+    if (job === 'acquire') return this.#acquire(partition, policy, signal);
+    if (job === 'release') return this.#release(partition, policy, signal);
+    if (job === 'hand-over') this.#send(partition, { type: 'started' });
+    const { others, receivers } = policy.targetsOf(this.#replicaOf(partition));
+    this.#called.set(partition, receivers);
+    this.#send(partition, {
+      type: 'sync-started',
+      others: others.map(({ process }) => process),
+      receivers: receivers.map(({ process }) => process),
+    });
+    const to = instancesOf(receivers);
+    return to.length === 0 ? undefined : this.#options.calls.sync?.(partition, { to, signal });
+  }
+
+  #acquire(partition: number, policy: Policy, signal: AbortSignal): unknown {
+    const { calls, stored } = this.#options;
+    const origin = policy.originOf(this.#replicaOf(partition));
+    // The last holder has gone since the latest review.
+    if (origin === undefined) return this.#jobs.want(partition, undefined);
+    const sources = policy.sourcesOf(partition);
+    this.#called.set(partition, sources);
+    this.#send(partition, { type: 'started' });
+    if (stored === undefined && sources.length === 0 && this.#rules.hasSync) {
+      this.#send(partition, { type: 'loading' });
+    }
+    return calls.acquire(partition, { from: instancesOf(sources), origin, signal });
+  }
+
+  #release(partition: number, policy: Policy, signal: AbortSignal): unknown {
+    // The call may have waited for its turn, and an owner may have gone since the latest review.
+    if (this.#send(partition, policy.situationOf(this.#replicaOf(partition)))) {
+      return this.#jobs.want(partition, undefined);
+    }
+    this.#send(partition, { type: 'started' });
+    return this.#options.calls.release(partition, { signal });
+  }
+
+  #succeeded(partition: number, job: Job): void {
+    this.#called.delete(partition);
+    if (callOf(job) === 'sync') this.#send(partition, { type: 'synced' });
+    if (job !== 'sync') this.#send(partition, { type: 'succeeded' });
+    this.#review(partition);
+    this.#options.wake();
+  }
+
+  #failed(partition: number, failure: Failure): void {
+    const { service, log } = this.#options;
+    const { job, error: err, failures } = failure;
+    const level = failures % warnEveryFailures === firstWarnedFailure ? 'warn' : 'debug';
+    log[level]({ service, partition, failures, err }, `${callOf(job)} failed, and will be retried`);
+    const isUnable = failures >= failuresBeforeDeclining || this.#replicaOf(partition).declined;
+    if (job === 'acquire' && isUnable) this.#decline(partition, codeOf(err));
+    if (job !== 'sync') this.#send(partition, { type: 'failed' });
+    if (this.#failureOf(this.#replicaOf(partition)) !== undefined) this.#options.wake();
+  }
+
+  #decline(partition: number, fault: string): void {
+    this.#send(partition, { type: 'declined', fault });
+    const { declined } = this.#replicaOf(partition);
+    this.#options.clock.after(restMs, () => {
+      if (this.#replicaOf(partition).declined !== declined) return;
+      this.#send(partition, { type: 'rested' });
+      this.#options.wake();
+    });
+  }
+
+  /** The call that keeps failing and its error code, such as `acquire-ENOSPC`. */
+  #failureOf({ partition, declined, fault }: Replica): string | undefined {
+    if (declined !== undefined) return `acquire-${fault}`;
+    const failure = this.#jobs.failureOf(partition);
+    if (failure === undefined || failure.failures < firstWarnedFailure) return undefined;
+    return `${callOf(failure.job)}-${codeOf(failure.error)}`;
+  }
+
+  /** Returns whether the event has changed the state. */
+  #send(partition: number, event: PartitionEvent): boolean {
+    const before = this.#replicaOf(partition);
+    const step = table.step(before.state, event, before);
+    if (step === undefined) return false;
+    const [from, to] = [before.state, step.target];
+    const context = step.remembers ? table.remember(before, event) : before;
+    if (to === 'absent') this.#replicas.delete(partition);
+    else this.#replicas.set(partition, { ...context, partition, state: to });
+    if (to !== from) this.#options.changed({ partition, from, to });
+    return to !== from;
+  }
+
+  #replicaOf(partition: number): Replica {
+    return this.#replicas.get(partition) ?? { partition, state: 'absent' };
+  }
+
+  /** The partitions that pass a test, sorted. */
+  #where(test: (replica: Replica) => boolean | undefined): readonly number[] {
+    const found: number[] = [];
+    for (const replica of this.#replicas.values()) if (test(replica)) found.push(replica.partition);
+    return found.sort((a, b) => a - b);
+  }
+}
+
+function callOf(job: Job): string {
+  return job === 'hand-over' ? 'sync' : job;
+}
+
+/** Only an error's code is published, because its message might hold a secret. */
+function codeOf(error: unknown): string {
+  return /^(?:EIO|[A-Z][A-Z\d_]{3,39})\b/.exec(errorCode(error) ?? errorMessage(error))?.[0] ?? '';
+}
+
+function instancesOf(peers: readonly Peer[]): readonly ServiceInstance[] {
+  return peers.map(({ instance }) => instance);
+}

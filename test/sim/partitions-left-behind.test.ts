@@ -1,0 +1,31 @@
+/** Four servers become two, and a partition takes longer to copy than a stop may last. */
+
+import { setTimeout as pause } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+
+import { diskCluster } from './disk-cluster.ts';
+import type { DiskSetting } from './disk-cluster.ts';
+
+it('the stop that takes last copies away says so, and the status names its server', async () => {
+  const setting: DiskSetting = {
+    nodes: ['a', 'b', 'c', 'd'],
+    own: () => ({ startEmpty: 'if-new' }),
+  };
+  const { cluster, all, holdersOf, status, write, restart, expectKept } =
+    await diskCluster(setting);
+  write('confirmed');
+  const partitions = all.filter((one) => holdersOf(one).every((name) => 'cd'.includes(name)));
+  setting.open = (_, signal) => pause(20_000, undefined, { signal });
+  const stop = (name: string) =>
+    cluster.call(name, (app) => app.registry.stop({ timeoutMs: 4_000 }));
+  expect(await stop('d')).toBeUndefined();
+  expect(await stop('c')).toMatchObject({ code: 'ERR_TIMEOUT', details: { partitions } });
+  setting.open = undefined;
+  await cluster.run(30_000);
+  for (const one of partitions) {
+    expect(status('a').partitions[one]?.reason).toContain('the last copy was on the disk of c');
+  }
+  await restart('cd');
+  await cluster.run(5_000);
+  expectKept('confirmed');
+});

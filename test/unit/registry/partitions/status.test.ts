@@ -1,0 +1,108 @@
+/** What the status says of one partition, and whether the node a may stop, as tables. */
+
+import assert from 'node:assert/strict';
+import { describe, it } from 'vitest';
+
+import { statusOfInstances } from '../../../../src/registry/partitions/status.ts';
+import { instancesOf } from './world.ts';
+
+const tooFew = 'too few other servers hold 1 of its partitions';
+const waiting = 'the other copies of 1 of its partitions wait for a sync';
+const moving = '1 of its partitions are still moving';
+const unsound = [
+  'suspect',
+  'failed',
+  'stale',
+  'failed stale',
+  'critical',
+  'maintenance',
+  'draining',
+  'restarting',
+  'forged',
+  'count8',
+];
+
+describe('whether a can stop', () => {
+  type Row = [copies: number, instances: string, reason: string, alsoStopping?: string];
+  it.each<Row>([
+    [2, 'a held, b held', ''],
+    [2, 'a held, b surplus', ''],
+    [2, 'a wanted, b wanted', ''],
+    [2, 'a bad, b held', ''],
+    [2, 'a stored draining, b held', ''],
+    [3, 'a held, b held, c held', ''],
+    [2, 'a held, b held, c held unsynced critical', ''],
+    ...unsound.map((trait): Row => [2, `a held, b held ${trait}`, tooFew]),
+    ...['wanted', 'stored', 'bad'].map((trait): Row => [2, `a held, b ${trait}`, tooFew]),
+    ...['held', 'surplus', 'stored', 'bad'].map((trait): Row => [1, `a ${trait}`, tooFew]),
+    [2, 'a held, a held second', tooFew],
+    [2, 'a held, b held, b wanted restarted', tooFew],
+    [2, 'a held, b held copies3', tooFew],
+    [3, 'a held, b held, b held second', tooFew],
+    [2, 'a held unsynced, b held', waiting],
+    [2, 'a held unsynced critical, b held', waiting],
+    [2, 'a stored unsynced draining, b held', waiting],
+    [3, 'a held, b held unsynced, c held', waiting],
+    [2, 'a held, b held unsynced, c held unsynced', waiting],
+    [2, 'a held, b held unsynced', ''],
+    [2, 'a held stored, b held', 'it has not finished syncing 1 of its stored partitions'],
+    [1, 'a surplus, b held', moving],
+    [1, 'a surplus critical, b held', moving],
+    [1, 'a held failed, b held', ''],
+    [1, 'a stored draining, b held', ''],
+    [2, 'a held, b held, c', '', 'c'],
+    [2, 'a held, b held, c', tooFew, 'b'],
+    [3, 'a held, b held, c held', tooFew, 'b'],
+    [2, 'a held, b surplus, c held', moving, 'b'],
+  ])('with %i copies and %s: %j', (copies, text, reason, also) => {
+    const status = statusOfInstances(instancesOf(text, copies), false, also ? [also] : []);
+    const [a] = status?.servers ?? [];
+    assert.deepEqual([a?.node, a?.canStop, a?.reason], ['a', reason === '', reason]);
+  });
+
+  it('not while the registry is frozen', () => {
+    const status = statusOfInstances(instancesOf('a held, b held', 2), true);
+    assert.equal(status?.servers[0]?.canStop, false);
+  });
+});
+
+describe('a partition with two copies', () => {
+  // prettier-ignore
+  it.each([
+    ['a held, b held', 'ab', '', ''],
+    ['a held, b held, c held failed copies3', 'ab', '', ''],
+    ['a held', 'a', 'under-replicated', 'a server is away, or there are too few'],
+    ['a held, a held second', 'a', 'under-replicated', 'a server is away, or there are too few'],
+    ['a held, b held failed', 'a', 'under-replicated', 'b has failed'],
+    ['a held, b held critical', 'a', 'under-replicated', 'b is critical'],
+    ['a held, b held maintenance', 'a', 'under-replicated', 'b is in maintenance'],
+    ['a held unsynced, b held', 'ab', 'under-replicated', 'copies wait for a sync from a'],
+    ['a held unsynced hanging, b held', 'ab', 'under-replicated stuck', 'sync hangs on a'],
+    ['a held unsynced failing, b held', 'ab', 'under-replicated stuck', 'sync fails with EPIPE on a'],
+    ['a held, b bad wanted', 'a', 'under-replicated stuck', 'the copy is bad (EIO) on b'],
+    ['a held, b held, c declined', 'ab', 'stuck', 'acquire fails with ENOSPC on c, which gives way'],
+    ['a held, b wanted', 'a', 'under-replicated moving', 'b acquires it'],
+    ['a held, b surplus', 'ab', 'moving', 'b hands it over'],
+    ['a held, b held, c stored', 'ab', 'moving', 'c has it on disk'],
+    ['a stored', '', 'no-holder moving', 'a has it on disk'],
+    ['a wanted, b held failed', '', 'no-holder', 'no running server has a copy; a waits for it; b has failed'],
+  ])('%s', (text, holders, conditions, reason) => {
+    const { partitions: [report] = [], counts = {} } = statusOfInstances(instancesOf(text, 2), false) ?? {};
+    const counted = Object.entries(counts).flatMap(([name, count]) => (count === 1 ? name : []));
+    assert.deepEqual(
+      [report?.holders.join(''), report?.conditions.join(' '), counted.join(' '), report?.reason],
+      [holders, conditions, conditions, reason],
+    );
+  });
+});
+
+it.each([
+  'a held count8 legacy, b held',
+  'a held count8, b held, c held copies3',
+  'a count8, b held',
+  'a held count8 failed, b held',
+  'a held forged, b held',
+])('the stray claim of a does not outvote the service: %s', (text) => {
+  const status = statusOfInstances(instancesOf(text, 1), false);
+  assert.deepEqual([status?.count, status?.ignored.map(({ node }) => node)], [1, ['a']]);
+});
