@@ -15,6 +15,7 @@ import { fairness, fleet } from './scenarios/fleet.ts';
 import { idle } from './scenarios/idle.ts';
 import { join } from './scenarios/join.ts';
 import { memoryUse } from './scenarios/memory.ts';
+import { logWrite } from './scenarios/log-write.ts';
 import { partitions } from './scenarios/partitions.ts';
 import { pushPull } from './scenarios/push-pull.ts';
 import { queries } from './scenarios/queries.ts';
@@ -49,6 +50,7 @@ export const scenarios: readonly Scenario[] = [
   calls,
   vanish,
   partitions,
+  logWrite,
   pushPull,
   codec,
   simulator,

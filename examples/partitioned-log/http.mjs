@@ -1,36 +1,25 @@
 // The routes of a server: for clients, for operators, and for the other servers.
 import { randomUUID } from 'node:crypto';
-import { buffer, json } from 'node:stream/consumers';
+import { json } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { giveUpPartitions, partitionStatusOf, planRestart, readinessOf } from 'folkmoot/registry';
-import { batchesOf, hasKey } from './record.mjs';
-import { read, write } from './replication.mjs';
+import { readinessOf } from 'folkmoot/registry';
+import { Refusal } from './copies.mjs';
+import { batchesOf } from './record.mjs';
 
 const bodyBytesMax = 1024 * 1024;
 
-class Refusal extends Error {
-  constructor(status, message) {
-    super(message);
-    this.status = status;
-  }
-}
-
-export function handlerOf({ registry, partitions, store }) {
-  /** The sender's view of the holders can be out of date. It then tries again. */
-  function heldFile(query) {
-    const partition = Number(query.get('partition'));
-    if (!partitions.holds(partition)) throw new Refusal(421, `partition ${partition} is not here`);
-    return store.fileOf(partition);
-  }
+export function handlerOf({ registry, partitions, copies, replication }) {
+  const heldFile = (query) => copies.heldFile(partitionOf(query));
 
   // A route returns a status and a value, or a stream of records.
   const routes = {
-    'GET /records': async (query) => [200, await read(partitions, keyOf(query))],
+    'GET /records': async (query) => [200, await replication.read(keyOf(query))],
     'POST /records': async (query, request) => {
       const key = keyOf(query);
       // A record that is sent twice with the same id is read once.
       const id = request.headers['idempotency-key'] ?? randomUUID();
-      await write(partitions, { key, id, body: await bodyOf(request) });
+      const body = String(await bodyOf(request, bodyBytesMax));
+      await replication.write({ key, id, body });
       return [201, { id }];
     },
 
@@ -38,21 +27,28 @@ export function handlerOf({ registry, partitions, store }) {
       const { statusCode, status } = readinessOf(registry);
       return [statusCode, status];
     },
-    'GET /partitions': () => [200, partitionStatusOf(registry, 'log') ?? null],
+    'GET /partitions': () => [200, partitions.status() ?? null],
     'POST /plan-restart': async () => {
-      await planRestart(partitions);
+      await partitions.planRestart();
       return [200, 'the next stop keeps the files'];
     },
-    'POST /give-up': () => [200, giveUpPartitions(partitions)],
+    'POST /drain': async () => {
+      await registry.drain();
+      return [200, 'drained; ask folkmoot partitions -can-stop'];
+    },
+    'POST /give-up': () => [200, partitions.giveUp()],
 
     'POST /copy/append': async (query, request) => {
-      const bytes = await buffer(request);
-      // No `await` lies between the check and the append, so the last `sync` of a partition sees every write.
-      await heldFile(query).append(bytes);
+      const bytes = await bodyOf(request, Infinity);
+      await copies.append(partitionOf(query), bytes, JSON.parse(query.get('to')));
       return [200, 'stored'];
     },
+    'POST /copy/sync': (query) => {
+      partitions.requestSync(partitionOf(query));
+      return [200, 'requested'];
+    },
     'POST /copy/names': async (query) => [200, [...(await heldFile(query).names())]],
-    'POST /copy/read': (query) => linesWithKey(heldFile(query), keyOf(query)),
+    'POST /copy/read': (query) => copies.read(partitionOf(query), keyOf(query)),
     'POST /copy/missing': async (query, request) => {
       const names = await json(request);
       return heldFile(query).linesExcept(names);
@@ -75,7 +71,8 @@ export function handlerOf({ registry, partitions, store }) {
 }
 
 function send(response, status, value) {
-  response.writeHead(status, { 'content-type': 'application/json' });
+  response.statusCode = status;
+  response.setHeader('content-type', 'application/json');
   response.end(`${JSON.stringify(value)}\n`);
 }
 
@@ -85,19 +82,19 @@ function keyOf(query) {
   return key;
 }
 
-async function bodyOf(request) {
-  const chunks = [];
-  let bytes = 0;
-  for await (const chunk of request.iterator({ destroyOnReturn: false })) {
-    bytes += chunk.length;
-    if (bytes > bodyBytesMax) throw new Refusal(413, `a record has at most ${bodyBytesMax} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
+function partitionOf(query) {
+  return Number(query.get('partition'));
 }
 
-async function* linesWithKey(file, key) {
-  for await (const line of file.lines()) {
-    if (hasKey(line, key)) yield line;
-  }
+function bodyOf(request, bytesMax) {
+  return new Promise((resolve, reject) => {
+    const chunks = [];
+    let bytes = 0;
+    request.on('data', (chunk) => {
+      bytes += chunk.length;
+      if (bytes <= bytesMax) chunks.push(chunk);
+      else reject(new Refusal(413, `a record has at most ${bytesMax} bytes`));
+    });
+    request.on('end', () => resolve(Buffer.concat(chunks))).on('error', reject);
+  });
 }

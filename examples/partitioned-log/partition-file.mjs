@@ -3,55 +3,76 @@ import { dirname } from 'node:path';
 import { isIntact, linesOf, nameOf } from './record.mjs';
 
 const chunkBytes = 256 * 1024;
+const hangMs = 30_000;
 
 export class PartitionFile {
   #fs;
   #path;
+  #onFault;
+  /** Stays open, because opening a file costs as much CPU time as writing to it. */
+  #handle;
   /** Where the last whole record ends; `undefined` until the file has been checked. */
   #size;
+  /** How many bytes before that belong to damaged records. */
+  #damagedBytes = 0;
+  #isChecking = false;
   #queue = Promise.resolve();
 
-  constructor(fs, path, partition) {
+  constructor(fs, path, partition, onFault) {
     this.#fs = fs;
     this.#path = path;
+    this.#onFault = onFault;
     this.partition = partition;
   }
 
   /** Creates the file, or checks the one that exists. */
   create() {
-    return this.#inOrder(async () => {
-      await createDurably(this.#fs, this.#path);
-      await this.#checkedSize();
-    });
+    return this.#inOrder(() => this.#open());
   }
 
   append(bytes) {
     return this.#inOrder(async () => {
-      const size = await this.#checkedSize();
-      await withFile(this.#fs, this.#path, 'a', async (file) => {
-        // An append that has failed, as on a full disk, may have left a part of a record.
-        await file.truncate(size);
-        await file.appendFile(bytes);
-        await file.datasync();
-      });
-      this.#size = size + bytes.length;
+      await this.#open();
+      await this.#handle.appendFile(bytes);
+      await this.#handle.datasync();
+      this.#size += bytes.length;
     });
   }
 
   remove() {
     return this.#inOrder(async () => {
-      this.#size = undefined;
+      await this.#close();
       await this.#fs.rm(this.#path, { force: true });
     });
   }
 
-  /** All records, including those whose append has only begun. Skips a damaged one, which another holder then sends again. */
+  stat() {
+    return this.#fs.stat(this.#path);
+  }
+
+  /** Reports a file that has vanished or changed, or a disk that hangs. An append to an open file notices neither. */
+  async check() {
+    if (this.#isChecking || this.#handle === undefined) return;
+    this.#isChecking = true;
+    const timer = setTimeout(() => this.#onFault(new Error('ETIMEDOUT: the disk hangs')), hangMs);
+    await this.#inOrder(async () => {
+      if (this.#handle && (await this.stat()).size !== this.#size) throw this.#damage();
+    }).catch(() => {});
+    clearTimeout(timer);
+    this.#isChecking = false;
+  }
+
+  /** All records, including those whose append has only begun. Skips those that were damaged when the file was opened. */
   async *lines() {
     const size = await this.#inOrder(() => this.#checkedSize());
     if (size === 0) return;
-    for await (const line of linesOf(this.#chunks(size))) {
-      if (isIntact(line)) yield line;
+    let missingBytes = size - this.#damagedBytes;
+    for await (const line of this.#reporting(linesOf(this.#chunks(size)))) {
+      if (!isIntact(line)) continue;
+      missingBytes -= line.length;
+      yield line;
     }
+    if (missingBytes > 0) await this.#inOrder(() => Promise.reject(this.#damage()));
   }
 
   async names() {
@@ -71,6 +92,19 @@ export class PartitionFile {
     }
   }
 
+  async #open() {
+    if (this.#handle) return;
+    await createDurably(this.#fs, this.#path);
+    await this.#checkedSize();
+    this.#handle = await this.#fs.open(this.#path, 'a');
+  }
+
+  /** The next use checks the file again, and so cuts off what a failed append has left. */
+  async #close() {
+    await this.#handle?.close().catch(() => {});
+    this.#handle = this.#size = undefined;
+  }
+
   async #checkedSize() {
     try {
       this.#size ??= await this.#cutTornEnd();
@@ -85,9 +119,12 @@ export class PartitionFile {
   async #cutTornEnd() {
     let position = 0;
     let size = 0;
+    this.#damagedBytes = 0;
     for await (const line of linesOf(this.#chunks(Infinity))) {
       position += line.length;
-      if (isIntact(line)) size = position;
+      if (!isIntact(line)) continue;
+      this.#damagedBytes += position - line.length - size;
+      size = position;
     }
     await withFile(this.#fs, this.#path, 'r+', async (file) => {
       await file.truncate(size);
@@ -112,9 +149,27 @@ export class PartitionFile {
     }
   }
 
+  async *#reporting(lines) {
+    try {
+      yield* lines;
+    } catch (error) {
+      // Too many open files say nothing about the disk.
+      if (error.code === 'EMFILE') throw error;
+      await this.#inOrder(() => Promise.reject(error));
+    }
+  }
+
+  #damage() {
+    return new Error(`EDAMAGED: ${this.#path} is not as it was written`);
+  }
+
+  /** Runs `work` after all earlier work. If it fails, the copy is bad. */
   #inOrder(work) {
     const result = this.#queue.then(work);
-    this.#queue = result.catch(() => {});
+    this.#queue = result.catch((error) => {
+      this.#onFault(error);
+      return this.#close();
+    });
     return result;
   }
 }

@@ -1,6 +1,8 @@
-// A record is one line, on disk and between servers: a checksum, then key, id and body as JSON, with tabs between them.
+// A record is one line, on disk and between servers: a checksum, then key, id, body and time as JSON, with tabs between
+// them. The records of 0.5.0 have no time.
 import { crc32 } from 'node:zlib';
 
+const tab = 9;
 const checksumBytes = 8;
 const batchBytes = 1024 * 1024;
 
@@ -8,24 +10,38 @@ function checksumOf(data) {
   return crc32(data).toString(16).padStart(checksumBytes, '0');
 }
 
-export function encode({ key, id, body }) {
-  const rest = `\t${JSON.stringify(key)}\t${JSON.stringify(id)}\t${JSON.stringify(body)}\n`;
+export function encode({ key, id, body, time = 0 }) {
+  const rest = `\t${JSON.stringify(key)}\t${JSON.stringify(id)}\t${JSON.stringify(body)}\t${time}\n`;
   return Buffer.from(checksumOf(rest) + rest);
 }
 
-export function decode(line) {
+function decode(line) {
   const fields = line.toString().split('\t').slice(1);
-  const [key, id, body] = fields.map((field) => JSON.parse(field));
-  return { key, id, body };
+  const [key, id, body, time = 0] = fields.map((field) => JSON.parse(field));
+  return { key, id, body, time };
+}
+
+/** The records of one key, oldest first. A record that a client has sent twice keeps its first place. */
+export function recordsOf(lines) {
+  // Records without a time keep the order of their file.
+  const byTime = (a, b) => a.time - b.time || (a.time && Number(a.id > b.id) - Number(a.id < b.id));
+  const records = new Map();
+  for (const { key, id, body } of lines.map(decode).sort(byTime)) {
+    if (!records.has(id)) records.set(id, { key, id, body });
+  }
+  return [...records.values()];
 }
 
 export function isIntact(line) {
   return line.toString('latin1', 0, checksumBytes) === checksumOf(line.subarray(checksumBytes));
 }
 
-/** The key and id of a record, as one string. Two records with the same name are the same record. */
+/** The key, id and time of a record, as one string. Two lines with the same name are copies of each other. */
 export function nameOf(line) {
-  return line.toString('utf8', checksumBytes + 1, line.lastIndexOf('\t'));
+  const idEnd = line.indexOf(tab, line.indexOf(tab, checksumBytes + 1) + 1);
+  const last = line.lastIndexOf(tab);
+  const time = last === idEnd ? '' : line.toString('latin1', last, line.length - 1);
+  return line.toString('utf8', checksumBytes + 1, idEnd) + time;
 }
 
 export function hasKey(line, key) {

@@ -1,86 +1,104 @@
-// What one server asks of the holders of a partition: to store a record, to read a key, and to even out two copies.
-import { buffer, json } from 'node:stream/consumers';
+// A write needs two holders, and a read all but one. So each read meets each confirmed write, and no server holds either up.
 import { setTimeout as pause } from 'node:timers/promises';
-import { formatAddress } from 'folkmoot';
-import { batchesOf, decode, encode, linesOf, nameOf } from './record.mjs';
+import { processOf } from './copies.mjs';
+import { encode, linesOf, recordsOf } from './record.mjs';
+import { Round } from './round.mjs';
 
-const attemptMs = 5_000;
-const pauseMsMax = 1_000;
+const confirmations = 2;
+/** The order of records assumes that the servers' clocks differ by less than this. Each write takes at least as long. */
+const clockErrorMs = 5;
+const lastAnswerMs = 250;
 const patienceMs = 30_000;
 
-/** Resolves when all holders, and at least `copies`, have the record on their disks. */
-export async function write(partitions, record) {
-  const body = encode(record);
-  const partition = partitions.partitionOf(record.key);
-  // If each attempt appended the record again, one full disk would fill the disk of the other holder.
-  const done = new Set();
-  await askHolders(partitions, partition, partitions.copies, async (holder, signal) => {
-    // A holder that has restarted has another epoch, and may have another disk.
-    const name = `${holder.node} ${holder.epoch}`;
-    if (done.has(name)) return;
-    await buffer(await call(holder, 'append', { partition }, { body, signal }));
-    done.add(name);
-  });
-}
+export class Replication {
+  #partitions;
+  #peers;
+  #copies;
+  #time = 0;
+  /** The name of this server, once it is registered. Its own copy needs no request. */
+  node;
 
-/** A new holder may lack the latest records until `sync` has run, so a read merges all copies. */
-export async function read(partitions, key) {
-  const partition = partitions.partitionOf(key);
-  const records = new Map();
-  await askHolders(partitions, partition, 1, async (holder, signal) => {
-    const answer = await call(holder, 'read', { partition, key }, { signal });
-    for await (const line of linesOf(answer)) records.set(nameOf(line), decode(line));
-  });
-  return [...records.values()];
-}
-
-/** Appends the records that a holder has and the file lacks. An interrupted copy thus continues where it ended. */
-export async function fetchMissing(file, holder, signal) {
-  const { partition } = file;
-  const body = JSON.stringify([...(await file.names())]);
-  const answer = await call(holder, 'missing', { partition }, { body, signal });
-  for await (const batch of batchesOf(linesOf(answer))) await file.append(batch);
-}
-
-/** Sends a holder the records that the file has and the holder lacks. */
-export async function sendMissing(file, holder, signal) {
-  const { partition } = file;
-  const names = await json(await call(holder, 'names', { partition }, { signal }));
-  for await (const body of batchesOf(file.linesExcept(names))) {
-    await buffer(await call(holder, 'append', { partition }, { body, signal }));
+  constructor({ partitions, peers, copies }) {
+    this.#partitions = partitions;
+    this.#peers = peers;
+    this.#copies = copies;
   }
-}
 
-/** Asks all holders. Tries again if they are too few, if one fails, or if they change meanwhile. */
-async function askHolders(partitions, partition, holdersMin, ask) {
-  const deadline = performance.now() + patienceMs;
-  const namesOf = (holders) => holders.map(({ node }) => node).join();
-  for (let pauseMs = 100; ; pauseMs = Math.min(2 * pauseMs, pauseMsMax)) {
-    const holders = partitions.holdersOfPartition(partition);
-    const attempt = new AbortController();
-    const timer = setTimeout(() => attempt.abort(), attemptMs);
-    try {
-      if (holders.length < holdersMin)
-        throw new Error(`partition ${partition} has ${holders.length} holders`);
-      const answers = holders.map((holder) => ask(holder, attempt.signal));
-      // The next attempt must not begin while a slow holder is still working on this one.
-      await Promise.allSettled(answers);
-      await Promise.all(answers);
-      if (namesOf(holders) === namesOf(partitions.holdersOfPartition(partition))) return;
-    } catch (error) {
-      if (performance.now() > deadline) throw error;
-    } finally {
-      clearTimeout(timer);
+  /** Resolves when two holders have the record on their disks, and the clocks of all servers have passed its time. */
+  async write(record) {
+    // In microseconds. It rises even if the clock is set back.
+    this.#time = Math.max(this.#time + 1, Date.now() * 1_000);
+    const line = encode({ ...record, time: this.#time });
+    const partition = this.#partitions.partitionOf(record.key);
+    // Clocks and timers each round to a millisecond.
+    await Promise.all([this.#replicate(partition, line), pause(clockErrorMs + 2)]);
+  }
+
+  async read(key) {
+    const partition = this.#partitions.partitionOf(key);
+    const holdersNow = () => this.#partitions.holdersOfPartition(partition);
+    const readFrom = async (holder) => {
+      const answer = await this.#peers.call(holder, 'read', { partition, key });
+      const lines = [];
+      for await (const line of linesOf(answer)) lines.push(line);
+      return lines;
+    };
+    let round = new Round(readFrom);
+    for (const waitMs of waits()) {
+      const holders = holdersNow();
+      // If a holder is away, only one of the other two may have a record.
+      const needed = holders.length > 2 ? holders.length - 1 : Math.max(1, holders.length);
+      round.ask(holders);
+      const isEnough = await round.until(() => round.answered(holders).length >= needed, waitMs);
+      // Right after a crash, the last answer may have the only copy that is left of a record.
+      if (isEnough) await round.until(() => round.isOver, lastAnswerMs);
+      // A record may have moved to a holder after that one had answered.
+      if (holders.map(processOf).join() !== holdersNow().map(processOf).join())
+        round = new Round(readFrom);
+      else if (isEnough)
+        return recordsOf(holders.flatMap((holder) => round.answerOf(holder) ?? []));
     }
-    await pause(pauseMs);
+    throw round.error ?? new Error(`partition ${partition} has no holder`);
+  }
+
+  async #replicate(partition, body) {
+    const holdersNow = () => this.#partitions.holdersOfPartition(partition);
+    const round = new Round(async (holder) => {
+      const to = holdersNow().map(processOf);
+      if (holder.node === this.node) return this.#copies.append(partition, body, to);
+      return this.#peers.send(holder, 'append', { partition, to: JSON.stringify(to) }, { body });
+    });
+    const isConfirmed = () => round.answered(holdersNow()).length >= confirmations;
+    try {
+      for (const waitMs of waits()) {
+        if (holdersNow().length >= confirmations) round.ask(holdersNow());
+        if (await round.until(isConfirmed, waitMs)) return;
+      }
+      throw round.error ?? new Error(`partition ${partition} has ${holdersNow().length} holders`);
+    } finally {
+      void this.#catchUp(partition, round); // Never rejects.
+    }
+  }
+
+  /** If a holder has missed a write, the holders that have it must sync. */
+  async #catchUp(partition, round) {
+    if ((await round.until(() => round.isOver, patienceMs)) && !round.error) return;
+    const requests = new Round((holder) =>
+      this.#peers.send(holder, 'sync', { partition }).catch((error) => {
+        if (!error.isRefusal) throw error;
+      }),
+    );
+    for (const waitMs of waits()) {
+      const having = round.answered(this.#partitions.holdersOfPartition(partition));
+      requests.ask(having);
+      if (await requests.until(() => requests.answered(having).length === having.length, waitMs))
+        return;
+    }
   }
 }
 
-/** Calls a route below /copy on another server. Returns the body of the answer as a stream. */
-async function call({ node, address, port }, route, query, { body, signal }) {
-  const host = formatAddress({ ip: address, port });
-  const url = `http://${host}/copy/${route}?${new URLSearchParams(query)}`;
-  const response = await fetch(url, { method: 'POST', body, signal });
-  if (!response.ok) throw new Error(`${node}: ${await response.text()}`);
-  return response.body;
+/** How long to wait after each attempt, until the patience ends. */
+function* waits() {
+  const deadline = performance.now() + patienceMs;
+  for (let ms = 100; performance.now() < deadline; ms = Math.min(2 * ms, 500)) yield ms;
 }

@@ -1,32 +1,47 @@
 // Puts one server together: tells Folkmoot what is on the disk, and how to move a partition.
 import { createServer } from 'node:http';
+import { Copies } from './copies.mjs';
 import { handlerOf } from './http.mjs';
-import { fetchMissing, sendMissing } from './replication.mjs';
+import { Peers } from './peers.mjs';
+import { Replication } from './replication.mjs';
 
 export async function startLog(registry, port, store) {
-  const partitions = registry.partitions('log', { count: 64, copies: 2 });
+  const partitions = registry.partitions('log', { count: 64, copies: 3 });
+  const peers = new Peers();
   const { stored, storedCount } = await store.list();
+  store.watch((partition, error) => partitions.reportBadCopy(partition, error));
 
   await partitions.own({
     stored,
     storedCount,
     // A disk that has been used proves that the cluster is not new, even if it has handed all its files over.
     startEmpty: storedCount === undefined ? 'if-new' : 'never',
-    async acquire(partition, { from, signal }) {
+    async acquire(partition, { from, origin, signal }) {
       await store.markUsed(partitions.count);
       const file = store.fileOf(partition);
-      for (const holder of from) await fetchMissing(file, holder, signal);
+      // If the last copy has vanished from the disk, an empty file must not take its place.
+      if (origin === 'stored') await file.stat();
+      for (const holder of from) await peers.fetchMissing(file, holder, signal);
       // This comes last, because after a restart an empty file would count as a copy.
       await file.create();
     },
     async sync(partition, { to, signal }) {
       const file = store.fileOf(partition);
-      await Promise.all(to.map((holder) => sendMissing(file, holder, signal)));
+      await Promise.all(to.map((holder) => peers.sendMissing(file, holder, signal)));
     },
     release: (partition) => store.fileOf(partition).remove(),
   });
 
-  const server = createServer(handlerOf({ registry, partitions, store }));
-  await registry.serve('log', server.listen(port));
+  // A server that dies during a write may have reached only some holders, and cannot say which.
+  const syncAll = () => {
+    for (let one = 0; one < partitions.count; one += 1) partitions.requestSync(one);
+  };
+  registry.follow('log', { join() {}, leave: syncAll });
+
+  const copies = new Copies(partitions, store);
+  const replication = new Replication({ partitions, peers, copies });
+  const server = createServer(handlerOf({ registry, partitions, copies, replication }));
+  const served = await registry.serve('log', server.listen(port));
+  replication.node = served.registration?.instance?.node;
   return partitions;
 }

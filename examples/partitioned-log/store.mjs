@@ -3,11 +3,14 @@ import * as realFs from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createDurably, PartitionFile, syncFolder } from './partition-file.mjs';
 
+const checkEveryMs = 2_000;
+
 export class Store {
   #folder;
   #fs;
   #files = new Map();
   #isMarked = false;
+  #onFault;
 
   /** A test gives a simulated disk as `fs`. */
   constructor(folder, fs = realFs) {
@@ -25,6 +28,12 @@ export class Store {
     return { stored: numbersIn(/^(\d+)\.log$/), storedCount: numbersIn(/^count-(\d+)$/)[0] };
   }
 
+  /** Calls `onFault(partition, error)` when a file fails. Also checks the files that nobody uses. */
+  watch(onFault) {
+    this.#onFault = onFault;
+    setInterval(() => this.#files.forEach((file) => file.check()), checkEveryMs).unref();
+  }
+
   async markUsed(count) {
     if (this.#isMarked) return;
     await createDurably(this.#fs, join(this.#folder, `count-${count}`));
@@ -34,7 +43,12 @@ export class Store {
   fileOf(partition) {
     if (!this.#files.has(partition)) {
       const path = join(this.#folder, `${partition}.log`);
-      this.#files.set(partition, new PartitionFile(this.#fs, path, partition));
+      const onFault = (error) => {
+        // The disk may come back empty.
+        this.#isMarked = false;
+        this.#onFault?.(partition, error);
+      };
+      this.#files.set(partition, new PartitionFile(this.#fs, path, partition, onFault));
     }
     return this.#files.get(partition);
   }

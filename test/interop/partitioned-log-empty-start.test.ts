@@ -7,18 +7,18 @@ import { expect, it } from 'vitest';
 
 import { CheckedLoad, LogServers } from '../support/partitioned-log.ts';
 
-it('a new server and one that has handed everything over start no partition empty', async () => {
+it('new servers and one that has handed everything over start no partition empty', async () => {
   await using node = await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' });
   const registry = await createRegistry(node);
   const env = { SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0' };
   await using servers = new LogServers(registry, env);
-  await servers.start(['a', 'b', 'c']);
+  await servers.start(['a', 'b', 'c', 'd']);
   await using load = new CheckedLoad(registry, 1);
   await load.more(20);
   const { confirmed } = await load.end();
   await servers.stop(['a']);
-  await servers.kill(['b', 'c']);
-  await servers.startWithoutData(['a', 'd']);
+  await servers.kill(['b', 'c', 'd']);
+  await servers.startWithoutData(['a', 'e', 'f']);
   await servers.start(['b']);
   expect(await load.end()).toEqual({ confirmed, found: confirmed });
 }, 300_000);

@@ -93,14 +93,15 @@ describe.skipIf(release?.status !== 'ready')('0.4.0', () => {
     const folkmoot = { ...old, planRestart: async () => undefined };
     // 0.4.0 refuses the options that it does not know.
     const own = ({ stored: _a, storedCount: _b, startEmpty: _c, ...calls }: OwnOptions) => calls;
+    const partitions = () => ({ status: () => undefined, requestSync() {}, reportBadCopy() {} });
     const property = fc.asyncProperty(logStories(2), async (story) => {
-      await tellLogStory(story, { count: 6, folkmoot, plant: { own } });
+      await tellLogStory(story, { count: 6, folkmoot, plant: { own, partitions } });
     });
     const { errorInstance } = await fc.check(property, {
       seed: 1,
       numRuns: 30,
       endOnFailure: true,
     });
-    expect(String(errorInstance)).toMatch(/on no disk|misses confirmed|is stored [3-9] times/);
+    expect(String(errorInstance)).toMatch(/on no disk|misses confirmed|is stored [4-9] times/);
   });
 });

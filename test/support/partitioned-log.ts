@@ -41,6 +41,8 @@ export function installLog(code: string): string {
 
 export class LogServers implements AsyncDisposable {
   readonly #folder = installLog(logSource);
+  /** The program that the next servers run. */
+  program = join(this.#folder, 'log.mjs');
   readonly #registry: RegistryWithPartitions;
   readonly #partitions: Partitions;
   readonly #env: Readonly<Record<string, string>>;
@@ -48,8 +50,12 @@ export class LogServers implements AsyncDisposable {
 
   constructor(registry: RegistryWithPartitions, env: Record<string, string>) {
     this.#registry = registry;
-    this.#partitions = registry.partitions('log', { count: 64, copies: 2 });
+    this.#partitions = registry.partitions('log', { count: 64, copies: 3 });
     this.#env = env;
+  }
+
+  get pids(): number[] {
+    return Array.from(this.#running.values(), (child) => child.process.pid as number);
   }
 
   folderOf(name: string): string {
@@ -77,7 +83,7 @@ export class LogServers implements AsyncDisposable {
     await waitFor(() => {
       const { partitions = [] } = partitionStatusOf(this.#registry, 'log') ?? {};
       const waiting = partitions.filter(
-        (one) => one.holders.length === 0 && one.arriving.length === 2,
+        (one) => one.holders.length === 0 && one.arriving.length === 3,
       );
       return waiting.length === this.#partitions.count;
     }, patience);
@@ -111,12 +117,12 @@ export class LogServers implements AsyncDisposable {
   }
 
   #spawn(NAME: string): void {
-    const args = [join(this.#folder, 'log.mjs')];
+    const args = [this.program];
     const env = { ...this.#env, NAME, PORT: '0', DATA: this.folderOf(NAME) };
     this.#running.set(NAME, new Child({ command: process.execPath, args, env }));
   }
 
-  /** Waits until all running servers are owners, and exactly its two owners hold and store each partition. */
+  /** Waits until all running servers are owners, and exactly its owners hold and store each partition. */
   async #settled(deadlineMs = patience.deadlineMs): Promise<void> {
     const partitions = this.#partitions;
     const all = Array.from({ length: partitions.count }, (_, partition) => partition);

@@ -52,7 +52,9 @@ export class Disk implements AsyncDisposable {
   lacking(partition: number, lines: readonly string[]): readonly string[] {
     if (lines.length === 0) return lines;
     try {
-      const found = new Set(readFileSync(this.#pathOf(partition), 'utf8').match(/^.*\n/gm));
+      const found = new Set(
+        readFileSync(this.#pathOf(partition), 'utf8').match(/(?<=^\w{8}\t).*(?=\t\d+\n)/gm),
+      );
       return lines.filter((line) => !found.has(line));
     } catch (error) {
       if (errorCode(error) === 'ENOENT') return lines;

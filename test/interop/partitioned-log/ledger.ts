@@ -5,9 +5,6 @@ import assert from 'node:assert/strict';
 import { rendezvousHash } from '../../../src/registry/lookup/rendezvous.ts';
 import type { Server } from './server.ts';
 
-const example = new URL('../../../examples/partitioned-log/record.mjs', import.meta.url);
-const { encode } = (await import(example.href)) as { encode(this: void, record: object): Buffer };
-
 const [count, keys] = [64, 100];
 const writeEveryMs = 250;
 /** Writes to a partition without enough holders wait for 30 s. Without a limit, their retries would fill both cores. */
@@ -19,7 +16,7 @@ export class Ledger implements Disposable {
   /** Whether each write waits for the one before. On a busy machine, a fixed rate would leave a recovery no CPU time. */
   isOneByOne = false;
   readonly #servers: readonly Server[];
-  /** The confirmed records by key, as lines of a file. */
+  /** The confirmed records by key, as lines of a file without checksum and time. */
   readonly #confirmed = new Map<string, readonly string[]>();
   readonly #waiting = new Set<Promise<void>>();
   readonly #lost = new Set<string>();
@@ -60,8 +57,8 @@ export class Ledger implements Disposable {
 
   async assertReadBy(server: Server): Promise<void> {
     for (const [key, lines] of this.#confirmed) {
-      const records = await server.ask<object[]>('GET', `/records?key=${key}`);
-      const found = new Set(records.map((record) => String(encode(record))));
+      const records = await server.ask<LogRecord[]>('GET', `/records?key=${key}`);
+      const found = new Set(records.map(lineOf));
       const missed = lines.filter((line) => !found.has(line));
       assertNone(missed, `a read through ${server.name} misses confirmed records`);
     }
@@ -93,7 +90,7 @@ export class Ledger implements Disposable {
     // A record that is not confirmed may be lost.
     const answer = await asked.catch(() => undefined);
     if (answer === undefined) return;
-    const line = String(encode({ key, id: answer.id, body }));
+    const line = lineOf({ key, id: answer.id, body });
     this.#confirmed.set(key, [...(this.#confirmed.get(key) ?? []), line]);
     this.#audit(key);
   }
@@ -108,11 +105,17 @@ export class Ledger implements Disposable {
   }
 }
 
+type LogRecord = Readonly<Record<'key' | 'id' | 'body', string>>;
+
+function lineOf(record: LogRecord): string {
+  return [record.key, record.id, record.body].map((field) => JSON.stringify(field)).join('\t');
+}
+
 function partitionOf(key: string): number {
   return Math.floor(rendezvousHash([key]) * count);
 }
 
 function assertNone(lines: readonly string[], finding: string): void {
-  const names = lines.slice(0, 5).map((line) => line.split('\t').slice(1, 3).join(' '));
+  const names = lines.slice(0, 5).map((line) => line.split('\t').slice(0, 2).join(' '));
   assert.ok(lines.length === 0, `${finding}: ${lines.length}, such as ${names.join(', ')}`);
 }

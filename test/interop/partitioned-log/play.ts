@@ -13,7 +13,7 @@ import type { Server } from './server.ts';
 import { Site } from './site.ts';
 import type { Backend } from './site.ts';
 
-const copies = 2;
+const copies = 3;
 const patience = { deadlineMs: 300_000, everyMs: 1_000 };
 
 interface Stage {
@@ -75,7 +75,7 @@ async function playOnDisk(
   if (step.kind === 'fill disk') server.disk.fill();
   else if (step.kind === 'slow disk') server.disk.slowDown();
   else if (step.kind === 'lose disk') {
-    // Fewer than `copies` disks are lost at a time.
+    // A confirmed record may be on only two disks, so one is lost at a time.
     if (stage.hasLostDisk) {
       await recover(stage);
       await untilComplete(stage);

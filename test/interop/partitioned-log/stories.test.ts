@@ -21,7 +21,7 @@ describe
     () => {
       for (const [at, backend] of (['gossip', 'etcd'] as const).entries()) {
         it.skipIf(backend === 'etcd' && etcdPeer?.status !== 'ready')(
-          `always has every confirmed record on a disk, and in the end on exactly two, on ${backend}`,
+          `always has every confirmed record on a disk, and in the end on exactly three, on ${backend}`,
           async () => {
             const story = fc.sample(logStoriesWithEveryFault(), { seed, numRuns: 2 })[
               at

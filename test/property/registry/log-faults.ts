@@ -20,7 +20,26 @@ export type DiskFault =
       readonly gapMs: number;
     };
 
+export const outageKinds = [
+  'kill',
+  'power cut',
+  'pause',
+  'stop',
+  'planned restart',
+  'dead disk',
+  'hanging disk',
+] as const;
+
+/** A fault of one server in a sound cluster, which no client of the other servers may notice. */
+export interface Outage {
+  readonly kind: (typeof outageKinds)[number];
+  readonly server: number;
+  readonly ms: number;
+}
+
 export interface LogStory {
+  /** Played first. Only the simulator plays them. */
+  readonly outages?: readonly Outage[];
   readonly nodes: readonly string[];
   readonly seed: number;
   readonly steps: readonly (Fault | DiskFault)[];
@@ -69,6 +88,22 @@ function merged([{ nodes, seed, steps: faults }, more]: [
 
 export function logStories(faultsMax: number): Arbitrary<LogStory> {
   return fc.tuple(serverFaults(faultsMax), diskFaults(faultsMax)).map(merged);
+}
+
+/** Each kind once. Some outages end before the others have noticed them, and some after the data has moved. */
+export function outageStories(servers: number): Arbitrary<LogStory> {
+  const outageOf = (kind: Outage['kind']): Arbitrary<Outage> =>
+    fc.record({
+      kind: fc.constant(kind),
+      server: fc.nat(5),
+      ms: fc.constantFrom(3_000, 8_000, 25_000),
+    });
+  return fc.record({
+    nodes: fc.constant(Array.from({ length: servers }, (_, at) => `n${at + 1}`)),
+    seed: fc.nat(),
+    steps: fc.constant([]),
+    outages: fc.tuple(...outageKinds.map(outageOf)),
+  });
 }
 
 /** For real processes, which have time for few stories. */

@@ -2,10 +2,15 @@
 
 import type { FolkmootNode } from '../../../src/index.ts';
 import { createRegistry, planRestart } from '../../../src/registry/index.ts';
-import type { OwnOptions, Partitions, PartitionsOptions } from '../../../src/registry/index.ts';
+import type {
+  FolkmootPartitions as Partitions,
+  OwnOptions,
+  PartitionsOptions,
+} from '../../../src/registry/index.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 import type { Fault, TestCluster } from '../../../src/testing/index.ts';
-import type { DiskFault, LogStory } from './log-faults.ts';
+import type { DiskFault, LogStory, Outage } from './log-faults.ts';
+import { Ledger } from './log-ledger.ts';
 import { folder, SimulatedDisk } from './simulated-disk.ts';
 
 const load = (file: string): Promise<unknown> =>
@@ -17,8 +22,7 @@ const { Store } = (await load('store.mjs')) as {
   Store: new (folder: string, fs: object) => object;
 };
 
-const copies = 2;
-const url = (key: string): string => `http://localhost/records?key=${key}`;
+const copies = 3;
 
 /** A mistake in the program. It replaces a part of what the example passes to Folkmoot, or gets from it. */
 export interface Plant {
@@ -37,16 +41,12 @@ export interface StoryOptions {
   readonly folkmoot?: typeof current;
 }
 
-/** What the writers share: the ids of the confirmed records by key. */
-interface Ledger {
-  readonly confirmed: Map<string, { readonly partition: number; readonly ids: Set<string> }>;
-  sent: number;
-  isOpen: boolean;
-}
-
 interface Stage {
   readonly cluster: TestCluster<Partitions>;
   readonly folkmoot: typeof current;
+  readonly ledger: Ledger;
+  /** The processes whose disks were wiped, as `name epoch`. */
+  readonly wiped: Set<string>;
   diskOf(this: void, name: string): SimulatedDisk;
   /** Whether a disk has been lost since all partitions last had all their copies. */
   hasLostDisk: boolean;
@@ -54,14 +54,12 @@ interface Stage {
 
 /** Returns the number of confirmed records. Throws if one is ever on no disk, or if the end is not in order. */
 export async function tellLogStory(story: LogStory, options: StoryOptions = {}): Promise<number> {
-  const { nodes, seed, steps } = story;
+  const { nodes, seed, steps, outages = [] } = story;
   const { folkmoot = current } = options;
-  const ledger: Ledger = { confirmed: new Map(), sent: 0, isOpen: true };
   const disks = new Map<string, SimulatedDisk>();
-  let lost: string | undefined;
-  const audit = (): void => void (lost ??= onNoDisk(ledger, [...disks.values()]));
+  const ledger = new Ledger(disks);
   const diskOf = (name: string): SimulatedDisk => {
-    const disk = disks.get(name) ?? new SimulatedDisk(audit);
+    const disk = disks.get(name) ?? new SimulatedDisk(() => ledger.audit());
     disk.ignoresSync = options.plant?.ignoresSync ?? false;
     disks.set(name, disk);
     return disk;
@@ -72,17 +70,21 @@ export async function tellLogStory(story: LogStory, options: StoryOptions = {}):
   const node = (name: string) => (name === nodes[0] ? {} : { seeds: [...nodes] });
   const cluster = await folkmoot.startCluster({ nodes, seed, network, node }, async (started) => {
     const partitions = await startPlanted(started, diskOf(started.name), options);
-    keepWriting(partitions, ledger, audit);
+    ledger.keepWriting(started.name, partitions);
     return partitions;
   });
-  cluster.always(() => void (lost !== undefined && cluster.fail(lost)));
-  const stage = { cluster, folkmoot, diskOf, hasLostDisk: false };
+  cluster.always(() => void (ledger.finding !== undefined && cluster.fail(ledger.finding)));
+  const stage = { cluster, folkmoot, ledger, diskOf, wiped: new Set<string>(), hasLostDisk: false };
   await recover(stage);
-  for (const step of steps) await play(stage, step);
+  for (const outage of outages) await playOutage(stage, outage);
+  for (const step of steps) {
+    await play(stage, step);
+    auditCanStop(stage);
+  }
   await recover(stage);
   ledger.isOpen = false;
   await cluster.run(1_000);
-  await judge(stage, ledger);
+  await judge(stage);
   return [...ledger.confirmed.values()].reduce((sum, { ids }) => sum + ids.size, 0);
 }
 
@@ -112,46 +114,35 @@ function replaced<T extends object>(target: T, parts: Partial<T>): T {
   });
 }
 
-/** Writes through this server: now and then to any partition, and at once to a partition that the server has copied. */
-function keepWriting(partitions: Partitions, ledger: Ledger, audit: () => void): void {
-  const keys: string[] = [];
-  for (let index = 0, found = 0; found < partitions.count; index += 1) {
-    const partition = partitions.partitionOf(`k${index}`);
-    if (keys[partition] === undefined) found += 1;
-    keys[partition] ??= `k${index}`;
+/** Whenever a status says that a server may stop, the other disks must have every record. */
+function auditCanStop({ cluster, ledger, wiped }: Stage): void {
+  for (const app of cluster.apps.values()) {
+    // No status can know of a lost disk before the news has arrived.
+    if (processesOf(app).some((process) => wiped.has(process))) continue;
+    for (const { node, canStop } of app.status()?.servers ?? []) if (canStop) ledger.audit(node);
   }
-  const write = async (key = ''): Promise<void> => {
-    if (!ledger.isOpen) return;
-    ledger.sent += 1;
-    const id = `r${ledger.sent}`;
-    const headers = { 'idempotency-key': id };
-    try {
-      const response = await fetch(url(key), { method: 'POST', headers, body: id });
-      await response.text();
-      if (response.status !== 201) return;
-      const ids = ledger.confirmed.get(key)?.ids ?? new Set<string>();
-      ledger.confirmed.set(key, { partition: partitions.partitionOf(key), ids: ids.add(id) });
-      audit();
-    } catch {
-      // The server is stopping. The record is not confirmed, so it may be lost.
-    }
-  };
-  const writeLater = (): void => {
-    const key = keys[Math.floor(Math.random() * keys.length)];
-    setTimeout(() => void write(key).then(writeLater), 4_000 * Math.random());
-  };
-  writeLater();
-  partitions.transition$.subscribe(({ partition, to }) => {
-    if (to === 'acquiring') void write(keys[partition]);
-  });
 }
 
-function onNoDisk({ confirmed }: Ledger, disks: readonly SimulatedDisk[]): string | undefined {
-  for (const { partition, ids } of confirmed.values()) {
-    const lost = [...ids].filter((id) => !disks.some((disk) => disk.has(partition, id)));
-    if (lost.length > 0) return `confirmed records are on no disk: ${lost.join(', ')}`;
-  }
-  return undefined;
+function processesOf(app: Partitions): string[] {
+  return app.routing
+    .resolve('log', { healthy: false })
+    .map(({ node, epoch }) => `${node} ${epoch}`);
+}
+
+async function playOutage(stage: Stage, { kind, server, ms }: Outage): Promise<void> {
+  const { cluster, ledger, diskOf } = stage;
+  const node = cluster.names[server % cluster.names.length] as string;
+  ledger.onlyFault = { node, kind };
+  if (kind === 'planned restart') await cluster.call(node, (app) => app.planRestart());
+  if (kind === 'pause') cluster.faults.pause(node, ms);
+  else if (kind === 'dead disk') diskOf(node).isDead = true;
+  else if (kind === 'hanging disk') diskOf(node).hangs = true;
+  else if (kind === 'stop' || kind === 'planned restart') await cluster.stop(node);
+  else cluster.crash(node, { host: kind === 'power cut' });
+  if (kind === 'power cut') diskOf(node).cutPower();
+  await cluster.run(ms);
+  await recover(stage);
+  ledger.onlyFault = undefined;
 }
 
 async function play(stage: Stage, step: Fault | DiskFault): Promise<void> {
@@ -166,10 +157,13 @@ async function play(stage: Stage, step: Fault | DiskFault): Promise<void> {
   if (step.kind === 'fill disk') diskOf(node).isFull = true;
   else if (step.kind === 'slow disk') diskOf(node).loadingMs = 3_000;
   else if (step.kind === 'lose disk') {
-    // Fewer than `copies` disks are lost at a time.
+    // A confirmed record may be on only two disks, so one is lost at a time.
     if (stage.hasLostDisk) await recover(stage);
     stage.hasLostDisk = true;
     await play(stage, { kind: 'crash', node });
+    for (const process of [...cluster.apps.values()].flatMap(processesOf)) {
+      if (process.startsWith(`${node} `)) stage.wiped.add(process);
+    }
     diskOf(node).wipe();
     await play(stage, { kind: 'restart', node });
   } else if (cluster.apps.has(node) && cluster.node(node).state === 'alive') {
@@ -204,17 +198,23 @@ async function restartAll(
 async function recover(stage: Stage): Promise<void> {
   const { cluster, diskOf } = stage;
   for (const node of cluster.names) {
-    diskOf(node).isFull = false;
+    Object.assign(diskOf(node), { isFull: false, isDead: false, hangs: false });
     await play(stage, { kind: 'restart', node });
   }
   await cluster.settle({ quietMs: 0 });
   for (let seconds = 0, steadySeconds = 0; steadySeconds < 3; seconds += 1) {
-    const wrong = wronglyHeld(stage);
+    auditCanStop(stage);
+    const wrong = wronglyHeld(stage) ?? troubleOf(stage);
     if (wrong !== undefined && seconds > 90) cluster.fail(wrong);
     steadySeconds = wrong === undefined ? steadySeconds + 1 : 0;
     await cluster.run(1_000);
   }
   stage.hasLostDisk = false;
+}
+
+function troubleOf({ cluster }: Stage): string | undefined {
+  const reports = [...cluster.apps.values()].flatMap((app) => app.status()?.partitions ?? []);
+  return reports.find(({ conditions }) => conditions.length > 0)?.reason;
 }
 
 function wronglyHeld({ cluster, diskOf }: Stage): string | undefined {
@@ -234,16 +234,14 @@ function wronglyHeld({ cluster, diskOf }: Stage): string | undefined {
   return undefined;
 }
 
-async function judge(stage: Stage, { confirmed }: Ledger): Promise<void> {
-  const { cluster, diskOf } = stage;
+async function judge(stage: Stage): Promise<void> {
+  const { cluster, ledger, diskOf } = stage;
   const wrong = wronglyHeld(stage);
   if (wrong !== undefined) cluster.fail(wrong);
   const [reader = ''] = cluster.names;
-  for (const [key, { partition, ids }] of confirmed) {
-    const read = await cluster.call(reader, async () => (await fetch(url(key))).json());
-    const found = new Set((read as { id: string }[]).map(({ id }) => id));
-    const missed = [...ids].filter((id) => !found.has(id)).join(', ');
-    if (missed !== '') cluster.fail(`a read of ${key} misses confirmed records: ${missed}`);
+  for (const [key, { partition, ids }] of ledger.confirmed) {
+    const fault = await cluster.call(reader, () => ledger.faultOfRead(key));
+    if (fault !== undefined) cluster.fail(fault);
     for (const [name, server] of cluster.apps) {
       const lacking = [...ids].filter((id) => !diskOf(name).has(partition, id)).join(', ');
       if (server.holds(partition) && lacking !== '') {

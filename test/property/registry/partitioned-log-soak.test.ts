@@ -5,10 +5,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { Schedule } from '../../../src/testing/index.ts';
-import { logStories } from './log-faults.ts';
+import { logStories, outageStories } from './log-faults.ts';
 import { tellLogStory } from './log-story.ts';
 
-describe('the partitioned log keeps every confirmed record on exactly two servers', () => {
+describe('the partitioned log keeps every confirmed record on exactly three servers', () => {
   it.each([
     { what: 'with the settings of the example', options: {}, faultsMax: 2, numRuns: 1 },
     { what: 'through many faults', options: { count: 6 }, faultsMax: 6, numRuns: 6 },
@@ -17,6 +17,13 @@ describe('the partitioned log keeps every confirmed record on exactly two server
       expect(await tellLogStory(story, options)).toBeGreaterThan(0);
     });
     await fc.assert(property, { numRuns });
+  });
+
+  it.each([3, 5])('and stays available while one of %i servers is out', async (servers) => {
+    const property = fc.asyncProperty(outageStories(servers), async (story) => {
+      expect(await tellLogStory(story, { count: 6 })).toBeGreaterThan(100);
+    });
+    await fc.assert(property, { numRuns: 1, endOnFailure: true });
   });
 
   it('when the server without seeds returns empty between two crashes', async () => {

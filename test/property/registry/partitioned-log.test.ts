@@ -1,10 +1,10 @@
-/** The partitioned log loses no confirmed record, and each partition ends with exactly `copies` complete files. */
+/** The partitioned log loses no confirmed record, keeps their order, and outlasts any one server. In the end, each partition has exactly `copies` complete files. */
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { expectOverall } from '../../support/counterexample.ts';
-import { logStories } from './log-faults.ts';
+import { logStories, outageStories } from './log-faults.ts';
 import { tellLogStory } from './log-story.ts';
 import type { Plant } from './log-story.ts';
 
@@ -13,11 +13,10 @@ const count = 6;
 
 const plants: readonly (readonly [mistake: string, plant: Plant, finding: RegExp])[] = [
   [
-    'a write that goes to the best holder only',
+    'a write that goes to the two best holders only',
     {
       partitions: (real) => ({
-        copies: 1,
-        holdersOfPartition: (partition) => real.holdersOfPartition(partition).slice(0, 1),
+        holdersOfPartition: (partition) => real.holdersOfPartition(partition).slice(0, 2),
       }),
     },
     /on no disk|misses confirmed|lacks records/,
@@ -30,18 +29,27 @@ const plants: readonly (readonly [mistake: string, plant: Plant, finding: RegExp
   [
     'files that are never deleted',
     { own: (calls) => ({ ...calls, release: () => undefined }) },
-    /2 are owners, is stored [3-9] times/,
+    /3 are owners, is stored [4-9] times/,
   ],
   [
     'files that Folkmoot is not told of',
     { own: (calls) => ({ ...calls, stored: [], startEmpty: 'always' }) },
-    /on no disk|misses confirmed|is stored [3-9] times/,
+    /on no disk|misses confirmed|is stored [4-9] times/,
   ],
   ['a write that is confirmed before it is on the disk', { ignoresSync: true }, /on no disk/],
 ];
 
+describe('the partitioned log with any one server killed, paused, restarting or without its disk', () => {
+  it('confirms each write within 2 s, reads all records in order, and catches up', async () => {
+    const property = fc.asyncProperty(outageStories(4), async (story) => {
+      expect(await tellLogStory(story, { count })).toBeGreaterThan(100);
+    });
+    await fc.assert(property, { numRuns: 1, endOnFailure: true });
+  });
+});
+
 describe('the partitioned log under joins, stops, crashes, cuts, bad disks and restarts of all servers', () => {
-  it('always has every confirmed record on a disk, and in the end on exactly two', async () => {
+  it('always has every confirmed record on a disk, and in the end on exactly three', async () => {
     const property = fc.asyncProperty(logStories(3), async (story) => {
       expect(await tellLogStory(story, { count })).toBeGreaterThan(0);
     });

@@ -17,6 +17,10 @@ const failure = (code: string) => Object.assign(new Error(code), { code });
 
 export class SimulatedDisk {
   isFull = false;
+  /** Whether every call fails. */
+  isDead = false;
+  /** Whether syncs wait. */
+  hangs = false;
   /** How long a server takes to open a file for the first time after its start. */
   loadingMs = 0;
   /** A planted fault: `datasync` does nothing. */
@@ -61,7 +65,9 @@ export class SimulatedDisk {
     return {
       mkdir: async () => undefined,
       readdir: async () => [...this.#files.keys()],
+      stat: async (path: string) => ({ size: this.#fileOf(basename(path), 'r').data.length }),
       rm: async (path: string) => {
+        if (this.isDead) throw failure('EIO');
         this.#files.delete(basename(path));
         this.#removed();
       },
@@ -76,6 +82,7 @@ export class SimulatedDisk {
   }
 
   #fileOf(name: string, flags: string): DiskFile {
+    if (this.isDead) throw failure('EIO');
     const file = this.#files.get(name) ?? {
       data: Buffer.alloc(0),
       syncedBytes: 0,
@@ -98,6 +105,8 @@ export class SimulatedDisk {
   #handleOf(file: DiskFile): object {
     const sync = async () => {
       await pause(5);
+      while (this.hangs) await pause(1_000);
+      if (this.isDead) throw failure('EIO');
       if (!this.ignoresSync) file.syncedBytes = file.data.length;
     };
     return {

@@ -1,45 +1,104 @@
-/** What a write of examples/partitioned-log sends to the holders when it has to try again. */
+/** What the writes and reads of examples/partitioned-log ask of the holders, and when they are content. */
 
-import { setTimeout as pause } from 'node:timers/promises';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-const file = new URL('../../../examples/partitioned-log/replication.mjs', import.meta.url);
-const { write } = (await import(file.href)) as {
-  write(this: void, partitions: object, record: object): Promise<void>;
+const load = (file: string): Promise<unknown> =>
+  import(new URL(`../../../examples/partitioned-log/${file}`, import.meta.url).href);
+const { Replication } = (await load('replication.mjs')) as {
+  Replication: new (parts: object) => {
+    write(record: object): Promise<void>;
+    read(key: string): Promise<{ id: string }[]>;
+  };
 };
+const { Copies } = (await load('copies.mjs')) as {
+  Copies: new (partitions: object, store: object) => { append(...args: unknown[]): unknown };
+};
+const { encode } = (await load('record.mjs')) as { encode(this: void, record: object): Buffer };
 
-/** Writes to the holders a and b, of which b refuses twice. Returns how often a was sent the record. */
-async function appendsToA(onAppend: (a: { epoch: number }) => unknown): Promise<number> {
-  const a = { node: 'a', address: '127.0.0.1', port: 1, epoch: 1 };
-  const b = { node: 'b', address: '127.0.0.1', port: 2, epoch: 1 };
-  let [toA, toB] = [0, 0];
-  vi.stubGlobal('fetch', async (url: string) => {
-    if (new URL(url).port === '2') {
-      toB += 1;
-      return new Response('answer', { status: toB <= 2 ? 503 : 200 });
-    }
-    toA += 1;
-    await onAppend(a);
-    return new Response('stored');
-  });
-  const partitions = { copies: 2, partitionOf: () => 0, holdersOfPartition: () => [a, b] };
-  await write(partitions, { key: 'k', id: 'r', body: '' });
-  expect(toB).toBe(3);
-  return toA;
+interface Holder {
+  readonly node: string;
+  epoch: number;
 }
 
-describe('a write to the partitioned log while the disk of one holder is full', () => {
-  afterEach(() => void vi.unstubAllGlobals());
+const record = { key: 'k', id: 'r', body: '' };
+const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
+const refuse = () => Promise.reject(new Error('ENOSPC'));
+const lineOf = (id: string, time: number) => encode({ ...record, id, time });
 
-  it('is stored once by the other holder', async () => {
-    expect(await appendsToA(() => undefined)).toBe(1);
+/** `answers` has a function for each holder. `calls` gets lines such as `append a`. */
+function logWith(answers: Record<string, (holder: Holder) => unknown>) {
+  const holders = Object.keys(answers).map((node) => ({ node, epoch: 1 }));
+  const calls: string[] = [];
+  const call = async (holder: Holder, route: string) => {
+    calls.push(`${route} ${holder.node}`);
+    return answers[holder.node]?.(holder);
+  };
+  const partitions = { partitionOf: () => 0, holdersOfPartition: () => holders };
+  return { log: new Replication({ partitions, peers: { call, send: call } }), calls };
+}
+
+async function finished<T>(work: Promise<T>): Promise<T> {
+  return (await Promise.all([work, vi.runAllTimersAsync()]))[0];
+}
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+describe('a write to the partitioned log', () => {
+  it.each([
+    ['once to a holder that stores it', () => undefined, 1],
+    ['once to a holder that is slower than the first retry', () => pause(150), 1],
+    ['again to a holder that has restarted', (a: Holder) => (a.epoch = 2), 2],
+  ])('that another holder refuses twice is sent %s', async (_, a, times) => {
+    let toB = 0;
+    const { log, calls } = logWith({ a, b: () => (toB += 1) <= 2 && refuse() });
+    await finished(log.write(record));
+    expect(calls.filter((call) => call === 'append a')).toHaveLength(times);
+    expect(calls.filter((call) => call === 'append b')).toHaveLength(3);
   });
 
-  it('is stored once by another holder that is slower than the first retry', async () => {
-    expect(await appendsToA(() => pause(150))).toBe(1);
+  it('fails if only one holder stores it', async () => {
+    const { log } = logWith({ a() {}, b: refuse, c: refuse });
+    await expect(finished(log.write(record))).rejects.toThrow('ENOSPC');
   });
 
-  it('is sent again to a holder that has restarted', async () => {
-    expect(await appendsToA((a) => (a.epoch = 2))).toBe(2);
+  it.each([
+    ['refuses', refuse, ['sync a', 'sync b']],
+    ['never answers', () => new Promise(() => {}), ['sync a', 'sync b']],
+    ['is slow', () => pause(3_000), []],
+  ])('asks for a sync only if the third holder has missed it: it %s', async (_, c, syncs) => {
+    const { log, calls } = logWith({ a() {}, b() {}, c });
+    await finished(log.write(record));
+    expect(calls).toEqual(['append a', 'append b', 'append c', ...syncs]);
+  });
+
+  it('makes a holder sync if the sender does not know all holders', () => {
+    const holders = ['a', 'b', 'c'].map((node) => ({ node, epoch: 1 }));
+    const requestSync = vi.fn<(partition: number) => void>();
+    const partitions = { holds: () => true, holdersOfPartition: () => holders, requestSync };
+    const copies = new Copies(partitions, { fileOf: () => ({ append() {} }) });
+    copies.append(1, '', ['a@1', 'b@1', 'c@1']);
+    copies.append(2, '', ['a@1', 'b@1']);
+    expect(requestSync.mock.calls).toEqual([[2]]);
+  });
+});
+
+describe('a read of the partitioned log', () => {
+  const slowly = (ms: number) => () => pause(ms).then(() => [lineOf('r', 1)]);
+
+  it.each([
+    ['both of two holders', { a: () => [], b: slowly(3_000) }],
+    ['all holders but one', { a: () => [], b: () => [], c: slowly(3_000), d: refuse }],
+    ['a last holder that is a little slower', { a: () => [], b: () => [], c: slowly(200) }],
+  ])('waits for %s', async (_, answers) => {
+    expect(await finished(logWith(answers).log.read('k'))).toEqual([record]);
+  });
+
+  it('orders by time, and keeps the first place of a record that was sent twice', async () => {
+    const { log } = logWith({
+      a: () => [lineOf('y', 2), lineOf('z', 4), lineOf('x', 3)],
+      b: () => [lineOf('z', 1), lineOf('w', 3)],
+    });
+    expect((await finished(log.read('k'))).map(({ id }) => id).join('')).toBe('zywx');
   });
 });

@@ -1,0 +1,48 @@
+/** examples/partitioned-log.mjs takes over from the example of 0.5.0, which runs on its own release. */
+// @module-tag long
+
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+
+import { createNode, formatAddress } from 'folkmoot';
+import { createRegistry } from 'folkmoot/registry';
+import { expect, it } from 'vitest';
+
+import { CheckedLoad, LogServers } from '../support/partitioned-log.ts';
+import { peerRecords } from '../support/peer-records.ts';
+
+const release = peerRecords.find(({ id }) => id === 'released-8377dd1a');
+
+/** Returns the path of the program. */
+function installRelease(folder: string): string {
+  mkdirSync(join(folder, 'node_modules'), { recursive: true });
+  symlinkSync(join(release?.binary ?? '', '../../..'), join(folder, 'node_modules', 'folkmoot'));
+  const input = execFileSync('git', ['archive', '8377dd1a', 'examples']);
+  execFileSync('tar', ['-x', '-C', folder], { input });
+  return join(folder, 'examples', 'partitioned-log.mjs');
+}
+
+it.skipIf(release?.status !== 'ready')(
+  'no read misses a confirmed record during a rolling upgrade under writes',
+  async () => {
+    await using node = await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' });
+    const registry = await createRegistry(node);
+    const env = { SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0' };
+    await using servers = new LogServers(registry, env);
+    const current = servers.program;
+    servers.program = installRelease(servers.folderOf('release'));
+    await servers.start(['a', 'b', 'c']);
+    servers.program = current;
+    await using load = new CheckedLoad(registry, 1);
+    await load.more(100);
+    for (const name of 'abc') {
+      await servers.stop([name]);
+      await servers.start([name]);
+      await load.more(50);
+    }
+    const { confirmed, found } = await load.end();
+    expect(found).toEqual(confirmed);
+  },
+  480_000,
+);
