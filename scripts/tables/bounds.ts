@@ -271,7 +271,7 @@ const sections: Sections = {
     },
     {
       seen: 'The registry treats the connection as lost. On Consul, it skips that service',
-      bounds: { 'backends/http-servers.ts': ['{bodyBytesMax} in a response from Consul or etcd'] },
+      bounds: { 'backends/http-answers.ts': ['{bodyBytesMax} in a response from Consul or etcd'] },
     },
     {
       seen: 'The registry treats the connection as lost',
@@ -312,7 +312,9 @@ const sections: Sections = {
           '{pipeWriterMsMax} for a named pipe to get a writer, if you give a pipe instead of a file',
           '{pipeMsMax} for a pipe to end',
         ],
-        'backends/mirror/servers.ts': ['{caFileBytesMax} in the CA file of `folkmoot mirror`'],
+        'backends/mirror/server-url.ts': [
+          '{secretFileBytesMax} in a credential file of `folkmoot mirror`',
+        ],
         'seeds/kubernetes-api.ts': [
           '{accountFileBytesMax} in the token or CA file of a Kubernetes service account',
         ],

@@ -31,3 +31,11 @@ export function parseLogin(user: unknown, password: unknown): Login | undefined 
   if (typeof password === 'string' && password !== '') return { user: name, password };
   throw optionError('password', '(hidden)', 'Give user and password together.');
 }
+
+/** Trims the token, because a token from a file often ends with a line break. */
+export function parseToken(value: unknown): string | undefined {
+  const token = typeof value === 'string' ? value.trim() : value;
+  if (token === undefined) return undefined;
+  if (typeof token === 'string' && /^[\x21-\x7e]+$/.test(token)) return token;
+  throw optionError('token', '(hidden)', 'Give the SecretID of an ACL token.');
+}

@@ -59,6 +59,16 @@ export interface Sink {
   restarted(): void;
   /** Reports that the backend has skipped an entry that it cannot read. */
   unreadable(key: string, reason: string): void;
+  /** Logs a problem that does not end the connection. */
+  warn(text: string, reason: string): void;
+}
+
+/** Hears about single requests. One call of a backend can take several. */
+export interface RequestListener {
+  /** The server has answered, so it does not hang. */
+  answered(): void;
+  /** An attempt has failed, and the client may make another. */
+  failed(error: unknown): void;
 }
 
 /** The entries that a registry has registered, and therefore expects to find on its server. */
@@ -87,8 +97,7 @@ export interface Backend {
   readonly renewMs: number;
   /** Whether other live processes share this registry's name. If so, the registry must not delete their entries. */
   readonly isNameShared?: boolean;
-  /** Sets the listener for answered requests. A write can take several, so its duration does not show that a server hangs. */
-  onAnswer?(listener: () => void): void;
+  listen?(listener: RequestListener): void;
   /** Returns this machine's address. Services that have no address of their own use this address. */
   ownAddress(signal: AbortSignal): Promise<string>;
   /**

@@ -6,6 +6,9 @@ import { FolkmootError } from '../model/error.ts';
 /** The server has no room for a write. It still deletes entries and renews leases. */
 export class FullError extends Error {}
 
+/** The server has answered 429: it works, but wants fewer requests. */
+export class RateLimitError extends Error {}
+
 const aboutCertificate = /certificate|handshake failure|unknown ca/;
 
 /** Whether a server is there, but does not accept this registry, or is not accepted by it. */

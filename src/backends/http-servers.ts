@@ -1,16 +1,19 @@
 /** Sends HTTP requests to one of several equivalent servers, and switches to the next server after a failure. */
 
 import { request as requestHttp, Agent as HttpAgent } from 'node:http';
-import type { IncomingHttpHeaders, IncomingMessage, RequestOptions } from 'node:http';
+import type { IncomingMessage, RequestOptions } from 'node:http';
 import { request as requestHttps, Agent as HttpsAgent } from 'node:https';
+import { setTimeout as pause } from 'node:timers/promises';
 
-import type { CheckTls } from '../checks/check-spec.ts';
 import { tlsOptions } from '../checks/tls-options.ts';
+import { backOffMs } from '../model/back-off.ts';
 import { RetryAfter } from '../system/retry-after.ts';
-import { parseJson } from './entry-json.ts';
-
-/** Maximum size of a response. The largest responses contain all instances of a service, or all service names. */
-const bodyBytesMax = 64 * 1024 * 1024;
+import type { RequestListener } from './backend.ts';
+import { RateLimitError } from './connection-error.ts';
+import type { CredentialSource } from './credentials.ts';
+import { firstAnswer } from './first-answer.ts';
+import { firstLine, linesOf, readAnswer, TooLargeError } from './http-answers.ts';
+import type { ServerAnswer } from './http-answers.ts';
 
 /** The default timeout of a request. If a request has a `waitMs`, its timeout is longer by that time. */
 export const requestTimeoutMs = 10_000;
@@ -21,9 +24,14 @@ const idleMs = 10_000;
 /** The idle time after which TCP keep-alive probes begin. */
 const keepAliveMs = 15_000;
 
+/** The delays before a request that has met a rate limit is repeated. */
+const limitedBackOff = { firstMs: 100, maxMs: 2_000 };
+
 export interface HttpServersOptions {
   readonly urls: readonly URL[];
-  readonly tls: CheckTls | undefined;
+  readonly credentials: CredentialSource;
+  /** Returns the headers that every request to this server has. */
+  headersOf?(url: URL): Readonly<Record<string, string>>;
   readonly timeoutMs?: number;
   /** Maximum number of connections for non-blocking requests. Further requests wait for a free connection. */
   readonly promptConnectionsMax: number;
@@ -40,12 +48,8 @@ export interface HttpRequest {
   readonly waitMs?: number;
   /** Replaces the default timeout for this request. */
   readonly timeoutMs?: number;
-}
-
-export interface ServerAnswer {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  readonly text: string;
+  /** Whether the request may go to several servers at once, while the client looks for one that answers. */
+  readonly isForAny?: boolean;
 }
 
 export class HttpServers {
@@ -56,20 +60,19 @@ export class HttpServers {
   readonly #streams = new Set<IncomingMessage>();
   /** The waits that servers have asked for, keyed as in `#retryAfter`. */
   readonly #waits = new Map<string, RetryAfter>();
-  #at = 0;
+  /** The server that currently gets the requests. */
+  #url: URL;
+  #hasAnswered = false;
+  /** When a request last got through after a rate limit had delayed it. */
+  #gotThroughAt = -Infinity;
   /** The local address of the most recent connection. */
   localAddress: string | undefined;
-  /** Called when a request was served. Blocking requests do not count, because writes use other connections. */
-  answered: (() => void) | undefined;
+  listener: RequestListener | undefined;
 
   constructor(options: HttpServersOptions) {
     this.#options = options;
+    this.#url = options.urls[0] as URL; // The list is never empty.
     this.#prompt = agentsOf(options.promptConnectionsMax);
-  }
-
-  /** The URL of the server that currently gets the requests. */
-  get url(): URL {
-    return this.#options.urls[this.#at] as URL; // The cast is safe: `#at` is always a valid index.
   }
 
   /** Sends a request. If `isServed` returns false for the response, switches to the next server and throws. */
@@ -78,14 +81,14 @@ export class HttpServers {
     signal: AbortSignal,
     isServed: (answer: ServerAnswer) => boolean,
   ): Promise<ServerAnswer> {
-    return this.#orNext(signal, async (url) => {
-      const answer = await this.#exchange(url, request, signal, read);
-      if (!isServed(answer)) {
-        throw new Error(`${url.host} answered ${answer.status}: ${firstLine(answer.text)}`);
-      }
-      if (this.#agentsOf(request) === this.#prompt) this.answered?.();
-      return answer;
+    const answer = await this.#ask(request, signal, async (response, url) => {
+      const read = await readAnswer(response);
+      if (!isServed(read)) throw unserved(url, read);
+      return read;
     });
+    // Blocking requests do not count, because writes use other connections.
+    if (this.#agentsOf(request) === this.#prompt) this.listener?.answered();
+    return answer;
   }
 
   /**
@@ -99,9 +102,10 @@ export class HttpServers {
     signal: AbortSignal,
     refused: (answer: ServerAnswer) => Error,
   ): AsyncGenerator<string> {
-    const response = await this.#orNext(signal, async (url) => {
-      const begun = { ...request, waitMs: 1 }; // Any `waitMs` above 0 gives the stream its own connection.
-      return this.#exchange(url, begun, signal, async (begins) => begins);
+    const begun = { ...request, waitMs: 1 }; // Any `waitMs` above 0 gives the stream its own connection.
+    const response = await this.#ask(begun, signal, async (begins, url) => {
+      if (begins.statusCode === 429) throw unserved(url, await readAnswer(begins));
+      return begins;
     });
     const end = (): void => void response.destroy(signal.reason as Error);
     signal.addEventListener('abort', end);
@@ -111,7 +115,7 @@ export class HttpServers {
     }, this.#timeoutMsOf(request));
     try {
       signal.throwIfAborted();
-      if ((response.statusCode ?? 0) >= 300) throw refused(await read(response));
+      if ((response.statusCode ?? 0) >= 300) throw refused(await readAnswer(response));
       for await (const line of linesOf(response)) {
         clearTimeout(timer);
         yield line;
@@ -131,25 +135,61 @@ export class HttpServers {
     }
   }
 
-  async #orNext<T>(signal: AbortSignal, ask: (url: URL) => Promise<T>): Promise<T> {
-    const { url } = this;
+  async #ask<T>(request: HttpRequest, signal: AbortSignal, take: Take<T>): Promise<T> {
+    const { urls } = this.#options;
+    const url = this.#url;
+    const ask = (at: URL, ended: AbortSignal): Promise<T> =>
+      this.#withinLimit(at, request, ended, take);
+    const isSearch = request.isForAny === true && !this.#hasAnswered;
+    // Switch servers only if no other request has switched already. Several requests can fail on one server at the
+    // same time. If each of these requests switched, the client would skip working servers.
     try {
-      return await ask(url);
+      if (!isSearch) return await ask(url, signal);
+      const [found, answer] = await firstAnswer(urls, url, signal, ask);
+      if (!this.#hasAnswered) this.#use(found, new Error(`${url.host} did not answer`));
+      this.#hasAnswered = true;
+      return answer;
     } catch (error) {
-      // Switch servers only if no other request has switched already. Several requests can fail on one server at the
-      // same time. If each of these requests switched, the client would skip working servers.
-      const isFailure = !signal.aborted && !(error instanceof TooLargeError);
-      if (isFailure && url === this.url) this.#useNext(error as Error);
+      if (!signal.aborted && !(error instanceof TooLargeError) && url === this.#url) {
+        this.#use(urls[(urls.indexOf(url) + 1) % urls.length] ?? url, error as Error);
+        this.#hasAnswered = false;
+      }
       throw error;
     }
   }
 
-  #useNext(reason: Error): void {
-    const { length } = this.#options.urls;
-    this.#at = (this.#at + 1) % length;
+  #use(url: URL, reason: Error): void {
     // Close the streams to the previous server, because they could hang unnoticed. Only a request can detect a hang,
     // and the previous server gets no more requests.
-    if (length > 1) for (const stream of this.#streams) stream.destroy(reason);
+    if (url !== this.#url) for (const stream of this.#streams) stream.destroy(reason);
+    this.#url = url;
+  }
+
+  /** Repeats a request that meets a rate limit. Gives up when no repeated request has got through for a timeout. */
+  async #withinLimit<T>(
+    url: URL,
+    request: HttpRequest,
+    signal: AbortSignal,
+    take: Take<T>,
+  ): Promise<T> {
+    let limitedAt: number | undefined;
+    for (let failures = 1; ; failures += 1) {
+      try {
+        const answer = await this.#exchange(url, request, signal, take);
+        if (limitedAt !== undefined) this.#gotThroughAt = performance.now();
+        return answer;
+      } catch (error) {
+        if (!signal.aborted) this.listener?.failed(error);
+        if (!(error instanceof RateLimitError)) throw error;
+        limitedAt ??= performance.now();
+        const endsAt = Math.max(limitedAt, this.#gotThroughAt) + this.#timeoutMsOf(request);
+        const { leftMs } = this.#retryAfter(url, request);
+        if (performance.now() + leftMs > endsAt) throw error;
+        await pause(leftMs + backOffMs(failures, limitedBackOff, Math.random), undefined, {
+          signal,
+        });
+      }
+    }
   }
 
   async #exchange<T>(
@@ -158,7 +198,7 @@ export class HttpServers {
     signal: AbortSignal,
     take: Take<T>,
   ): Promise<T> {
-    this.#retryAfter(url, request).demandOver(url.host);
+    this.#retryAfter(url, request).demandOver(url.host, RateLimitError);
     const timeoutMs = this.#timeoutMsOf(request) + (request.waitMs ?? 0);
     // Forward the abort with an event listener. `AbortSignal.any` would leak memory on each request, because `signal`
     // is long-lived.
@@ -213,8 +253,12 @@ export class HttpServers {
       method,
       signal,
       agent: isSecure ? agents.https : agents.http,
-      headers: { ...headers, ...(body !== undefined && { 'Content-Type': 'application/json' }) },
-      ...(isSecure && tlsOptions(this.#options.tls, url.hostname)),
+      headers: {
+        ...this.#options.headersOf?.(url),
+        ...headers,
+        ...(body !== undefined && { 'Content-Type': 'application/json' }),
+      },
+      ...(isSecure && tlsOptions(this.#options.credentials.latest.tls, url.hostname)),
     };
     return new Promise((resolve, reject) => {
       const target = targetOf(url, request);
@@ -226,14 +270,19 @@ export class HttpServers {
         this.#retryAfter(url, request).note(response);
         this.localAddress = response.socket.localAddress;
         response.socket.setKeepAlive(true, keepAliveMs);
-        take(response).then(resolve, reject);
+        take(response, url).then(resolve, reject);
       });
       sent.end(body);
     });
   }
 }
 
-type Take<T> = (response: IncomingMessage) => Promise<T>;
+type Take<T> = (response: IncomingMessage, url: URL) => Promise<T>;
+
+function unserved({ host }: URL, { status, text }: ServerAnswer): Error {
+  const message = `${host} answered ${status}: ${firstLine(text)}`;
+  return status === 429 ? new RateLimitError(message) : new Error(message);
+}
 
 interface Agents {
   readonly http: HttpAgent;
@@ -262,52 +311,4 @@ function targetOf(url: URL, { path, query = {} }: HttpRequest): URL {
     if (value !== undefined) target.searchParams.set(name, value);
   }
   return target;
-}
-
-async function read(response: IncomingMessage): Promise<ServerAnswer> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > bodyBytesMax) throw new TooLargeError();
-    chunks.push(chunk);
-  }
-  const { statusCode = 0, headers } = response;
-  return { status: statusCode, headers, text: Buffer.concat(chunks).toString() };
-}
-
-async function* linesOf(response: IncomingMessage): AsyncGenerator<string> {
-  /** The chunks of the current, incomplete line. */
-  let parts: string[] = [];
-  let length = 0;
-  response.setEncoding('utf8');
-  for await (const chunk of response as AsyncIterable<string>) {
-    const [rest = '', ...lines] = chunk.split('\n');
-    parts.push(rest);
-    length += rest.length;
-    for (const line of lines) {
-      yield parts.join('');
-      parts = [line];
-      length = line.length;
-    }
-    if (length > bodyBytesMax) throw new TooLargeError();
-  }
-}
-
-export class TooLargeError extends Error {
-  constructor() {
-    super(`an answer is larger than the limit of ${bodyBytesMax / 1024 / 1024} MiB`);
-  }
-}
-
-/** Parses a JSON response body. If it is not JSON, throws an error that quotes the body's first line. */
-export function jsonOf(text: string): unknown {
-  const value = parseJson(text);
-  if (value === undefined) throw new Error(`an answer is not JSON: ${firstLine(text)}`);
-  return value;
-}
-
-/** Returns the first line of a response body, for messages. Shortens the line and replaces control characters. */
-export function firstLine(text: string): string {
-  return (text.trim().slice(0, 300).split('\n')[0] ?? '').replaceAll(/\p{Cc}/gu, ' ').trim();
 }

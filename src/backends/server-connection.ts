@@ -64,7 +64,6 @@ export class ServerConnection {
       ownChanged: (ids) => this.#own.seen(ids),
     });
     const patience = new WritePatience(clock);
-    backend.onAnswer?.(() => patience.answered());
     this.#link = new ServerLink({ backend, view: this.view, patience, log, random, now, pause });
     this.#own = new OwnEntries({
       backend,

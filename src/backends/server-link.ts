@@ -13,7 +13,7 @@ import type { Random } from '../model/random.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import { reasonOf } from '../model/check-result.ts';
 import type { Backend, Sink } from './backend.ts';
-import { connectionError, isRefusal } from './connection-error.ts';
+import { connectionError, isRefusal, RateLimitError } from './connection-error.ts';
 import type { OwnEntries } from './own-entries.ts';
 import type { ServerView } from './server-view.ts';
 import type { WritePatience } from './write-patience.ts';
@@ -50,7 +50,16 @@ export class ServerLink {
   #reason: unknown;
 
   constructor(options: ServerLinkOptions) {
+    const { backend, patience, log } = options;
     this.#options = options;
+    backend.listen?.({
+      answered: () => patience.answered(),
+      failed: (error) => {
+        this.#reason = error;
+        if (!(error instanceof RateLimitError)) return;
+        log.warn({ reason: error.message }, `${backend.product} limits the rate of requests`);
+      },
+    });
   }
 
   /** A signal that is aborted when the current connection is lost, or `undefined` while disconnected. */
@@ -169,7 +178,8 @@ export class ServerLink {
         await backend.follow(sink, watch.signal);
         throw new Error('the server ended the connection');
       } catch (error) {
-        if (session.aborted || now() - currentAt < watchMsMin) throw error;
+        if (session.aborted || error instanceof RateLimitError || now() - currentAt < watchMsMin)
+          throw error;
         log.debug(
           { reason: reasonOf(error) },
           `the services are read from ${backend.product} again`,
@@ -260,6 +270,7 @@ function guarded(view: ServerView, signal: AbortSignal, current: () => void): Si
     entry: unless((key, entry) => view.entry(key, entry)),
     restarted: unless(() => view.restarted()),
     unreadable: unless((key, reason) => view.unreadable(key, reason)),
+    warn: unless((text, reason) => view.warn(text, reason)),
     current: unless(current),
   };
 }

@@ -13,7 +13,6 @@ import type { NodeLogger } from '../node/logger.ts';
 import { isWildcard, parseName } from '../node/options/option-values.ts';
 import type { CheckTlsInput } from '../registry/options/check-input.ts';
 import { unnamed } from '../registry/lookup/identity.ts';
-import { parseTls } from '../registry/options/tls-input.ts';
 import { resolveRegistryOptions } from '../registry/options/registry-options.ts';
 import type {
   RegistryOptions,
@@ -61,10 +60,9 @@ const serverOptions = {
     ),
   },
   ttlMs: duration(15_000, { min: 1_000, max: timerMsMax }),
-  tls: { parse: optional(parseTls) },
   services: { parse: optional(parseServices) },
   connectTimeoutMs: duration(10_000, { min: 1, max: timerMsMax }),
-} satisfies OptionTable<Omit<ServerRegistryOptions, keyof RegistryOptions | 'logger'>>;
+} satisfies OptionTable<Omit<ServerRegistryOptions, keyof RegistryOptions | 'logger' | 'tls'>>;
 
 export interface ResolvedServerOptions extends OptionValues<typeof serverOptions> {
   readonly log: NodeLogger;
@@ -74,6 +72,7 @@ export interface ResolvedServerOptions extends OptionValues<typeof serverOptions
 /** The names of all {@link ServerRegistryOptions}. */
 export const serverRegistryOptions: readonly string[] = [
   ...Object.keys(serverOptions),
+  'tls',
   'logger',
   'zone',
   'limits',
@@ -85,7 +84,9 @@ export const serverRegistryOptions: readonly string[] = [
  *
  * @throws FolkmootError `ERR_OPTION`.
  */
-export function resolveServerOptions(options: ServerRegistryOptions): ResolvedServerOptions {
+export function resolveServerOptions(
+  options: Omit<ServerRegistryOptions, 'tls'>,
+): ResolvedServerOptions {
   const { zone, limits, minHealthy } = options;
   return {
     ...readOptions(serverOptions, options),

@@ -110,6 +110,10 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     );
   }
 
+  warn(text: string, reason: string): void {
+    this.#options.log.warn({ reason }, text);
+  }
+
   /** Records that the server has answered a lease renewal. The next renewal is due within `nextMs`. */
   heard(nextMs: number): void {
     this.#window.heard(nextMs);

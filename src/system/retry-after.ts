@@ -29,8 +29,12 @@ export class RetryAfter {
     this.#request = `answered ${statusCode}, and asked to wait ${Math.ceil(waitMs / 1_000)} s`;
   }
 
+  get leftMs(): number {
+    return Math.max(0, this.#endsAt - this.#now());
+  }
+
   /** Throws during the wait. The caller fails at once instead of waiting, so that nothing delays its shutdown. */
-  demandOver(server: string): void {
-    if (this.#now() < this.#endsAt) throw new Error(`${server} ${this.#request}`);
+  demandOver(server: string, Failure: new (message: string) => Error = Error): void {
+    if (this.leftMs > 0) throw new Failure(`${server} ${this.#request}`);
   }
 }

@@ -1,5 +1,6 @@
 /** The registry on a real ZooKeeper: what every registry keeps, and what others read and write there. */
 
+import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,10 +9,14 @@ import { fileURLToPath } from 'node:url';
 import { connectZooKeeper } from 'folkmoot/zookeeper';
 import { expect, it } from 'vitest';
 
+import { CredentialSource } from '../../src/backends/credentials.ts';
+import { resolveServerOptions } from '../../src/backends/server-options.ts';
+import { writeAcl } from '../../src/backends/zookeeper/zk-acl.ts';
 import { ZkClient } from '../../src/backends/zookeeper/zk-client.ts';
 import { childrenOf, deleteNode, readNode } from '../../src/backends/zookeeper/zk-nodes.ts';
 import { Child } from '../support/child.ts';
 import { keptWarnings } from '../support/kept-log.ts';
+import { startMuteServer } from '../support/mute-server.ts';
 import { serverProgram } from '../support/peer-records.ts';
 import { freePort } from '../support/ports.ts';
 import { describeRegistry, resolved } from '../support/registry-contract.ts';
@@ -175,6 +180,72 @@ describeRegistry({
       expect(await childrenOf(connection, '/blind/services/web')).toEqual([whole]);
     });
 
+    it('starts although the first server is silent', async () => {
+      await using mute = await startMuteServer();
+      const servers = [mute, zooKeeper].map(({ port }) => `127.0.0.1:${port}`);
+      await using registry = await connectZooKeeper({ servers, ttlMs: 60_000, logger: false });
+      expect(registry.freeze.isFrozen).toBe(false);
+    });
+
+    it('lets a second user add a service, but not touch that of the first', async () => {
+      await using shop = await logIn('teams', 'shop', 'one');
+      await using billing = await logIn('teams', 'billing', 'two');
+      await shop.register('web', { port: 1 });
+      await billing.register('invoices', { port: 2 });
+      await resolved(shop, 'invoices', 1);
+      await expect(billing.register('web', { port: 3 })).rejects.toThrow('noAuth');
+      await using other = await byHand();
+      const [entry = ''] = await childrenOf(other.connection, '/teams/services/web');
+      await expect(deleteNode(other.connection, entry)).rejects.toThrow('noAuth');
+      const changed = other.connection.ask('setData', (body) => body.text(entry).text('').int(-1));
+      await expect(changed).rejects.toThrow('noAuth');
+    });
+
+    it('hands a service over to a new password, and ends the access of the one before the last', async () => {
+      const register = async (secret: string, more = {}) => {
+        await using deployed = await logIn('renewed', 'shop', secret, more);
+        return await deployed.register('web', { port: 2 }).then(
+          () => true,
+          () => false,
+        );
+      };
+      let password = 'one';
+      await using running = await logIn('renewed', 'shop', () => password, { ttlMs: 4_000 });
+      const web = await running.register('web', { port: 1 });
+      expect(await register('two')).toBe(false);
+      password = 'two';
+      await waitFor(() => register('two'));
+      expect(await register('three', { previousPassword: 'two' })).toBe(true);
+      expect([await register('three'), await register('one')]).toEqual([true, false]);
+      await web.update({ port: 3 });
+    });
+
+    it('needs only the least permissions, and does not open what an operator has closed', async () => {
+      await using operator = await byHand();
+      const idOf = (user: string) =>
+        `${user}:${createHash('sha1').update(`${user}:secret`).digest('base64')}`;
+      const [read, create] = [1, 4];
+      const acl = [
+        { permissions: read | create, scheme: 'digest', id: idOf('shop') },
+        { permissions: read, scheme: 'digest', id: idOf('reader') },
+      ];
+      const open = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
+      for (const path of ['/least', '/least/services', '/least/curator', '/closed']) {
+        await operator.connection.ask('create', (body) =>
+          writeAcl(body.text(path).text(''), path === '/least' ? open : acl).int(0),
+        );
+      }
+      for (const root of ['least', 'closed']) {
+        await using shop = await logIn(root, 'shop', 'secret');
+        await using reader = await logIn(root, 'reader', 'secret');
+        const web = await shop.register('web', { port: 1 });
+        await resolved(reader, 'web', 1);
+        await expect(reader.register('other', { port: 2 })).rejects.toThrow('noAuth');
+        await web.deregister();
+        await resolved(reader, 'web', 0);
+      }
+    });
+
     it('reports a refused request, and uses the next server', async () => {
       const { a } = registries();
       const nobody = connectZooKeeper({ servers: '127.0.0.1:1', connectTimeoutMs: 300 });
@@ -216,10 +287,16 @@ function below(root: string) {
   } as const;
 }
 
+function logIn(root: string, user: string, password: string | (() => string), more = {}) {
+  const { name: _name, ...options } = below(root);
+  return connectZooKeeper({ ...options, ttlMs: 10_000, user, password, ...more });
+}
+
 /** A connection for what somebody else does. */
 async function byHand() {
   const servers = [{ host: '127.0.0.1', port: zooKeeper.port }];
-  const client = new ZkClient({ servers, tls: undefined, login: undefined, timeoutMs: 10_000 });
+  const credentials = await CredentialSource.open({}, resolveServerOptions({ logger: false }));
+  const client = new ZkClient({ servers, credentials, timeoutMs: 10_000 });
   const connection = await client.connect(new AbortController().signal);
   return { connection, [Symbol.asyncDispose]: () => client.close() };
 }

@@ -29,6 +29,7 @@ interface Answer {
     readonly lease?: string;
   }[];
   readonly token?: string;
+  readonly alarms?: readonly object[];
 }
 
 const root = { name: 'root', password: 'root' };
@@ -37,7 +38,10 @@ export class EtcdServer implements AsyncDisposable {
   readonly port: number;
   readonly #peerPort: number;
   readonly #folder: string;
-  readonly #agent = new Agent({ connect: { ca: certificates.ca }, connections: 8 });
+  readonly #agent = new Agent({
+    connect: { ca: certificates.ca, ...certificates.client },
+    connections: 8,
+  });
   #child: Child | undefined;
   #token = '';
 
@@ -62,8 +66,8 @@ export class EtcdServer implements AsyncDisposable {
     return this.#folder;
   }
 
-  /** Starts it with nothing in it, unless `keepData`, and resolves when it has its users. */
-  async start({ keepData = false } = {}): Promise<void> {
+  /** Starts it with nothing in it, unless `keepData`, and resolves when it has its users. `flags` are further flags. */
+  async start({ keepData = false, hasUsers = true, flags = {} } = {}): Promise<void> {
     if (!keepData) await rm(this.#folder, { recursive: true, force: true });
     const client = `https://${ip}:${this.port}`;
     const peer = `http://${ip}:${this.#peerPort}`;
@@ -82,6 +86,7 @@ export class EtcdServer implements AsyncDisposable {
         'initial-cluster': `default=${peer}`,
         'cert-file': tlsFile('server'),
         'key-file': tlsFile('server-key'),
+        ...flags,
       }).map(([name, value]) => `--${name}=${value}`),
     });
     this.#child = child;
@@ -97,13 +102,22 @@ export class EtcdServer implements AsyncDisposable {
       },
       { describe: 'etcd has a leader', deadlineMs: 60_000 },
     );
-    if (!keepData) await this.#addUsers();
+    if (keepData || !hasUsers) return;
+    await this.addUsers();
+    await this.logIn();
   }
 
   /** Gets a new token of root. */
   async logIn(): Promise<void> {
     this.#token = '';
     this.#token = (await this.ask('auth/authenticate', root)).json.token ?? '';
+  }
+
+  /** Ends the alarm with which a full etcd refuses writes. */
+  async disarm(): Promise<void> {
+    const { alarms = [] } = (await this.ask('maintenance/alarm', { action: 'GET' })).json;
+    for (const alarm of alarms)
+      await this.ask('maintenance/alarm', { ...alarm, action: 'DEACTIVATE' });
   }
 
   /** Ends it at once. */
@@ -158,7 +172,7 @@ export class EtcdServer implements AsyncDisposable {
     await rm(this.#folder, { recursive: true, force: true });
   }
 
-  async #addUsers(): Promise<void> {
+  async addUsers(): Promise<void> {
     const { user: name, password } = etcdLogin;
     const perm = {
       permType: 'READWRITE',
@@ -178,7 +192,6 @@ export class EtcdServer implements AsyncDisposable {
       const { status, json } = await this.ask(method, body);
       if (status !== 200) throw new Error(`${method}: ${JSON.stringify(json)}`);
     }
-    await this.logIn();
   }
 }
 

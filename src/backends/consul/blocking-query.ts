@@ -22,7 +22,7 @@ export interface BlockingQuery {
 /** Repeats the query until `ask` or `pause` rejects. */
 export async function followQuery({ ask, take, now, pause }: BlockingQuery): Promise<never> {
   let index = 0;
-  let last = 0;
+  let last = { index: 0, text: '' };
   /**
    * The clock of the rate limiter. Each response moves this clock forward by `pacedMs`. The loop pauses when this clock
    * is more than `answersAtOnceMax * pacedMs` ahead of the real time.
@@ -30,10 +30,12 @@ export async function followQuery({ ask, take, now, pause }: BlockingQuery): Pro
   let dueAt = now();
   for (;;) {
     const answer = await ask(index);
-    const isBack = answer.index < last;
-    if (index === 0 || answer.index !== last) take(answer, isBack);
+    const isBack = answer.index < last.index;
+    // A change of the token's permissions changes the data, but not the index.
+    if (index === 0 || answer.index !== last.index || answer.text !== last.text)
+      take(answer, isBack);
     index = index > 0 && isBack ? 0 : Math.max(1, answer.index);
-    last = answer.index;
+    last = answer;
     dueAt = Math.max(dueAt, now()) + pacedMs;
     const aheadMs = dueAt - now() - answersAtOnceMax * pacedMs;
     if (aheadMs > 0) await pause(aheadMs);

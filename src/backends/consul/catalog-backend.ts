@@ -4,9 +4,9 @@
  * {@link ConsulBackend} to read services.
  */
 
-import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
+import type { Backend, Entry, RequestListener, Sink, Wanted } from '../backend.ts';
 import { objectOf } from '../entry-json.ts';
-import { jsonOf } from '../http-servers.ts';
+import { jsonOf } from '../http-answers.ts';
 import { isWrittenCheck, straysOf, wrongEntries } from './consul-audit.ts';
 import type { Found, ServiceCheck } from './consul-audit.ts';
 import type { ConsulBackend } from './consul-backend.ts';
@@ -63,8 +63,8 @@ export class CatalogBackend implements Backend {
     return Promise.resolve(this.#owner.ip);
   }
 
-  onAnswer(listener: () => void): void {
-    this.#client.onAnswer(listener);
+  listen(listener: RequestListener): void {
+    this.#client.listen(listener);
   }
 
   follow(sink: Sink, signal: AbortSignal): Promise<void> {

@@ -2,7 +2,7 @@
 
 import type { Entry, Sink } from '../backend.ts';
 import { isPort } from '../entry-json.ts';
-import { firstLine, jsonOf, TooLargeError } from '../http-servers.ts';
+import { firstLine, jsonOf, TooLargeError } from '../http-answers.ts';
 import { reasonOf } from '../../model/check-result.ts';
 import { followQuery } from './blocking-query.ts';
 import { refusal } from './consul-client.ts';
@@ -32,6 +32,7 @@ class NameError extends Error {}
 
 export class CatalogQueries {
   readonly #options: CatalogQueryOptions;
+  #hasSeenNodes = false;
 
   constructor(options: CatalogQueryOptions) {
     this.#options = options;
@@ -56,7 +57,7 @@ export class CatalogQueries {
   async followService(name: string, signal: AbortSignal, read: () => void): Promise<never> {
     for (;;) {
       await this.follow(serviceQuery(name), signal, (instances) => {
-        this.#report(name, instances);
+        this.report(name, instances);
         read();
       }).catch((error: unknown) => this.#skip(name, error));
       read();
@@ -75,11 +76,23 @@ export class CatalogQueries {
   ): Promise<ReadonlySet<string>> {
     try {
       const { text } = await this.#ask(serviceQuery(name), 0, signal);
-      if (isWanted()) return this.#report(name, jsonOf(text));
+      if (isWanted()) return this.report(name, jsonOf(text));
     } catch (error) {
       this.#skip(name, error);
     }
     return new Set();
+  }
+
+  /** Warns if the token may read no node. Consul then refuses nothing, but hides all instances. Never rejects. */
+  async explainEmptiness(signal: AbortSignal): Promise<void> {
+    if (this.#hasSeenNodes) return;
+    const nodes = await this.#ask({ path: ['catalog', 'nodes'] }, 0, signal).catch(() => undefined);
+    // A datacenter has at least the nodes of its servers.
+    if (nodes?.text.trim() !== '[]') return;
+    this.#options.sink.warn(
+      'Consul hides all instances from this registry',
+      'it has no token with node:read',
+    );
   }
 
   async #ask({ path, query }: Query, index: number, signal: AbortSignal): Promise<ConsulAnswer> {
@@ -106,7 +119,8 @@ export class CatalogQueries {
     sink.service(name, new Map());
   }
 
-  #report(name: string, instances: unknown): ReadonlySet<string> {
+  /** Passes the instances of a service to `sink`, and returns the names of their nodes. */
+  report(name: string, instances: unknown): ReadonlySet<string> {
     const { sink } = this.#options;
     const entries = new Map<string, Entry>();
     const nodes = new Set<string>();
@@ -120,6 +134,7 @@ export class CatalogQueries {
         sink.unreadable(name, reasonOf(error));
       }
     }
+    this.#hasSeenNodes ||= nodes.size > 0;
     sink.service(name, entries);
     return nodes;
   }

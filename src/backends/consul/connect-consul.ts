@@ -2,6 +2,8 @@
 
 import { filter, firstValueFrom } from 'rxjs';
 
+import { CredentialSource } from '../credentials.ts';
+import type { Renewable } from '../credentials.ts';
 import { openServerRegistry } from '../server-registry.ts';
 import { resolveServerOptions, serverRegistryOptions } from '../server-options.ts';
 import type { ServerRegistryOptions } from '../server-options.ts';
@@ -37,7 +39,7 @@ export interface ConsulOptions extends ServerRegistryOptions {
   readonly datacenter?: string;
   /**
    * The maximum number of connections for watching services. If there are enough connections, each service gets its own
-   * connection. Otherwise all services share the connections. Default 8.
+   * connection. Otherwise one query watches them all. Default 8.
    */
   readonly connectionsMax?: number;
 }
@@ -64,17 +66,18 @@ export const consulDefaults = Object.freeze({ url: 'http://127.0.0.1:8500', conn
  * await registry.serve('web', server.listen(8080));
  * ```
  */
-export async function connectConsul(options: ConsulOptions = {}): Promise<RegistryWithPartitions> {
+export async function connectConsul(
+  options: Renewable<ConsulOptions> = {},
+): Promise<RegistryWithPartitions> {
   refuseUnknown('', options, [...serverRegistryOptions, ...consulOptions]);
   const { node } = options;
   const owner = node === undefined ? undefined : ownerOf(node);
   const resolved = resolveServerOptions({ ...(owner && { name: owner.name }), ...options });
   const { url, connectionsMax } = { ...consulDefaults, ...options };
-  const { token, datacenter } = options;
+  const { datacenter } = options;
   const client = new ConsulClient({
     urls: parseUrls(url, consulDefaults.url),
-    token: parseToken(token),
-    tls: resolved.tls,
+    credentials: await CredentialSource.open(options, resolved),
   });
   const agent = new ConsulBackend(client, {
     ttlMs: resolved.ttlMs,
@@ -111,12 +114,4 @@ async function closeWith(node: FolkmootNode, registry: Registry, log: NodeLogger
   } catch (error) {
     log.warn({ err: error }, 'the services of a node that leaves could not be deregistered');
   }
-}
-
-/** Trims the token, because a token from a file often ends with a line break. */
-function parseToken(value: unknown): string | undefined {
-  const token = typeof value === 'string' ? value.trim() : value;
-  if (token === undefined) return undefined;
-  if (typeof token === 'string' && /^[\x21-\x7e]+$/.test(token)) return token;
-  throw optionError('token', '(hidden)', 'Give the SecretID of an ACL token.');
 }

@@ -6,7 +6,7 @@
 import { setTimeout as pauseFor } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 
-import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
+import type { Backend, Entry, RequestListener, Sink, Wanted } from '../backend.ts';
 import { objectOf } from '../entry-json.ts';
 import { requestTimeoutMs } from '../http-servers.ts';
 import { requestTimeoutMsOf } from '../server-options.ts';
@@ -32,13 +32,18 @@ export interface ConsulBackendOptions {
   readonly connectionsMax: number;
 }
 
+interface Registered extends ConsulRegistration {
+  /** The agent writes all later changes to the catalog with this token, so a new token needs a new registration. */
+  readonly token: string | undefined;
+}
+
 export class ConsulBackend implements Backend {
   readonly product = 'Consul';
   readonly renewMs: number;
   readonly #client: ConsulClient;
   readonly #options: ConsulBackendOptions;
   /** The registrations that the Consul agent is known to have, keyed by each service's id in Consul. */
-  readonly #registered = new Map<string, ConsulRegistration>();
+  readonly #registered = new Map<string, Registered>();
   /** Whether this backend has written anything yet. Before the first write, there is nothing to audit. */
   #hasWritten = false;
   /**
@@ -62,8 +67,8 @@ export class ConsulBackend implements Backend {
     return isLoopback(local) ? agentAddress(this.#client, signal) : local;
   }
 
-  onAnswer(listener: () => void): void {
-    this.#client.onAnswer(listener);
+  listen(listener: RequestListener): void {
+    this.#client.listen(listener);
   }
 
   follow(sink: Sink, signal: AbortSignal): Promise<void> {
@@ -92,28 +97,26 @@ export class ConsulBackend implements Backend {
     const registration = toConsul(entry, this.#options.ttlMs);
     const { id } = registration;
     const before = this.#registered.get(id);
-    const isSame = before !== undefined && isSameButForResults(before, registration);
+    const { token } = this.#client;
+    const isSame =
+      before !== undefined && before.token === token && isSameButForResults(before, registration);
     if (!isSame || !(await this.#report(registration, before, signal))) {
       // Clear the cached registration first. If the request fails, the agent might have the old or the new version.
       this.#registered.delete(id);
-      await this.#register(registration, entry.node, signal);
+      await this.#register(registration, signal);
       // If a check already exists, Consul ignores the status in the registration. So send all check results separately.
       await this.#report(registration, undefined, signal);
     }
-    this.#registered.set(id, registration);
+    this.#registered.set(id, { ...registration, token });
   }
 
   /**
    * Registers a service, and removes the checks that it no longer has. Consul's `replace-existing-checks` would also
    * remove an operator's checks, and so end the operator's maintenance.
    */
-  async #register(
-    registration: ConsulRegistration,
-    node: string,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #register(registration: ConsulRegistration, signal: AbortSignal): Promise<void> {
     const { id } = registration;
-    const all = (await this.#readOwn('checks', node, signal)) as readonly ServiceCheck[];
+    const all = (await this.#readOwn('checks', id, signal)) as readonly ServiceCheck[];
     const found = all.filter(({ ServiceID }) => ServiceID === id);
     const body = { ...registration.body, Checks: checksToWrite(registration, found) };
     await this.#client.ask({ method: 'PUT', path: ['agent', 'service', 'register'], body }, signal);
@@ -129,19 +132,28 @@ export class ConsulBackend implements Backend {
     );
   }
 
-  /** Reads the agent's services or checks that belong to the registry `node`. The result can include others too. */
-  async #readOwn(list: 'services' | 'checks', node: string, signal: AbortSignal): Promise<unknown> {
-    // To shrink the response, ask only for ids that contain `part`, a suffix of the registry's name. Escaping never
-    // changes that suffix.
-    const part = /[\w-]+$/.exec(node)?.[0];
-    const query = { filter: part && `"${part}/" in ${list === 'services' ? 'ID' : 'ServiceID'}` };
+  /** Reads the agent's services or checks whose service id starts with `prefix`. The result can include others too. */
+  async #readOwn(
+    list: 'services' | 'checks',
+    prefix: string,
+    signal: AbortSignal,
+  ): Promise<unknown> {
+    // To shrink the response, ask only for ids that contain `part`, which escaping never changes.
+    const part = /[\w-]+\/?[\w-]*$/.exec(prefix)?.[0];
+    const query = { filter: part && `"${part}" in ${list === 'services' ? 'ID' : 'ServiceID'}` };
     return Object.values(
       objectOf(await this.#client.read({ path: ['agent', list], query }, signal)),
     );
   }
 
-  remove(entry: Entry, signal: AbortSignal): Promise<void> {
-    return this.#deregister(serviceId(entry), signal);
+  async remove(entry: Entry, signal: AbortSignal): Promise<void> {
+    const id = serviceId(entry);
+    const registered = this.#registered.get(id);
+    await this.#client.refreshToken();
+    // With a revoked token, the agent could never delete the service from the catalog.
+    if (registered && registered.token !== this.#client.token)
+      await this.#register(registered, signal);
+    await this.#deregister(id, signal);
   }
 
   async #deregister(id: string, signal: AbortSignal): Promise<void> {
@@ -151,7 +163,7 @@ export class ConsulBackend implements Backend {
   }
 
   async demandLeader(signal: AbortSignal): Promise<void> {
-    const leader = await this.#client.read({ path: ['status', 'leader'] }, signal);
+    const leader = await this.#client.read({ path: ['status', 'leader'], isForAny: true }, signal);
     if (leader === '') throw new Error('the cluster has no leader');
   }
 
@@ -165,9 +177,10 @@ export class ConsulBackend implements Backend {
       entries.map(async (entry) => {
         const id = serviceId(entry);
         const path = ['agent', 'check', 'pass', aliveCheckId(id)];
-        if (await this.#client.askIfKnown({ method: 'PUT', path, timeoutMs }, signal)) return [];
-        this.#registered.delete(id);
-        return [entry];
+        const isKnown = await this.#client.askIfKnown({ method: 'PUT', path, timeoutMs }, signal);
+        if (!isKnown) this.#registered.delete(id);
+        const { token } = this.#registered.get(id) ?? this.#client;
+        return isKnown && token === this.#client.token ? [] : [entry];
       }),
     );
     return gone.flat();
@@ -176,8 +189,11 @@ export class ConsulBackend implements Backend {
   /** Compares `wanted` with the services in the local Consul agent. Syncing the catalog is the Consul agent's job. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
-    const services = await this.#readOwn('services', wanted.node, signal);
-    const found = { services, checks: await this.#readOwn('checks', wanted.node, signal) } as Found;
+    const services = await this.#readOwn('services', `${wanted.node}/`, signal);
+    const found = {
+      services,
+      checks: await this.#readOwn('checks', `${wanted.node}/`, signal),
+    } as Found;
     // Pass 0 as `ownedSince` to keep the services of earlier processes. Those services expire when their TTL ends.
     const sweep = straysOf(found, wanted, 0).map((id) => this.#deregister(id, signal));
     this.#sweep = Promise.allSettled(sweep);

@@ -1,15 +1,16 @@
 /** Sends requests to Consul's HTTP API. */
 
-import { firstLine, HttpServers, jsonOf } from '../http-servers.ts';
-import type { ServerAnswer } from '../http-servers.ts';
-import type { CheckTls } from '../../checks/check-spec.ts';
+import { firstLine, jsonOf } from '../http-answers.ts';
+import { HttpServers } from '../http-servers.ts';
+import type { ServerAnswer } from '../http-answers.ts';
+import type { RequestListener } from '../backend.ts';
+import type { CredentialSource } from '../credentials.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { isRoutable } from './consul-ids.ts';
 
 export interface ConsulClientOptions {
   readonly urls: readonly URL[];
-  readonly token: string | undefined;
-  readonly tls: CheckTls | undefined;
+  readonly credentials: CredentialSource;
 }
 
 export interface ConsulRequest {
@@ -21,6 +22,7 @@ export interface ConsulRequest {
   /** The maximum time that Consul may wait for a change before it answers a blocking query. */
   readonly waitMs?: number;
   readonly timeoutMs?: number;
+  readonly isForAny?: boolean;
 }
 
 export interface ConsulAnswer {
@@ -37,12 +39,22 @@ export interface ConsulAnswer {
 const promptConnectionsMax = 4;
 
 export class ConsulClient {
-  readonly #token: string | undefined;
+  readonly #credentials: CredentialSource;
   readonly #servers: HttpServers;
 
-  constructor({ urls, token, tls }: ConsulClientOptions) {
-    this.#token = token;
-    this.#servers = new HttpServers({ urls, tls, promptConnectionsMax });
+  constructor({ urls, credentials }: ConsulClientOptions) {
+    this.#credentials = credentials;
+    const headersOf = (url: URL): Record<string, string> => this.#headers(url);
+    this.#servers = new HttpServers({ urls, credentials, headersOf, promptConnectionsMax });
+  }
+
+  get token(): string | undefined {
+    return this.#credentials.latest.token;
+  }
+
+  /** Asks the source of the token now, instead of trusting its last result. */
+  async refreshToken(): Promise<void> {
+    await this.#credentials.hasReplaced(this.#credentials.latest);
   }
 
   /** The local address of the most recent connection. */
@@ -66,17 +78,19 @@ export class ConsulClient {
    * unavailable: status 429 (too many requests or connections) or 5xx (no reachable leader).
    */
   async send(request: ConsulRequest, signal: AbortSignal): Promise<ConsulAnswer> {
-    const { method = 'GET', path, query, body, waitMs, timeoutMs } = request;
+    const { method = 'GET', path, body, ...rest } = request;
     const sent = {
+      ...rest,
       method,
       path: `/v1/${path.map(encodeURIComponent).join('/')}`,
-      headers: this.#headers(this.#servers.url),
-      ...(query !== undefined && { query }),
       ...(body !== undefined && { body: JSON.stringify(body) }),
-      ...(waitMs !== undefined && { waitMs }),
-      ...(timeoutMs !== undefined && { timeoutMs }),
     };
-    const { status, headers, text } = await this.#servers.send(sent, signal, isServed);
+    const used = await this.#credentials.current();
+    let answer = await this.#servers.send(sent, signal, isServed);
+    if (answer.status === 403 && (await this.#credentials.hasReplaced(used))) {
+      answer = await this.#servers.send(sent, signal, isServed);
+    }
+    const { status, headers, text } = answer;
     const index = Number(headers['x-consul-index'] ?? 0);
     return { status, index: Number.isSafeInteger(index) && index > 0 ? index : 0, text };
   }
@@ -93,8 +107,8 @@ export class ConsulClient {
     return jsonOf((await this.ask(request, signal)).text);
   }
 
-  onAnswer(listener: () => void): void {
-    this.#servers.answered = listener;
+  listen(listener: RequestListener): void {
+    this.#servers.listener = listener;
   }
 
   close(): void {
@@ -104,7 +118,7 @@ export class ConsulClient {
   #headers({ username, password }: URL): Record<string, string> {
     const user = `${decodeURIComponent(username)}:${decodeURIComponent(password)}`;
     return {
-      ...(this.#token !== undefined && { 'X-Consul-Token': this.#token }),
+      ...(this.token !== undefined && { 'X-Consul-Token': this.token }),
       ...(user !== ':' && { Authorization: `Basic ${Buffer.from(user).toString('base64')}` }),
     };
   }

@@ -3,3 +3,4 @@
 export { connectConsul, consulDefaults } from './connect-consul.ts';
 export type { ConsulOptions } from './connect-consul.ts';
 export type { ServerRegistryOptions } from '../server-options.ts';
+export type { Renewable } from '../credentials.ts';

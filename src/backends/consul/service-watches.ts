@@ -1,13 +1,20 @@
 /**
  * Watches the services of a datacenter. One blocking query watches the list of service names. Each service also gets
- * its own blocking query. If there are more services than connections, one {@link SharedWatch} watches all services
- * instead.
+ * its own blocking query. If there are more services than connections, one query for the node dump replaces them all.
+ * Where that does not pay or does not work, a {@link SharedWatch} does.
  */
 
+import { RateLimitError } from '../connection-error.ts';
+import { reasonOf } from '../../model/check-result.ts';
+import { nameKey } from '../../model/service.ts';
 import { CatalogQueries } from './catalog-queries.ts';
 import type { CatalogQueryOptions } from './catalog-queries.ts';
 import { isRoutable } from './consul-ids.ts';
+import { instancesIn, nodeDumpQuery } from './node-dump.ts';
 import { SharedWatch } from './shared-watch.ts';
+
+/** A registry that follows a smaller share of the services reads them one by one, which takes far fewer bytes. */
+const dumpShareMin = 0.1;
 
 export interface ServiceWatchOptions extends CatalogQueryOptions {
   readonly signal: AbortSignal;
@@ -27,6 +34,9 @@ export class ServiceWatches {
   /** The services that still wait for their first read. The initial load is complete when this set becomes empty. */
   #unread: Set<string> | undefined;
   #isCurrent = false;
+  /** Ends the query for the list of services. */
+  #listing = new AbortController();
+  #hasTriedDump = false;
   #skipped: ReadonlySet<string> = new Set();
 
   constructor(options: ServiceWatchOptions) {
@@ -35,13 +45,72 @@ export class ServiceWatches {
   }
 
   start(): void {
-    const { services, connectionsMax, signal, failed } = this.#options;
-    signal.addEventListener('abort', () => this.#stopBut(new Set()));
-    if (services !== undefined && services.length <= connectionsMax) return this.#follow(services);
-    // Watch Consul's service list even if the user has named the services. Every registration in Consul wakes the watch
-    // on that list. `SharedWatch` needs this wake-up to know when to read the services again.
-    const take = (all: unknown): void => this.#follow(services ?? Object.keys(all as object));
-    this.#queries.follow({ path: ['catalog', 'services'] }, signal, take).catch(failed);
+    const { services, connectionsMax, signal } = this.#options;
+    signal.addEventListener('abort', () => this.#stop());
+    if (services !== undefined && services.length <= connectionsMax) this.#follow(services);
+    else this.#followList();
+  }
+
+  #stop(): void {
+    this.#listing.abort();
+    this.#stopBut(new Set());
+  }
+
+  /** Every registration wakes this query. `SharedWatch` needs that even if the user has named the services. */
+  #followList(): void {
+    const { services, connectionsMax, failed } = this.#options;
+    const { signal } = (this.#listing = new AbortController());
+    const take = (list: unknown): void => {
+      const all = Object.keys(list as object);
+      const { length } = services ?? all;
+      const isMany = length > connectionsMax && length >= dumpShareMin * all.length;
+      if (isMany && !this.#hasTriedDump && this.#shared === undefined)
+        this.#followDump().catch(failed);
+      else this.#follow(services ?? all);
+    };
+    this.#queries
+      .follow({ path: ['catalog', 'services'] }, signal, take)
+      .catch((error: unknown) => {
+        if (!signal.aborted) failed(error);
+      });
+  }
+
+  async #followDump(): Promise<void> {
+    const { sink, signal } = this.#options;
+    this.#hasTriedDump = true;
+    this.#stop();
+    let texts: ReadonlyMap<string, string> | undefined;
+    try {
+      await this.#queries.follow(nodeDumpQuery, signal, (dump) => {
+        texts = this.#takeDump(dump, texts);
+      });
+    } catch (error) {
+      if (texts !== undefined || signal.aborted || error instanceof RateLimitError) throw error;
+      sink.warn(
+        'the services cannot be read at once, so each change costs many reads',
+        reasonOf(error),
+      );
+      this.#followList();
+    }
+  }
+
+  /** Reports the services whose JSON differs from `before`, and returns the JSON of each service. */
+  #takeDump(
+    dump: unknown,
+    before: ReadonlyMap<string, string> | undefined,
+  ): ReadonlyMap<string, string> {
+    const { sink, services } = this.#options;
+    const found = instancesIn(dump);
+    const names = this.#readable(services ?? [...found.keys()]);
+    const texts = new Map<string, string>();
+    sink.services(names);
+    for (const name of names) {
+      const instances = found.get(nameKey(name)) ?? [];
+      texts.set(name, JSON.stringify(instances));
+      if (texts.get(name) !== before?.get(name)) this.#queries.report(name, instances);
+    }
+    this.#complete();
+    return texts;
   }
 
   #follow(all: readonly string[]): void {
@@ -101,8 +170,13 @@ export class ServiceWatches {
 
   #read(names: readonly string[]): void {
     for (const name of names) this.#unread?.delete(name);
-    if (this.#isCurrent || this.#unread?.size !== 0) return;
+    if (this.#unread?.size === 0) this.#complete();
+  }
+
+  #complete(): void {
+    const { sink, signal, failed } = this.#options;
+    if (this.#isCurrent) return;
     this.#isCurrent = true;
-    this.#options.sink.current();
+    this.#queries.explainEmptiness(signal).then(() => sink.current(), failed);
   }
 }

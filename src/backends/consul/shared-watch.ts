@@ -1,10 +1,10 @@
 /**
- * Watches services when there are more services than connections. One blocking query watches all health checks. When a
- * check changes, its service is read again at once. For other changes, such as a new port, Consul does not say which
- * service changed. So after any registration in Consul, all services are read again, at a limited rate.
+ * Watches more services than there are connections, with Consul's documented endpoints only. One blocking query watches
+ * all health checks. When a check changes, its service is read again at once. For other changes, such as a new port,
+ * Consul does not say which service changed. So after any registration, all services are read again, at a limited rate.
  */
 
-import { TooLargeError } from '../http-servers.ts';
+import { TooLargeError } from '../http-answers.ts';
 import { nameKey } from '../../model/service.ts';
 import { pacedMs } from './blocking-query.ts';
 import { waitMs } from './catalog-queries.ts';

@@ -1,5 +1,7 @@
 /** Validates the options and opens a registry on etcd. */
 
+import { CredentialSource } from '../credentials.ts';
+import type { Renewable } from '../credentials.ts';
 import { openServerRegistry } from '../server-registry.ts';
 import {
   requestTimeoutMsOf,
@@ -7,7 +9,7 @@ import {
   serverRegistryOptions,
 } from '../server-options.ts';
 import type { ServerRegistryOptions } from '../server-options.ts';
-import { parseLogin, parseUrls } from '../access-options.ts';
+import { parseUrls } from '../access-options.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
 import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
 import { EtcdBackend } from './etcd-backend.ts';
@@ -55,11 +57,12 @@ export const etcdDefaults = Object.freeze({
  * await registry.serve('web', server.listen(8080));
  * ```
  */
-export async function connectEtcd(options: EtcdOptions = {}): Promise<RegistryWithPartitions> {
+export async function connectEtcd(
+  options: Renewable<EtcdOptions> = {},
+): Promise<RegistryWithPartitions> {
   refuseUnknown('', options, [...serverRegistryOptions, ...etcdOptions]);
   const resolved = resolveServerOptions(options);
   const { url, prefix, grpcPrefix } = { ...etcdDefaults, ...options };
-  const { user, password } = options;
   const prefixes = {
     services: parsePrefix('prefix', prefix),
     grpc: parsePrefix('grpcPrefix', grpcPrefix),
@@ -69,8 +72,7 @@ export async function connectEtcd(options: EtcdOptions = {}): Promise<RegistryWi
   }
   const client = new EtcdClient({
     urls: parseUrls(url, etcdDefaults.url),
-    tls: resolved.tls,
-    login: parseLogin(user, password),
+    credentials: await CredentialSource.open(options, resolved),
     timeoutMs: requestTimeoutMsOf(resolved.ttlMs),
   });
   const { ttlMs, services } = resolved;

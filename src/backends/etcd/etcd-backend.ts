@@ -1,6 +1,6 @@
 /** The backend for etcd. All entries of a registry share one lease, so they vanish when the lease expires. */
 
-import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
+import type { Backend, Entry, RequestListener, Sink, Wanted } from '../backend.ts';
 import { FullError } from '../connection-error.ts';
 import { isOfNewerProcess } from '../entry-json.ts';
 import { unbracketed } from '../../checks/tls-options.ts';
@@ -68,8 +68,8 @@ export class EtcdBackend implements Backend {
     return peer === undefined ? local : unbracketed(new URL(peer).hostname);
   }
 
-  onAnswer(listener: () => void): void {
-    this.#client.onAnswer(listener);
+  listen(listener: RequestListener): void {
+    this.#client.listen(listener);
   }
 
   follow(sink: Sink, signal: AbortSignal): Promise<void> {

@@ -5,16 +5,18 @@
 
 import type { Login } from '../access-options.ts';
 import { FullError } from '../connection-error.ts';
-import { firstLine, HttpServers, jsonOf } from '../http-servers.ts';
-import type { ServerAnswer, HttpRequest } from '../http-servers.ts';
+import { firstLine, jsonOf } from '../http-answers.ts';
+import { HttpServers } from '../http-servers.ts';
+import type { ServerAnswer } from '../http-answers.ts';
+import type { HttpRequest } from '../http-servers.ts';
 import { objectOf, parseJson } from '../entry-json.ts';
-import type { CheckTls } from '../../checks/check-spec.ts';
+import type { RequestListener } from '../backend.ts';
+import type { Credentials, CredentialSource } from '../credentials.ts';
 import { FolkmootError } from '../../model/error.ts';
 
 export interface EtcdClientOptions {
   readonly urls: readonly URL[];
-  readonly tls: CheckTls | undefined;
-  readonly login: Login | undefined;
+  readonly credentials: CredentialSource;
   readonly timeoutMs: number;
 }
 
@@ -58,9 +60,18 @@ const loginMs = 3_000;
 /** Maximum number of connections for non-blocking requests. */
 const promptConnectionsMax = 8;
 
+/** The methods with which a connection begins. It does no harm if several members carry them out. */
+const openingMethods: ReadonlySet<string> = new Set([
+  'auth/authenticate',
+  'kv/range',
+  'lease/keepalive',
+]);
+
 export class EtcdClient {
   readonly #servers: HttpServers;
-  readonly #login: Login | undefined;
+  readonly #credentials: CredentialSource;
+  /** The credentials that `#token` comes from. */
+  #used: Credentials | undefined;
   /**
    * The login token, shared by concurrent requests. The client drops the token after a lost connection, because etcd
    * might have lost its data. The old token would then name a revision that etcd has not reached, and etcd would block
@@ -68,9 +79,9 @@ export class EtcdClient {
    */
   #token: Promise<string> | undefined;
 
-  constructor({ urls, tls, login, timeoutMs }: EtcdClientOptions) {
-    this.#servers = new HttpServers({ urls, tls, timeoutMs, promptConnectionsMax });
-    this.#login = login;
+  constructor({ urls, credentials, timeoutMs }: EtcdClientOptions) {
+    this.#servers = new HttpServers({ urls, credentials, timeoutMs, promptConnectionsMax });
+    this.#credentials = credentials;
   }
 
   /** The local address of the most recent connection. */
@@ -91,7 +102,8 @@ export class EtcdClient {
 
   /** Like `ask`, but returns the raw response, even for a refusal. */
   async send(method: string, body: object, signal: AbortSignal): Promise<ServerAnswer> {
-    const token = this.#login === undefined ? undefined : this.#logIn(signal);
+    await this.#credentials.current();
+    const token = this.#logIn(signal);
     const answer = await this.#send(method, body, signal, await token);
     if (token === undefined || !isOldToken(answer)) return answer;
     if (this.#token === token) this.#token = undefined;
@@ -109,7 +121,7 @@ export class EtcdClient {
    * @throws the same errors as `ask`.
    */
   async *watch(watch: object, signal: AbortSignal): AsyncGenerator<WatchAnswer> {
-    const token = this.#login === undefined ? undefined : await this.#logIn(signal);
+    const token = await this.#logIn(signal);
     const body = JSON.stringify({ create_request: watch });
     const request = requestOf('watch', body, { 'Grpc-Metadata-hasleader': 'true' }, token);
     const failure = (answer: Answer): Error =>
@@ -126,8 +138,8 @@ export class EtcdClient {
     }
   }
 
-  onAnswer(listener: () => void): void {
-    this.#servers.answered = listener;
+  listen(listener: RequestListener): void {
+    this.#servers.listener = listener;
   }
 
   close(): void {
@@ -151,8 +163,11 @@ export class EtcdClient {
     );
   }
 
-  #logIn(signal: AbortSignal): Promise<string> {
-    if (this.#token !== undefined) return this.#token;
+  #logIn(signal: AbortSignal): Promise<string> | undefined {
+    const { latest } = this.#credentials;
+    if (latest.login === undefined) return undefined;
+    if (this.#token !== undefined && this.#used === latest) return this.#token;
+    this.#used = latest;
     const token = this.#authenticate(signal);
     this.#token = token;
     token.catch(() => {
@@ -161,16 +176,18 @@ export class EtcdClient {
     return token;
   }
 
-  async #authenticate(signal: AbortSignal): Promise<string> {
-    const { user: name, password } = this.#login as Login; // The cast is safe: only called if `#login` is set.
+  async #authenticate(signal: AbortSignal, isRepeat = false): Promise<string> {
+    const { latest } = this.#credentials;
+    const { user: name, password } = latest.login as Login; // `#logIn` has checked that there is one.
     const method = 'auth/authenticate';
     const request = requestOf(method, JSON.stringify({ name, password }), {}, undefined);
     const answer = await this.#servers.send({ ...request, waitMs: loginMs }, signal, isServed);
     // If etcd has authentication turned off, continue without a token, as etcd's own clients do. This lets operators
     // turn authentication on or off without restarting their programs.
     if (answer.text.includes('authentication is not enabled')) return '';
-    if (answer.status >= 300) throw refusal(method, answer);
-    return String(objectOf(parseJson(answer.text))['token']);
+    if (answer.status < 300) return String(objectOf(parseJson(answer.text))['token']);
+    if (isRepeat || !(await this.#credentials.hasReplaced(latest))) throw refusal(method, answer);
+    return this.#authenticate(signal, true);
   }
 }
 
@@ -181,7 +198,13 @@ function requestOf(
   token: string | undefined,
 ): HttpRequest {
   const access = token === undefined || token === '' ? {} : { Authorization: token };
-  return { method: 'POST', path: `/v3/${method}`, headers: { ...headers, ...access }, body };
+  return {
+    method: 'POST',
+    path: `/v3/${method}`,
+    headers: { ...headers, ...access },
+    body,
+    isForAny: openingMethods.has(method),
+  };
 }
 
 type Answer = Pick<ServerAnswer, 'status' | 'text'>;

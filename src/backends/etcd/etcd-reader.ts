@@ -4,7 +4,7 @@ import { setTimeout as pauseFor } from 'node:timers/promises';
 
 import type { Entry, Sink } from '../backend.ts';
 import { noInstanceReason } from '../entry-json.ts';
-import { TooLargeError } from '../http-servers.ts';
+import { TooLargeError } from '../http-answers.ts';
 import { pathNamesOf } from '../server-options.ts';
 import type { EtcdClient, KeyValue, WatchEvent } from './etcd-client.ts';
 import { after, rangeOf, textOf } from './etcd-keys.ts';

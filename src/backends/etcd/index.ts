@@ -3,3 +3,4 @@
 export { connectEtcd, etcdDefaults } from './connect-etcd.ts';
 export type { EtcdOptions } from './connect-etcd.ts';
 export type { ServerRegistryOptions } from '../server-options.ts';
+export type { Renewable } from '../credentials.ts';

@@ -1,113 +1,120 @@
 /** The table of server kinds, by URL scheme. Each entry says how to connect to that kind of server. */
 
-import { errorMessage } from '../../model/error-message.ts';
-import type { ServerRegistryOptions } from '../server-options.ts';
 import { connectConsul } from '../consul/connect-consul.ts';
+import type { Renewable } from '../credentials.ts';
 import { connectEtcd } from '../etcd/connect-etcd.ts';
-import { FolkmootError } from '../../model/error.ts';
-import type { Registry } from '../../registry/api.ts';
-import type { CheckTlsInput } from '../../registry/options/check-input.ts';
-import { readBytes } from '../../system/read-text.ts';
+import type { EtcdOptions } from '../etcd/connect-etcd.ts';
+import type { ServerRegistryOptions } from '../server-options.ts';
 import { connectZooKeeper } from '../zookeeper/connect-zookeeper.ts';
+import type { ConnectServer } from './server-side.ts';
+import { given } from './server-url.ts';
+import type { ServerUrl, UrlRules } from './server-url.ts';
 
-export type Variables = Readonly<Record<string, string | undefined>>;
-
-export interface ServerLocation {
-  /** The servers, each as `host:port`. */
-  readonly hosts: readonly string[];
-  readonly isTls: boolean;
-  readonly settings: ReadonlyMap<string, string>;
-}
-
-export interface ServerKind {
-  /** The default port. */
-  readonly port: number;
-  /** The query parameters that the URL may have, besides `tls`. */
-  readonly settings: readonly string[];
-  /** Connects to the server. Reads secrets from environment variables, such as `CONSUL_HTTP_TOKEN`. */
-  connect(
-    place: ServerLocation,
-    options: ServerRegistryOptions,
-    environment: Variables,
-  ): Promise<Registry>;
+interface ServerKind extends UrlRules {
+  /** @throws FolkmootError `ERR_OPTION`. */
+  prepare(url: ServerUrl): Promise<ConnectServer>;
 }
 
 export const servers: Readonly<Record<string, ServerKind>> = {
   consul: {
     port: 8500,
-    settings: ['dc'],
-    connect: (place, options, environment) => {
-      const datacenter = place.settings.get('dc');
-      const token = environment['CONSUL_HTTP_TOKEN'] ?? '';
-      return connectConsul({
-        ...options,
-        url: urlsOf(place),
-        ...tlsOf(environment, 'CONSUL_CACERT'),
-        ...(token !== '' && { token }),
-        ...(datacenter !== undefined && { datacenter }),
+    settings: ['dc', 'tokenFile', 'connectionsMax'],
+    variables: {
+      servers: 'CONSUL_HTTP_ADDR',
+      tls: 'CONSUL_HTTP_SSL',
+      verify: 'CONSUL_HTTP_SSL_VERIFY',
+      ca: 'CONSUL_CACERT',
+      caFolder: 'CONSUL_CAPATH',
+      cert: 'CONSUL_CLIENT_CERT',
+      key: 'CONSUL_CLIENT_KEY',
+      servername: 'CONSUL_TLS_SERVER_NAME',
+      token: 'CONSUL_HTTP_TOKEN',
+      tokenFile: 'CONSUL_HTTP_TOKEN_FILE',
+      basicAuth: 'CONSUL_HTTP_AUTH',
+    },
+    prepare: async (url) => {
+      const options = given({
+        ...(await commonOptions(url)),
+        url: httpUrls(url),
+        token:
+          (url.has('tokenFile') ? undefined : url.get('token')) ?? (await url.file('tokenFile')),
+        datacenter: url.get('dc'),
+        connectionsMax: url.number('connectionsMax'),
       });
+      return (more) => connectConsul({ ...options, ...more });
     },
   },
   etcd: {
     port: 2379,
-    settings: ['prefix', 'grpcPrefix'],
-    connect: (place, options, environment) => {
-      const { settings } = place;
-      const [prefix, grpcPrefix] = [settings.get('prefix'), settings.get('grpcPrefix')];
-      return connectEtcd({
-        ...options,
-        url: urlsOf(place),
-        ...tlsOf(environment, 'ETCDCTL_CACERT'),
-        ...loginOf(environment['ETCDCTL_USER'], environment['ETCDCTL_PASSWORD']),
-        ...(prefix !== undefined && { prefix }),
-        ...(grpcPrefix !== undefined && { grpcPrefix }),
+    isTlsByFiles: true,
+    settings: ['prefix', 'grpcPrefix', 'user', 'passwordFile'],
+    variables: {
+      servers: 'ETCDCTL_ENDPOINTS',
+      plain: 'ETCDCTL_INSECURE_TRANSPORT',
+      skipVerify: 'ETCDCTL_INSECURE_SKIP_TLS_VERIFY',
+      ca: 'ETCDCTL_CACERT',
+      cert: 'ETCDCTL_CERT',
+      key: 'ETCDCTL_KEY',
+      user: 'ETCDCTL_USER',
+      password: 'ETCDCTL_PASSWORD',
+    },
+    prepare: async (url) => {
+      const options = given({
+        ...(await commonOptions(url)),
+        ...(await loginOf(url)),
+        url: httpUrls(url),
+        prefix: url.get('prefix'),
+        grpcPrefix: url.get('grpcPrefix'),
       });
+      return (more) => connectEtcd({ ...options, ...more });
     },
   },
   zookeeper: {
     port: 2181,
-    settings: ['path', 'curatorPath'],
-    // ZooKeeper's CLI has no environment variables for secrets. So Folkmoot defines the `ZOOKEEPER_*` variables.
-    connect: ({ hosts, isTls, settings }, options, environment) => {
-      const [path, curatorPath] = [settings.get('path'), settings.get('curatorPath')];
-      return connectZooKeeper({
-        ...options,
-        servers: hosts,
-        ...(isTls && { tls: {}, ...tlsOf(environment, 'ZOOKEEPER_CACERT') }),
-        ...loginOf(environment['ZOOKEEPER_USER'], environment['ZOOKEEPER_PASSWORD']),
-        ...(path !== undefined && { path }),
-        ...(curatorPath !== undefined && { curatorPath }),
+    settings: ['path', 'curatorPath', 'user', 'passwordFile'],
+    // ZooKeeper's own tool has no such variables, so Folkmoot defines them.
+    variables: {
+      ca: 'ZOOKEEPER_CACERT',
+      cert: 'ZOOKEEPER_CERT',
+      key: 'ZOOKEEPER_KEY',
+      user: 'ZOOKEEPER_USER',
+      password: 'ZOOKEEPER_PASSWORD',
+      previousPassword: 'ZOOKEEPER_PREVIOUS_PASSWORD',
+    },
+    prepare: async (url) => {
+      const options = given({
+        ...(await commonOptions(url)),
+        ...(await loginOf(url)),
+        servers: url.hosts.join(',') + url.path,
+        previousPassword: url.get('previousPassword'),
+        path: url.get('path'),
+        curatorPath: url.get('curatorPath'),
       });
+      return (more) => connectZooKeeper({ ...options, ...more });
     },
   },
 };
 
-function urlsOf({ hosts, isTls }: ServerLocation): readonly string[] {
-  return hosts.map((host) => `http${isTls ? 's' : ''}://${host}`);
+async function commonOptions(url: ServerUrl): Promise<Renewable<ServerRegistryOptions>> {
+  return given({
+    tls: await url.tls(),
+    address: url.get('address'),
+    ttlMs: url.number('ttlMs'),
+    connectTimeoutMs: url.number('connectTimeoutMs'),
+  });
 }
 
-/** Builds the credentials for a server. As with `etcdctl`, `user` may have the form `name:password`. */
-function loginOf(
-  user = '',
-  password?: string,
-): { readonly user?: string; readonly password?: string } {
-  const [name = '', rest = ''] = user.split(/:(.*)/s);
-  return name === '' ? {} : { user: name, password: password ?? rest };
+function httpUrls(url: ServerUrl): readonly string[] {
+  const login = url.get('basicAuth')?.split(':').map(encodeURIComponent).join(':');
+  return url.hosts.map((host) => {
+    const authority = login === undefined || host.includes('@') ? host : `${login}@${host}`;
+    return `http${url.isTls ? 's' : ''}://${authority}${url.path}`;
+  });
 }
 
-/** Maximum size of a file of CA certificates: about four times an operating system's whole CA bundle. */
-export const caFileBytesMax = 1024 * 1024;
-
-/** Reads the CA certificate from a file. The environment variable `variable` holds the file's path. */
-function tlsOf(environment: Variables, variable: string): { readonly tls?: CheckTlsInput } {
-  const path = environment[variable] ?? '';
-  if (path === '') return {};
-  try {
-    return { tls: { ca: readBytes(path, caFileBytesMax) } };
-  } catch (cause) {
-    const reason = errorMessage(cause);
-    throw new FolkmootError('ERR_OPTION', `$${variable} cannot be read: ${reason}`, {
-      value: path,
-    });
-  }
+/** As with `etcdctl`, the user may have the form `name:password`. */
+async function loginOf(url: ServerUrl): Promise<Renewable<Pick<EtcdOptions, 'user' | 'password'>>> {
+  const [user = '', rest = ''] = (url.get('user') ?? '').split(/:(.*)/s);
+  if (user === '' && !url.has('passwordFile')) return {};
+  return { user, password: (await url.file('passwordFile')) ?? url.get('password') ?? rest };
 }

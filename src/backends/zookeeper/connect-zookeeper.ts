@@ -1,9 +1,11 @@
 /** Validates the options and opens a registry on ZooKeeper. */
 
+import type { Login } from '../access-options.ts';
+import { CredentialSource } from '../credentials.ts';
+import type { Renewable } from '../credentials.ts';
 import { openServerRegistry } from '../server-registry.ts';
 import { resolveServerOptions, serverRegistryOptions } from '../server-options.ts';
 import type { ServerRegistryOptions } from '../server-options.ts';
-import { parseLogin } from '../access-options.ts';
 import { privateAddress } from '../../node/joining/advertise.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
@@ -22,10 +24,12 @@ export interface ZooKeeperOptions extends ServerRegistryOptions {
   readonly servers?: string | readonly string[];
   /**
    * The user name for `digest` authentication. Requires `password`. If you set `user`, other users get read-only access
-   * to the paths that this registry creates.
+   * to the services that this registry creates.
    */
   readonly user?: string;
   readonly password?: string;
+  /** The password that `password` replaces. The registry gives the new one access to the services that it registers. */
+  readonly previousPassword?: string;
   /** The base path of the full service records. Default `'/folkmoot/services'`. */
   readonly path?: string;
   /** The base path of Curator's service discovery. Default `'/folkmoot/curator'`. */
@@ -36,6 +40,7 @@ const zooKeeperOptions = [
   'servers',
   'user',
   'password',
+  'previousPassword',
   'path',
   'curatorPath',
 ] as const satisfies readonly (keyof ZooKeeperOptions)[];
@@ -61,12 +66,11 @@ const defaultPort = 2_181;
  * ```
  */
 export async function connectZooKeeper(
-  options: ZooKeeperOptions = {},
+  options: Renewable<ZooKeeperOptions> = {},
 ): Promise<RegistryWithPartitions> {
   refuseUnknown('', options, [...serverRegistryOptions, ...zooKeeperOptions]);
   const resolved = resolveServerOptions(options);
   const { servers: input, path, curatorPath } = { ...zooKeeperDefaults, ...options };
-  const { user, password } = options;
   const { servers, chroot } = parseServers(input);
   const paths = {
     services: chroot + parsePath('path', path),
@@ -76,15 +80,26 @@ export async function connectZooKeeper(
   if (one.startsWith(other) || other.startsWith(one)) {
     throw optionError('curatorPath', curatorPath, 'Neither path may be inside the other.');
   }
+  const credentials = await CredentialSource.open(options, resolved);
   const client = new ZkClient({
     servers,
-    tls: resolved.tls,
-    login: parseLogin(user, password),
+    credentials,
+    previous: previousLogin(credentials.latest.login, options.previousPassword),
     timeoutMs: resolved.ttlMs,
   });
   const { services } = resolved;
   const backend = new ZooKeeperBackend(client, { paths, services, ownAddress });
   return openServerRegistry(backend, resolved);
+}
+
+function previousLogin(login: Login | undefined, password: unknown): Login | undefined {
+  if (password === undefined || password === '') return undefined;
+  if (login !== undefined && typeof password === 'string') return { ...login, password };
+  throw optionError(
+    'previousPassword',
+    '(hidden)',
+    'Give a string, together with user and password.',
+  );
 }
 
 /** Returns the private IP address that a gossip node would advertise, or 127.0.0.1 if the machine has none. */

@@ -3,3 +3,4 @@
 export { connectZooKeeper, zooKeeperDefaults } from './connect-zookeeper.ts';
 export type { ZooKeeperOptions } from './connect-zookeeper.ts';
 export type { ServerRegistryOptions } from '../server-options.ts';
+export type { Renewable } from '../credentials.ts';

@@ -3,8 +3,12 @@
  * that connection fails.
  */
 
+import { isDeepStrictEqual } from 'node:util';
+
 import type { Login } from '../access-options.ts';
-import type { CheckTls } from '../../checks/check-spec.ts';
+import type { RequestListener } from '../backend.ts';
+import type { CredentialSource } from '../credentials.ts';
+import { firstAnswer } from '../first-answer.ts';
 import { within } from '../../system/within.ts';
 import { ZkConnection } from './zk-connection.ts';
 import type { ZkSession } from './zk-connection.ts';
@@ -16,8 +20,9 @@ export interface ZkServer {
 
 export interface ZkClientOptions {
   readonly servers: readonly ZkServer[];
-  readonly tls: CheckTls | undefined;
-  readonly login: Login | undefined;
+  readonly credentials: CredentialSource;
+  /** The login that the one in `credentials` has replaced. */
+  readonly previous?: Login | undefined;
   /** The session timeout to ask the server for. */
   readonly timeoutMs: number;
 }
@@ -30,12 +35,16 @@ export class ZkClient {
   #session: ZkSession | undefined;
   #connection: ZkConnection | undefined;
   #opening: Promise<ZkConnection> | undefined;
-  #at = 0;
-  /** Called for each reply, on whichever connection. */
-  answered: (() => void) | undefined;
+  #server: ZkServer;
+  #logins: readonly Login[];
+  listener: RequestListener | undefined;
 
   constructor(options: ZkClientOptions) {
     this.#options = options;
+    this.#server = options.servers[0] as ZkServer; // The list is never empty.
+    this.#logins = [options.credentials.latest.login, options.previous].flatMap(
+      (login) => login ?? [],
+    );
   }
 
   /** The session timeout that the server has granted. */
@@ -43,8 +52,21 @@ export class ZkClient {
     return this.#session?.timeoutMs ?? this.#options.timeoutMs;
   }
 
-  get isSecured(): boolean {
-    return this.#options.login !== undefined;
+  /** The current login, if any, and then the previous one, to which znodes may still belong. */
+  get logins(): readonly Login[] {
+    return this.#logins;
+  }
+
+  /** Takes up new credentials. A connection cannot drop a login, so a new login resumes the session on a new one. */
+  async refresh(): Promise<void> {
+    const { login } = await this.#options.credentials.current();
+    const [current] = this.#logins;
+    if (login === undefined || current === undefined || isDeepStrictEqual(login, current)) return;
+    if (this.#opening !== undefined) return;
+    const connection = this.#connection;
+    this.#logins = [login, current];
+    this.#connection = undefined;
+    connection?.end(new Error('the login has changed'));
   }
 
   /** Returns the current connection, or opens a new one. */
@@ -66,19 +88,21 @@ export class ZkClient {
   }
 
   async #open(signal: AbortSignal): Promise<ZkConnection> {
-    const { servers, timeoutMs, tls, login } = this.#options;
-    const server = servers[this.#at] as ZkServer; // `#at` is always within the list, which is not empty.
-    const settings = { ...server, tls, login, timeoutMs };
+    // A session lives on one server at a time, so an attempt that is given up could take it from the winner.
+    const servers = this.#session === undefined ? this.#options.servers : [this.#server];
     try {
-      const connection =
-        (await ZkConnection.open({ ...settings, session: this.#session }, signal)) ??
-        (await ZkConnection.open({ ...settings, session: undefined }, signal));
-      if (connection === undefined) throw new Error('the server refused a new session');
+      const [server, connection] = await firstAnswer(servers, this.#server, signal, (at, ended) =>
+        this.#openAt(at, ended).catch((error: unknown) => {
+          if (!ended.aborted) this.listener?.failed(error);
+          throw error;
+        }),
+      );
+      this.#server = server;
       this.#session = connection.session;
       this.#connection = connection;
-      connection.answered = () => this.answered?.();
-      // When the connection ends, switch to the next server, because this server may have lost its quorum.
-      connection.ended.catch(() => this.#useNext());
+      connection.answered = () => this.listener?.answered();
+      // When the connection is lost, switch to the next server, because this server may have lost its quorum.
+      connection.ended.catch(() => this.#connection === connection && this.#useNext());
       return connection;
     } catch (error) {
       this.#useNext();
@@ -86,7 +110,18 @@ export class ZkClient {
     }
   }
 
+  async #openAt(server: ZkServer, signal: AbortSignal): Promise<ZkConnection> {
+    const { timeoutMs, credentials } = this.#options;
+    const settings = { ...server, tls: credentials.latest.tls, logins: this.#logins, timeoutMs };
+    const connection =
+      (await ZkConnection.open({ ...settings, session: this.#session }, signal)) ??
+      (await ZkConnection.open({ ...settings, session: undefined }, signal));
+    if (connection === undefined) throw new Error('the server refused a new session');
+    return connection;
+  }
+
   #useNext(): void {
-    this.#at = (this.#at + 1) % this.#options.servers.length;
+    const { servers } = this.#options;
+    this.#server = servers[(servers.indexOf(this.#server) + 1) % servers.length] ?? this.#server;
   }
 }

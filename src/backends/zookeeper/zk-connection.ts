@@ -17,6 +17,8 @@ export const operations = {
   exists: 3,
   getData: 4,
   setData: 5,
+  getAcl: 6,
+  setAcl: 7,
   getChildren: 8,
   sync: 9,
   createContainer: 19,
@@ -72,7 +74,7 @@ export interface ZkConnectionOptions {
   readonly host: string;
   readonly port: number;
   readonly tls: CheckTls | undefined;
-  readonly login: Login | undefined;
+  readonly logins: readonly Login[];
   readonly session: ZkSession | undefined;
   readonly timeoutMs: number;
 }
@@ -115,7 +117,7 @@ export class ZkConnection {
     options: ZkConnectionOptions,
     signal: AbortSignal,
   ): Promise<ZkConnection | undefined> {
-    const { host, port, tls, login, session, timeoutMs } = options;
+    const { host, port, tls, logins, session, timeoutMs } = options;
     const waitMs = requestTimeoutMsOf(timeoutMs);
     const socket =
       tls === undefined
@@ -135,7 +137,7 @@ export class ZkConnection {
         connection.end(new Error('the session has expired'));
         return undefined;
       }
-      if (login !== undefined) await connection.#logIn(login);
+      for (const login of logins) await connection.#logIn(login);
       return connection;
     } catch (error) {
       connection.end(error as Error);

@@ -21,7 +21,10 @@ const checkAccess = 'Check the user, the password, and the access control lists 
 const remedies: ReadonlyMap<number, string> = new Map([
   [errors.unimplemented, 'The server must be ZooKeeper 3.6 or later.'],
   [errors.badArguments, "Check the paths and the service's name, which cannot be '.' or '..'."],
-  [errors.noAuth, checkAccess],
+  [
+    errors.noAuth,
+    `${checkAccess} A service belongs to the user that has created it. After a change of password, also give previousPassword.`,
+  ],
   [errors.invalidAcl, checkAccess],
   [errors.authFailed, checkAccess],
   [errors.authenticationRequired, checkAccess],

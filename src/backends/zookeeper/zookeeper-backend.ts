@@ -1,8 +1,12 @@
 /** The backend for ZooKeeper. All entries are ephemeral znodes, which vanish when the session ends. */
 
-import type { Backend, Entry, Sink, Wanted } from '../backend.ts';
+import { posix } from 'node:path';
+
+import type { Backend, Entry, RequestListener, Sink, Wanted } from '../backend.ts';
 import { isOfNewerProcess } from '../entry-json.ts';
 import { isLoopback, unmapIp } from '../../model/address.ts';
+import { baseAcl, handOver, openAcl, ownAcl, writeAcl } from './zk-acl.ts';
+import type { Acl } from './zk-acl.ts';
 import type { ZkClient } from './zk-client.ts';
 import { errors } from './zk-connection.ts';
 import type { ZkConnection } from './zk-connection.ts';
@@ -22,11 +26,12 @@ interface Written {
   /** The service's current path, and any old paths from before a rename. Each path is a result of `pathOf`. */
   readonly paths: ReadonlySet<string>;
   readonly session: bigint;
+  /** The logins that have access to the znodes. It is set once they are written. */
+  readonly logins?: ZkClient['logins'];
 }
 
 const ephemeral = 1;
 const container = 4;
-const permissions = { read: 1, all: 31 };
 
 /** Maximum number of attempts to write a znode that other clients are creating or deleting at the same time. */
 const attemptsMax = 5;
@@ -55,8 +60,8 @@ export class ZooKeeperBackend implements Backend {
     return isLoopback(local) ? this.#options.ownAddress() : local;
   }
 
-  onAnswer(listener: () => void): void {
-    this.#client.answered = listener;
+  listen(listener: RequestListener): void {
+    this.#client.listener = listener;
   }
 
   async follow(sink: Sink, signal: AbortSignal): Promise<void> {
@@ -69,11 +74,13 @@ export class ZooKeeperBackend implements Backend {
     const { id } = entry.record;
     const session = connection.session.id;
     const path = pathOf(entry);
-    const before = this.#written.get(id)?.paths ?? [];
+    const { logins } = this.#client;
+    const { paths: before = [], logins: allowed } = this.#written.get(id) ?? {};
     this.#hasWritten = true;
     // Record the path before the write. If the reply is lost, the server may still have applied the write.
     this.#written.set(id, { paths: new Set([...before, path]), session });
     await request('create', async () => {
+      if (allowed !== logins) await this.#handOver(connection, [services + path, curator + path]);
       // Delete the znodes at old paths. The path changes if the id is registered again under another service name.
       for (const former of before) {
         if (former !== path) await this.#delete(connection, former);
@@ -83,7 +90,7 @@ export class ZooKeeperBackend implements Backend {
       if (data === undefined) await deleteNode(connection, curator + path);
       else await this.#store(connection, curator + path, data);
     });
-    this.#written.set(id, { paths: new Set([path]), session });
+    this.#written.set(id, { paths: new Set([path]), session, logins });
   }
 
   /** Deletes the entry, unless another process has replaced it in the meantime. */
@@ -106,10 +113,13 @@ export class ZooKeeperBackend implements Backend {
 
   /** Renews the session. Uses a `sync` request, because `sync` also makes the server catch up with its leader. */
   async renew(entries: readonly Entry[], signal: AbortSignal): Promise<readonly Entry[]> {
+    await this.#client.refresh();
     const connection = await request('connect', () => this.#client.connect(signal));
     await request('sync', () => connection.ask('sync', (body) => body.text('/')));
-    const { id } = connection.session;
-    return entries.filter(({ record }) => this.#written.get(record.id)?.session !== id);
+    return entries.filter(({ record }) => {
+      const { session, logins = this.#client.logins } = this.#written.get(record.id) ?? {};
+      return session !== connection.session.id || logins !== this.#client.logins;
+    });
   }
 
   async audit({ entries, has }: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
@@ -151,6 +161,14 @@ export class ZooKeeperBackend implements Backend {
     );
   }
 
+  /** After a change of password, gives the new one access to these znodes and their parents. */
+  async #handOver(connection: ZkConnection, paths: readonly string[]): Promise<void> {
+    const [login, previous] = this.#client.logins;
+    if (login === undefined || previous === undefined) return;
+    const all = new Set(paths.flatMap((path) => [...parentsOf(path), path]));
+    await Promise.all([...all].map((path) => handOver(connection, path, login, previous)));
+  }
+
   /** Writes an ephemeral znode for this session, and replaces any existing znode at that path. */
   async #store(connection: ZkConnection, path: string, data: string): Promise<void> {
     const bytes = Buffer.from(data);
@@ -162,7 +180,7 @@ export class ZooKeeperBackend implements Backend {
           return;
         }
         if (stat !== undefined) await deleteNode(connection, path);
-        await this.#create(connection, path, bytes, ephemeral);
+        await this.#create(connection, path, bytes, ephemeral, ownAcl);
         return;
       } catch (error) {
         const isRace = isError(error, errors.noNode) || isError(error, errors.nodeExists);
@@ -174,11 +192,11 @@ export class ZooKeeperBackend implements Backend {
 
   /** Creates a znode's missing parents. They are container znodes, which ZooKeeper deletes once they are empty. */
   async #createParents(connection: ZkConnection, path: string): Promise<void> {
-    const names = path.split('/').slice(1, -1);
-    for (const index of names.keys()) {
-      const parent = `/${names.slice(0, index + 1).join('/')}`;
+    for (const parent of parentsOf(path)) {
+      const isService = parent === posix.dirname(path);
+      const acl = isService ? ownAcl : await baseAcl(connection, posix.dirname(parent));
       try {
-        await this.#create(connection, parent, Buffer.alloc(0), container);
+        await this.#create(connection, parent, Buffer.alloc(0), container, acl);
       } catch (error) {
         if (isError(error, errors.nodeExists)) continue;
         // ZooKeeper checks permissions before it checks whether the znode exists.
@@ -193,14 +211,12 @@ export class ZooKeeperBackend implements Backend {
     path: string,
     data: Uint8Array,
     kind: typeof ephemeral | typeof container,
+    acl: Acl,
   ): Promise<void> {
     await connection.ask(kind === container ? 'createContainer' : 'create', (body) => {
-      body.text(path).bytes(data);
-      // If this client has logged in, the access control list gives all other users read-only access.
-      const { isSecured } = this.#client;
-      if (isSecured) body.int(2).int(permissions.all).text('auth').text('').int(permissions.read);
-      else body.int(1).int(permissions.all);
-      body.text('world').text('anyone').int(kind);
+      writeAcl(body.text(path).bytes(data), this.#client.logins.length === 0 ? openAcl : acl).int(
+        kind,
+      );
     });
   }
 
@@ -210,6 +226,12 @@ export class ZooKeeperBackend implements Backend {
     await deleteNode(connection, curator + path);
     await deleteNode(connection, services + path);
   }
+}
+
+/** The znodes above a path, from the top down, without the root. */
+function parentsOf(path: string): readonly string[] {
+  const parent = posix.dirname(path);
+  return parent === '/' ? [] : [...parentsOf(parent), parent];
 }
 
 /**

@@ -109,6 +109,19 @@ describe.concurrent('a registry on etcd', () => {
     );
   });
 
+  it('freezes while a rate limit lets nothing through, and thaws afterwards', async () => {
+    let isLimited = false;
+    await using etcd = await mock((request, response, body) =>
+      isLimited ? response.writeHead(429).end() : emptyEtcd(request, response, body),
+    );
+    await using registry = await connectEtcd({ ...options, url: etcd.url });
+    isLimited = true;
+    await waitFor(() => registry.freeze.isFrozen);
+    expect(registry.freeze).toMatchObject({ text: expect.stringContaining('429') });
+    isLimited = false;
+    await waitFor(() => !registry.freeze.isFrozen);
+  });
+
   it('moves its watches away from a member that fails a write', async () => {
     let watched = 0;
     await using first = await mock((request, response, body) =>

@@ -14,9 +14,9 @@ it.each([
   ['127.0.0.1:8500', /is not the URL of a registry/],
   ['constructor://x', /is not the URL of a registry/],
   ['consul://a b', /is not valid/],
-  ['consul://a/path', /is not valid/],
+  ['consul://a#part', /is not valid/],
   ['consul://a?datacenter=x', /has the unknown setting 'datacenter'. The settings are tls, dc/],
-  ['consul://a', /\$CONSUL_CACERT cannot be read/],
+  ['consul://a?tls=true', /\$CONSUL_CACERT cannot be read/],
 ])('refuses %s', async (url, reason) => {
   const opening = openSide(url, tools);
   await expect(opening).rejects.toMatchObject({
@@ -27,5 +27,7 @@ it.each([
 
 it('refuses a CA file that has no end', async () => {
   const endless = { ...tools, environment: { CONSUL_CACERT: '/dev/zero' } };
-  await expect(openSide('consul://a', endless)).rejects.toThrow('more than the 1048576 bytes');
+  await expect(openSide('consul://a?tls=true', endless)).rejects.toThrow(
+    'more than the 1048576 bytes',
+  );
 });

@@ -1,0 +1,68 @@
+/** An HTTP proxy in front of Consul or etcd. It lists the requests, and refuses those that a test chooses. */
+
+import { once } from 'node:events';
+import http from 'node:http';
+import https from 'node:https';
+import { pipeline } from 'node:stream';
+
+import { certificates } from './certificates.ts';
+import { freePort } from './ports.ts';
+
+const host = '127.0.0.1';
+
+export interface HttpGate extends AsyncDisposable {
+  readonly port: number;
+  readonly url: string;
+  /** The paths of the requests that the server has answered. */
+  readonly answered: string[];
+  /** Returns the status with which a request is refused, if it is. */
+  refuse: (path: string) => number | undefined;
+}
+
+export async function startHttpGate(target: number, { isTls = false } = {}): Promise<HttpGate> {
+  const pass: http.RequestListener = (request, response) => {
+    const { method, url = '', headers } = request;
+    const [path = ''] = url.split('?');
+    const status = gate.refuse(path);
+    if (status !== undefined) {
+      response.writeHead(status).end('refused by the gate');
+      return;
+    }
+    const options = { host, port: target, method, path: url, headers, ca: certificates.ca };
+    const onward = (isTls ? https : http).request(options, (answer) => {
+      gate.answered.push(path);
+      pipeline(
+        answer,
+        response.writeHead(answer.statusCode ?? 502, answer.headers),
+        () => undefined,
+      );
+    });
+    request.pipe(onward).on('error', () => response.destroy());
+    response.on('close', () => onward.destroy());
+  };
+  const server = isTls ? https.createServer(certificates.server, pass) : http.createServer(pass);
+  const port = await freePort(host);
+  const gate: HttpGate = {
+    port,
+    url: `http${isTls ? 's' : ''}://${host}:${port}`,
+    answered: [],
+    refuse: () => undefined,
+    [Symbol.asyncDispose]: async () => {
+      const closed = once(server.close(), 'close');
+      server.closeAllConnections();
+      await closed;
+    },
+  };
+  await once(server.listen(port, host), 'listening');
+  return gate;
+}
+
+/** A rate limit that lets every second request for each path through. */
+export function everySecond(): HttpGate['refuse'] {
+  const refused = new Set<string>();
+  return (path) => {
+    if (refused.delete(path)) return undefined;
+    refused.add(path);
+    return 429;
+  };
+}

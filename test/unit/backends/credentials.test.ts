@@ -1,0 +1,66 @@
+/** Credentials that functions renew. */
+
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+
+import { CredentialSource } from '../../../src/backends/credentials.ts';
+import { Deferred } from '../../../src/model/deferred.ts';
+import { certificates } from '../../support/certificates.ts';
+import { keptWarnings } from '../../support/kept-log.ts';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+async function open(sources: object) {
+  const { warnings, logger: log } = keptWarnings();
+  return {
+    warnings,
+    source: await CredentialSource.open(sources, { log, connectTimeoutMs: 10_000 }),
+  };
+}
+
+it('asks again after a second or a refusal, and drops what an editor has added', async () => {
+  let count = 0;
+  const { source } = await open({ user: 'u', password: () => `\uFEFF ${(count += 1)}\r\n` });
+  expect((await source.current()).login?.password).toBe(' 1');
+  vi.advanceTimersByTime(1_000);
+  expect((await source.current()).login?.password).toBe(' 2');
+  expect(await source.hasReplaced(source.latest)).toBe(true);
+});
+
+it.each([
+  ['a certificate without its new key', { ...certificates.client, cert: certificates.server.cert }],
+  ['nothing', undefined],
+])(
+  'keeps the last certificate, and warns once, while the function returns %s',
+  async (_what, bad) => {
+    let tls: unknown = certificates.client;
+    const { source, warnings } = await open({ tls: () => tls });
+    const { latest } = source;
+    tls = bad;
+    expect([await source.hasReplaced(latest), await source.hasReplaced(latest)]).toEqual([
+      false,
+      false,
+    ]);
+    expect(warnings).toHaveLength(1);
+    tls = certificates.server;
+    expect(await source.hasReplaced(latest)).toBe(true);
+  },
+);
+
+it('goes on while the function hangs, and calls it again later', async () => {
+  let token: unknown = 'old';
+  const { source } = await open({ token: () => token });
+  token = new Deferred().promise;
+  vi.advanceTimersByTime(1_000);
+  const [during] = await Promise.all([source.current(), vi.advanceTimersByTimeAsync(250)]);
+  token = 'new';
+  await vi.advanceTimersByTimeAsync(11_000);
+  expect([during.token, (await source.current()).token]).toEqual(['old', 'new']);
+});
+
+it.each([
+  [() => Promise.reject(new Error('the vault is sealed')), /token.*the vault is sealed/],
+  [() => Buffer.from('secret'), /token.*utf8/],
+])('does not start with a function that gives no token', async (token, message) => {
+  await expect(open({ token })).rejects.toThrow(message);
+});

@@ -1,0 +1,46 @@
+/** What the commands make of a server's URL, and of the variables of its own tool. */
+
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { expect, it, onTestFinished } from 'vitest';
+
+import { ServerUrl } from '../../../src/backends/mirror/server-url.ts';
+import type { Variables } from '../../../src/backends/mirror/server-url.ts';
+import { servers } from '../../../src/backends/mirror/servers.ts';
+
+function parse(text: string, environment: Variables): ServerUrl {
+  return new ServerUrl(text, servers[text.replace(/:.*/, '')]!, environment);
+}
+
+it.each<[string, Variables, string, boolean]>([
+  ['consul://', {}, '127.0.0.1:8500', false],
+  ['consul://', { CONSUL_HTTP_ADDR: 'https://a/consul/' }, 'a:443/consul', true],
+  ['consul://', { CONSUL_HTTP_ADDR: 'unix:///run/consul' }, '127.0.0.1:8500', false],
+  ['consul://', { CONSUL_HTTP_ADDR: 'a:1', CONSUL_CACERT: 'ca' }, 'a:1', false],
+  ['consul://a:1', { CONSUL_HTTP_ADDR: 'a:1', CONSUL_HTTP_SSL: '1' }, 'a:1', true],
+  ['consul://b', { CONSUL_HTTP_ADDR: 'a:1', CONSUL_HTTP_SSL: 'true' }, 'b:8500', false],
+  ['etcd://', { ETCDCTL_ENDPOINTS: 'https://a:1, https://[::1]:2' }, 'a:1,[::1]:2', true],
+  ['etcd://', { ETCDCTL_ENDPOINTS: 'a:1', ETCDCTL_CACERT: 'ca' }, 'a:1', true],
+  ['etcd://', { ETCDCTL_ENDPOINTS: 'http://a:1', ETCDCTL_CACERT: 'ca' }, 'a:1', false],
+  ['zookeeper://a,b/chroot?ca=file', {}, 'a:2181,b:2181/chroot', true],
+])('reads %s with %j as %s', (text, environment, place, isTls) => {
+  const url = parse(text, environment);
+  expect([url.hosts.join() + url.path, url.isTls]).toEqual([place, isTls]);
+});
+
+it('reads renewed files, and prefers a parameter to a variable', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'folkmoot-url-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const file = join(folder, 'secret');
+  await writeFile(file, '\uFEFFold', 'utf16le');
+  const url = parse(`consul://?tls=true&tokenFile=${file}`, {
+    CONSUL_HTTP_TOKEN_FILE: '/nowhere',
+    CONSUL_CAPATH: folder,
+  });
+  const [token, tls] = [await url.file('tokenFile'), await url.tls()];
+  expect(await token?.()).toBe('old');
+  await writeFile(file, 'new');
+  expect([await token?.(), await tls?.()]).toEqual(['new', { ca: 'new', skipVerify: false }]);
+});
