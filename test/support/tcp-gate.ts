@@ -11,8 +11,8 @@ const ip = '127.0.0.1';
 
 export class TcpGate implements AsyncDisposable {
   readonly port: number;
-  /** The port of the server behind it. */
-  readonly target: number;
+  /** The port to which it leads new connections. */
+  target: number;
   /** How many connections it has taken so far. */
   accepted = 0;
   /** How long data takes on its way to the server. */

@@ -76,6 +76,7 @@ export class ZooKeeperServer implements AsyncDisposable {
       'ssl.keyStore.location': pem,
       'ssl.clientAuth': 'none',
       'admin.enableServer': false,
+      enforceQuota: true,
       forceSync: 'no',
     };
     const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}\n`);

@@ -1,9 +1,11 @@
 /** Consul under the checker: a server with a disk, and a token with no more rights than the manual asks for. */
 
+import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
+import { pause } from '../../../bench/pause.ts';
 import { consulPeer, ConsulServer, consulToken } from '../../support/consul-server.ts';
 import { consulWorld } from '../../support/server-worlds.ts';
 import type { ServerWorld } from '../../support/server-worlds.ts';
@@ -12,20 +14,22 @@ import type { Repair, Subject } from '../subject.ts';
 import { serverFaults, serverShape, ServerStage } from './on-server.ts';
 import type { Operated } from './on-server.ts';
 
-const token = {
-  AccessorID: 'acce5505-0000-4000-8000-000000000000',
-  SecretID: '5ec4e700-0000-4000-8000-000000000000',
+const newToken = () => ({
+  AccessorID: randomUUID(),
+  SecretID: randomUUID(),
   Policies: [{ Name: 'services' }],
-};
+});
 
 const rules = (services: 'read' | 'write'): string =>
-  `service_prefix "" { policy = "${services}" } node_prefix "" { policy = "read" } agent_prefix "" { policy = "read" }`;
+  `service_prefix "" { policy = "${services}" } node_prefix "" { policy = "read" }`;
 
 const settings = 'disable_update_check = true performance { raft_multiplier = 1 }';
 
 class OperatedConsul implements Operated {
   readonly dataFolder: string;
   readonly #consul: ConsulServer;
+  #token = newToken();
+  #opened = 0;
 
   private constructor(consul: ConsulServer, dataFolder: string) {
     this.#consul = consul;
@@ -51,13 +55,33 @@ class OperatedConsul implements Operated {
   }
 
   world(): Promise<ServerWorld> {
-    return consulWorld(this.#consul, token.SecretID);
+    return consulWorld(this.#consul);
+  }
+
+  access(ports: readonly number[]): object {
+    // In turn, registries watch each service by itself, and all in one query.
+    const connectionsMax = this.#opened++ % 2 === 0 ? 1 : 8;
+    return {
+      connectionsMax,
+      url: ports.map((port) => `http://127.0.0.1:${port}`),
+      token: () => this.#token.SecretID,
+    };
+  }
+
+  /** The old token stays valid for one TTL, as the manual asks. */
+  async renewCredentials(): Promise<void> {
+    const [old, token] = [this.#token, newToken()];
+    await this.#administer(() => this.#consul.put('acl/token', token));
+    this.#token = token;
+    await pause(serverShape.ttlMs);
+    await this.#deleteToken(old.AccessorID);
   }
 
   async start({ keepData }: { readonly keepData: boolean }): Promise<void> {
     if (!keepData) await rm(this.dataFolder, { recursive: true, force: true });
     await this.#consul.start();
-    if (!keepData) await this.#addUser();
+    // A backup may be older than the token. Consul refuses a token that it has.
+    await (keepData ? this.#consul.put('acl/token', this.#token) : this.#addUser());
   }
 
   async deleteEntry(owner: string, id: string): Promise<void> {
@@ -74,12 +98,17 @@ class OperatedConsul implements Operated {
     return (lists.flat() as { Service: { Port: number } }[]).map(({ Service }) => Service.Port);
   }
 
-  /** Consul deletes a token that expires. A program has no other, so the operator makes the same one again. */
+  /** Consul deletes a token that expires. The operator makes the same one again. */
   async expireToken(): Promise<Repair> {
-    const url = `${this.#consul.url}/v1/acl/token/${token.AccessorID}`;
+    await this.#deleteToken(this.#token.AccessorID);
+    return () => this.#administer(() => this.#consul.put('acl/token', this.#token));
+  }
+
+  async #deleteToken(id: string): Promise<void> {
     const request = { method: 'DELETE', headers: { 'X-Consul-Token': consulToken } };
-    await this.#administer(async () => (await fetch(url, request)).status);
-    return () => this.#administer(() => this.#consul.put('acl/token', token));
+    await this.#administer(
+      async () => (await fetch(`${this.#consul.url}/v1/acl/token/${id}`, request)).status,
+    );
   }
 
   /** Lets the token read, but no longer write. */
@@ -102,7 +131,7 @@ class OperatedConsul implements Operated {
     await this.#administer(() =>
       this.#consul.put('acl/policy', { Name: 'services', Rules: rules('write') }),
     );
-    await this.#administer(() => this.#consul.put('acl/token', token));
+    await this.#administer(() => this.#consul.put('acl/token', this.#token));
   }
 
   async #administer(request: () => Promise<number>): Promise<void> {
@@ -120,6 +149,7 @@ export const consul: Subject<ServerStage<OperatedConsul>> = {
     consulPeer?.status === 'ready' ? undefined : (consulPeer?.reason ?? 'Consul is not set up'),
   faults: {
     ...serverFaults,
+    'rate-limit': { lasts: true, strike: (stage) => stage.limitRate({ isTls: false }) },
     'expire-token': { lasts: true, strike: ({ server }) => server.expireToken() },
     'change-users': {
       lasts: true,

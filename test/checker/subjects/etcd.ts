@@ -11,6 +11,7 @@ import type { Operated } from './on-server.ts';
 class OperatedEtcd implements Operated {
   readonly #etcd: EtcdServer;
   #deletions = 0;
+  #password = etcdLogin.password;
 
   constructor(etcd: EtcdServer) {
     this.#etcd = etcd;
@@ -28,8 +29,33 @@ class OperatedEtcd implements Operated {
     return etcdWorld(this.#etcd);
   }
 
-  start(options: { readonly keepData: boolean }): Promise<void> {
-    return this.#etcd.start(options);
+  access(ports: readonly number[]): object {
+    return {
+      url: ports.map((port) => `https://127.0.0.1:${port}`),
+      password: () => this.#password,
+    };
+  }
+
+  async renewCredentials(): Promise<void> {
+    this.#password += '+';
+    await this.expireTokens();
+  }
+
+  async start(options: { readonly keepData: boolean }): Promise<void> {
+    await this.#etcd.start(options);
+    if (this.#password !== etcdLogin.password) await this.expireTokens();
+  }
+
+  /** Raises the alarm that etcd raises at its quota. */
+  async fill(): Promise<Repair> {
+    await this.#etcd.logIn();
+    const { status } = await this.#etcd.ask('maintenance/alarm', {
+      action: 'ACTIVATE',
+      alarm: 'NOSPACE',
+      memberID: 1,
+    });
+    if (status !== 200) throw new Error(`etcd refuses the alarm: ${status}`);
+    return () => this.#etcd.disarm();
   }
 
   /** Deletes one of the two keys of an instance, in turn. */
@@ -51,7 +77,7 @@ class OperatedEtcd implements Operated {
   expireTokens(): Promise<void> {
     return this.#administer('user/changepw', {
       name: etcdLogin.user,
-      password: etcdLogin.password,
+      password: this.#password,
     });
   }
 
@@ -81,6 +107,8 @@ export const etcd: Subject<ServerStage<OperatedEtcd>> = {
   missing: etcdPeer?.status === 'ready' ? undefined : (etcdPeer?.reason ?? 'etcd is not set up'),
   faults: {
     ...serverFaults,
+    'rate-limit': { lasts: true, strike: (stage) => stage.limitRate({ isTls: true }) },
+    fill: { lasts: true, strike: ({ server }) => server.fill() },
     'expire-token': { strike: ({ server }) => server.expireTokens() },
     'change-users': { lasts: true, strike: ({ server }) => server.revokeRole() },
   },

@@ -10,6 +10,8 @@ import type { Registry } from 'folkmoot/registry';
 
 import { pause } from '../../../bench/pause.ts';
 import type { Child } from '../../support/child.ts';
+import { everySecond, startHttpGate } from '../../support/http-gate.ts';
+import { startMuteServer } from '../../support/mute-server.ts';
 import type { ServerWorld } from '../../support/server-worlds.ts';
 import type { TcpGate } from '../../support/tcp-gate.ts';
 import { waitFor } from '../../support/wait-for.ts';
@@ -25,6 +27,10 @@ export interface Operated extends AsyncDisposable {
   readonly dataFolder: string;
   /** A new way to it, which can be cut by itself. */
   world(): Promise<ServerWorld>;
+  /** The options with which a registry reaches it at these ports, and always has the current credentials. */
+  access(ports: readonly number[]): object;
+  /** Replaces the registries' token or password. */
+  renewCredentials(): Promise<void> | void;
   /** Starts it again, with what is in its folder, or with nothing but its users. */
   start(options: { readonly keepData: boolean }): Promise<void>;
   /** Deletes an instance by hand: the one of this owner with this id. */
@@ -69,12 +75,55 @@ export class ServerStage<Server extends Operated> implements Stage {
   }
 
   async inspect(): Promise<Record<string, View>> {
-    const view = await disposing(await this.#newcomers.open('newcomer', { ttlMs }), viewOf);
+    const access = this.server.access([this.#newcomers.gate.port]);
+    const view = await disposing(
+      await this.#newcomers.open('newcomer', { ttlMs, ...access }),
+      viewOf,
+    );
     const others = (await this.server.portsForOthers()).map((port) => ({ port, isStale: false }));
     return {
       'a new reader': view,
       'a client of the server itself': { isFrozen: false, instances: others },
     };
+  }
+
+  /** Starts a registry whose TTL is so long that one attempt at the silent server would outlast the start. */
+  async startBehindSilentServer(): Promise<void> {
+    await disposing(await startMuteServer(), async ({ port }) => {
+      const access = this.server.access([port, this.#newcomers.gate.port]);
+      await this.#newcomers.open('newcomer', { ttlMs: 60_000, ...access }).then(
+        (registry) => registry.close(),
+        (error: unknown) => this.#witness.violated(`a registry did not start: ${String(error)}`),
+      );
+    });
+  }
+
+  /** Leads each registry through a proxy that answers every second request with 429. */
+  async limitRate(options: { readonly isTls: boolean }): Promise<Repair> {
+    const { target } = this.#newcomers.gate;
+    const limiters = await Promise.all(
+      this.#gates.map(async (gate) => {
+        const limiter = await startHttpGate(target, options);
+        limiter.refuse = everySecond();
+        gate.target = limiter.port;
+        await gate.shut();
+        await gate.open();
+        return limiter;
+      }),
+    );
+    return async () => {
+      for (const gate of this.#gates) gate.target = target;
+      for (const limiter of limiters) await limiter[Symbol.asyncDispose]();
+    };
+  }
+
+  /** ZooKeeper limits the rate by letting requests wait. */
+  throttle(): Repair {
+    const delay = (ms: number): void => {
+      for (const gate of this.#gates) gate.delayMs = ms;
+    };
+    delay(100);
+    return () => delay(0);
   }
 
   async cut(names: readonly string[]): Promise<Repair> {
@@ -136,6 +185,10 @@ export class ServerStage<Server extends Operated> implements Stage {
     await this.server.deleteEntry(instance.charAt(0), `at-${this.#witness.portOf(instance)}`);
   }
 
+  get #gates(): readonly TcpGate[] {
+    return [...this.#clients.values()].map(({ world }) => world.gate);
+  }
+
   #gateOf(name: string): TcpGate | undefined {
     return this.#clients.get(name)?.world.gate;
   }
@@ -147,7 +200,10 @@ export class ServerStage<Server extends Operated> implements Stage {
   async #start(name: string): Promise<void> {
     const world = await this.server.world();
     // A server that has just started may not take connections or know its users yet.
-    const registry = await waitFor(() => world.open(name, { ttlMs }), { deadlineMs: 60_000 });
+    const registry = await waitFor(
+      () => world.open(name, { ttlMs, ...this.server.access([world.gate.port]) }),
+      { deadlineMs: 60_000 },
+    );
     this.#clients.set(name, { registry, world });
     if (name !== reader) this.#witness.born(name, ownerOf(registry));
     this.#witness.read(name, registry);
@@ -188,6 +244,8 @@ export const serverFaults = {
     targets: [...owners, reader],
     strike: (stage, name) => stage.proxy(name, ttlMs / 2),
   },
+  'silent-server': { strike: (stage) => stage.startBehindSilentServer() },
+  'renew-credentials': { strike: ({ server }) => server.renewCredentials() },
   'cut-reader': { lasts: true, strike: (stage) => stage.cut([reader]) },
   'cut-owner': { lasts: true, targets: owners, strike: (stage, name) => stage.cutOwner(name) },
   'kill-owner': { lasts: true, targets: owners, strike: (stage, name) => stage.killOwner(name) },

@@ -6,12 +6,22 @@ import type { Socket } from 'node:net';
 import { Frames, JuteReader, JuteWriter } from '../../../src/backends/zookeeper/jute.ts';
 import { zooKeeperAccess } from '../../support/server-worlds.ts';
 
-const operations = { delete: 2, setAcl: 7, getChildren: 8, auth: 100, closeSession: -11 };
+const operations = {
+  create: 1,
+  delete: 2,
+  setAcl: 7,
+  getChildren: 8,
+  auth: 100,
+  closeSession: -11,
+};
 const noNode = -101;
 const anyVersion = -1;
 const patienceMs = 20_000;
 
 export const permissions = { read: 1, admin: 16, all: 31 };
+
+/** The registries use these in turn. */
+export const passwords = [zooKeeperAccess.password, 'renewed'];
 
 export class ZooKeeperShell implements AsyncDisposable {
   readonly #socket: Socket;
@@ -29,8 +39,10 @@ export class ZooKeeperShell implements AsyncDisposable {
     const shell = new ZooKeeperShell(socket);
     const session = new JuteWriter().int(0).long(0n).int(patienceMs).long(0n);
     await shell.#exchange(session.bytes(new Uint8Array(16)));
-    const login = `${zooKeeperAccess.user}:${zooKeeperAccess.password}`;
-    await shell.#ask('auth', (request) => request.int(0).text('digest').text(login));
+    for (const password of passwords) {
+      const login = `${zooKeeperAccess.user}:${password}`;
+      await shell.#ask('auth', (request) => request.int(0).text('digest').text(login));
+    }
     return shell;
   }
 
@@ -38,6 +50,12 @@ export class ZooKeeperShell implements AsyncDisposable {
   async list(path: string): Promise<readonly string[]> {
     const answer = await this.#ask('getChildren', (request) => request.text(path).flag(false));
     return answer?.texts().map((name) => `${path}/${name}`) ?? [];
+  }
+
+  async create(path: string, data: string): Promise<void> {
+    await this.#ask('create', (request) =>
+      request.text(path).text(data).int(1).int(permissions.all).text('world').text('anyone').int(0),
+    );
   }
 
   async delete(path: string): Promise<void> {

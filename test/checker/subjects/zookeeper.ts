@@ -8,7 +8,7 @@ import { disposing } from '../disposing.ts';
 import type { Repair, Subject } from '../subject.ts';
 import { serverFaults, serverShape, ServerStage } from './on-server.ts';
 import type { Operated } from './on-server.ts';
-import { permissions, ZooKeeperShell } from './zookeeper-shell.ts';
+import { passwords, permissions, ZooKeeperShell } from './zookeeper-shell.ts';
 
 const curator = '/folkmoot/curator';
 const roots = ['/folkmoot/services', curator];
@@ -16,6 +16,7 @@ const roots = ['/folkmoot/services', curator];
 class OperatedZooKeeper implements Operated {
   readonly #server: ZooKeeperServer;
   #deletions = 0;
+  #renewals = 0;
 
   constructor(server: ZooKeeperServer) {
     this.#server = server;
@@ -31,6 +32,35 @@ class OperatedZooKeeper implements Operated {
 
   world(): Promise<ServerWorld> {
     return zooKeeperWorld(this.#server);
+  }
+
+  access(ports: readonly number[]): object {
+    return {
+      servers: ports.map((port) => `127.0.0.1:${port}`),
+      password: () => passwords[this.#renewals % 2],
+      previousPassword: passwords[(this.#renewals - 1) % 2],
+    };
+  }
+
+  renewCredentials(): void {
+    this.#renewals += 1;
+  }
+
+  /** Sets a hard quota of one byte, as `setquota -B 1 /folkmoot` does. */
+  async fill(): Promise<Repair> {
+    const quota = '/zookeeper/quota/folkmoot';
+    const nodes = [
+      [quota, ''],
+      [`${quota}/zookeeper_limits`, 'count=-1,bytes=-1=;byteHardLimit=1'],
+      [`${quota}/zookeeper_stats`, 'count=0,bytes=0'],
+    ] as const;
+    await this.#inShell(async (shell) => {
+      for (const [path, data] of nodes) await shell.create(path, data);
+    });
+    return () =>
+      this.#inShell(async (shell) => {
+        for (const [path] of nodes.toReversed()) await shell.delete(path);
+      });
   }
 
   start(options: { readonly keepData: boolean }): Promise<void> {
@@ -88,6 +118,8 @@ export const zookeeper: Subject<ServerStage<OperatedZooKeeper>> = {
   missing: hasZooKeeper ? undefined : 'ZooKeeper is not installed',
   faults: {
     ...serverFaults,
+    'rate-limit': { lasts: true, strike: (stage) => stage.throttle() },
+    fill: { lasts: true, strike: ({ server }) => server.fill() },
     'change-users': { lasts: true, strike: ({ server }) => server.narrowPermissions() },
   },
   open: async (witness) =>
