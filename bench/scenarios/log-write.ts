@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { Child } from '../../test/support/child.ts';
+import { Crew } from '../../test/support/crew.ts';
 import { waitFor } from '../../test/support/wait-for.ts';
-import type { Scenario } from '../scenario.ts';
+import type { Samples, Scenario } from '../scenario.ts';
 import { cpuMs } from '../usage.ts';
 
 const plainProgram = fileURLToPath(new URL('../plain-log-process.mjs', import.meta.url));
@@ -28,26 +29,30 @@ export const logWrite: Scenario = {
   cases,
   quickCases: cases,
   async run({ isQuick }) {
-    // Loaded here, so that the other benchmarks do not carry them.
-    const { createNode, formatAddress } = await import('folkmoot');
-    const { createRegistry } = await import('folkmoot/registry');
-    const { LogServers } = await import('../../test/support/partitioned-log.ts');
-    await using node = await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' });
-    const registry = await createRegistry(node);
-    const env = { SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0' };
-    await using servers = new LogServers(registry, env);
-    await servers.start(['a', 'b', 'c']);
-    mkdirSync(servers.folderOf('plain'));
-    const args = [plainProgram, join(servers.folderOf('plain'), 'log')];
-    await using baseline = new Child({ command: process.execPath, args });
-    const plainPort = Number(await waitFor(() => baseline.lines[0]));
-    const ports = registry.resolve('log').map(({ port }) => port);
-    const writes = isQuick ? 200 : 8_000;
-    const log = await cpuOfWrite(servers.pids, ports, writes);
-    const plain = await cpuOfWrite([baseline.process.pid as number], [plainPort], writes);
-    return { log, plain, 'log / plain': log / plain };
+    const crew = new Crew();
+    return measure(crew, isQuick ? 200 : 8_000).finally(() => crew[Symbol.asyncDispose]());
   },
 };
+
+async function measure(crew: Crew, writes: number): Promise<Samples> {
+  // Loaded here, so that the other benchmarks do not carry them.
+  const { createNode, formatAddress } = await import('folkmoot');
+  const { createRegistry } = await import('folkmoot/registry');
+  const { LogServers } = await import('../../test/support/partitioned-log.ts');
+  const node = crew.add(await createNode({ name: 'user', bind: '127.0.0.1:0', label: 'log' }));
+  const registry = await createRegistry(node);
+  const env = { SEEDS: formatAddress(node.address), BIND: '127.0.0.1:0' };
+  const servers = crew.add(new LogServers(registry, env));
+  await servers.start(['a', 'b', 'c']);
+  mkdirSync(servers.folderOf('plain'));
+  const args = [plainProgram, join(servers.folderOf('plain'), 'log')];
+  const baseline = crew.add(new Child({ command: process.execPath, args }));
+  const plainPort = Number(await waitFor(() => baseline.lines[0]));
+  const ports = registry.resolve('log').map(({ port }) => port);
+  const log = await cpuOfWrite(servers.pids, ports, writes);
+  const plain = await cpuOfWrite([baseline.process.pid as number], [plainPort], writes);
+  return { log, plain, 'log / plain': log / plain };
+}
 
 /** In microseconds, after as many writes to warm up. */
 async function cpuOfWrite(
