@@ -1,5 +1,6 @@
 /** Interprets the results of user-defined health checks, so that all parts of Folkmoot treat them alike. */
 
+import { isAggregateError, isError } from './realms.ts';
 import type { CheckStatus } from './service.ts';
 
 /** What a check function or a health function may return. */
@@ -37,7 +38,7 @@ export interface CheckJudgement {
 /** Interprets a {@link CheckResult}. An invalid result is critical, and the output explains why. */
 export function judgeResult(result: unknown): CheckJudgement {
   if (result === undefined) return { status: 'passing', output: '' };
-  if (result instanceof Error) return { status: 'critical', output: reasonOf(result) };
+  if (isError(result)) return { status: 'critical', output: reasonOf(result) };
   if (typeof result !== 'object' || result === null || !('status' in result))
     return judgeWord(result);
   const { status, output } = judgeWord(result.status);
@@ -80,13 +81,13 @@ export function withoutCredentials(text: string): string {
 
 /** Describes an error and its causes in one line. A message such as `fetch failed` is useless without its cause. */
 export function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return shown(error);
-  if (error instanceof AggregateError && error.message === '') {
+  if (!isError(error)) return shown(error);
+  if (isAggregateError(error) && error.message === '') {
     return error.errors.map(reasonOf).join('; ');
   }
   const message = error.message === '' ? error.name : error.message;
   const { cause } = error;
-  if (!(cause instanceof Error) || cause === error) return message;
+  if (!isError(cause) || cause === error) return message;
   const reason = reasonOf(cause);
   return message.includes(reason) ? message : `${message}: ${reason}`;
 }

@@ -2,9 +2,14 @@
 
 import { FolkmootError } from './error.ts';
 import { optionError } from './option-error.ts';
+import { warnOfUsage } from './usage-warning.ts';
 
 /** Throws `ERR_OPTION` for an unknown option name. Without this check, a mistyped option would be silently ignored. */
 export function refuseUnknown(group: string, input: object, known: readonly string[]): void {
+  if (typeof input === 'string' && input !== '') {
+    throw optionError(group || 'options', '(a string)', `Give ${objectWith(known)}.`);
+  }
+  warnOfNonObject(group, input, known);
   for (const key of Object.keys(input)) {
     if (known.includes(key)) continue;
     const option = group === '' ? key : `${group}.${key}`;
@@ -34,10 +39,25 @@ export function fieldsOf<Name extends string>(
  * lenient check for the options of another library, and wherever release 0.1.0 accepted unknown names.
  */
 export function refuseMistyped(input: object, known: readonly string[], group = ''): void {
-  if (typeof input !== 'object') return;
+  if (typeof input !== 'object') return warnOfNonObject(group, input, known);
   for (const key of Object.keys(input).filter((name) => !known.includes(name))) {
     if (nearestText(key, known) !== undefined) refuseUnknown(group, { [key]: undefined }, known);
   }
+}
+
+/** Warns of a value in the place of options, as in `node.stop(5000)`. The name of a signal is no mistake there. */
+export function warnOfNonObject(call: string, input: unknown, known: readonly string[]): void {
+  if (typeof input === 'object' || input === undefined) return;
+  if (typeof input === 'string' && /^(?:SIG[A-Z\d]+)?$/.test(input)) return;
+  const hint =
+    typeof input === 'function' ? ' For the result, use await or .subscribe(callback).' : '';
+  warnOfUsage(
+    `${call || 'Folkmoot'} ignores a ${typeof input} in the place of options. Give ${objectWith(known)}.${hint}`,
+  );
+}
+
+function objectWith(known: readonly string[]): string {
+  return `an object with some of: ${known.join(', ')}`;
 }
 
 /** Returns the known name that is most similar to `text`, or `undefined` if none is similar. */

@@ -5,10 +5,11 @@ import { hostname } from 'node:os';
 
 import type Pino from 'pino';
 
+import { isError } from '../model/realms.ts';
 import type { Note } from '../core/output.ts';
 import { optionError } from '../model/option-error.ts';
 
-/** A logger for a node, such as a pino logger. It needs only the methods `debug`, `info`, `warn` and `error`. */
+/** A logger for a node, such as pino or winston. It needs only the methods `debug`, `info`, `warn` and `error`. */
 export type NodeLogger = {
   readonly [level in Note['level']]: (fields: object, text: string) => void;
 };
@@ -61,7 +62,7 @@ function consoleLine(level: number): NodeLogger['warn'] {
 }
 
 function withErrors(_key: string, value: unknown): unknown {
-  if (!(value instanceof Error)) return value;
+  if (!isError(value)) return value;
   return { type: value.constructor.name, message: value.message, stack: value.stack };
 }
 
@@ -77,7 +78,23 @@ export function resolveLogger(logger: NodeLogger | false | undefined): NodeLogge
       throw optionError('logger', logger, 'Give a pino logger, or false for silence.');
     }
   }
-  return distinctFields(logger);
+  return isWinston(logger) ? forWinston(logger) : distinctFields(logger);
+}
+
+function isWinston(logger: NodeLogger): boolean {
+  return 'transports' in logger && Array.isArray(logger.transports) && 'format' in logger;
+}
+
+/** winston takes one object, whose `message` is the text. Its JSON format would write an error as `{}`. */
+function forWinston(logger: NodeLogger): NodeLogger {
+  const at = (level: keyof NodeLogger) => (fields: object, message: string) => {
+    const plain = Object.entries(fields).map(([name, value]) => [name, withErrors(name, value)]);
+    Reflect.apply(logger[level], logger, [{ ...Object.fromEntries(plain), message }]);
+  };
+  return distinctFields(
+    { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') },
+    ['message'],
+  );
 }
 
 /** The fields that pino itself adds to every line. */

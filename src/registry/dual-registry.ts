@@ -5,6 +5,7 @@ import type { Server } from 'node:net';
 import { Subject, tap } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import { warnOfCallback } from '../model/usage-warning.ts';
 import { ReadOnlyMap } from '../streams/read-only-map.ts';
 import { within } from '../system/within.ts';
 import type { WaitOptions } from '../node/abort.ts';
@@ -235,6 +236,7 @@ class TwoRegistries implements DualRegistry, FolkmootRegistry {
   }
 
   watch(target: Target, options?: WatchOptions): Observable<never> {
+    warnOfCallback('watch', arguments);
     const { settleMs: _settleMs, ...selection } = options ?? {};
     const changes$ = this.#read.watch(target as string, options);
     return changes$.pipe(

@@ -5,6 +5,8 @@ import type { Server } from 'node:net';
 import { filter } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import { warnOfCallback } from '../model/usage-warning.ts';
+import { warnOfNonObject } from '../model/known-options.ts';
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { PartitionStatus } from '../model/partition-status.ts';
 import { nodeRecordService } from '../model/service.ts';
@@ -49,7 +51,12 @@ import { PreparedQuery } from './lookup/prepared-query.ts';
 import { Reader } from './lookup/reader.ts';
 import type { ReadTarget } from './lookup/reader.ts';
 import type { RegistryParts } from './registry-parts.ts';
-import { parseSelection, resolveRequest, selectionOptions } from './lookup/resolve-request.ts';
+import {
+  parseSelection,
+  resolveOptions,
+  resolveRequest,
+  selectionOptions,
+} from './lookup/resolve-request.ts';
 import { selected } from './lookup/resolve.ts';
 import type { ServiceDefinition } from './service-definition.ts';
 import type { ServiceChanges } from './view/service-index.ts';
@@ -169,6 +176,7 @@ export class ServiceRegistry implements FolkmootRegistry {
     options?: ServiceOptions,
   ): Promise<Registration> {
     const { registrations, resolveService, resolveDefined } = this.#parts;
+    warnOfNonObject('register', options, ['port', 'address', 'tags', 'meta', 'checks']);
     const named = (service: string): ServiceInput => ({ ...options, service });
     if (typeof target === 'string') return registrations.register(named(target), resolveService);
     if (isDefinition(target)) {
@@ -236,6 +244,7 @@ export class ServiceRegistry implements FolkmootRegistry {
     options: ResolveOptions = {},
   ): readonly ServiceInstance<ServiceMeta | Meta>[] {
     const target = this.#reader.target(service);
+    warnOfNonObject('resolve', options, resolveOptions);
     return this.#reader.resolve(target, options);
   }
 
@@ -249,6 +258,7 @@ export class ServiceRegistry implements FolkmootRegistry {
     options: ResolveOptions = {},
   ): ServiceInstance<ServiceMeta | Meta> | undefined {
     const target = this.#reader.target(service);
+    warnOfNonObject('pick', options, resolveOptions);
     return this.#reader.pick(target, options);
   }
 
@@ -264,7 +274,9 @@ export class ServiceRegistry implements FolkmootRegistry {
     service: string | Definition<Meta>,
     options: WatchOptions = {},
   ): Observable<ChangeSet<ServiceMeta | Meta>> {
-    refuseUnknown('', options, [...selectionOptions, 'settleMs']);
+    warnOfCallback('watch', arguments);
+    if (typeof options !== 'function')
+      refuseUnknown('', options, [...selectionOptions, 'settleMs']);
     const { settleMs = 0 } = options;
     const target = this.#reader.target(service);
     const selection = parseSelection(options);
@@ -281,6 +293,7 @@ export class ServiceRegistry implements FolkmootRegistry {
     service: string | Definition<Meta>,
     { min = 1, signal, ...options }: WaitForOptions = {},
   ): Promise<readonly ServiceInstance<ServiceMeta | Meta>[]> {
+    warnOfNonObject('waitFor', arguments[1], ['min', 'signal', ...selectionOptions]);
     parseInteger('min', min, { min: 1, max: instancesMax });
     const target: ReadTarget<ServiceMeta | Meta> = this.#reader.target(service);
     const { selection } = resolveRequest(options);

@@ -3,6 +3,7 @@
 import { Observable, asyncScheduler } from 'rxjs';
 import type { MonoTypeOperatorFunction, SchedulerLike, Subscription } from 'rxjs';
 
+import { warnOfNonObject } from '../model/known-options.ts';
 import { MemberCoalescer } from './coalesce-members.ts';
 import { EventCoalescer } from './coalesce-user-events.ts';
 import type { Coalescable } from './coalesce-user-events.ts';
@@ -58,8 +59,10 @@ export function coalesceEvents<T extends Coalescable>(
 /** Builds the RxJS operator. Each subscriber gets its own buffer and its own timers. */
 function coalesce<T>(
   create: () => Coalescer<T>,
-  { periodMs = 3_000, quiescentMs = 1_000, scheduler = asyncScheduler }: CoalesceOptions,
+  options: CoalesceOptions,
 ): MonoTypeOperatorFunction<T> {
+  warnOfNonObject('Coalescing', options, ['periodMs', 'quiescentMs', 'scheduler']);
+  const { periodMs = 3_000, quiescentMs = 1_000, scheduler = asyncScheduler } = options;
   return (source) =>
     new Observable<T>((subscriber) => {
       const coalescer = create();

@@ -6,6 +6,7 @@
  * arrays do not get the property, because the MessagePack library would then encode them as strings.
  */
 
+import { isBytes } from '../model/realms.ts';
 import type { Fact } from '../model/fact.ts';
 
 const mapProperty = {
@@ -43,6 +44,6 @@ export function shownFact<F extends Fact>(fact: F): F {
 
 function shown(value: unknown): unknown {
   if (typeof value === 'bigint') return String(value);
-  if (!(value instanceof Uint8Array)) return value;
+  if (!isBytes(value)) return value;
   return Buffer.from(value.buffer, value.byteOffset, value.length).toString('base64');
 }

@@ -3,6 +3,7 @@
 import type { Cluster } from './cluster.ts';
 import type { LinkConditions, Protocol } from './link.ts';
 import { FolkmootError } from '../model/error.ts';
+import { optionError } from '../model/option-error.ts';
 import { linkRulesMax } from './network.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 
@@ -34,6 +35,9 @@ export class Faults {
   /** Blocks all traffic between two groups of nodes until {@link heal} is called. Nodes are given by id. */
   partition(from: readonly string[], to: readonly string[], options: CutOptions = {}): void {
     const protocol = options.protocol ?? 'all';
+    for (const ids of [from, to]) {
+      if (typeof ids === 'string') throw optionError('ids', ids, 'Give a list of names.');
+    }
     this.#addRule(from, to, protocol, { isBlocked: true });
     if (options.isOneWay !== true) this.#addRule(to, from, protocol, { isBlocked: true });
   }

@@ -5,6 +5,7 @@ import { nearestFirst, rttMs } from '../../coordinates/proximity.ts';
 import type { CoordinateView } from '../../coordinates/proximity.ts';
 import { FolkmootError } from '../../model/error.ts';
 import { checkLeniently } from '../options/lenient-options.ts';
+import { memberName } from '../member-name.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { optionError } from '../options/option-values.ts';
 
@@ -67,14 +68,18 @@ export function coordinatesOf({
       .filter(({ name, status }) => status === 'alive' && name !== from)
       .map(({ name }) => name);
   return {
-    rtt: async (a, b = self) => rttMs(await read([a, b]), a, b),
-    coordinate: async (name = self) => (await read([name])).get(name),
+    async rtt(one, other = self) {
+      const [a, b] = [memberName(one), memberName(other)];
+      return rttMs(await read([a, b]), a, b);
+    },
+    coordinate: async (name = self) => (await read([memberName(name)])).get(memberName(name)),
     async nearest(names, nearestOptions = {}) {
       checkLeniently('nearest', nearestOptions, ['from'], options.logger);
       const { from = self } = nearestOptions;
       // Refuse a string. A string is iterable, so each of its characters would be read as a name.
-      if (typeof names === 'string') throw optionError('names', names, 'Give a list of names.');
-      const wanted = names === undefined ? aliveExcept(from) : [...names];
+      if (typeof names === 'string' || !(names === undefined || Symbol.iterator in Object(names)))
+        throw optionError('names', names, 'Give a list of names.');
+      const wanted = names === undefined ? aliveExcept(from) : Array.from(names, memberName);
       const view = await read([from, ...wanted]);
       const nearest = nearestFirst(view, from, wanted, (name) => name);
       return nearest.map((name) => ({ name, rttMs: rttMs(view, from, name) }));

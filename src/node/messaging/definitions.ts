@@ -1,6 +1,7 @@
 /** Definitions of user events and queries: their names, and the types of their payloads. */
 
 import { isObject } from '../../model/is-object.ts';
+import { warnOfUsage } from '../../model/usage-warning.ts';
 import { jsonCodec, resolveCodec } from './payload-codec.ts';
 import type { Payloads, ResolvedCodec } from './payload-codec.ts';
 import { optionError } from '../options/option-values.ts';
@@ -81,6 +82,11 @@ export function defineQuery<
     );
   }
   const { request, response } = payloads;
+  if (isPayloads(payloads) || typeof payloads === 'function') {
+    warnOfUsage(
+      'defineQuery ignores a bare schema. Write defineQuery(name, { request, response }).',
+    );
+  }
   return Object.freeze({
     kind: 'query',
     name,
@@ -99,8 +105,15 @@ export function nameOf(kind: 'event' | 'query', target: unknown): string {
 
 /** Returns the codec for `payloads`. Without `payloads`, the codec is JSON, and the types are `unknown`. */
 function codecOf<In, Out>(payloads: Payloads<In, Out> | undefined): ResolvedCodec<In, Out> {
-  if (payloads !== undefined) return resolveCodec(payloads);
-  return jsonCodec as ResolvedCodec<In, Out>;
+  if (payloads === undefined) return jsonCodec as ResolvedCodec<In, Out>;
+  const remedy = 'Give a Standard Schema, or { encode, decode }.';
+  if (Object(payloads) !== payloads) throw optionError('payloads', payloads, remedy);
+  if (!isPayloads(payloads)) warnOfUsage(`A definition cannot decode its payloads. ${remedy}`);
+  return resolveCodec(payloads);
+}
+
+function isPayloads(value: unknown): boolean {
+  return '~standard' in Object(value) || 'decode' in Object(value);
 }
 
 function demandName(name: unknown): void {

@@ -1,9 +1,10 @@
 /** User events: emitting them to all members, and receiving them. */
 
-import { filter, map, share } from 'rxjs';
+import { defer, filter, map, share } from 'rxjs';
 import type { Observable } from 'rxjs';
 
 import type { LamportTime } from '../../model/lamport.ts';
+import { warnOfUsage } from '../../model/usage-warning.ts';
 import type { UserEvent } from '../../streams/user-events.ts';
 import { observed } from '../../system/operations.ts';
 import type { OperationInfo } from '../../system/operations.ts';
@@ -54,7 +55,8 @@ export interface EventApi {
   readonly event$: Observable<UserEvent>;
   /**
    * Emits the user events that have the given name. If `event` is a definition, the payloads are decoded, and events
-   * that cannot be decoded go to `invalid$`. If `event` is a plain name, the payloads are bytes.
+   * that cannot be decoded go to `invalid$`. If `event` is a plain name, the payloads are bytes. In JavaScript,
+   * `on(event, handler)` subscribes the handler, and its result has `unsubscribe()`.
    *
    * @throws FolkmootError `ERR_OPTION` if `event` is neither a name nor a result of `defineEvent`.
    * @example
@@ -72,6 +74,8 @@ export interface EventApi {
 }
 
 type AnyEvent = EventDefinition<never, unknown>;
+
+const memberEvent = /^member-(?:join|leave|failed|update|reap)$/;
 
 export function eventsOf({ commands, inbox }: NodeParts): EventApi {
   /** One shared stream per event definition, so that each event is decoded and counted only once. */
@@ -113,7 +117,22 @@ export function eventsOf({ commands, inbox }: NodeParts): EventApi {
     }
   }
 
-  function on(target: AnyEvent | string): Observable<UserEvent<unknown>> {
+  function on(target: AnyEvent | string, handler?: unknown): Observable<UserEvent<unknown>> {
+    const event$ = streamOf(target);
+    if (typeof target === 'string' && memberEvent.test(target)) {
+      warnOfUsage(
+        'node.on delivers only user events. For changes of members, write node.member$.subscribe(callback).',
+      );
+    }
+    if (typeof handler !== 'function') return event$;
+    const subscription = event$.subscribe((event) => void handler(event));
+    return Object.assign(
+      defer(() => event$),
+      { unsubscribe: () => subscription.unsubscribe() },
+    );
+  }
+
+  function streamOf(target: AnyEvent | string): Observable<UserEvent<unknown>> {
     const name = nameOf('event', target);
     const named$ = inbox.event$.pipe(filter((event) => event.name === name));
     if (typeof target === 'string') return named$;

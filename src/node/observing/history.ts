@@ -1,5 +1,6 @@
 /** Reads the journal of membership changes. Lists past changes, and rebuilds the member list of an earlier time. */
 
+import { isDate } from '../../model/realms.ts';
 import type { Journal, JournalEntry } from '../../journal/journal.ts';
 import { timeText } from '../../journal/time-text.ts';
 import { FolkmootError } from '../../model/error.ts';
@@ -57,7 +58,7 @@ export function membersAt(journal: Journal, time: Date | number): ReadonlyMap<st
 const farthestMs = 8.64e15;
 
 function parseTime(option: string, time: unknown): number {
-  const at = time instanceof Date ? time.getTime() : time;
+  const at = isDate(time) ? time.getTime() : time;
   if (typeof at === 'number' && Math.abs(at) <= farthestMs) return at;
   throw optionError(option, time, 'Give a Date, or milliseconds since the Unix epoch.');
 }

@@ -7,6 +7,7 @@ import { historyOf, membersAt } from './history.ts';
 import type { HistoryOptions } from './history.ts';
 import { checkLeniently } from '../options/lenient-options.ts';
 import { parseChoice } from '../options/option-values.ts';
+import { memberName } from '../member-name.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { explain } from './why.ts';
 import type { Explanation } from './why.ts';
@@ -57,7 +58,7 @@ export function observingOf({ options, projection, runtime }: NodeParts): Observ
   return {
     history: (historyOptions = {}) => historyOf(journal, historyOptions),
     at: (time) => membersAt(journal, time),
-    why: (name) => explain(journal, name, options.runtime.engine.name),
+    why: (name) => explain(journal, memberName(name), options.runtime.engine.name),
     async recording(recordingOptions = {}) {
       checkLeniently('recording', recordingOptions, ['of'], options.logger);
       const { of = 'present' } = recordingOptions;

@@ -9,6 +9,8 @@ import { optionError } from '../../model/option-error.ts';
 import { encodeTags } from '../../wire/tags.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { isEmptyList, isObject } from '../../model/is-object.ts';
+import { warnOfUsage } from '../../model/usage-warning.ts';
+import { isBytes, isMap, isSet } from '../../model/realms.ts';
 
 export { refuseUnknown } from '../../model/known-options.ts';
 export { parseChoice } from '../../model/parse-option.ts';
@@ -85,11 +87,14 @@ export function parseTags(input: unknown): Tags {
 export function parseTagTexts(input: unknown): Tags {
   if (isEmptyList(input)) return new Map();
   // Refuse other arrays and sets, because copying them would give wrong tags or no tags.
-  if (!isObject(input) || input instanceof Set) {
+  if (!isObject(input) || isSet(input)) {
     throw optionError('tags', input, "Give an object or Map of strings, such as { role: 'web' }.");
   }
+  if (!isMap(input) && (Symbol.iterator in input || typeof input['then'] === 'function')) {
+    warnOfUsage('A promise or a collection counts as no tags. Give a plain object or a Map.');
+  }
   const tags = new Map<string, string>();
-  for (const [key, value] of input instanceof Map ? input : Object.entries(input)) {
+  for (const [key, value] of isMap(input) ? input : Object.entries(input)) {
     if (typeof key !== 'string' || typeof value !== 'string') {
       throw optionError(`tags.${String(key)}`, value, 'Names and values of tags must be strings.');
     }
@@ -124,7 +129,7 @@ export function parseKey(option: string, input: unknown): Uint8Array {
   const bytes = text === undefined ? input : Buffer.from(text, 'base64');
   // Check the base64 by encoding the bytes again, because `Buffer.from` silently skips invalid characters.
   const isText = text === undefined || Buffer.from(text, 'base64').toString('base64') === text;
-  if (!(bytes instanceof Uint8Array) || !isText) throw optionError(option, '(hidden)', remedy);
+  if (!isBytes(bytes) || !isText) throw optionError(option, '(hidden)', remedy);
   if (keySizes.includes(bytes.length)) return Uint8Array.from(bytes);
   throw optionError(option, '(hidden)', `${remedy} This one has ${bytes.length}.`);
 }

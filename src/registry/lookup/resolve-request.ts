@@ -18,7 +18,13 @@ export interface ResolveRequest {
 }
 
 export const selectionOptions = ['tag', 'zone', 'hasPort', 'healthy'] as const;
-const resolveOptions = [...selectionOptions, 'near', 'strategy', 'key', 'minHealthy'] as const;
+export const resolveOptions = [
+  ...selectionOptions,
+  'near',
+  'strategy',
+  'key',
+  'minHealthy',
+] as const;
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function resolveRequest(options: ResolveOptions): ResolveRequest {

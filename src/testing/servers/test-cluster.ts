@@ -1,8 +1,11 @@
 /** Tests the user's own code by running it on a cluster of simulated servers. */
 
+import { isPromise } from 'node:util/types';
+
 import { gossipPort } from '../../model/default-ports.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import { refuseMistyped } from '../../model/known-options.ts';
+import { warnOfUsage } from '../../model/usage-warning.ts';
 import type { FolkmootNode, StopOptions } from '../../node/api.ts';
 import { optionError } from '../../node/options/option-values.ts';
 import { receiveBufferBytesDefault } from '../../node/options/profiles.ts';
@@ -57,6 +60,12 @@ export async function startCluster<App>(
   options: TestClusterOptions,
   code: ServerCode<App>,
 ): Promise<TestCluster<App>> {
+  if (options?.nodes === undefined || typeof code !== 'function') {
+    const remedy = 'Write startCluster({ nodes: 3 }, (node) => yourServer(node)).';
+    throw options?.nodes === undefined
+      ? optionError('nodes', undefined, remedy)
+      : optionError('code', code, remedy);
+  }
   return TestCluster.start(options, code);
 }
 
@@ -247,7 +256,10 @@ export class TestCluster<App> {
     if (typeof what !== 'function') what.then(settled, settled);
     const isDone = typeof what === 'function' ? what : (): boolean => isSettled;
     await this.#pump.wait(this.now + withinMs, isDone);
-    if (!isDone()) this.#cluster.fail(`${name} did not come within ${withinMs} virtual ms`);
+    const outcome: unknown = isDone();
+    if (isPromise(outcome))
+      warnOfUsage('until does not await its condition. Give a synchronous function, or a promise.');
+    if (!outcome) this.#cluster.fail(`${name} did not come within ${withinMs} virtual ms`);
     return typeof what === 'function' ? undefined : what;
   }
 

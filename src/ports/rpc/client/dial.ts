@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import util from 'node:util';
 
+import { isAggregateError, isError } from '../../../model/realms.ts';
 import { FolkmootError } from '../../../model/error.ts';
 import { rpcLimits } from '../limits.ts';
 
@@ -54,7 +55,7 @@ export function connectionError(
  * Serf look for that description. If several addresses of a host failed, only the first error is used.
  */
 function reasonOf(error: Error & { readonly errno?: number }): string {
-  if (error instanceof AggregateError && error.errors[0] instanceof Error) {
+  if (isAggregateError(error) && isError(error.errors[0])) {
     return reasonOf(error.errors[0]);
   }
   // Deno and Bun might lack `getSystemErrorMap`.

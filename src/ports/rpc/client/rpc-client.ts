@@ -5,6 +5,8 @@ import type { Subscriber } from 'rxjs';
 
 import type { Coordinate } from '../../../coordinates/coordinate.ts';
 import { FolkmootError } from '../../../model/error.ts';
+import { warnOfNonObject } from '../../../model/known-options.ts';
+import { warnOfCallback } from '../../../model/usage-warning.ts';
 import { admitSignal } from '../../../node/abort.ts';
 import { shownRecord } from '../../../streams/json.ts';
 import { coordinateOf, keyReport } from '../answers.ts';
@@ -22,6 +24,7 @@ import type { CommandName, RequestOf, ResponseOf, StreamRecord } from '../protoc
 import type { ExtensionName } from '../server/extensions.ts';
 import { agentMember } from './agent-member.ts';
 import type { AgentMember } from './agent-member.ts';
+import { keyOf, listOf, payloadOf, tagsOf } from './arguments.ts';
 import { Following } from './following.ts';
 import type { FollowOptions } from './following.ts';
 import { Link } from './link.ts';
@@ -133,20 +136,22 @@ export class RpcClient implements AsyncDisposable {
   }
 
   async members(filter?: MemberFilter): Promise<readonly AgentMember[]> {
+    warnOfNonObject('members', filter, ['name', 'status', 'tags']);
     const { Members } =
       filter === undefined
         ? await this.request('members', undefined)
         : await this.request('members-filtered', {
             Name: filter.name ?? '',
             Status: filter.status ?? '',
-            Tags: new Map(Object.entries(filter.tags ?? {})),
+            Tags: tagsOf(filter.tags ?? {}),
           });
     return (Members ?? []).map(agentMember);
   }
 
   /** Makes the agent join a cluster. Resolves to the number of addresses that were reached. */
   async join(addresses: readonly string[], { replay = false } = {}): Promise<number> {
-    const { Num } = await this.request('join', { Existing: addresses, Replay: replay });
+    warnOfNonObject('join', arguments[1], ['replay']);
+    const { Num } = await this.request('join', { Existing: listOf(addresses), Replay: replay });
     return Num;
   }
 
@@ -156,11 +161,13 @@ export class RpcClient implements AsyncDisposable {
   }
 
   async forceLeave(name: string, { prune = false } = {}): Promise<void> {
+    warnOfNonObject('forceLeave', arguments[1], ['prune']);
     await this.request('force-leave', { Node: name, Prune: prune });
   }
 
-  async emit(name: string, payload?: Uint8Array, { coalesce = true } = {}): Promise<void> {
-    await this.request('event', { Name: name, Payload: payload ?? null, Coalesce: coalesce });
+  async emit(name: string, payload?: Uint8Array | string, { coalesce = true } = {}): Promise<void> {
+    warnOfNonObject('emit', arguments[2], ['coalesce']);
+    await this.request('event', { Name: name, Payload: payloadOf(payload), Coalesce: coalesce });
   }
 
   /** Deletes the tags in `remove`, and then sets the tags in `set`. Other tags are kept. */
@@ -168,26 +175,31 @@ export class RpcClient implements AsyncDisposable {
     set: Readonly<Record<string, string>>,
     remove: readonly string[] = [],
   ): Promise<void> {
-    await this.request('tags', { Tags: new Map(Object.entries(set)), DeleteTags: remove });
+    await this.request('tags', { Tags: tagsOf(set), DeleteTags: listOf(remove) });
   }
 
   /** Sends the query once for each subscription. Emits the answers, and completes when the query ends. */
-  query(name: string, payload?: Uint8Array, options: RpcQueryOptions = {}): Observable<RpcAnswer> {
+  query(
+    name: string,
+    payload?: Uint8Array | string,
+    options: RpcQueryOptions = {},
+  ): Observable<RpcAnswer> {
     const { nodes, tags, requestAck = false, relayFactor = 0, timeoutMs = 0 } = options;
     const { dispatched } = options;
-    const body = {
+    warnOfCallback('query', arguments);
+    const body = (): RequestOf<'query'> => ({
       // Send `null` for absent values, because Go agents treat absent and empty values differently. For example, a Go
       // agent refuses `_serf_ping` with an empty payload.
-      FilterNodes: nodes ?? null,
-      FilterTags: tags === undefined ? null : new Map(Object.entries(tags)),
+      FilterNodes: nodes === undefined ? null : listOf(nodes),
+      FilterTags: tags === undefined ? null : tagsOf(tags),
       RequestAck: requestAck,
       RelayFactor: relayFactor,
       Timeout: Math.round(timeoutMs * 1e6),
       Name: name,
-      Payload: payload ?? null,
-    };
+      Payload: payloadOf(payload),
+    });
     return this.#following((subscriber) => ({
-      call: () => callOf('query', body),
+      call: () => callOf('query', body()),
       shape: queryRecord,
       agreed: dispatched,
       record: ({ Type, From, Payload }) => {
@@ -210,6 +222,7 @@ export class RpcClient implements AsyncDisposable {
    * events. With `reconnect`, the stream resumes after a lost connection, but events during the outage are lost.
    */
   stream(filter = '*'): Observable<StreamEvent> {
+    warnOfCallback('stream', arguments);
     return this.#following<StreamEvent, StreamRecord>((subscriber) => ({
       call: () => callOf('stream', { Type: filter }),
       shape: streamRecord,
@@ -225,6 +238,7 @@ export class RpcClient implements AsyncDisposable {
 
   /** Emits the agent's log, beginning with its latest lines. Each connection can have only one log stream. */
   monitor(level: LogLevel = 'INFO'): Observable<string> {
+    warnOfCallback('monitor', arguments);
     return this.#following((subscriber) => ({
       call: () => callOf('monitor', { LogLevel: level }),
       shape: logRecord,
@@ -236,20 +250,20 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /** Responds to a query that {@link stream} has emitted. You can also call `respond` on the event itself. */
-  async respond(id: number, payload: Uint8Array): Promise<void> {
-    await this.request('respond', { ID: id, Payload: payload });
+  async respond(id: number, payload: Uint8Array | string): Promise<void> {
+    await this.request('respond', { ID: id, Payload: payloadOf(payload) });
   }
 
   async installKey(key: string): Promise<RpcKeyReport> {
-    return keyReport(await this.request('install-key', { Key: key }));
+    return keyReport(await this.request('install-key', { Key: keyOf(key) }));
   }
 
   async useKey(key: string): Promise<RpcKeyReport> {
-    return keyReport(await this.request('use-key', { Key: key }));
+    return keyReport(await this.request('use-key', { Key: keyOf(key) }));
   }
 
   async removeKey(key: string): Promise<RpcKeyReport> {
-    return keyReport(await this.request('remove-key', { Key: key }));
+    return keyReport(await this.request('remove-key', { Key: keyOf(key) }));
   }
 
   async listKeys(): Promise<RpcKeyReport> {

@@ -42,6 +42,8 @@ export type ResolvedRpcOptions = OptionValues<typeof rpcOptions>;
 
 /** @throws FolkmootError `ERR_OPTION`. */
 export function parseRpcOptions(options: RpcClientOptions): ResolvedRpcOptions {
+  if (typeof options === 'string' && parseHostPort(options)?.port !== undefined)
+    return parseRpcOptions({ address: options });
   // Refuse an unknown option only if it looks like a typo. Programs written for 0.1.0 may pass other unknown options,
   // and those programs must keep working.
   refuseMistyped(options, [...Object.keys(rpcOptions), 'signal']);
