@@ -94,6 +94,18 @@ const commonJsFolder = {
   },
 };
 
+/** Lets the simulator replace the library's timers under Jest. `src/system/built-ins/modules.ts` says why. */
+const replaceableTimers = {
+  name: 'replaceable-timers',
+  resolveId: {
+    filter: { id: /^node:timers/ },
+    handler(id, importer) {
+      if (/[\\/]built-ins[\\/]modules\.ts$/.test(importer)) return null;
+      return join(root, 'src/system/built-ins', `${id.slice('node:'.length).replace('/', '-')}.ts`);
+    },
+  },
+};
+
 const exportsOf = (name) => Object.keys(createRequire(import.meta.url)(name));
 
 /**
@@ -120,7 +132,7 @@ const library = {
   ...common,
   input: libraryEntries,
   external: packages(dependencies),
-  plugins: [...plugins, forwarders],
+  plugins: [...plugins, forwarders, replaceableTimers],
   output: {
     ...plainOutput,
     dir: 'dist',

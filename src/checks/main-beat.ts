@@ -3,6 +3,7 @@
  * read it even while the main thread is blocked.
  */
 
+import { builtIns } from '../system/built-ins/modules.ts';
 import { Heartbeat, workload as workloadNow } from '../system/heartbeat.ts';
 import type { Workload } from '../system/heartbeat.ts';
 
@@ -27,12 +28,12 @@ export class BeatWriter {
 
   constructor(intervalMs: number) {
     this.intervalMs = intervalMs;
-    Atomics.store(this.#cells, beatAt, process.hrtime.bigint());
+    Atomics.store(this.#cells, beatAt, builtIns.hrtime.bigint());
   }
 
   /** `workload` is missing if the heartbeat comes from a process of release 0.4.0 or earlier. */
   beat(workload?: Workload): void {
-    const now = process.hrtime.bigint();
+    const now = builtIns.hrtime.bigint();
     const late = now - Atomics.load(this.#cells, beatAt) - BigInt(this.intervalMs) * nsPerMs;
     // The load and the store are two separate steps. That is harmless, because only this thread raises the value. If a
     // reader resets the value between the two steps, a delay is at worst reported twice.

@@ -1,5 +1,6 @@
 /** Computes digests of plain data, to compare the outputs of two runs without storing them. */
 
+import { isBytes, isMap, isSet } from '../model/realms.ts';
 import type { KeyGuard } from './key-guard.ts';
 
 const offsetBasis = 0x811c9dc5;
@@ -51,19 +52,19 @@ class Digest {
   }
 
   #object(value: object): void {
-    if (value instanceof Uint8Array) return this.#bytes(this.#guard.bytes(value));
+    if (isBytes(value)) return this.#bytes(this.#guard.bytes(value));
     if (Array.isArray(value)) {
       this.#byte(5);
       for (const item of value as readonly unknown[]) this.add(item);
-    } else if (value instanceof Map) {
+    } else if (isMap(value)) {
       this.#byte(6);
-      for (const [key, item] of value as ReadonlyMap<unknown, unknown>) {
+      for (const [key, item] of value) {
         this.add(key);
         this.add(item);
       }
-    } else if (value instanceof Set) {
+    } else if (isSet(value)) {
       this.#byte(7);
-      for (const item of value as ReadonlySet<unknown>) this.add(item);
+      for (const item of value) this.add(item);
     } else {
       this.#byte(8);
       for (const [key, item] of Object.entries(value) as [string, unknown][]) {

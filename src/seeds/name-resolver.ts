@@ -4,7 +4,7 @@
  */
 
 import type { SrvRecord } from 'node:dns';
-import { lookup, Resolver } from 'node:dns/promises';
+import nodeDns, { Resolver } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 
@@ -31,7 +31,8 @@ const ipv6AnswerMs = 1_000;
 /** A `NameResolver` that calls the operating system's resolver. It cannot look up SRV records. */
 export const systemResolver: NameResolver = {
   ips: async (host) => {
-    const found = await lookup(host, { all: true });
+    // Under Jest, a named import would miss the simulator's replacement.
+    const found = await nodeDns.lookup(host, { all: true });
     return found.map(({ address }) => parseIp(address)).filter((ip) => ip !== undefined);
   },
   srv: () => Promise.resolve([]),

@@ -4,6 +4,8 @@
  */
 
 import { performance as nodePerformance } from 'node:perf_hooks';
+// Under fake timers, the global functions would make a healthy thread look blocked.
+import { clearInterval, setInterval } from 'node:timers';
 
 /** The share of the time for which a saturated event loop is active. */
 const saturatedShare = 0.9;

@@ -5,6 +5,8 @@
 
 import { channel } from 'node:diagnostics_channel';
 
+import { isError } from '../model/realms.ts';
+
 export const operationChannel = 'folkmoot.operation';
 
 const operations = channel(operationChannel);
@@ -83,7 +85,7 @@ async function followed<T>(operation: ObservedOperation, work: () => Promise<T>)
     operation.end();
     return value;
   } catch (error) {
-    operation.end({ failure: error instanceof Error ? error : String(error) });
+    operation.end({ failure: isError(error) ? error : String(error) });
     throw error;
   }
 }

@@ -1,3 +1,5 @@
+import { builtIns, steadyNow } from './built-ins/modules.ts';
+
 /**
  * A monotonic clock, in Unix milliseconds: the start time of the process plus the elapsed time. Member events get their
  * timestamps from this clock. Compare those timestamps with `processNow()`, not with `Date.now()`, which jumps when the
@@ -12,4 +14,9 @@ export function processClock(): () => number {
   const clock = performance;
   const { timeOrigin } = clock;
   return () => timeOrigin + clock.now();
+}
+
+/** Whether a deadline of the engine has come. A test's fake clock may be far ahead of the worker thread's real one. */
+export function hasCome(at: number): boolean {
+  return processNow() >= at && builtIns.performance.timeOrigin + steadyNow() >= at;
 }

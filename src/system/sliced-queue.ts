@@ -1,5 +1,7 @@
 /** Runs jobs in order on the main thread. Long jobs are split into slices, so that the event loop stays responsive. */
 
+import { inNextTurn } from './next-turn.ts';
+
 /** A job for the queue, written as a generator. The queue can pause the job at each `yield`. */
 export type SlicedJob = Generator<void, void, void>;
 
@@ -38,7 +40,7 @@ export class SlicedQueue {
   /** Returns the end time of the current slice. If no slice is active, starts a slice and schedules the next run. */
   #beginSlice(): number {
     if (this.#sliceEndsAt !== undefined) return this.#sliceEndsAt;
-    setImmediate(() => {
+    inNextTurn(() => {
       this.#sliceEndsAt = undefined;
       this.#run();
     });

@@ -15,6 +15,7 @@
  * stores all other members. For clusters of 10,000 nodes, `evolve` may need a more compact way to store them.
  */
 
+import { isMap } from '../model/realms.ts';
 import { catalogueDefaults } from '../catalogue/settings.ts';
 import type { CatalogueLimits } from '../catalogue/settings.ts';
 import type { Address } from '../model/address.ts';
@@ -461,7 +462,7 @@ function securityOf(keys: readonly Uint8Array[] | undefined, label: string | und
 
 function tagsOf(tags: StartOptions['tags']): Tags {
   if (tags === undefined) return new Map();
-  return tags instanceof Map ? tags : new Map(Object.entries(tags));
+  return isMap(tags) ? tags : new Map(Object.entries(tags));
 }
 
 function optionError(option: string, value: string, text: string): FolkmootError {

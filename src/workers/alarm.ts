@@ -6,6 +6,8 @@
  * (docs/internals/adr/0004-drain-before-judge.md).
  */
 
+import { inNextTurn } from '../system/next-turn.ts';
+
 /** Maximum number of event loop ticks that the alarm spends waiting for the sockets to be drained. */
 export const drainTicksMax = 256;
 
@@ -118,7 +120,7 @@ export class Alarm {
     const readsBefore = this.#options.reads();
     const tickAt = this.#options.now();
     // The `setImmediate` callback runs after the event loop has read the sockets in this tick.
-    setImmediate(() => {
+    inNextTurn(() => {
       if (this.#isStopped) return;
       // If the process was paused during this tick, run one more tick to read the data that arrived meanwhile.
       const heldMs = this.#pauseSince(tickAt);

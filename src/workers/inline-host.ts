@@ -4,6 +4,7 @@
  * worker threads are not available.
  */
 
+import { inNextTurn } from '../system/next-turn.ts';
 import type { SupervisionOptions } from '../machines/supervision-machine.ts';
 import { EngineSession } from './engine-session.ts';
 import type { SessionDependencies } from './engine-session.ts';
@@ -93,7 +94,7 @@ class InlineInstance implements EngineInstance {
 
   /** Delivers the message asynchronously, as a message port does. */
   post(message: ToEngine): void {
-    setImmediate(() => {
+    inNextTurn(() => {
       if (!this.#isOver) this.#session?.receive(message);
     });
   }
@@ -117,7 +118,7 @@ class InlineInstance implements EngineInstance {
   }
 
   #deliver(message: ToHost): void {
-    setImmediate(() => {
+    inNextTurn(() => {
       if (!this.#isOver) this.#listener.message(message);
     });
   }
@@ -126,7 +127,7 @@ class InlineInstance implements EngineInstance {
     if (this.#isOver || this.#isLost) return;
     this.#isLost = true;
     // Report the crash asynchronously, so that the engine's earlier messages arrive first, as with a worker thread.
-    setImmediate(() => {
+    inNextTurn(() => {
       if (!this.#isOver) void this.#end(error); // An error from the listener is left uncaught on purpose.
     });
   }

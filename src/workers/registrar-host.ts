@@ -4,6 +4,7 @@
  * registrar is loaded on first use, because a node without services does not need it.
  */
 
+import { inNextTurn } from '../system/next-turn.ts';
 import type {
   CheckRunResult,
   RegistrarReply,
@@ -132,7 +133,7 @@ export class RegistrarHost {
       this.#puts.set(id, resolve);
       // Call the engine from `setImmediate`, so that an error in the engine crashes the thread. Without `setImmediate`,
       // the error would just reject this promise.
-      setImmediate(() => {
+      inNextTurn(() => {
         if (this.#puts.has(id)) {
           this.#options.command(id, { kind: 'put-services', services, awaitSpread });
         }

@@ -8,6 +8,8 @@ import { Socket } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { TLSSocket } from 'node:tls';
 
+import { nextTick } from '../../system/next-turn.ts';
+
 type Written = (error?: Error | null) => void;
 
 /** The events of a connection attempt that are passed on unchanged. */
@@ -174,7 +176,7 @@ export class RelaySocket extends Socket {
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.#target?.destroy();
     done(error);
-    process.nextTick(() => {
+    nextTick(() => {
       this.emit('close', error !== null);
       // A request that learns of the failed write before the error would emit `finish`.
       this.#release();

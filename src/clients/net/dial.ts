@@ -1,5 +1,6 @@
 /** Decides which instances a socket tries, and when it gives one up. */
 
+import { nextTick } from '../../system/next-turn.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { Chooser, FailedAttempt } from '../chooser.ts';
@@ -64,7 +65,7 @@ export class Dial {
     this.#route = route;
     this.#caller = caller;
     // By the next tick, the program has put TLS on top of the socket, if it wants to.
-    process.nextTick(() => this.#step(() => this.#begin()));
+    nextTick(() => this.#step(() => this.#begin()));
   }
 
   /** Whether a failure of the current attempt could lead to an attempt at another instance. */

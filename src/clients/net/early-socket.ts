@@ -1,5 +1,6 @@
 /** The socket that `connect` returns. */
 
+import { nextTick } from '../../system/next-turn.ts';
 import { errorCode } from '../../model/error-message.ts';
 import type { FailedAttempt } from '../chooser.ts';
 import type { Route } from './dial.ts';
@@ -23,7 +24,7 @@ export class EarlySocket extends ChoosingSocket {
 
   override connect(...args: unknown[]): this {
     if (this.#isConnectUnheard && !this.destroyed) {
-      process.nextTick(() => {
+      nextTick(() => {
         for (const event of ['connect', 'ready']) if (!this.destroyed) super.emit(event);
       });
     }
@@ -66,7 +67,7 @@ export class EarlySocket extends ChoosingSocket {
     const onListener = (event: string | symbol): void => {
       if (event !== 'error') return;
       this.off('newListener', onListener);
-      process.nextTick(() => this.errored === error && super.emit('error', error));
+      nextTick(() => this.errored === error && super.emit('error', error));
     };
     this.on('newListener', onListener);
   }

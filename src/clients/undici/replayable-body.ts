@@ -1,5 +1,7 @@
 /** Request bodies that a second attempt can send again. */
 
+import { isBytes } from '../../model/realms.ts';
+
 type Chunk = Uint8Array | string;
 
 /**
@@ -93,7 +95,7 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
     this.#keptBytes += Buffer.byteLength(chunk);
     if (this.#keptBytes <= this.#keptBytesMax) {
       // Copy the bytes, because the source may fill the same buffer again.
-      this.#kept.push(chunk instanceof Uint8Array ? Buffer.from(chunk) : chunk);
+      this.#kept.push(isBytes(chunk) ? Buffer.from(chunk) : chunk);
     } else {
       this.#kept = [chunk];
       this.#keptFrom = this.#taken - 1;

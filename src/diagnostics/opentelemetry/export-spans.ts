@@ -49,7 +49,7 @@ function end(span: Span, { failure, attributes = {} }: Outcome): void {
       code: SpanStatusCode.ERROR,
       message: typeof failure === 'string' ? failure : failure.message,
     });
-    if (failure instanceof Error) span.recordException(failure);
+    if (typeof failure === 'object') span.recordException(failure);
   }
   span.setAttributes(attributes);
   span.end();

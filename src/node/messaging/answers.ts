@@ -5,7 +5,7 @@ import type { Observable } from 'rxjs';
 
 import { observed } from '../../system/operations.ts';
 import type { OperationInfo } from '../../system/operations.ts';
-import { processNow } from '../../system/process-now.ts';
+import { hasCome } from '../../system/process-now.ts';
 import type { ReceivedQuery } from '../../core/output.ts';
 import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
@@ -114,7 +114,7 @@ export class Answers {
   async #answer(query: ReceivedQuery): Promise<void> {
     const answerer = this.#answerers.get(query.name);
     if (answerer === undefined) return;
-    if (query.deadlineAt < processNow()) return this.#inbox.count('answersLate');
+    if (hasCome(query.deadlineAt)) return this.#inbox.count('answersLate');
     if (this.#running >= answersRunningMax) return this.#inbox.count('answersDropped');
     this.#running += 1;
     try {

@@ -1,5 +1,6 @@
 /** Encodes and decodes payloads: as JSON by default, as JSON checked by a schema, or by the user's own codec. */
 
+import { isBytes } from '../../model/realms.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 
@@ -53,7 +54,7 @@ export type PayloadInput = Uint8Array | string | undefined;
  * caller may reuse them, and because a view would take its whole buffer along to the worker thread.
  */
 export function payloadBytes(payload: unknown): Uint8Array {
-  if (!(payload instanceof Uint8Array)) return asBytes(payload);
+  if (!isBytes(payload)) return asBytes(payload);
   // The copy of a `Buffer` stays a `Buffer`. Its own `slice` method would not copy.
   return Uint8Array.prototype.slice.call(payload);
 }
@@ -61,7 +62,7 @@ export function payloadBytes(payload: unknown): Uint8Array {
 function asBytes(payload: unknown): Uint8Array {
   if (payload === undefined) return new Uint8Array(0);
   if (typeof payload === 'string') return toUtf8.encode(payload);
-  if (payload instanceof Uint8Array) return payload;
+  if (isBytes(payload)) return payload;
   throw unwritable(
     'A payload must be a Uint8Array or a string. To send other values, use defineEvent or defineQuery.',
     payload,

@@ -5,6 +5,7 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 
+import { isBytes } from '../../model/realms.ts';
 import type { CheckTls } from '../../checks/check-spec.ts';
 import { parseBoolean } from '../../model/parse-option.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
@@ -82,16 +83,15 @@ const leftOfUtf16 = /[\0\uFFFD]/g;
  * newline, which is common in environment variables, into a real line break.
  */
 function pemOf(option: string, input: unknown, label: string): string {
-  const given = input instanceof Uint8Array ? new TextDecoder().decode(input) : input;
+  const given = isBytes(input) ? new TextDecoder().decode(input) : input;
   if (given === '')
     throw optionError(option, given, 'The file that it was read from may be empty.');
   const plain = isText(given) ? given.replaceAll(leftOfUtf16, '') : '';
   const lines = plain.replaceAll(String.raw`\n`, '\n').split(/\r\n?|\n/);
   const text = lines.map((line) => line.trim()).join('\n');
   if (new RegExp(`^-----BEGIN [^-]*${label}-----$`, 'm').test(text)) return text;
-  const remedy =
-    input instanceof Uint8Array
-      ? `The file must be in PEM (-----BEGIN ${label}-----).`
-      : `Give the text of the file in PEM (-----BEGIN ${label}-----), not its path.`;
+  const remedy = isBytes(input)
+    ? `The file must be in PEM (-----BEGIN ${label}-----).`
+    : `Give the text of the file in PEM (-----BEGIN ${label}-----), not its path.`;
   throw optionError(option, '(hidden)', remedy);
 }

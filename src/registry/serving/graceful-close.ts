@@ -1,5 +1,7 @@
 /** Closes a server after all its services have drained, so that no request is lost. */
 
+import { nextTick } from '../../system/next-turn.ts';
+import { steadyNow } from '../../system/built-ins/modules.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServedService, SharedServer } from './served-service.ts';
 import { until } from './traffic.ts';
@@ -41,9 +43,9 @@ export class GracefulClose implements SharedServer {
   }
 
   async quiet(maxMs: number, deadline: AbortSignal): Promise<void> {
-    const endsAt = performance.now() + maxMs;
+    const endsAt = steadyNow() + maxMs;
     const isQuiet = (): boolean => this.#server.traffics().every((traffic) => traffic.isQuiet);
-    await until(() => isQuiet() || performance.now() >= endsAt, deadline);
+    await until(() => isQuiet() || steadyNow() >= endsAt, deadline);
   }
 
   async release(service: ServedService, deadline: AbortSignal): Promise<void> {
@@ -59,7 +61,7 @@ export class GracefulClose implements SharedServer {
     // The service that began the close logs its error.
     void Promise.allSettled([...stops, this.#closing]).then(() => {
       // Use `nextTick`, so that an error in the callback becomes an uncaught exception, as with Node's own `close()`.
-      return typeof onStopped === 'function' ? process.nextTick(onStopped) : undefined;
+      return typeof onStopped === 'function' ? nextTick(onStopped) : undefined;
     });
   }
 
@@ -69,7 +71,7 @@ export class GracefulClose implements SharedServer {
     await Promise.all(traffics.map((traffic) => traffic.acceptWaiting(deadline)));
     let isClosed = false;
     this.#server.stopAccepting(() => (isClosed = true));
-    const closedAt = performance.now();
+    const closedAt = steadyNow();
     await until(() => {
       for (const traffic of traffics) traffic.closeIdle(closedAt);
       return isClosed;

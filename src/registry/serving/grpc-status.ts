@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 
+import { steadyNow } from '../../system/built-ins/modules.ts';
 import { checkDefaults } from '../options/check-input.ts';
 import { within } from '../../system/within.ts';
 import type { ServeOptions } from './serve-options.ts';
@@ -60,8 +61,8 @@ export class GrpcStatus {
   /** Called before a `Check` call is answered. Never rejects. */
   async started(isOwnCheck: boolean): Promise<void> {
     // Checks are critical until their first result, which comes a moment after `serve` has resolved.
-    const endsAt = performance.now() + startWaitMsMax;
-    while (this.#isStarting(isOwnCheck) && performance.now() < endsAt) await pause(lookEveryMs);
+    const endsAt = steadyNow() + startWaitMsMax;
+    while (this.#isStarting(isOwnCheck) && steadyNow() < endsAt) await pause(lookEveryMs);
     this.#hasStarted ||= !isOwnCheck && this.#isWell !== false;
   }
 

@@ -7,6 +7,7 @@ import { ServerResponse } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { Socket } from 'node:net';
 
+import { inNextTurn } from '../../system/next-turn.ts';
 import { requestEvents } from './traffic.ts';
 import type { Interceptor } from './traffic.ts';
 
@@ -34,7 +35,7 @@ export function idleTimeoutInterceptor(): Interceptor {
 
 function timeOutAfterPoll(socket: Socket, emitTimeout: () => boolean): void {
   const { bytesRead } = socket;
-  setImmediate(() => {
+  inNextTurn(() => {
     // New data has also started the socket's timer again.
     if (socket.destroyed || socket.bytesRead !== bytesRead) return;
     if (!emitTimeout()) socket.destroy();

@@ -1,5 +1,7 @@
 /** Measures how long a connection has been silent, by looking at its byte counters from time to time. */
 
+import { steadyNow } from '../../system/built-ins/modules.ts';
+
 export class Silence {
   readonly #count: () => number;
   #bytes: number | undefined;
@@ -11,7 +13,7 @@ export class Silence {
 
   /** The milliseconds since the count was first read with its present value. */
   get ms(): number {
-    const [bytes, now] = [this.#count(), performance.now()];
+    const [bytes, now] = [this.#count(), steadyNow()];
     if (bytes !== this.#bytes) [this.#bytes, this.#since] = [bytes, now];
     return now - this.#since;
   }

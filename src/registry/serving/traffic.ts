@@ -7,6 +7,7 @@ import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 
 import type { Server, Socket } from 'node:net';
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 
+import { steadyNow } from '../../system/built-ins/modules.ts';
 import { ownCheckHeader } from './health.ts';
 import { Silence } from './silence.ts';
 import { WebSocketWatch } from './websocket-watch.ts';
@@ -92,7 +93,7 @@ export class Traffic {
 
   /** Called when all services of the server are draining. Turns off HTTP keep-alive. */
   draining(): void {
-    this.#drainAt ??= performance.now();
+    this.#drainAt ??= steadyNow();
     for (const work of this.#running) {
       if (work instanceof ServerResponse && !work.headersSent) work.shouldKeepAlive = false;
     }
@@ -100,11 +101,11 @@ export class Traffic {
 
   /** Accepts the connections that wait in the kernel, which would reset them when the port closes. */
   async acceptWaiting(deadline: AbortSignal): Promise<void> {
-    const endsAt = performance.now() + lingerMs;
+    const endsAt = steadyNow() + lingerMs;
     // An immediate that is set during the poll phase runs before the next poll.
     await nextTurn();
     // Node.js may accept as little as one connection in each turn of the event loop.
-    while (performance.now() < endsAt && !deadline.aborted) {
+    while (steadyNow() < endsAt && !deadline.aborted) {
       const before = this.#connectionAt;
       await nextTurn();
       if (this.#connectionAt === before) return;
@@ -164,7 +165,7 @@ export class Traffic {
 
   #observe(event: string, args: readonly unknown[]): void {
     if (event === 'connection') {
-      this.#connectionAt = performance.now();
+      this.#connectionAt = steadyNow();
       keepUntilClosed(this.#sockets, args[0] as Socket, undefined);
       if (!this.#isHttp) this.#begin(args[0] as Socket, {});
     } else if (event === 'session' && this.#isHttp) {
@@ -183,7 +184,7 @@ export class Traffic {
   #useOf(session: ServerHttp2Session): SessionUse {
     const known = this.#sessions.get(session);
     if (known !== undefined) return known;
-    const use = { streams: 0, requestAt: -Infinity, idleAt: performance.now() };
+    const use = { streams: 0, requestAt: -Infinity, idleAt: steadyNow() };
     keepUntilClosed(this.#sessions, session, use);
     return use;
   }
@@ -193,10 +194,10 @@ export class Traffic {
     if (stream.session === undefined) return;
     const use = this.#useOf(stream.session as ServerHttp2Session);
     use.streams += 1;
-    use.requestAt = performance.now();
+    use.requestAt = steadyNow();
     stream.on('close', () => {
       use.streams -= 1;
-      use.idleAt = performance.now();
+      use.idleAt = steadyNow();
     });
   }
 
@@ -216,7 +217,7 @@ export class Traffic {
   }
 
   #begin(work: EventEmitter, headers: IncomingHttpHeaders): void {
-    if (headers[ownCheckHeader] === undefined) this.#requestAt = performance.now();
+    if (headers[ownCheckHeader] === undefined) this.#requestAt = steadyNow();
     this.#running.add(work);
     work.on('close', () => this.#running.delete(work));
   }
@@ -228,7 +229,7 @@ function keepUntilClosed<K extends EventEmitter, V>(map: Map<K, V>, key: K, valu
 }
 
 function isLongAgo(at: number): boolean {
-  return performance.now() - at >= quietMs;
+  return steadyNow() - at >= quietMs;
 }
 
 /** Resolves when `isMet` returns true, or when `deadline` is aborted. */

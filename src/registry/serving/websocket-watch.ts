@@ -2,6 +2,7 @@
 
 import type { Socket } from 'node:net';
 
+import { steadyNow } from '../../system/built-ins/modules.ts';
 import { Silence } from './silence.ts';
 
 /** A WebSocket is idle after this long without data. The application can use the time to close it in its own way. */
@@ -28,7 +29,7 @@ export class WebSocketWatch {
     const emit = socket.emit.bind(socket) as (event: string, ...args: unknown[]) => boolean;
     socket.emit = (event: string, ...args: unknown[]): boolean => {
       if (event === 'data') {
-        this.#messageAt = performance.now();
+        this.#messageAt = steadyNow();
         // `bytesWritten` walks through all queued writes, which would be slow for a client that lags behind.
         this.#writtenAtMessage = socket.writableLength === 0 ? socket.bytesWritten : -1;
       }
@@ -50,7 +51,7 @@ export class WebSocketWatch {
   #owesAnswer(): boolean {
     const { bytesWritten } = this.#socket;
     if (bytesWritten === this.#writtenAtUpgrade) return true;
-    const isRecent = performance.now() - this.#messageAt < answerMsMax;
+    const isRecent = steadyNow() - this.#messageAt < answerMsMax;
     return isRecent && bytesWritten === this.#writtenAtMessage;
   }
 }

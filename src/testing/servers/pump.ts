@@ -1,7 +1,7 @@
 /** Advances virtual time while a test is waiting. Time never advances while a server still has code to run. */
 
 import type { Cluster } from '../cluster.ts';
-import { holdGlobals, microtasksDone, releaseGlobals } from './virtual-globals.ts';
+import { holdGlobals, holdGlobalsForTurn, microtasksDone, releaseGlobals } from './held-globals.ts';
 
 interface Waiter {
   /** The virtual time at which the test stops waiting. */
@@ -27,10 +27,8 @@ export class Pump {
   /** Called when a server is about to run code. Virtual time does not advance until that code finishes or waits. */
   running(): void {
     this.#hasRun = true;
-    if (this.#isPumping) return;
-    // The test called the server's code directly. Keep the simulated timers installed until that code has finished.
-    holdGlobals();
-    void microtasksDone().then(releaseGlobals); // Never rejects.
+    // The test has called the server's code directly.
+    if (!this.#isPumping) holdGlobalsForTurn();
   }
 
   /** Resolves at the virtual time `end`. Resolves earlier if `isDone` returns `true`. */

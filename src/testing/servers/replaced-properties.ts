@@ -15,6 +15,13 @@ export class ReplacedProperties {
     return this.#replaced.length === 0;
   }
 
+  /** Whether no other code has replaced any of the properties again. */
+  get isIntact(): boolean {
+    return this.#replaced.every(({ target, key, now }) =>
+      isStill(Object.getOwnPropertyDescriptor(target, key), now),
+    );
+  }
+
   replace(target: object, key: string, value: unknown): void {
     const { enumerable } = this.#note(target, key, value);
     const configurable = true;

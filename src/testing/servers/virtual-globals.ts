@@ -15,6 +15,8 @@ import type * as TimersPromises from 'node:timers/promises';
 
 import type { Random } from '../../model/random.ts';
 import { randomInteger } from '../../model/random.ts';
+import { nextTick } from '../../system/next-turn.ts';
+import { builtIns } from '../../system/built-ins/modules.ts';
 import { thisThread } from '../../system/heartbeat.ts';
 import { ReplacedProperties } from './replaced-properties.ts';
 import {
@@ -33,61 +35,69 @@ import { currentProcess } from './virtual-process.ts';
 import { virtualTimers } from './virtual-timers.ts';
 import { virtualTimersPromises } from './virtual-timers-promises.ts';
 
-/** The real timer functions. They are saved when this module is loaded, because tests may replace them later. */
-const {
-  setImmediate: realImmediate,
-  setTimeout: realTimeout,
-  clearTimeout: realClear,
-} = globalThis;
-
-/**
- * How long the simulated timers and clocks stay installed after their last use. The delay avoids frequent reinstalls,
- * which cost 0.1 ms each.
- */
-const lingerMs = 20;
-
 /** Built-in modules can be patched only through `require`. `syncBuiltinESMExports` then updates their ES exports. */
 const require = createRequire(import.meta.url);
 
 const undiciTimersPath = join(sep, 'undici', 'lib', 'util', 'timers.js');
 
 const globals = new ReplacedProperties();
-let users = 0;
-let lingering: NodeJS.Timeout | undefined;
 
-/** Resolves when all pending microtasks and `nextTick` callbacks have run. */
-export function microtasksDone(): Promise<void> {
-  return new Promise((resolve) => {
-    realImmediate(resolve);
-  });
+/**
+ * What ES modules imported from each timer module before they got the virtual versions. Fake timers do not change those
+ * imports. The list is empty while the imports are the originals.
+ */
+let imported: (readonly [module: object, exports: object])[] = [];
+let undiciTimers: readonly UndiciTimers[] = [];
+
+/** Installs the virtual versions, on top of any fake timers. Does nothing if they are in place. */
+export function installGlobals(): void {
+  if (!globals.isIntact) restoreGlobals();
+  if (!globals.isEmpty) return;
+  if (imported.length > 0) return install();
+  imported = [
+    [require('node:timers') as object, { ...builtIns.timers }],
+    [require('node:timers/promises') as object, { ...builtIns.timersPromises }],
+  ];
+  undiciTimers = findUndiciTimers();
+  install();
+  syncBuiltinESMExports();
 }
 
-/** Keeps the virtual timers and clocks installed. Each call needs a matching call of {@link releaseGlobals}. */
-export function holdGlobals(): void {
-  users += 1;
-  realClear(lingering);
-  if (globals.isEmpty) install();
+/** Restores all but the named imports of ES modules, which cost far more, and which no test can replace. */
+export function restoreGlobals(): void {
+  globals.putBack();
+  if (fakedExports().length > 0) restoreImports();
 }
 
-export function releaseGlobals(): void {
-  users -= 1;
-  if (users > 0) return;
-  lingering = realTimeout(() => {
-    globals.putBack();
-    syncBuiltinESMExports();
-  }, lingerMs);
-  lingering.unref();
+export function restoreImports(): void {
+  // A plain sync would copy the fakes into the imports, where they would stay for good.
+  const unfaked = new ReplacedProperties();
+  for (const [module, key, original] of fakedExports()) unfaked.replace(module, key, original);
+  if (imported.length > 0) syncBuiltinESMExports();
+  unfaked.putBack();
+  imported = [];
+}
+
+function fakedExports(): readonly (readonly [module: object, key: string, original: unknown])[] {
+  return imported.flatMap(([module, exports]) =>
+    Object.entries(exports)
+      .filter(([key, value]) => typeof value === 'function' && value !== Reflect.get(module, key))
+      .map(([key, value]) => [module, key, value] as const),
+  );
 }
 
 function install(): void {
   const timers = require('node:timers') as typeof Timers;
   const promises = require('node:timers/promises') as typeof TimersPromises;
   const dns = require('node:dns/promises') as typeof Dns;
-  const ownTimers = virtualTimers({ ...globalThis }, promises);
-  for (const [key, value] of Object.entries(ownTimers)) {
+  const ofModule = virtualTimers(timers, promises);
+  for (const [key, value] of Object.entries(virtualTimers(globalThis, promises))) {
+    const isSame = Reflect.get(timers, key) === Reflect.get(globalThis, key);
     globals.replace(globalThis, key, value);
-    globals.replace(timers, key, value);
+    globals.replace(timers, key, isSame ? value : Reflect.get(ofModule, key));
   }
+  globals.replace(builtIns, 'timers', timers);
+  globals.replace(builtIns, 'timersPromises', promises);
   for (const [key, value] of Object.entries(virtualTimersPromises(promises))) {
     globals.replace(promises, key, value);
   }
@@ -96,10 +106,25 @@ function install(): void {
   const progressed = thisThread.progressed.bind(thisThread);
   globals.replace(thisThread, 'progressed', () => (currentProcess() ? undefined : progressed()));
   replaceUndiciTimers();
+  replaceFakeMicrotasks();
   replaceClocks();
   replaceRandom();
   replaceSockets();
-  syncBuiltinESMExports();
+}
+
+/** Jest's fake timers also hold back microtasks. Sinon, which makes the fakes, marks each with its `clock`. */
+function replaceFakeMicrotasks(): void {
+  const microtask = (call: () => void): void => void Promise.resolve().then(call);
+  for (const [target, key, real] of [
+    [process, 'nextTick', nextTick],
+    [globalThis, 'queueMicrotask', microtask],
+  ] as const) {
+    const fake = Reflect.get(target, key) as () => void;
+    if (!('clock' in fake)) continue;
+    globals.replace(target, key, (...args: unknown[]) => {
+      Reflect.apply(currentProcess() ? real : fake, target, args);
+    });
+  }
 }
 
 function replaceSockets(): void {
@@ -123,10 +148,14 @@ function replaceSockets(): void {
 }
 
 /** Finds undici among the loaded modules, because a program can have no copy of that package, or several. */
+function findUndiciTimers(): readonly UndiciTimers[] {
+  return Object.keys(require.cache)
+    .filter((path) => path.endsWith(undiciTimersPath))
+    .map((path) => require.cache[path]?.exports as UndiciTimers);
+}
+
 function replaceUndiciTimers(): void {
-  for (const path of Object.keys(require.cache)) {
-    if (!path.endsWith(undiciTimersPath)) continue;
-    const timers = require.cache[path]?.exports as UndiciTimers;
+  for (const timers of undiciTimers) {
     for (const [key, value] of Object.entries(virtualUndiciTimers(timers))) {
       globals.replace(timers, key, value);
     }
@@ -140,6 +169,9 @@ function replaceClocks(): void {
   globals.replace(globalThis, 'Date', virtualDate(date));
   globals.replaceGetter(performance, 'timeOrigin', () => currentProcess()?.startedAt ?? timeOrigin);
   globals.replace(performance, 'now', virtualPerformanceNow(performance.now.bind(performance)));
+  const real = builtIns.performance;
+  globals.replaceGetter(builtIns, 'performance', () => (currentProcess() ? performance : real));
+  globals.replace(builtIns, 'hrtime', virtualHrtime(builtIns.hrtime));
   globals.replace(process, 'hrtime', virtualHrtime(process.hrtime));
   const timeout = AbortSignal.timeout.bind(AbortSignal);
   globals.replace(AbortSignal, 'timeout', virtualAbortTimeout(timeout));

@@ -34,11 +34,16 @@ export interface ProcessWorld {
   crashed(error: unknown): void;
 }
 
-const processes = new AsyncLocalStorage<VirtualProcess>();
+const processes = new AsyncLocalStorage<VirtualProcess | undefined>();
 
 /** Returns the simulated process that the caller runs in, or `undefined` if there is none. */
 export function currentProcess(): VirtualProcess | undefined {
   return processes.getStore();
+}
+
+/** Calls `work` as code of the test, so that its callbacks belong to no simulated process. */
+export function outsideProcesses(work: () => void): void {
+  processes.run(undefined, work);
 }
 
 export class VirtualProcess {

@@ -3,8 +3,9 @@
  * gets a slice of each turn of the event loop, so that a backlog cannot freeze the process.
  */
 
+import { inNextTurn } from '../../system/next-turn.ts';
 import type { DelegateRequest } from '../../core/membership/delegate-request.ts';
-import { processNow } from '../../system/process-now.ts';
+import { hasCome, processNow } from '../../system/process-now.ts';
 
 /** The slice is long, because a busy event loop has few turns before the questions expire. */
 const sliceMs = 1_000;
@@ -47,7 +48,7 @@ export class DelegateQueue {
 
   /** Returns the end of the slice. The verdicts are sent only then, so it lies well before the deadline. */
   #beginSlice({ deadlineAt }: Question): number {
-    setImmediate(() => {
+    inNextTurn(() => {
       this.#sliceEndsAt = undefined;
       this.#waiting = this.#waiting.filter(isOpen);
       this.#askWaiting();
@@ -67,5 +68,5 @@ export class DelegateQueue {
 }
 
 function isOpen({ deadlineAt }: Question): boolean {
-  return processNow() < deadlineAt;
+  return !hasCome(deadlineAt);
 }

@@ -3,6 +3,7 @@
  * queues the engine's outputs for delivery. It also runs the health checks of that main thread's services.
  */
 
+import { inNextTurn } from '../../system/next-turn.ts';
 import type { Command } from '../../core/input.ts';
 import type { CommandResult, Note } from '../../core/output.ts';
 import type { OwnerDelta } from '../../model/catalogue-message.ts';
@@ -69,7 +70,7 @@ export class EngineClient implements EngineAudience {
       catalogue: () => driver.catalogue,
       catalogueSent,
       isSuccessor: options.isSuccessor,
-      schedule: (flush) => void setImmediate(() => this.#isClosed || flush()),
+      schedule: (flush) => inNextTurn(() => this.#isClosed || flush()),
     });
     this.#registrar = new RegistrarHost({
       command,

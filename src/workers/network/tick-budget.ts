@@ -1,5 +1,7 @@
 /** Limits the work done in one event loop tick, so that expensive network requests cannot block the thread. */
 
+import { inNextTurn } from '../../system/next-turn.ts';
+
 /** Maximum time spent on work in one event loop tick. The remaining work waits for the next tick. */
 export const tickBudgetMs = 20;
 
@@ -38,7 +40,7 @@ export class TickBudget {
     if (this.#isArmed) return;
     this.#isArmed = true;
     // `setImmediate` callbacks run after Node.js has read the sockets. So the sockets are read between rounds of work.
-    setImmediate(() => {
+    inNextTurn(() => {
       this.#isArmed = false;
       this.#spentMs = 0;
       const waiting = this.#waiting;

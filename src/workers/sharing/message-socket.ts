@@ -5,6 +5,7 @@ import { lstatSync } from 'node:fs';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 
+import { inNextTurn } from '../../system/next-turn.ts';
 import { optionError } from '../../model/option-error.ts';
 import { PortCodec } from '../channel/port-codec.ts';
 
@@ -43,7 +44,7 @@ export class MessageSocket<In, Out> {
     } catch (error) {
       // `receive` threw, but the program might keep running. Schedule another read, because the `readable` event does
       // not fire again for messages that are already buffered.
-      setImmediate(() => this.#drain(receive));
+      inNextTurn(() => this.#drain(receive));
       throw error;
     }
   }

@@ -43,8 +43,7 @@ function serve(node: FolkmootNode): Server {
 /** Every cache holds the old value of a key when that key is written. */
 async function write(cluster: TestCluster<Server>, name: string, key: string): Promise<void> {
   for (const { cache } of cluster.apps.values()) cache.add(key);
-  await cluster.until(cluster.node(name).emit('invalidate', key));
-  await cluster.run(20);
+  await Promise.all([cluster.node(name).emit('invalidate', key), cluster.run(20)]);
 }
 
 async function play(cluster: TestCluster<Server>, step: Step, number: number): Promise<void> {

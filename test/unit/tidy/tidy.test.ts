@@ -64,7 +64,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   undici: ['system', 'model', 'clients', 'types:registry'],
   http: ['system', 'model', 'clients', 'types:registry'],
   grpc: ['system', 'model', 'clients', 'types:registry'],
-  net: ['model', 'clients', 'types:registry'],
+  net: ['system', 'model', 'clients', 'types:registry'],
   fastify: ['system', 'model', 'node', 'clients', 'registry'],
   metrics: ['model', 'node', 'types:registry'],
   opentelemetry: ['system', 'node', 'metrics'],

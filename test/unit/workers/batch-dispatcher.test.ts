@@ -3,12 +3,14 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
+import { builtIns } from '../../../src/system/built-ins/modules.ts';
 import { processNow } from '../../../src/system/process-now.ts';
 import { BatchDispatcher } from '../../../src/workers/channel/batch-dispatcher.ts';
 
 /** A delegate with a timeout of 5 s, which blocks for `costMs` of virtual time in each call. */
 function gate(costMs: number) {
   vi.useFakeTimers({ toFake: ['performance'] });
+  const clock = vi.spyOn(builtIns, 'performance', 'get').mockReturnValue(performance);
   const seen: string[] = [];
   const listener = {
     facts: () => void seen.push('facts'),
@@ -20,6 +22,7 @@ function gate(costMs: number) {
   const dispatcher = new BatchDispatcher(listener as never, undefined as never);
   onTestFinished(() => {
     dispatcher.close();
+    clock.mockRestore();
     vi.useRealTimers();
   });
   const deliver = (questions: string[], { facts = [] as object[], ageMs = 0 } = {}): void => {

@@ -2,6 +2,8 @@
 
 import type { Socket } from 'node:net';
 
+import { nextTick } from '../../../system/next-turn.ts';
+
 /** The kind of output: responses or stream records. Some clients fail if one socket write contains both kinds. */
 export type OutputKind = 'answers' | 'records';
 
@@ -27,7 +29,7 @@ export class ClientOutput {
   }
 
   write(kind: OutputKind, parts: readonly Uint8Array[]): void {
-    if (this.#kind === undefined) process.nextTick(this.flush);
+    if (this.#kind === undefined) nextTick(this.flush);
     else if (this.#kind !== kind) this.#send();
     this.#kind = kind;
     for (const part of parts) {

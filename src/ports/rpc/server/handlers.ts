@@ -1,5 +1,6 @@
 /** The handlers that implement the commands of Serf's RPC protocol. */
 
+import { isBytes } from '../../../model/realms.ts';
 import { coordinateResponse, keyResponse } from '../answers.ts';
 import { parseEventFilters } from '../event-filter.ts';
 import { rpcLimits } from '../limits.ts';
@@ -135,7 +136,7 @@ export const handlers: Handlers = {
 
   stats({ answer, statsCache }) {
     const body = statsCache.body(performance.now());
-    if (body instanceof Uint8Array) return answer('', body);
+    if (isBytes(body)) return answer('', body);
     return body.then(
       (bytes) => answer('', bytes),
       (error: unknown) => answer(errorText(error), new Map()),

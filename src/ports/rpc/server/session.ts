@@ -6,6 +6,7 @@
 
 import type { Observable } from 'rxjs';
 
+import { isBytes } from '../../../model/realms.ts';
 import { processNow } from '../../../system/process-now.ts';
 import { isSameSecret } from '../../../system/same-secret.ts';
 import type { Uint64 } from '../../../model/message.ts';
@@ -218,7 +219,7 @@ export class Session {
       answer: (error, body) => {
         const header = encodeHeader(seq, error === '' ? error : (reword?.(error) ?? error));
         if (shape === undefined || body === undefined) send([header]);
-        else if (body instanceof Uint8Array) send([header, body]);
+        else if (isBytes(body)) send([header, body]);
         else send([header, encodeValue(shape, body)]);
         return 'go-on';
       },

@@ -1,0 +1,66 @@
+/**
+ * Decides when the virtual globals are installed: only while simulated code can run. A test that resumes after a wait
+ * finds its own globals again, so it can switch fake timers on and off.
+ */
+
+import { createHook } from 'node:async_hooks';
+import { promiseHooks } from 'node:v8';
+
+import { builtIns } from '../../system/built-ins/modules.ts';
+import { installGlobals, restoreGlobals, restoreImports } from './virtual-globals.ts';
+import { currentProcess, outsideProcesses } from './virtual-process.ts';
+
+const { scheduler } = builtIns.timersPromises;
+const { setTimeout: realTimeout, clearTimeout: realClear } = builtIns.timers;
+
+/** How long the hooks of {@link watchForServerCode} stay on. They slow down every promise. */
+const watchMs = 20;
+
+let users = 0;
+let endWatch: (() => void) | undefined;
+
+/** Resolves when all pending microtasks and `nextTick` callbacks have run. No test runner fakes `scheduler.yield`. */
+export function microtasksDone(): Promise<void> {
+  return scheduler.yield();
+}
+
+/** Keeps the virtual globals installed. Each call needs a matching call of {@link releaseGlobals}. */
+export function holdGlobals(): void {
+  users += 1;
+  endWatch?.();
+  installGlobals();
+}
+
+export function releaseGlobals(): void {
+  users -= 1;
+  if (users > 0) return;
+  restoreGlobals();
+  // Bun has no such hooks.
+  if (process.versions['bun'] === undefined) outsideProcesses(watchForServerCode);
+  else restoreImports();
+}
+
+/** Keeps the virtual globals installed until the running code has finished or waits. */
+export function holdGlobalsForTurn(): void {
+  holdGlobals();
+  void microtasksDone().then(releaseGlobals); // Never rejects.
+}
+
+/** A server can also run between two waits: when the test resolves a promise for it, or when its real I/O ends. */
+function watchForServerCode(): void {
+  const before = (): void => {
+    if (users === 0 && currentProcess() !== undefined) holdGlobalsForTurn();
+  };
+  const callbacks = createHook({ before }).enable();
+  const stopPromises = promiseHooks.onBefore(before) as () => void;
+  const timer = realTimeout(() => {
+    endWatch?.();
+    restoreImports();
+  }, watchMs).unref();
+  endWatch = () => {
+    endWatch = undefined;
+    realClear(timer);
+    callbacks.disable();
+    stopPromises();
+  };
+}
