@@ -71,7 +71,12 @@ const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     // Projects run beside each other, and each has ports of its own.
-    env: { FOLKMOOT_TEST_PROJECT: `${names.indexOf(name)}`, PATH: searchPath },
+    env: {
+      FOLKMOOT_TEST_PROJECT: `${names.indexOf(name)}`,
+      PATH: searchPath,
+      // Tests inject faults into the worker thread with preloads.
+      PRELOADS_IN_FOLKMOOT_THREAD: 'true',
+    },
     ...rest,
   },
 });

@@ -1,7 +1,7 @@
 /**
  * `npm run runtimes [name …]`: tries the built package on other versions of Node.js, on Deno, on Bun, and on Node.js
  * for Windows under Wine. Prints a table, which docs/operations/PACKAGING.md sums up. Ends with exit code 1 after an
- * unexpected failure.
+ * unexpected failure. The name `next` stands for the manual's recipe for Next.js.
  */
 
 import { existsSync } from 'node:fs';
@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { installFromCondaForge } from './conda-forge.mjs';
 import { ensureBuilt } from './packages.mjs';
 import { capture, find, root } from './run.mjs';
+import { tryNext } from './runtimes/next.mjs';
 import { Project } from './runtimes/project.mjs';
 import { trials } from './runtimes/trials.mjs';
 
@@ -33,11 +34,10 @@ const knownFailures = {
 };
 
 const wanted = process.argv.slice(2);
-const unknown = wanted.filter((name) => !runtimes.some(({ id }) => id === name));
+const names = [...runtimes.map(({ id }) => id), 'next'];
+const unknown = wanted.filter((name) => !names.includes(name));
 if (unknown.length > 0) {
-  console.error(
-    `No such runtime: ${unknown.join(', ')}. Give some of ${runtimes.map(({ id }) => id).join(', ')}.`,
-  );
+  console.error(`No such runtime: ${unknown.join(', ')}. Give some of ${names.join(', ')}.`);
   process.exit(2);
 }
 
@@ -46,11 +46,16 @@ const columns = [];
 for (const runtime of runtimes) {
   if (wanted.length === 0 || wanted.includes(runtime.id)) columns.push(await tryOn(runtime));
 }
-const line = (cells) => console.log(`| ${cells.join(' | ')} |`);
-line(['trial', ...columns.map(({ title }) => title)]);
-line(['---', ...columns.map(() => '---')]);
-for (const name of Object.keys(trials))
-  line([name, ...columns.map(({ cells }) => cells[name] ?? 'not tried')]);
+if (columns.length > 0) printTable();
+if (wanted.length === 0 || wanted.includes('next')) await tryNext();
+
+function printTable() {
+  const line = (cells) => console.log(`| ${cells.join(' | ')} |`);
+  line(['trial', ...columns.map(({ title }) => title)]);
+  line(['---', ...columns.map(() => '---')]);
+  for (const name of Object.keys(trials))
+    line([name, ...columns.map(({ cells }) => cells[name] ?? 'not tried')]);
+}
 
 async function tryOn(runtime) {
   const { id } = runtime;

@@ -5,6 +5,7 @@
 export { FolkmootError } from './model/error.ts';
 export { formatAddress } from './model/address.ts';
 export { defineEvent, defineQuery } from './node/messaging/definitions.ts';
+export { leaveOnExit } from './node/leave-on-exit.ts';
 export { missedEvents } from './node/missed-events.ts';
 export { createNode } from './node/node.ts';
 export { defaultLimits, profiles } from './node/options/profiles.ts';

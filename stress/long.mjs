@@ -113,7 +113,10 @@ async function hostGuests(folder, members, until) {
 
 async function startMember(folder, name, seed, pace = 1) {
   const args = [name, join(folder, name), `${pace}`, ...(seed === undefined ? [] : [seed])];
-  const child = fork(memberScript, args, { execArgv: ['--expose-gc', '--require', threadScript] });
+  const child = fork(memberScript, args, {
+    execArgv: ['--expose-gc', '--require', threadScript],
+    env: { ...process.env, PRELOADS_IN_FOLKMOOT_THREAD: 'true' },
+  });
   const [{ address }] = await once(child, 'message');
   return { process: child, address };
 }

@@ -93,7 +93,7 @@ export class Project {
   }
 }
 
-class Program {
+export class Program {
   #child;
   #ended;
 

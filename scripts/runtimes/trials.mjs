@@ -102,7 +102,7 @@ async function startAgent(project, ...flags) {
   return { agent, ask: (name, ...args) => project.start(command, name, rpc, ...args) };
 }
 
-async function freePort() {
+export async function freePort() {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address();

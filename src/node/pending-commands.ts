@@ -9,7 +9,8 @@ import { abortable, admitSignal } from './abort.ts';
 import type { Lifecycle } from './lifecycle.ts';
 
 /** The methods by which the components of a node send commands to the engine. */
-export type Commander = Pick<PendingCommands, 'admit' | 'run'>;
+export type Commander = Pick<PendingCommands, 'admit' | 'run'> &
+  Partial<Pick<PendingCommands, 'leaveSync'>>;
 
 export class PendingCommands {
   readonly #runtime: Runtime;
@@ -58,6 +59,10 @@ export class PendingCommands {
       this.#rejects.delete(reject);
       this.#settle();
     }
+  }
+
+  get leaveSync(): Runtime['leaveSync'] {
+    return this.#runtime.leaveSync;
   }
 
   rejectAll(error: FolkmootError): void {

@@ -11,6 +11,7 @@ import type { StopOptions } from './api.ts';
 import { parseBoolean } from '../model/parse-option.ts';
 import { stopTimeoutOf } from './stopping.ts';
 import { processSignals } from '../system/signals.ts';
+import type { StopSignal } from '../system/signals.ts';
 
 /** What `stopOnSignals` can stop: a node, or a registry on any backend. */
 export interface Stoppable {
@@ -39,7 +40,8 @@ const unfinished = Symbol.for('folkmoot.stopOnSignals');
 
 /**
  * Calls `target.stop()` at the first SIGTERM or SIGINT, and then exits the process. At a second signal, the process
- * exits at once. Returns a function that removes the signal handlers.
+ * exits at once. Returns a function that removes the signal handlers. If your program handles these signals
+ * itself, use `leaveOnExit` instead.
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid target or option.
  * @example
@@ -60,6 +62,7 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
   const exit = parseBoolean('exit', options.exit ?? true);
   const calls = ((process as { [unfinished]?: Set<unknown> })[unfinished] ??= new Set());
   let isStopping = false;
+  let sharedSignal: StopSignal | undefined;
 
   const stop = async (): Promise<void> => {
     // An uncaught error would end the process with its requests unanswered, and before `cleanUp`.
@@ -69,14 +72,18 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
     await nextTurn();
     // Keep the signal handlers installed. Without them, a second signal would kill the process during its exit.
     calls.delete(stop);
-    if (exit && calls.size === 0) process.exit();
+    if (exit && calls.size === 0) {
+      if (sharedSignal !== undefined) console.error(cutShort(sharedSignal));
+      process.exit();
+    }
     process.off('uncaughtException', onUncaught);
   };
-  const forget = processSignals().listen((signal) => {
+  const forget = processSignals().listen((signal, isShared) => {
     // On a second signal, exit with the code that a shell would report for that signal. Raising the signal again would
     // not be enough, because a process that runs as PID 1 would ignore the signal.
     if (isStopping) process.exit(128 + constants.signals[signal]);
     isStopping = true;
+    if (isShared === true) sharedSignal = signal;
     void stop(); // Never rejects.
   });
   calls.add(stop);
@@ -84,6 +91,10 @@ export function stopOnSignals(target: Stoppable, options: StopOnSignalsOptions =
     forget();
     calls.delete(stop);
   };
+}
+
+function cutShort(signal: StopSignal): string {
+  return `folkmoot: stopOnSignals exits now, which may cut another handler of ${signal} short. To let that handler end the process, call leaveOnExit(node) instead, or move its work into the option cleanUp.`;
 }
 
 async function stopAndCleanUp(

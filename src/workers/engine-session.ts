@@ -6,6 +6,7 @@ import { isInternalQuery } from '../core/messaging/internal-query-names.ts';
 import type { KeyringAccess } from '../core/messaging/keyring.ts';
 import type { Clocks, EngineOptions } from '../core/options.ts';
 import type { Address } from '../model/address.ts';
+import { Deferred } from '../model/deferred.ts';
 import { seededRandom } from '../model/random.ts';
 import type { RecorderBounds } from '../recorder/bounds.ts';
 import { RecordedEngine } from '../recorder/recorded-engine.ts';
@@ -54,6 +55,7 @@ export interface SessionDependencies {
 
 /** The id of the commands that the session itself gives to the engine. No main thread or registrar uses this id. */
 const ownCommand = Number.MIN_SAFE_INTEGER;
+const ownLeave = ownCommand + 1;
 
 export class EngineSession {
   readonly #driver: SessionDriver;
@@ -64,6 +66,7 @@ export class EngineSession {
   readonly #closed: SessionDependencies['closed'];
   readonly #hasResumed: boolean;
   readonly #isShared: boolean;
+  readonly #left = new Deferred();
   #engine: DrivenEngine | undefined;
   #advertised: Address;
   #startClocks: Clocks | undefined;
@@ -173,6 +176,14 @@ export class EngineSession {
     this.#driver.farewell();
   }
 
+  /** Leaves the cluster without any help from the main thread. */
+  async leaveAndClose(): Promise<void> {
+    if (this.#isClosing) return;
+    this.#driver.command(ownLeave, { kind: 'leave', isQuick: true });
+    await this.#left.promise;
+    await this.close();
+  }
+
   async close(): Promise<void> {
     this.#isClosing = true;
     this.#goOn?.();
@@ -189,7 +200,8 @@ export class EngineSession {
       fact: (fact) => this.#audience.fact(fact),
       message: (message) => this.#message(message),
       answered: (id, result) => {
-        if (id !== ownCommand) this.#audience.answered(id, result);
+        if (id === ownLeave) this.#left.resolve();
+        else if (id !== ownCommand) this.#audience.answered(id, result);
       },
       note: (note) => this.#audience.note(note),
       nameLost: (vote) => this.#audience.nameLost(vote),

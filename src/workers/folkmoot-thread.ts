@@ -13,9 +13,10 @@ import { EngineSession } from './engine-session.ts';
 import type { SessionDependencies } from './engine-session.ts';
 import { packEvents } from './channel/packed-events.ts';
 import { isCloned, PortCodec } from './channel/port-codec.ts';
-import type { StartResult, ToEngine } from './channel/port-protocol.ts';
+import type { ExitNotice, StartResult, ToEngine } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
 import type { RuntimeOptions } from './runtime.ts';
+import { restoreNodeOptions } from './thread-flags.ts';
 import { UdpTcpTransport } from './network/udp-tcp-transport.ts';
 
 /** The arguments of {@link start}. */
@@ -40,6 +41,7 @@ export async function startSession(
   { options, port, receipts }: StartTask,
   parts: Pick<SessionDependencies, 'createEngine'>,
 ): Promise<StartResult> {
+  restoreNodeOptions();
   const codec = new PortCodec();
   let session: EngineSession | undefined;
   try {
@@ -62,7 +64,11 @@ export async function startSession(
       closed: () => port.close(),
     });
     const opened = session;
-    port.on('message', (message: ToEngine) => opened.receive(message));
+    port.on('message', (message: ToEngine | ExitNotice) => {
+      if (message.kind === 'exit')
+        void leaveAtExit(opened, message); // Never rejects.
+      else opened.receive(message);
+    });
     // The end of this thread closes its sockets. Tell the peers, so that they do not assume that the process died.
     process.once('exit', () => opened.farewell());
     await session.open();
@@ -72,6 +78,12 @@ export async function startSession(
     await session?.close();
     return { ok: false, error: recordOf(error) };
   }
+}
+
+async function leaveAtExit(session: EngineSession, { done }: ExitNotice): Promise<void> {
+  await session.leaveAndClose();
+  Atomics.store(done, 0, 1);
+  Atomics.notify(done, 0);
 }
 
 async function audienceOf(options: RuntimeOptions): Promise<SessionDependencies['createAudience']> {

@@ -176,6 +176,8 @@ export interface Runtime {
   readonly remembered?: readonly JoinTarget[] | undefined;
   /** Whether the node is shared and its engine currently runs in another process. */
   isSecondary?(): boolean;
+  /** Blocks until the node has left, for a process that is exiting. Only a node with a thread of its own can do so. */
+  readonly leaveSync?: (timeoutMs: number) => void;
   /**
    * Runs an engine command. Resolves after the runtime's listener has received all changes that the command caused.
    * Rejects with a `FolkmootError`.

@@ -1,40 +1,49 @@
 /** Starts the worker thread of a bundled program from a string of source code. Piscina can run only files. */
 
 import { EventEmitter, once } from 'node:events';
-import { Worker } from 'node:worker_threads';
-import type { ResourceLimits, TransferListItem } from 'node:worker_threads';
+import { MessageChannel, Worker } from 'node:worker_threads';
+import type { MessagePort, ResourceLimits, TransferListItem } from 'node:worker_threads';
 
 import type { StartTask } from './folkmoot-thread.ts';
 import type { StartResult } from './channel/port-protocol.ts';
+import { withThreadFlags } from './thread-flags.ts';
 
-export interface TextPoolOptions {
-  readonly execArgv?: string[];
-  readonly resourceLimits: ResourceLimits;
+export interface TextThreadData {
+  readonly task: StartTask;
+  /** The port for the result. Others post on `parentPort` too, such as `node --watch`. */
+  readonly reply: MessagePort;
 }
 
 /** Implements the part of Piscina's interface that Folkmoot uses. Each task gets a new thread. */
 export class TextPool extends EventEmitter<{ error: [unknown] }> {
   readonly threads: Worker[] = [];
   readonly #text: string;
-  readonly #options: TextPoolOptions;
+  readonly #limits: ResourceLimits;
 
-  constructor(text: string, options: TextPoolOptions) {
+  constructor(text: string, limits: ResourceLimits) {
     super();
     this.#text = text;
-    this.#options = options;
+    this.#limits = limits;
   }
 
-  /** Runs the task in a new thread. Rejects if the thread fails with an error, or if `signal` is aborted. */
+  /** Runs the task in a new thread. Rejects if `signal` is aborted. */
   async run(
     task: StartTask,
     { transferList, signal }: { transferList: TransferListItem[]; signal: AbortSignal },
   ): Promise<StartResult> {
-    const how = { ...this.#options, workerData: task, transferList };
-    const worker = new Worker(this.#text, { ...how, eval: true });
+    const { port1: results, port2: reply } = new MessageChannel();
+    const how = {
+      resourceLimits: this.#limits,
+      workerData: { task, reply } satisfies TextThreadData,
+      transferList: [...transferList, reply],
+    };
+    const worker = withThreadFlags(
+      (flags) => new Worker(this.#text, { ...how, ...flags, eval: true }),
+    );
     this.threads.push(worker);
     worker.on('error', (error) => this.emit('error', error));
     worker.once('exit', () => this.threads.splice(this.threads.indexOf(worker), 1));
-    const [result] = (await once(worker, 'message', { signal })) as [StartResult];
+    const [result] = (await once(results, 'message', { signal })) as [StartResult];
     return result;
   }
 

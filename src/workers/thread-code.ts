@@ -1,10 +1,11 @@
 /**
  * Locates the code of the worker thread. Normally the code is a file of this package. In a program that was bundled
- * into one file, the code is a string inside the bundle.
+ * into one file, or that a file tracer has copied in part, the code is a string inside the library.
  */
 
 import { existsSync } from 'node:fs';
-import { dirname, extname } from 'node:path';
+import { createRequire } from 'node:module';
+import { dirname, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 import { loadRe2By } from '../wire/re2.ts';
@@ -18,7 +19,7 @@ export type ThreadCode = URL | string;
  */
 export async function threadCode(): Promise<ThreadCode> {
   const file = fileBesideThis();
-  if (file !== undefined) return file;
+  if (file !== undefined && isComplete(file)) return file;
   const { loadRe2, threadText } = await import('./one-file.ts');
   loadRe2By(loadRe2);
   return threadText;
@@ -36,4 +37,26 @@ function fileBesideThis(): URL | undefined {
     (end) => new URL(`../workers/folkmoot-thread${end}`, here),
   );
   return files.find((file) => existsSync(file));
+}
+
+/** The packages that the thread's file requires. */
+const packages = ['ipaddr.js', 'msgpackr/index-no-eval', 're2js', 'xstate'];
+
+/**
+ * Whether all that the thread loads is there. A file tracer, such as that of Next.js, can copy the thread's file as a
+ * mere asset. If it has followed the file's imports, it has also copied the chunk that is loaded last.
+ */
+function isComplete(file: URL): boolean {
+  try {
+    const { resolve } = createRequire(file);
+    for (const name of packages) resolve(name);
+    // The other two names are those in a source tree.
+    const lastChunks = ['hub.cjs', 'sharing/hub.js', 'sharing/hub.ts'];
+    return (
+      existsSync(join(dirname(resolve('piscina')), 'worker.js')) &&
+      lastChunks.some((name) => existsSync(new URL(name, file)))
+    );
+  } catch {
+    return false;
+  }
 }

@@ -8,8 +8,9 @@ import type * as PiscinaPackage from 'piscina';
 import type { StartTask } from './folkmoot-thread.ts';
 import type { StartResult } from './channel/port-protocol.ts';
 import { TextPool } from './text-pool.ts';
-import type { TextPoolOptions } from './text-pool.ts';
 import type { ThreadCode } from './thread-code.ts';
+import { withThreadFlags } from './thread-flags.ts';
+import type { ThreadFlags } from './thread-flags.ts';
 
 /**
  * Default heap limit of the thread, in MiB. With a limit, a memory leak ends only the thread and not the process. For
@@ -27,22 +28,22 @@ export const workerYoungMbMax = 3;
 export type ThreadPool = PiscinaPackage.Piscina<StartTask, StartResult> | TextPool;
 
 export function createPool(code: ThreadCode, limits?: ResourceLimits): ThreadPool {
-  const execArgv = threadArguments();
   const resourceLimits = {
     maxOldGenerationSizeMb: workerHeapMbMax,
     maxYoungGenerationSizeMb: workerYoungMbMax,
     ...limits,
   };
-  const how = { ...(execArgv !== undefined && { execArgv }), resourceLimits };
-  return typeof code === 'string' ? new TextPool(code, how) : filePool(code, how);
+  if (typeof code === 'string') return new TextPool(code, resourceLimits);
+  return withThreadFlags((flags) => filePool(code, flags, resourceLimits));
 }
 
-function filePool(file: URL, how: TextPoolOptions): ThreadPool {
+function filePool(file: URL, flags: ThreadFlags, resourceLimits: ResourceLimits): ThreadPool {
   // Load Piscina with `createRequire`, so that bundlers leave it out. Piscina cannot work inside a bundle, because it
   // needs a file from its own package folder.
   const { Piscina } = createRequire(import.meta.url)('piscina') as typeof PiscinaPackage;
   return new Piscina<StartTask, StartResult>({
-    ...how,
+    ...flags,
+    resourceLimits,
     filename: file.href,
     minThreads: 1,
     maxThreads: 1,
@@ -52,16 +53,4 @@ function filePool(file: URL, how: TextPoolOptions): ThreadPool {
     atomics: 'disabled',
     recordTiming: false,
   });
-}
-
-/**
- * Returns the Node.js options for the thread. Normally a thread inherits all options of the process. But Node.js
- * rejects `--input-type` in a thread that runs a file. If that option is set, the thread gets only the module loading
- * options.
- * @returns `undefined` if the thread can inherit all options
- */
-function threadArguments(): string[] | undefined {
-  const args = process.execArgv;
-  if (!args.some((arg) => arg.startsWith('--input-type'))) return undefined;
-  return args.filter((arg) => /^--(?:import|require|loader|conditions)=/.test(arg));
 }

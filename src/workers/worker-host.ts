@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import type { MessagePort, ResourceLimits, Worker } from 'node:worker_threads';
 
+import { isBytes, isError } from '../model/realms.ts';
 import type { SupervisionOptions } from '../machines/supervision-machine.ts';
 import { FolkmootError } from '../model/error.ts';
 import { secondAttemptMs } from '../model/refusal-report.ts';
@@ -12,7 +13,7 @@ import type { EngineInstance, InstanceListener, Loss } from './engine-instance.t
 import { unpackEvents } from './channel/packed-events.ts';
 import type { PackedEvents } from './channel/packed-events.ts';
 import { PortCodec } from './channel/port-codec.ts';
-import type { StartResult, ToEngine, ToHost } from './channel/port-protocol.ts';
+import type { ExitNotice, StartResult, ToEngine, ToHost } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from './runtime.ts';
 import { PortPlaceholder } from './network/port-placeholder.ts';
@@ -62,7 +63,7 @@ export async function startWorker(
 ): Promise<Runtime> {
   const thread = new Thread(pool ?? createPool(entry ?? (await threadCode()), resourceLimits));
   const placeholder = new PortPlaceholder(placeholderTransport, placeholderHoldMs);
-  return startSupervised({
+  const runtime = await startSupervised({
     runtime: options,
     listener,
     launch: (sessionOptions, instanceListener) => thread.launch(sessionOptions, instanceListener),
@@ -72,6 +73,7 @@ export async function startWorker(
     },
     ...(supervision !== undefined && { supervision }),
   });
+  return Object.assign(runtime, { leaveSync: (timeoutMs: number) => thread.leaveSync(timeoutMs) });
 }
 
 /** Loads the transport lazily. The main thread needs sockets only to keep the port open after a worker crash. */
@@ -83,6 +85,7 @@ async function placeholderTransport(): Promise<Transport> {
 /** A Piscina pool with one thread. If the thread ends, Piscina starts a new thread. */
 export class Thread {
   readonly #pool: ThreadPool;
+  #instance: ThreadInstance | undefined;
   #lastError: unknown;
   #ended: Promise<void> | undefined;
 
@@ -108,7 +111,12 @@ export class Thread {
     const cause = (): unknown => this.#lastError;
     const instance = new ThreadInstance({ port: port1, receipts, worker, listener, cause });
     void instance.follow(started); // Never rejects.
+    this.#instance = instance;
     return instance;
+  }
+
+  leaveSync(timeoutMs: number): void {
+    this.#instance?.leaveSync(timeoutMs);
   }
 
   /** Ends the thread. Waits at most `closeTimeoutMs`, because a thread blocked on disk I/O cannot be terminated. */
@@ -148,7 +156,7 @@ class ThreadInstance implements EngineInstance {
     port.on('message', (data: PackedEvents | Uint8Array | ToHost) => {
       if (this.#isOver) return;
       if (Array.isArray(data)) listener.message(unpackEvents(data));
-      else if (!(data instanceof Uint8Array)) listener.message(data);
+      else if (!isBytes(data)) listener.message(data);
       else if (listener.encodedMessage === undefined) listener.message(codec.decode(data));
       else listener.encodedMessage(() => codec.decode(data));
     });
@@ -180,7 +188,15 @@ class ThreadInstance implements EngineInstance {
     this.#lose(cause === undefined ? threadEnded : lossOf(cause));
   }
 
-  post(message: ToEngine): void {
+  leaveSync(timeoutMs: number): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    const done = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+    this.post({ kind: 'exit', done });
+    Atomics.wait(done, 0, 0, timeoutMs);
+  }
+
+  post(message: ToEngine | ExitNotice): void {
     // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a port, not a window
     this.#port.postMessage(message);
   }
@@ -232,7 +248,7 @@ class ThreadInstance implements EngineInstance {
 }
 
 function isAbort(error: unknown): boolean {
-  return error instanceof Error && error.name === 'AbortError';
+  return isError(error) && error.name === 'AbortError';
 }
 
 const threadEnded: Loss = { reason: 'the thread ended', error: undefined };

@@ -30,7 +30,8 @@ function inherited(): NodeJS.ProcessEnv {
   const others = Object.entries(process.env).filter(
     ([name]) => !name.startsWith('FOLKMOOT_') && name !== 'NODE_EXTRA_CA_CERTS',
   );
-  return Object.fromEntries(others);
+  // Tests and stress scenarios inject faults into the worker thread with preloads.
+  return { ...Object.fromEntries(others), PRELOADS_IN_FOLKMOOT_THREAD: 'true' };
 }
 
 export class Child implements AsyncDisposable {

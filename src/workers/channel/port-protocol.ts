@@ -157,6 +157,12 @@ export type ToEngine =
   /** Tells the engine's thread to close its sockets, and then to close the message port. */
   | { readonly kind: 'close' };
 
+/** The process is exiting. Its main thread is blocked until the engine's thread has left the cluster and set `done`. */
+export interface ExitNotice {
+  readonly kind: 'exit';
+  readonly done: Int32Array;
+}
+
 /** The result of starting an engine. The error is plain data, because cloning an `Error` loses its class and code. */
 export type StartResult =
   { readonly ok: true } | { readonly ok: false; readonly error: ErrorRecord };

@@ -1,0 +1,79 @@
+/**
+ * Keeps the host's preloads out of the engine's thread. Node.js would run them there again: a monitoring agent then
+ * loads twice, and one that opens a port ends the thread. All other flags of the process reach the thread.
+ */
+
+import { errorCode, errorMessage } from '../model/error-message.ts';
+
+/** The options of a `Worker`. If both are absent, the thread inherits everything. */
+export interface ThreadFlags {
+  readonly execArgv?: string[];
+  readonly env?: Record<string, string>;
+}
+
+const preload = /^(?:-r|--require|--import|--(?:experimental[-_])?loader)=/;
+
+/** Without these, a thread finds no package under Yarn's Plug'n'Play. */
+const pnpLoader = /\.pnp\.(?:c?js|loader\.mjs)$/;
+
+/** Flags about the host's main script. Node.js refuses `--input-type` in a thread that runs a file. */
+const aboutMain = /^(?:-(?:e|p|pe)|--(?:eval|print|input-type))(?:=|$)/;
+
+/** Carries `NODE_OPTIONS` into the thread without any effect on the thread. */
+const carrier = 'FOLKMOOT_HOST_NODE_OPTIONS';
+
+/** Calls `start`, which creates a thread, with the flags for that thread. */
+export function withThreadFlags<T>(start: (flags: ThreadFlags) => T): T {
+  const { NODE_OPTIONS: variable = '', ...others } = process.env;
+  const keepsPreloads = others['PRELOADS_IN_FOLKMOOT_THREAD'] === 'true';
+  const isUnwanted = (flag: string): boolean =>
+    !keepsPreloads && preload.test(flag) && !pnpLoader.test(flag);
+  const flags = flagsOf([...wordsOf(variable), ...process.execArgv]);
+  if (!flags.some((flag) => isUnwanted(flag) || flag.startsWith('--input-type'))) return start({});
+  const env = { ...others, ...(variable !== '' && { [carrier]: variable }) };
+  let execArgv = flags.filter((flag) => !isUnwanted(flag) && !aboutMain.test(flag));
+  for (;;) {
+    try {
+      return start({ execArgv: execArgv.map(longForm), env });
+    } catch (error) {
+      // Node.js names the flags that a thread cannot have. They hold for the whole process anyway.
+      if (errorCode(error) !== 'ERR_WORKER_INVALID_EXEC_ARGV') throw error;
+      const refused = new Set(errorMessage(error).split(/[\s,=]+/));
+      const rest = execArgv.filter((flag) => !refused.has(flag.replace(/=.*/s, '')));
+      if (rest.length === execArgv.length) throw error;
+      execArgv = rest;
+    }
+  }
+}
+
+/** Called in the thread, so that the scripts of health checks get the host's environment. */
+export function restoreNodeOptions(): void {
+  const variable = process.env[carrier];
+  if (variable === undefined) return;
+  process.env['NODE_OPTIONS'] = variable;
+  Reflect.deleteProperty(process.env, carrier);
+}
+
+/** Splits `NODE_OPTIONS` as Node.js does: at spaces, except in double quotes, where a backslash escapes. */
+function wordsOf(text: string): readonly string[] {
+  return (text.match(/(?:"(?:\\.|[^"\\])*"|[^ "])+/gs) ?? []).map((word) =>
+    word.replaceAll(/"((?:\\.|[^"\\])*)"/gs, (_, quoted: string) =>
+      quoted.replaceAll(/\\(.)/gs, '$1'),
+    ),
+  );
+}
+
+/** Joins each flag with its value. Node.js allows no separate value that begins with a dash. */
+function flagsOf(words: readonly string[]): readonly string[] {
+  const flags: string[] = [];
+  for (const word of words) {
+    if (word.startsWith('-')) flags.push(word);
+    else if (flags.length > 0) flags.push(`${flags.pop()}=${word}`);
+  }
+  return flags;
+}
+
+/** Only a long flag takes its value after `=`. */
+function longForm(flag: string): string {
+  return flag.replace(/^-r=/, '--require=').replace(/^-C=/, '--conditions=');
+}
