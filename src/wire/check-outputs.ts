@@ -9,7 +9,7 @@ import { MsgpackWriter } from './msgpack-writer.ts';
 import { list } from './shape.ts';
 import type { Shape } from './shape.ts';
 import { readOrNothing, struct } from './struct.ts';
-import { textBytes } from './text.ts';
+import { cutText, textBytes } from './text.ts';
 import { assertSendable } from './wire-error.ts';
 
 const usPerMs = 1000;
@@ -84,19 +84,6 @@ export function decodeCheckOutputs(bytes: Uint8Array): readonly CheckOutput[] | 
 function outputBytesMax(outputs: number): number {
   const share = Math.floor(limits.catalogueOutputsBytesMax / Math.max(outputs, 1));
   return Math.min(limits.checkOutputBytesMax, share - headerBytesPerOutput);
-}
-
-/** Truncates a text to at most `bytesMax` bytes, without splitting a character. */
-function cutText(text: string, bytesMax: number): string {
-  if (text.length * 3 <= bytesMax || textBytes(text) <= bytesMax) return text;
-  let bytes = 0;
-  let kept = 0;
-  for (const character of text) {
-    bytes += textBytes(character);
-    if (bytes > bytesMax) break;
-    kept += character.length;
-  }
-  return text.slice(0, kept);
 }
 
 /**

@@ -13,6 +13,7 @@ import { MsgpackWriter } from './msgpack-writer.ts';
 import { bool, list, optional, uintUpTo } from './shape.ts';
 import type { Shape } from './shape.ts';
 import { readOrNothing, struct } from './struct.ts';
+import { cutText, textBytes } from './text.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
 /** Maximum size of a whole service record. Most fields have no separate size limit. */
@@ -139,7 +140,7 @@ const record = struct<Omit<ServiceRecord, 'id' | 'nodeHealth'>>({
 const writer = new MsgpackWriter();
 
 /**
- * Encodes a service record. If the record would exceed `bytesMax`, the maintenance reasons are left out. A service can
+ * Encodes a service record. If the record would exceed `bytesMax`, the maintenance reasons are cut short. A service can
  * therefore enter maintenance even if the reason is too long.
  *
  * Throws a `RangeError` for a record that readers would reject.
@@ -149,7 +150,7 @@ export function encodeServiceRecord(
   bytesMax: number = bodyBytesMax,
 ): Bytes {
   let bytes = written(service);
-  if (bytes.length > bytesMax) bytes = written(withoutReasons(service));
+  if (bytes.length > bytesMax) bytes = written(withCutReasons(service, bytesMax));
   if (bytes.length > bytesMax) bytes = written(withModeOnly(service));
   const { length } = bytes;
   assertSendable(length <= bodyBytesMax, `a record of ${length} bytes, ${bodyBytesMax} fit`);
@@ -174,12 +175,23 @@ function written(service: ServiceRecord): Bytes {
   return writer.finish();
 }
 
-function withoutReasons(service: ServiceRecord): ServiceRecord {
-  return {
+/** The ellipsis, and the bytes by which the header of a long string exceeds that of an empty one. */
+const cutBytes = 3 + 4;
+
+/** The two reasons share the room that the rest of the record leaves. A reason that was cut ends with an ellipsis. */
+function withCutReasons(service: ServiceRecord, bytesMax: number): ServiceRecord {
+  const { maintenanceReason: own, nodeMaintenanceReason: ofNode } = service;
+  const withReasons = (change: (reason: string) => string): ServiceRecord => ({
     ...service,
-    ...(service.maintenanceReason !== undefined && { maintenanceReason: '' }),
-    ...(service.nodeMaintenanceReason !== undefined && { nodeMaintenanceReason: '' }),
-  };
+    ...(own !== undefined && { maintenanceReason: change(own) }),
+    ...(ofNode !== undefined && { nodeMaintenanceReason: change(ofNode) }),
+  });
+  const bare = withReasons(() => '');
+  const share = (bytesMax - written(bare).length) / (own && ofNode ? 2 : 1) - cutBytes;
+  if (share < 0) return bare;
+  return withReasons((reason) =>
+    textBytes(reason) > share ? `${cutText(reason, share)}…` : reason,
+  );
 }
 
 function withModeOnly(service: ServiceRecord): ServiceRecord {

@@ -169,3 +169,16 @@ function pointAt(bytes: Uint8Array, at: number, length: number): number {
   }
   return point;
 }
+
+/** Truncates a text to at most `bytesMax` bytes, without splitting a character. */
+export function cutText(text: string, bytesMax: number): string {
+  if (text.length * 3 <= bytesMax || textBytes(text) <= bytesMax) return text;
+  let bytes = 0;
+  let kept = 0;
+  for (const character of text) {
+    bytes += textBytes(character);
+    if (bytes > bytesMax) break;
+    kept += character.length;
+  }
+  return text.slice(0, kept);
+}

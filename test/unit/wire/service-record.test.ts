@@ -84,6 +84,12 @@ describe('the bytes of a service record', () => {
     };
     const out = { mode: 'maintenance', maintenanceReason: 'a long story' } as const;
     expect(within(13, out)).toMatchObject(out);
+    expect(within(12, out)?.maintenanceReason).toMatch(/^a lo.*…$/);
+    const both = { ...out, nodeMaintenanceReason: '🙂'.repeat(50_000) };
+    expect(within(1_000, both)).toMatchObject({
+      ...out,
+      nodeMaintenanceReason: expect.stringMatching(/^🙂{100,}…$/u),
+    });
     expect(within(1, out)).toMatchObject({ mode: 'maintenance', maintenanceReason: '' });
     expect(within(0, out)?.mode).toBe('maintenance');
     expect(within(0, { nodeHealth: 'critical' })?.mode).toBe('maintenance');
