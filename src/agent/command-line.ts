@@ -6,7 +6,7 @@ import type { HelpConfiguration } from 'commander';
 import { nearestText } from '../model/known-options.ts';
 import type { RpcClientOptions } from '../ports/rpc/client/rpc-options.ts';
 import type { CommandContext } from './commands/command-context.ts';
-import { escapedAsJson } from './commands/printable.ts';
+import { escapedAsJson, printable } from './commands/printable.ts';
 import type { Subcommand } from './commands/subcommand.ts';
 import { loadSubcommand, loadSubcommands } from './commands/subcommands.ts';
 import { valueOf, withoutEffect } from './config/variables.ts';
@@ -76,7 +76,7 @@ export class CommandLine {
   }
 
   noSubcommand(lead: readonly string[]): number {
-    if (lead[0] !== undefined) this.#host.err(`error: unknown option '${lead[0]}'\n\n`);
+    if (lead[0] !== undefined) this.#host.err(`error: unknown option '${printable(lead[0])}'\n\n`);
     this.#root.outputHelp({ error: true });
     return noCommand;
   }
@@ -122,7 +122,9 @@ export class CommandLine {
       const run = subcommand.run as (context: CommandContext, given: object) => Promise<number>;
       const positionals = command.args;
       if (positionals.length > 0 && !takesArguments(subcommand)) {
-        this.#host.err(`Ignored: ${positionals.join(' ')}. ${subcommand.name} takes flags only.\n`);
+        this.#host.err(
+          `Ignored: ${printable(positionals.join(' '))}. ${subcommand.name} takes flags only.\n`,
+        );
       }
       this.#exitCode = await run(this.#context(flags, subcommand), { positionals, flags });
     });

@@ -1,6 +1,7 @@
 /** Selects the subcommand of `folkmoot`. Loads only that subcommand's code, to keep the start-up fast. */
 
 import { FolkmootError } from '../model/error.ts';
+import { printableLines } from './commands/printable.ts';
 import { versionText } from './commands/version.ts';
 import type { ProgramHost } from './program-host.ts';
 
@@ -10,7 +11,7 @@ export async function runProgram(args: readonly string[], host: ProgramHost): Pr
     return await dispatch(args, host);
   } catch (error) {
     if (!FolkmootError.is(error) || error.code !== 'ERR_OPTION') throw error;
-    host.err(`${error.message}\n`);
+    host.err(`${printableLines(error.message)}\n`);
     return 1;
   }
 }

@@ -1,26 +1,31 @@
 /** `folkmoot validate`: reads all files as an agent does at its start. Opens no port, and changes and locks no file. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { devNull, hostname } from 'node:os';
 import { dirname, resolve, sep } from 'node:path';
 
+import type { Address } from '../model/address.ts';
 import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import { snapshotFault } from '../node/options/snapshot-fault.ts';
-import { resolveOptions } from '../node/options/options.ts';
+import { privateAddress } from '../node/joining/advertise.ts';
+import { isWildcard } from '../node/options/option-values.ts';
+import { checkInterface } from '../seeds/mdns/mdns.ts';
 import { TextFault } from '../system/read-text.ts';
 import { parseAgentFlags } from './config/agent-flags.ts';
 import { configError } from './config/config-error.ts';
 import type { Warn } from './config/config-error.ts';
 import { inKeys } from './config/in-keys.ts';
-import { systemNetwork } from './config/resolve-addresses.ts';
+import { systemNetwork, unlessLacking } from './config/resolve-addresses.ts';
+import type { HostNetwork } from './config/resolve-addresses.ts';
 import type { ResolvedAgent } from './config/resolve-config.ts';
 import type { StatePlace } from './config/resolve-registry.ts';
 import { AgentConsole } from './daemon/agent-console.ts';
-import { withSeeds } from './daemon/joining.ts';
 import { ConfigLoader } from './daemon/load-config.ts';
 import { readRegistrations } from './daemon/registrations-file.ts';
+import { refuseFaults, startOptions } from './daemon/start-options.ts';
 import { loadTagsFile } from './daemon/tags-file.ts';
+import { syslogSocket } from './log/syslog.ts';
 import type { ProgramHost } from './program-host.ts';
 
 /** Prints the agent's warnings, or its refusal, and resolves to the exit code. */
@@ -34,12 +39,22 @@ export async function validate(
     warnings += 1;
     console.complain(text);
   };
+  // People validate on other machines, such as a build server. So what this machine lacks is only a warning.
+  const onLack: Warn = (text) => warn(`The agent would not start on this machine: ${text}`);
+  const network = { ...systemNetwork, onLack };
   try {
-    const machine = { environment: host.environment, hostName: hostname(), network: systemNetwork };
+    const machine = { environment: host.environment, hostName: hostname(), network };
     const loader = new ConfigLoader(parseAgentFlags(args, { takesPaths: true }), machine);
     const resolved = await loader.load();
     for (const text of [...resolved.warnings, ...resolved.join.refused]) warn(text);
-    await readOtherFiles(resolved, warn);
+    refuseFaults(resolved);
+    const { tagsFile, node } = resolved;
+    const tags =
+      (tagsFile === undefined ? undefined : loadTagsFile(tagsFile, warn)) ?? resolved.tags;
+    const advertise = node.advertise ?? '127.0.0.1';
+    const { runtime } = startOptions(resolved, { tags, advertise, logger: false });
+    await checkState(resolved.registry?.state, runtime.snapshot?.path, warn);
+    await checkMachine(resolved, runtime.bind, network);
     const counts = `${loader.fileCount} file(s), ${resolved.registry?.services.length ?? 0} service(s), ${warnings} warning(s)`;
     host.out(`The configuration is valid: ${counts}.\n`);
     return 0;
@@ -50,15 +65,34 @@ export async function validate(
   }
 }
 
-async function readOtherFiles(resolved: ResolvedAgent, warn: Warn): Promise<void> {
-  const { handlers, tagsFile, node, join, registry } = resolved;
-  if (handlers.fault !== undefined) throw handlers.fault;
-  const tags = (tagsFile === undefined ? undefined : loadTagsFile(tagsFile, warn)) ?? resolved.tags;
-  // This reads the keyring file.
-  const { runtime } = withSeeds(resolveOptions({ ...node, tags, logger: false }), join);
-  const state = registry?.state;
+async function checkMachine(
+  { node, discovery, log, registry }: ResolvedAgent,
+  bind: Address,
+  network: HostNetwork,
+): Promise<void> {
+  for (const step of [
+    () => node.advertise === undefined && isWildcard(bind.ip) && privateAddress(bind),
+    () => checkInterface(discovery?.interface),
+    () => log.syslogFacility !== undefined && syslogSocket(),
+    () => registry?.state && checkDataFolder(registry.state),
+  ]) {
+    await unlessLacking<unknown>(network, step);
+  }
+}
+
+function checkDataFolder({ path, dataDirOrigin }: StatePlace): void {
+  let folder = resolve(dirname(path));
+  while (!existsSync(folder) && folder !== dirname(folder)) folder = dirname(folder);
+  if (dataDirOrigin === undefined || statSync(folder).isDirectory()) return;
+  throw configError(dataDirOrigin, `${folder} is not a folder.`);
+}
+
+async function checkState(
+  state: StatePlace | undefined,
+  snapshot: string | undefined,
+  warn: Warn,
+): Promise<void> {
   if (state !== undefined) checkRegistrations(state, warn);
-  const snapshot = runtime.snapshot?.path;
   if (snapshot === undefined || snapshot === devNull) return;
   if (existsSync(snapshot)) {
     const fault = await snapshotFault(snapshot);

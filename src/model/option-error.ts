@@ -30,7 +30,7 @@ export function optionError(
   range?: Range,
 ): FolkmootError {
   const problem: OptionProblem = { option, value: show(value), remedy, range };
-  const message = `Option ${option} is ${problemText(problem)}`;
+  const message = `Option ${escaped(option)} is ${problemText(problem)}`;
   const error = new FolkmootError('ERR_OPTION', message, { option, value });
   return Object.defineProperty(error, problemKey, { value: problem });
 }
@@ -58,9 +58,17 @@ function clipped(text: string): string {
   return text.length > shownMax ? `${text.slice(0, shownMax)}…` : text;
 }
 
+/** Shows control characters as escapes, so that a value cannot add a line to a log or steer a terminal. */
+function escaped(text: string): string {
+  return text.replaceAll(
+    /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu,
+    (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
+}
+
 function show(value: unknown): string | number {
   if (typeof value === 'number' && Number.isFinite(value)) return value;
-  if (typeof value === 'string') return `'${clipped(value)}'`;
+  if (typeof value === 'string') return `'${escaped(clipped(value))}'`;
   if (typeof value === 'object' && value !== null) {
     return Array.isArray(value) ? 'a list' : 'an object';
   }

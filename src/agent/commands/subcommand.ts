@@ -35,14 +35,14 @@ export type Subcommand = SubcommandSpec<never>;
 
 /** Reports a usage error with a pointer to `--help`, and returns the exit code. */
 export function misuse(context: CommandContext, subcommand: string, text: string): number {
-  context.err(`${text}\n`);
+  fail(context, text);
   context.err(`For flags and examples, run: folkmoot ${subcommand} --help\n`);
   return 1;
 }
 
 /** Reports an error, and returns the exit code. */
 export function fail(context: CommandContext, text: string): number {
-  // Sanitise the text for a terminal, because an agent's error may quote a name with control characters.
-  context.err(`${context.isErrTerminal ? printableLines(text) : text}\n`);
+  // An error may quote a name with control characters, and even a redirected one is read in a terminal later.
+  context.err(`${printableLines(text)}\n`);
   return 1;
 }

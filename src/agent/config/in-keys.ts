@@ -13,15 +13,17 @@ const keyOfOption: ReadonlyMap<string, string> = new Map(
     .toReversed(),
 );
 
-/** Matches an API option's name in a message. Skips words next to a quote or slash, because those are user input. */
+/** Matches an API option's name in a message. Skips quoted text and words next to a slash, because those are user input. */
 const optionWord = new RegExp(
-  String.raw`(?<=^|[ (])(?:limits\.)?(${[...keyOfOption.keys()].join('|')})(?=$|[ ,;)]|[.:](?: |$))`,
+  String.raw`(?<=^|[ (])(?:'[^']*'|"[^"]*"|(?:limits\.)?(${[...keyOfOption.keys()].join('|')})(?=$|[ ,;)]|[.:](?: |$)))`,
   'g',
 );
 
 /** Replaces each API option name in the text with the agent's configuration key for that option. */
 export function inKeys(text: string): string {
-  return text.replaceAll(optionWord, (_, option: string) => keyName(option));
+  return text.replaceAll(optionWord, (all, option?: string) =>
+    option === undefined ? all : keyName(option),
+  );
 }
 
 /** Rewrites the log fields `limit`, `limits` and `reason`: API option names become configuration keys. */

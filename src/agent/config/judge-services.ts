@@ -3,8 +3,15 @@
 import { errorMessage } from '../../model/error-message.ts';
 import type { ServiceInput } from '../../registry/api.ts';
 import type { NamedCheck } from '../../registry/own-services/local-registration.ts';
-import { resolveNodeRecord, resolveService } from '../../registry/options/service-options.ts';
-import type { ServiceSetting } from '../../registry/options/service-options.ts';
+import {
+  asCritical,
+  resolveNodeRecord,
+  resolveService,
+} from '../../registry/options/service-options.ts';
+import type { ResolvedService, ServiceSetting } from '../../registry/options/service-options.ts';
+import { CheckIds } from '../../registry/options/check-ids.ts';
+import { limitError } from '../../registry/options/service-values.ts';
+import { serviceRecordBytes } from '../../wire/service-record.ts';
 import { configError } from './config-error.ts';
 import { configKeys } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
@@ -63,6 +70,41 @@ export function judgeDeclarations(
   const nodeChecks = checksOf('');
   judged(origin('checks'), () => resolveNodeRecord({ checks: nodeChecks }, setting));
   return { services, nodeChecks };
+}
+
+/** The error with which the registry would refuse declarations that are valid one by one, but not together. */
+export function conflictAmong(
+  { services, nodeChecks }: Declarations,
+  { config, origin, originOf }: MergedConfig,
+  { zone, limits }: Pick<ServiceSetting, 'zone' | 'limits'>,
+): Error | undefined {
+  const setting = { zone, limits, nodeAddress: '127.0.0.1' };
+  const ids = new CheckIds();
+  let bytes = 0;
+  const add = (resolved: ResolvedService, checks: ServiceInput['checks']): void => {
+    const { record, specs } = ids.identified(resolved, checks ?? [], []);
+    ids.hold(record.id, specs);
+    bytes += serviceRecordBytes({ ...record, checks: specs.map(asCritical) });
+    for (const limit of ['nodeBytesMax', 'catalogueBytesMax'] as const) {
+      const remedy = 'Declare less, or raise the limit on every node.';
+      if (bytes > limits[limit])
+        throw limitError(limit, { value: bytes, max: limits[limit] }, remedy);
+    }
+  };
+  try {
+    if (nodeChecks.length > 0) {
+      judged(origin('checks'), () =>
+        add(resolveNodeRecord({ checks: nodeChecks }, setting), nodeChecks),
+      );
+    }
+    for (const [index, service] of services.entries()) {
+      const where = `${originOf(config.services?.[index] ?? service)}: services: ${labelOf(service, index)}`;
+      judged(where, () => add(resolveService(service, setting), service.checks));
+    }
+    return undefined;
+  } catch (error) {
+    return error as Error;
+  }
 }
 
 function judged<T>(where: string, judge: () => T): T {

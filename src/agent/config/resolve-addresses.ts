@@ -6,7 +6,7 @@ import { networkInterfaces } from 'node:os';
 import ipaddr from 'ipaddr.js';
 
 import { errorMessage } from '../../model/error-message.ts';
-import { isLoopback, parseCidr, parseIp } from '../../model/address.ts';
+import { isLoopback, parseCidr, parseIp, unmapIp } from '../../model/address.ts';
 import { consulHttpPort } from '../../ports/consul-http/access.ts';
 import { dnsPort } from '../../ports/dns/dns-limits.ts';
 import { consulGossipPort, gossipPort, rpcPort } from '../../model/default-ports.ts';
@@ -16,6 +16,7 @@ import type { Interfaces } from '../../node/joining/advertise.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
 import { configError } from './config-error.ts';
+import type { Warn } from './config-error.ts';
 import type { ConfigName } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
 
@@ -24,6 +25,8 @@ export interface HostNetwork {
   /** Looks up all IP addresses of a host name. Rejects if the host has no address. */
   readonly lookUp: (host: string) => Promise<readonly string[]>;
   readonly interfaces: () => Interfaces;
+  /** Set if the configuration may be meant for another machine. It takes what this machine lacks, in place of an error. */
+  readonly onLack?: Warn;
 }
 
 export const systemNetwork: HostNetwork = {
@@ -46,11 +49,15 @@ export async function resolveAddresses(
   merged: MergedConfig,
   network: HostNetwork,
 ): Promise<AgentAddresses> {
-  const resolve = (name: TextName, ipDefault: string, portDefault: number) =>
-    addressOf({ merged, name, defaults: { ip: ipDefault, port: portDefault }, network });
+  const resolve = async (name: TextName, ip: string, usual: number) => {
+    const address = await addressOf({ merged, name, defaults: { ip, port: usual }, network });
+    if (address !== undefined && name !== 'advertise')
+      reportForeign(address, merged.origin(name), network);
+    return address;
+  };
   const port = merged.config.consulDatacenter === undefined ? gossipPort : consulGossipPort;
   const bound = (await resolve('bind', anyIp, port)) ?? { ip: anyIp, port };
-  const onInterface = bindToInterface(bound, merged, network);
+  const onInterface = await unlessLacking(network, () => bindToInterface(bound, merged, network));
   return {
     bind: onInterface ?? bound,
     // If `advertise` has no port, use the default gossip port, as Serf does. The port of `bind` is not used.
@@ -85,13 +92,19 @@ function inSubnet(
   try {
     return addressIn(subnet, bind, interfaces);
   } catch (error) {
-    throw configError(where, errorMessage(error), error);
+    const lack = configError(where, errorMessage(error), error);
+    if (network.onLack === undefined) throw lack;
+    network.onLack(lack.message);
+    return standIn;
   }
 }
 
 type TextName = Extract<ConfigName, 'bind' | 'advertise' | 'rpcAddr' | 'dnsAddr' | 'httpAddr'>;
 
 const anyIp = '0.0.0.0';
+
+/** Takes the place of an address that this machine cannot find. It collides with no listener. */
+const standIn: Address = { ip: '127.0.0.1', port: 0 };
 
 interface Wanted {
   readonly merged: MergedConfig;
@@ -133,10 +146,32 @@ async function addressOf({
     throw configError(where, `${reason} ${remedy}`);
   }
   if (literal !== undefined) return { ip: literal, port };
-  const ips = await lookedUp(host, where, network);
+  const ips = await unlessLacking(network, () => lookedUp(host, where, network));
+  if (ips === undefined) return standIn;
   // Prefer an address of this machine. `advertise` is exempt, because it can be an external (NAT) address.
   const own = name === 'advertise' ? undefined : ownAddress(ips, interfacesOf(network, where));
   return { ip: own ?? (ips[0] as string), port };
+}
+
+/** Runs a step that depends on this machine. With `onLack`, a failure is reported and gives `undefined`. */
+export async function unlessLacking<T>(
+  { onLack }: HostNetwork,
+  step: () => T | Promise<T>,
+): Promise<T | undefined> {
+  try {
+    return await step();
+  } catch (error) {
+    if (onLack === undefined) throw error;
+    onLack(errorMessage(error));
+    return undefined;
+  }
+}
+
+/** A starting agent leaves this to the kernel, which may be set to allow any address. */
+function reportForeign({ ip }: Address, where: string, network: HostNetwork): void {
+  if (network.onLack === undefined || isWildcard(ip)) return;
+  if (ownAddress([unmapIp(ip)], interfacesOf(network, where)) !== undefined) return;
+  network.onLack(`${where}: no network interface has the address ${ip}.`);
 }
 
 /** Looks up a host's addresses. Puts IPv4 first, as Serf does, because the resolver's own order varies by system. */

@@ -56,7 +56,7 @@ export async function resolveConfig(
   if (config.validateNodeNames === true) refuseUnusualName(merged, config.nodeName ?? hostName);
   const join = resolveJoin(merged, warnings);
   const addresses = await resolveAddresses(merged, network);
-  refuseSharedAddress(merged, addresses);
+  refuseSharedAddress(merged, addresses, warnings);
   if (addresses.advertise !== undefined && isWildcard(addresses.advertise.ip)) {
     warnings.push(
       `${merged.origin('advertise')}: other machines cannot reach this node at '${config.advertise}'. Give an address of this machine, or drop the setting.`,
@@ -181,7 +181,11 @@ function resolveKey({ config, origin }: MergedConfig): Uint8Array | undefined {
 }
 
 /** Without this check, the agent would blame another process for a port that it has taken itself. */
-function refuseSharedAddress({ origin }: MergedConfig, addresses: AgentAddresses): void {
+function refuseSharedAddress(
+  { origin }: MergedConfig,
+  addresses: AgentAddresses,
+  warnings: string[],
+): void {
   const taken = [{ by: 'gossip (-bind)', address: addresses.bind }];
   for (const [name, by, address, usual] of [
     ['rpcAddr', 'RPC', addresses.rpc, rpcPort],
@@ -189,10 +193,19 @@ function refuseSharedAddress({ origin }: MergedConfig, addresses: AgentAddresses
     ['httpAddr', 'HTTP', addresses.http, consulHttpPort],
   ] as const) {
     if (address === undefined || address.port === 0) continue;
-    const other = taken.find((one) => sameAddress(one.address, address));
-    if (other !== undefined) {
-      const text = `${formatAddress(address)} is the address of ${other.by} already. Give ${by} another port, such as ${usual}.`;
-      throw configError(origin(name), text);
+    for (const other of taken.filter((one) => one.address.port === address.port)) {
+      const ips = [other.address.ip, address.ip];
+      const isSame = sameAddress(other.address, address);
+      if (!isSame && !ips.some(isWildcard)) continue;
+      const fault = isSame
+        ? `is the address of ${other.by} already`
+        : `overlaps ${formatAddress(other.address)}, the address of ${other.by}`;
+      const text = `${formatAddress(address)} ${fault}. Give ${by} another port, such as ${usual}.`;
+      // Other systems may allow a specific address beside a wildcard, and `0.0.0.0` may do without IPv6.
+      const isSure =
+        process.platform === 'linux' && (ips.includes('::') || !ips.join().includes(':'));
+      if (isSame || isSure) throw configError(origin(name), text);
+      warnings.push(`${origin(name)}: ${text}`);
     }
     taken.push({ by, address });
   }

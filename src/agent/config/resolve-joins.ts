@@ -4,6 +4,7 @@ import { FolkmootError } from '../../model/error.ts';
 import { hasUsableHost, shownSeed } from '../../node/joining/address-resolver.ts';
 import type { VerifyInput } from '../../node/options/verify-option.ts';
 import { isProviderSeed, providerSource } from '../../seeds/providers.ts';
+import { checkCluster } from '../../seeds/mdns/mdns-names.ts';
 import { configError } from './config-error.ts';
 import type { MergedConfig } from './config-source.ts';
 import { atLeast, whole } from './resolve-options.ts';
@@ -110,6 +111,7 @@ export function resolveDiscovery(
     const where = origin(config.mdnsInterface === undefined ? 'mdns' : 'mdnsInterface');
     throw configError(where, 'An mDNS interface is of use with -discover only. Give both.');
   }
+  checkCluster(discover, origin('discover'));
   const ipv4 = !(config.mdnsDisableIpv4 ?? mdns.disableIpv4 ?? false);
   const ipv6 = !(config.mdnsDisableIpv6 ?? mdns.disableIpv6 ?? false);
   if (!ipv4 && !ipv6) {

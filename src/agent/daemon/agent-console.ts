@@ -4,7 +4,7 @@ import { formatAddress } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { LogFormat } from '../agent-parts.ts';
-import { printable, printableLines } from '../commands/printable.ts';
+import { printable } from '../commands/printable.ts';
 
 /** The contents of the banner that the agent prints when it starts. */
 export interface Banner {
@@ -49,7 +49,7 @@ export class AgentConsole {
   }
 
   say(text: string): void {
-    if (this.#isForPeople) this.#output.out(`==> ${text}\n`);
+    if (this.#isForPeople) this.#output.out(`==> ${printable(text)}\n`);
   }
 
   /** Prints a status message like {@link say}. With the `json` and `journald` log formats, logs it instead. */
@@ -60,12 +60,14 @@ export class AgentConsole {
 
   /** Prints a less important line, with an indent. */
   info(text: string): void {
-    if (this.#isForPeople) this.#output.out(`    ${text}\n`);
+    if (this.#isForPeople) this.#output.out(`    ${printable(text)}\n`);
   }
 
   /** Prints an error message to standard error, whatever the log format is. */
   complain(text: string): void {
-    this.#output.err(`==> ${printableLines(text)}\n`);
+    // Only an indented line continues a message, so a quoted value cannot pose as another message.
+    const lines = text.split(/\n(?= {2})/).map(printable);
+    this.#output.err(`==> ${lines.join('\n')}\n`);
   }
 
   banner(banner: Banner): void {
@@ -86,7 +88,7 @@ function bannerLines(banner: Banner): readonly string[] {
   const { name, bound, advertise, rpc, dns, http, cluster, services } = banner;
   const line = (label: string, value: string): string => `${label.padStart(labelColumns)} ${value}`;
   return [
-    line('Node name:', `'${printable(name)}'`),
+    line('Node name:', `'${name}'`),
     line('Bind addr:', `'${formatAddress(bound)}'`),
     // This line is deliberately not aligned with the others, to match Serf's output.
     ...(advertise === undefined ? [] : [`Advertise addr: '${advertise}'`]),

@@ -12,7 +12,6 @@ import type { NodeLogger } from '../../node/logger.ts';
 import { withoutConsulTags } from '../../node/options/consul-option.ts';
 import { warnOfOpenPort } from '../../node/open-port.ts';
 import { parseTags } from '../../node/options/option-values.ts';
-import { resolveOptions } from '../../node/options/options.ts';
 import { startNode } from '../../node/running-node.ts';
 import { workerStarter } from '../../node/start-runtime.ts';
 import { parseLogLevel } from '../../ports/rpc/log-level.ts';
@@ -33,7 +32,8 @@ import type { AgentServices, ServicesSetting } from './agent-services.ts';
 import { Closers } from './closers.ts';
 import { componentLogger } from './component-logger.ts';
 import { lockDataFolder } from './data-folder.ts';
-import { joinOnce, startSeeding, withSeeds } from './joining.ts';
+import { joinOnce, startSeeding } from './joining.ts';
+import { refuseFaults, startOptions } from './start-options.ts';
 import { loadTagsFile, saveTagsFile, tagsFileWarning } from './tags-file.ts';
 
 export interface AgentSetting {
@@ -76,7 +76,7 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   console.setFormat(resolved.log.format);
   for (const text of resolved.warnings) console.complain(text);
   for (const text of resolved.notices) console.say(text);
-  if (resolved.handlers.fault !== undefined) throw resolved.handlers.fault;
+  refuseFaults(resolved);
   console.say('Starting Serf agent...');
   const log = await openLog(setting, closers);
   const own = componentLogger(log.logger, 'agent');
@@ -95,7 +95,7 @@ async function assemble(setting: AgentSetting, closers: Closers): Promise<Agent>
   const openServices = await prepareServices(setting, own, closers);
   const logger = componentLogger(log.logger, 'serf');
   own.info({}, 'Serf agent starting');
-  const options = withSeeds(resolveOptions({ ...resolved.node, tags, logger }), resolved.join);
+  const options = startOptions(resolved, { tags, logger });
   node = await startNode(options, workerStarter(options, setting.host.pool));
   const running = node;
   closers.add(async () => {

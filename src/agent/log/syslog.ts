@@ -77,12 +77,8 @@ export function facilityCode(name: string): number {
 
 type LoggerProcess = ChildProcessByStdio<Writable, null, null>;
 
-/** @throws FolkmootError `ERR_OPTION` for an unknown facility, or if there is no syslog on this machine. */
-export async function openSyslog(
-  options: SyslogOptions,
-  system: SyslogSystem = syslogSystem,
-): Promise<Syslog> {
-  const facility = facilityCode(options.facility);
+/** @throws FolkmootError `ERR_OPTION` if there is no syslog on this machine. */
+export async function syslogSocket(system: SyslogSystem = syslogSystem): Promise<string> {
   const found = await Promise.all(system.sockets.map(exists));
   const socket = system.sockets[found.indexOf(true)];
   if (socket === undefined) {
@@ -93,6 +89,16 @@ export async function openSyslog(
       { option: 'enable_syslog', value: true },
     );
   }
+  return socket;
+}
+
+/** @throws FolkmootError `ERR_OPTION` for an unknown facility, or if there is no syslog on this machine. */
+export async function openSyslog(
+  options: SyslogOptions,
+  system: SyslogSystem = syslogSystem,
+): Promise<Syslog> {
+  const facility = facilityCode(options.facility);
+  const socket = await syslogSocket(system);
   const command = commandOf(system, socket, options.facility);
   const syslog = new Syslog(facility, options.complain, command);
   try {

@@ -252,7 +252,7 @@ function demandLimits(
 }
 
 /** A dummy summary of a check, for measuring the record's size. The status does not affect that size. */
-function asCritical(spec: CheckSpec): ServiceRecord['checks'][number] {
+export function asCritical(spec: CheckSpec): ServiceRecord['checks'][number] {
   return summaryOf(spec, 'critical');
 }
 

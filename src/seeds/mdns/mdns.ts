@@ -188,6 +188,11 @@ function check({ cluster, interface: name, ipv4, ipv6 }: MdnsOptions): void {
       'mDNS is disabled for IPv4 and for IPv6. Leave one of them, or leave out -discover.';
     throw new FolkmootError('ERR_OPTION', text, { option: 'mdns' });
   }
+  checkInterface(name);
+}
+
+/** @throws FolkmootError `ERR_OPTION` if this machine has no such network interface. */
+export function checkInterface(name: string | undefined): void {
   if (name !== undefined && networkInterfaces()[name] === undefined) {
     const names = Object.keys(networkInterfaces()).join(', ');
     const text = `There is no network interface '${name}' for mDNS. There are: ${names}.`;

@@ -72,6 +72,50 @@ describe('validate', () => {
     expect(result).toEqual({ exitCode: 1, out: '', err: expect.stringContaining(text) });
   });
 
+  it.each<[object, string]>([
+    [{ bind: '192.0.2.7' }, 'a.json: bind: no network interface has the address 192.0.2.7'],
+    [{ dns_addr: '192.0.2.7' }, 'a.json: dns_addr: no network interface has'],
+    [{ interface: 'absent0' }, "a.json: interface: there is no network interface 'absent0'"],
+    [{ discover: 'x', mdns: { interface: 'absent0' } }, "There is no network interface 'absent0'"],
+  ])('only warns of %j, which may suit another machine', async (file, text) => {
+    const err = expect.stringContaining(`would not start on this machine: ${text}`);
+    expect(await validate({ 'a.json': file })).toMatchObject({ exitCode: 0, err });
+    expect(await validate({ 'b.json': { log_level: 'loud' } })).toMatchObject({ exitCode: 1 });
+  });
+
+  it('only warns of a subnet in which this machine has no address', async () => {
+    const err = expect.stringContaining('would not start on this machine: -advertise');
+    expect(await validate({}, '-advertise=203.0.113.0/24')).toMatchObject({ exitCode: 0, err });
+  });
+
+  it('names a data folder that is a file', async () => {
+    const { err } = await validate({ other: '' }, '-registry', `-data-dir=${folder}/other/data`);
+    expect(err).toContain('-data-dir: other');
+  });
+
+  it('accepts services that conflict if the registry is off', async () => {
+    const services = ['a', 'b'].map((name) => ({ name, check: { id: 'same', ttl: '5s' } }));
+    expect(await validate({ 'a.json': { services, registry: false } })).toMatchObject({
+      exitCode: 0,
+    });
+  });
+
+  it.each([
+    (text: string) => ({ [text]: 1 }),
+    (text: string) => ({ profile: text }),
+    (text: string) => ({ services: [{ service: 'a', id: text, address: text }] }),
+  ])('prints a refusal as one line of plain text (%#)', async (file) => {
+    const { err } = await validate({ 'a.json': file('x\n==> forged\u001b[2J\u202e') });
+    expect(err).toMatch(/^==> [ -~]+\n$/);
+  });
+
+  it('does not reword a value that contains the name of an option', async () => {
+    const { err } = await validate({
+      'a.json': { services: [{ service: 'a', address: 'my nodeBytesMax $&' }] },
+    });
+    expect(err).toContain("'my nodeBytesMax $&'");
+  });
+
   it('warns of a wildcard as the advertised address', async () => {
     const { err } = await validate({}, '-advertise=0.0.0.0');
     expect(err).toContain("-advertise: other machines cannot reach this node at '0.0.0.0'.");

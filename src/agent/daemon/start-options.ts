@@ -1,0 +1,37 @@
+/** The steps between a loaded configuration and the start of the node. `folkmoot validate` takes them too. */
+
+import { capabilityKey, capabilityOf } from '../../catalogue/capability.ts';
+import { errorMessage } from '../../model/error-message.ts';
+import type { NodeOptions } from '../../node/options/node-options.ts';
+import { parseTags } from '../../node/options/option-values.ts';
+import { resolveOptions } from '../../node/options/options.ts';
+import type { ResolvedOptions } from '../../node/options/options.ts';
+import { configError } from '../config/config-error.ts';
+import type { ResolvedAgent } from '../config/resolve-config.ts';
+import { withSeeds } from './joining.ts';
+
+/** Throws the errors that stop a start, although a reload applies the rest of such a configuration. */
+export function refuseFaults({ handlers, registry }: ResolvedAgent): void {
+  const fault = handlers.fault ?? registry?.conflict;
+  if (fault !== undefined) throw fault;
+}
+
+/**
+ * Reads the keyring file, and returns the options of the agent's node.
+ *
+ * @throws FolkmootError if the node or its registry could not start with them.
+ */
+export function startOptions(
+  { node, join, registry, tagsFile }: ResolvedAgent,
+  more: NodeOptions,
+): ResolvedOptions {
+  const options = withSeeds(resolveOptions({ ...node, ...more }), join);
+  if (registry === undefined) return options;
+  try {
+    parseTags(new Map(options.runtime.engine.tags).set(capabilityKey, capabilityOf(Date.now())));
+  } catch (cause) {
+    const text = `the registry adds its own tag, ${capabilityKey}. ${errorMessage(cause)}`;
+    throw configError(tagsFile ?? 'tags', text, cause);
+  }
+  return options;
+}
