@@ -4,7 +4,7 @@ import { setTimeout as pauseFor } from 'node:timers/promises';
 
 import type { CoordinateView } from '../coordinates/proximity.ts';
 import { abortable } from '../node/abort.ts';
-import type { RegistryWithPartitions } from '../registry/partitions/api.ts';
+import type { FolkmootRegistry } from '../registry/partitions/api.ts';
 import { CheckRuns } from '../registry/own-services/check-runs.ts';
 import { systemClock } from '../registry/clock.ts';
 import { Registrations } from '../registry/own-services/registrations.ts';
@@ -39,7 +39,7 @@ export async function openServerRegistry(
   backend: Backend,
   options: ResolvedServerOptions,
   tools: ServerTools = systemTools,
-): Promise<RegistryWithPartitions> {
+): Promise<FolkmootRegistry> {
   const { name, log, registry } = options;
   const { zone, limits } = registry;
   const { clock, random, pause } = tools;

@@ -15,6 +15,8 @@ export interface HttpGate extends AsyncDisposable {
   readonly url: string;
   /** The paths of the requests that the server has answered. */
   readonly answered: string[];
+  /** The size of the bodies of these answers. */
+  bytes: number;
   /** Returns the status with which a request is refused, if it is. */
   refuse: (path: string) => number | undefined;
 }
@@ -31,6 +33,7 @@ export async function startHttpGate(target: number, { isTls = false } = {}): Pro
     const options = { host, port: target, method, path: url, headers, ca: certificates.ca };
     const onward = (isTls ? https : http).request(options, (answer) => {
       gate.answered.push(path);
+      answer.on('data', ({ length }: Buffer) => (gate.bytes += length));
       pipeline(
         answer,
         response.writeHead(answer.statusCode ?? 502, answer.headers),
@@ -46,6 +49,7 @@ export async function startHttpGate(target: number, { isTls = false } = {}): Pro
     port,
     url: `http${isTls ? 's' : ''}://${host}:${port}`,
     answered: [],
+    bytes: 0,
     refuse: () => undefined,
     [Symbol.asyncDispose]: async () => {
       const closed = once(server.close(), 'close');

@@ -14,7 +14,7 @@ import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { Registry } from '../../registry/api.ts';
-import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
+import type { FolkmootRegistry } from '../../registry/partitions/api.ts';
 import { CatalogBackend } from './catalog-backend.ts';
 import type { CatalogOwner } from './catalog-backend.ts';
 import { ConsulBackend } from './consul-backend.ts';
@@ -68,7 +68,7 @@ export const consulDefaults = Object.freeze({ url: 'http://127.0.0.1:8500', conn
  */
 export async function connectConsul(
   options: Renewable<ConsulOptions> = {},
-): Promise<RegistryWithPartitions> {
+): Promise<FolkmootRegistry> {
   refuseUnknown('', options, [...serverRegistryOptions, ...consulOptions]);
   const { node } = options;
   const owner = node === undefined ? undefined : ownerOf(node);

@@ -11,7 +11,7 @@ import {
 import type { ServerRegistryOptions } from '../server-options.ts';
 import { parseUrls } from '../access-options.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
-import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
+import type { FolkmootRegistry } from '../../registry/partitions/api.ts';
 import { EtcdBackend } from './etcd-backend.ts';
 import { EtcdClient } from './etcd-client.ts';
 
@@ -57,9 +57,7 @@ export const etcdDefaults = Object.freeze({
  * await registry.serve('web', server.listen(8080));
  * ```
  */
-export async function connectEtcd(
-  options: Renewable<EtcdOptions> = {},
-): Promise<RegistryWithPartitions> {
+export async function connectEtcd(options: Renewable<EtcdOptions> = {}): Promise<FolkmootRegistry> {
   refuseUnknown('', options, [...serverRegistryOptions, ...etcdOptions]);
   const resolved = resolveServerOptions(options);
   const { url, prefix, grpcPrefix } = { ...etcdDefaults, ...options };

@@ -9,7 +9,7 @@ import type { ServerRegistryOptions } from '../server-options.ts';
 import { privateAddress } from '../../node/joining/advertise.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
-import type { RegistryWithPartitions } from '../../registry/partitions/api.ts';
+import type { FolkmootRegistry } from '../../registry/partitions/api.ts';
 import { ZkClient } from './zk-client.ts';
 import type { ZkServer } from './zk-client.ts';
 import { ZooKeeperBackend } from './zookeeper-backend.ts';
@@ -67,7 +67,7 @@ const defaultPort = 2_181;
  */
 export async function connectZooKeeper(
   options: Renewable<ZooKeeperOptions> = {},
-): Promise<RegistryWithPartitions> {
+): Promise<FolkmootRegistry> {
   refuseUnknown('', options, [...serverRegistryOptions, ...zooKeeperOptions]);
   const resolved = resolveServerOptions(options);
   const { servers: input, path, curatorPath } = { ...zooKeeperDefaults, ...options };
