@@ -11,7 +11,8 @@ import { Replication } from './replicated-log/replication.mjs';
 import { Store } from './replicated-log/store.mjs';
 
 const { NAME: name, BIND: bind, SEEDS, PORT = 8080, FOLKMOOT_KEY: encryptKey } = process.env;
-const options = { name, bind, seeds: SEEDS?.split(';') ?? [], label: 'log', encryptKey };
+const keys = [process.env.FOLKMOOT_SPARE_KEY].filter(Boolean);
+const options = { name, bind, seeds: SEEDS?.split(';') ?? [], label: 'log', encryptKey, keys };
 // On etcd instead: await (await import('folkmoot/etcd')).connectEtcd({ url: 'http://etcd:2379' })
 const registry = await createRegistry(await createNode(options));
 stopOnSignals(registry);

@@ -43,6 +43,9 @@ spec:
             - name: FOLKMOOT_ENCRYPT_KEY
               valueFrom:
                 secretKeyRef: { name: folkmoot, key: gossip-key }
+            - name: FOLKMOOT_SPARE_KEY
+              valueFrom:
+                secretKeyRef: { name: folkmoot, key: spare-key, optional: true }
             - name: FOLKMOOT_HTTP_WRITE_TOKEN
               valueFrom:
                 secretKeyRef: { name: folkmoot, key: http-write-token }

@@ -38,6 +38,9 @@ spec:
             - name: FOLKMOOT_KEY
               valueFrom:
                 secretKeyRef: { name: folkmoot, key: gossip-key }
+            - name: FOLKMOOT_SPARE_KEY
+              valueFrom:
+                secretKeyRef: { name: folkmoot, key: spare-key, optional: true }
           ports:
             - { name: http, containerPort: 8080 }
             - { name: gossip, containerPort: 7946, protocol: TCP }

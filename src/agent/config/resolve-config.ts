@@ -70,7 +70,8 @@ export async function resolveConfig(
       bind: formatAddress(addresses.bind),
       advertise: addresses.advertise && formatAddress(addresses.advertise),
       tags,
-      encryptKey: resolveKey(merged),
+      encryptKey: resolveKey(merged, 'encryptKey'),
+      keys: resolveSpareKey(merged),
       snapshot: config.snapshotPath && optionsOf<SnapshotInput>(merged, snapshotOptions),
       consul: resolveConsul(merged, { name, tags }),
       encryptVerify: resolveVerify(merged, 'encrypt'),
@@ -164,19 +165,29 @@ function refuseUnusualName({ origin }: MergedConfig, name: string): void {
   throw configError(origin('nodeName'), text);
 }
 
-function resolveKey({ config, origin }: MergedConfig): Uint8Array | undefined {
-  const { encryptKey, keyringFile } = config;
-  if (encryptKey === undefined) return undefined;
+function resolveSpareKey(merged: MergedConfig): readonly Uint8Array[] | undefined {
+  const key = resolveKey(merged, 'spareKey');
+  if (key === undefined) return undefined;
+  if (merged.config.encryptKey !== undefined) return [key];
+  throw configError(merged.origin('spareKey'), 'This key only decrypts. Set encrypt_key too.');
+}
+
+function resolveKey(
+  { config, origin }: MergedConfig,
+  name: 'encryptKey' | 'spareKey',
+): Uint8Array | undefined {
+  const { [name]: key, keyringFile } = config;
+  if (key === undefined) return undefined;
   if (keyringFile !== undefined) {
     const text = `Encryption key not allowed while using a keyring. Drop it, or ${origin('keyringFile')}.`;
-    throw configError(origin('encryptKey'), text);
+    throw configError(origin(name), text);
   }
   try {
-    return parseKey('encryptKey', encryptKey);
+    return parseKey(name, key);
   } catch {
     const text =
       'Invalid encryption key: give the base64 text of 16, 24 or 32 bytes, as folkmoot keygen prints it.';
-    throw configError(origin('encryptKey'), text);
+    throw configError(origin(name), text);
   }
 }
 

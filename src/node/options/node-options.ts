@@ -264,7 +264,11 @@ export const runtimeOptions = {
       help: 'encryption key: 16, 24 or 32 bytes in base64',
     },
   },
-  keys: { parse: optional(parseKeys) },
+  keys: {
+    kind: 'text',
+    parse: optional(parseKeys),
+    agent: { key: 'spare_key', isSecret: true, help: 'second key, which only decrypts' },
+  },
   keyringFile: {
     kind: 'text',
     parse: optional(

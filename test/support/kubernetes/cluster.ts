@@ -27,6 +27,7 @@ export class Cluster implements AsyncDisposable {
   readonly pods: Pod[] = [];
   /** The content of the Secret that the manifests name. */
   readonly secret = {
+    'spare-key': randomBytes(32).toString('base64'),
     'gossip-key': randomBytes(32).toString('base64'),
     'http-write-token': randomBytes(32).toString('base64'),
   };

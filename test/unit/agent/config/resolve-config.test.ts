@@ -179,6 +179,13 @@ describe('the encryption key', () => {
     await expect(refused).rejects.not.toThrow(/hunter2/);
   });
 
+  it('can have a spare key, which is never used alone', async () => {
+    const { node } = await resolve({ encryptKey: key, spareKey: key });
+    expect(node.keys).toEqual([node.encryptKey]);
+    await expect(resolve({ spareKey: key })).rejects.toThrow('Set encrypt_key too');
+    await expect(resolve({ encryptKey: key, spareKey: 'x' })).rejects.toThrow(/spare_key.*Invalid/);
+  });
+
   // Go: TestAgentKeyringFile_BadOptions
   it('is not given beside a keyring', async () => {
     await expect(resolve({ encryptKey: key, keyringFile: 'ring.json' })).rejects.toThrow(
