@@ -1,6 +1,7 @@
 /** All benchmarks, in the order of the document. */
 
 import type { Scenario } from './scenario.ts';
+import { age } from './scenarios/age.ts';
 import { calls } from './scenarios/calls.ts';
 import { catalogueJoin, serviceBurst } from './scenarios/catalogue.ts';
 import { changes } from './scenarios/changes.ts';
@@ -29,6 +30,7 @@ import { vanish } from './scenarios/vanish.ts';
 export const scenarios: readonly Scenario[] = [
   start,
   idle,
+  age,
   memoryUse,
   join,
   detection,

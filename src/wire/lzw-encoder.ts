@@ -71,7 +71,8 @@ class LzwEncoder {
   /** Looks up a string by its key (prefix code and next byte). Returns the string's code, or 0 if it is not found. */
   #find(key: number): number {
     const slots = this.#slots;
-    let at = ((key >>> 12) ^ key) & this.#slotMask;
+    // Fibonacci hashing. Go's hash puts the keys of a text into long runs of neighbouring slots.
+    let at = (Math.imul(key, 0x9e3779b1) >>> 19) & this.#slotMask;
     for (;;) {
       const slot = slots[at] as number;
       if (slot === 0) break;

@@ -14,6 +14,7 @@ import { nodeNameLengthMax } from '../bounds.ts';
 import type { DropReason } from '../codec.ts';
 import type { Context } from '../context.ts';
 import type { Origin } from './held-alive.ts';
+import type { RecentIntent } from './recent-intents.ts';
 import { causeOf, consequence, isLive } from '../context.ts';
 
 /** Called when SWIM reports that a node is up, for the first time or again. */
@@ -56,7 +57,7 @@ export function handleJoinIntent(
   if (!ctx.memberClock.accepts(time)) return refuse(ctx, 'bad-time');
   ctx.memberClock.witness(time);
   const member = knownMember(ctx, node);
-  if (member === undefined) return buffer(ctx, node, 'join', time);
+  if (member === undefined) return buffer(ctx, node, { kind: 'join', time }, origin);
   if (!isNewerIntent(time, member)) return false;
   if (ctx.isSelf(node) && ctx.localState === 'alive' && origin.kind === 'push-pull') {
     // This join intent might really be a leave intent, because some nodes report both kinds as joins in a push/pull. So
@@ -83,7 +84,7 @@ export function handleLeaveIntent(
   if (!ctx.memberClock.accepts(time)) return refuse(ctx, 'bad-time');
   ctx.memberClock.witness(time);
   const member = knownMember(ctx, node);
-  if (member === undefined) return buffer(ctx, node, 'leave', time);
+  if (member === undefined) return buffer(ctx, node, { kind: 'leave', time }, origin);
   if (ctx.isSelf(node) && ctx.localState === 'alive') {
     // Refute the leave intent even if it has the same Lamport time as this node's last join intent. With equal times,
     // each member keeps the intent that arrived first. So some members might have kept the leave intent.
@@ -211,7 +212,14 @@ function knownMember(ctx: Context, name: string): Member | undefined {
   return member?.memberState === 'none' ? undefined : member;
 }
 
-function buffer(ctx: Context, name: string, kind: 'join' | 'leave', time: LamportTime): boolean {
+function buffer(
+  ctx: Context,
+  name: string,
+  { kind, time }: Omit<RecentIntent, 'receivedAt'>,
+  origin: Origin | Cause,
+): boolean {
+  // An older node lists thousands of members that this one never knew. They must not displace the latest intents.
+  if (origin.kind === 'push-pull' && ctx.recentIntents.isFull) return false;
   return ctx.recentIntents.upsert(name, { kind, time, receivedAt: ctx.now });
 }
 

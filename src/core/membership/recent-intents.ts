@@ -15,6 +15,10 @@ export interface RecentIntent {
 export class RecentIntents {
   readonly #byName = new Map<string, RecentIntent>();
 
+  get isFull(): boolean {
+    return this.#byName.size >= recentIntentsMax;
+  }
+
   get(name: string): RecentIntent | undefined {
     return this.#byName.get(name);
   }

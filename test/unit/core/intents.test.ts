@@ -290,3 +290,20 @@ describe('a status time of this node that only other members know', () => {
     expect(times && [...times.keys()]).toEqual(['a']);
   });
 });
+
+it('the departed members in an older node’s state displace no intent that came by gossip', () => {
+  const node = new Harness();
+  node.hearSerf('c', leave('b', 5));
+  const leftMembers = Array.from({ length: 5_000 }, (_, at) => `pod-${at}`);
+  const clocks = { time: 9, eventTime: 1, queryTime: 1 };
+  const userState = codec.encodeSerf({
+    kind: 'serf-state',
+    ...clocks,
+    statusTimes: null,
+    leftMembers,
+    events: [],
+  });
+  node.pushPullReply({ kind: 'push-pull', join: false, nodes: [], userState });
+  node.hear('c', alive('b'));
+  expect(node.member('b')).toMatchObject({ status: 'leaving' });
+});
