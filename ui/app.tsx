@@ -17,6 +17,7 @@ import type { PageRoute } from './route.ts';
 import { Service } from './service.tsx';
 import { Services } from './services.tsx';
 import type { ViewProps } from './services.tsx';
+import { hasFailedLongAgo } from './summaries.ts';
 import { TokenForm } from './token-form.tsx';
 
 interface View {
@@ -99,7 +100,9 @@ function Header({ cluster, route }: ViewProps): JSX.Element {
     ({ level, isPlanned }) => !isPlanned && (level === 'down' || level === 'degraded'),
   ).length;
   const nodes = [...cluster.nodes.values()];
-  const failed = nodes.filter(({ status }) => status === 'failed').length;
+  const failed = nodes.filter(
+    (node) => node.status === 'failed' && !hasFailedLongAgo(node, cluster.now()),
+  ).length;
   const suspect = nodes.filter(({ status }) => status === 'suspect').length;
   const trouble = ill + failed;
   const tabTitle = `${trouble > 0 ? `(${trouble}) ` : ''}${cluster.observer} – Folkmoot`;

@@ -7,7 +7,7 @@ import { NodesThen, TimeInput } from './nodes-then.tsx';
 import { Mark, Rows, search, Search, Tags, When, wordsOf } from './parts.tsx';
 import { linkTo } from './route.ts';
 import type { ViewProps } from './services.tsx';
-import { worstNodeFirst } from './summaries.ts';
+import { hasFailedLongAgo, worstNodeFirst } from './summaries.ts';
 import type { NodeSummary } from './summaries.ts';
 
 export function Nodes(props: ViewProps): JSX.Element {
@@ -23,6 +23,8 @@ function NodesNow({ cluster, route }: ViewProps): JSX.Element {
   const found = search(all, words, ({ node: { name, address, status, tags } }) =>
     [name, address, status, ...tags.map(tagText)].join(' '),
   );
+  const now = cluster.now();
+  const age = ({ node }: NodeSummary): number => Number(hasFailedLongAgo(node, now));
   return (
     <>
       <div class="bar">
@@ -31,11 +33,11 @@ function NodesNow({ cluster, route }: ViewProps): JSX.Element {
         <Search route={route} label="Search by name, address, tag or status" />
       </div>
       <Rows
-        items={found.toSorted(worstNodeFirst)}
+        items={found.toSorted((a, b) => age(a) - age(b) || worstNodeFirst(a, b))}
         columns={['Status', 'Node', 'Address', 'Since', 'Services', 'Trouble', 'Tags']}
         caption="Nodes, the worst first"
         none="No node matches the search."
-        row={(summary) => <NodeRow key={summary.node.name} summary={summary} now={cluster.now()} />}
+        row={(summary) => <NodeRow key={summary.node.name} summary={summary} now={now} />}
       />
     </>
   );

@@ -56,8 +56,9 @@ export function statusOf({ nodeStatus, mode, status }: ShownInstance): string {
 const order = ['failed', 'critical', 'warning', 'maintenance', 'draining', 'passing'];
 
 function worstFirst(a: ShownInstance, b: ShownInstance): number {
+  const byAge = Number(a.isLongGone === true) - Number(b.isLongGone === true);
   const byStatus = order.indexOf(statusOf(a)) - order.indexOf(statusOf(b));
-  return byStatus || (placeOf(a) < placeOf(b) ? -1 : 1);
+  return byAge || byStatus || (placeOf(a) < placeOf(b) ? -1 : 1);
 }
 
 function InstanceRows({ instance }: { readonly instance: ShownInstance }): JSX.Element {

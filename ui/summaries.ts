@@ -1,5 +1,6 @@
 /** Computes the summary row of each service and each node. */
 
+import { isLongGone } from '../src/model/long-gone.ts';
 import { withPartitions } from '../src/model/partition-status.ts';
 import type { PartitionCounts } from '../src/model/partition-status.ts';
 import { conditionOf, troubleOf, troublesText } from '../src/model/service-summary.ts';
@@ -46,6 +47,11 @@ export function summaryOfNode(
   if (node.status === 'failed') return { node, ...counts, trouble: '' };
   const ofNode = own === undefined ? '' : troubleOf(own);
   return { node, ...counts, trouble: ofNode || troublesText(instances, ({ service }) => service) };
+}
+
+/** Whether a node failed so long ago that it no longer counts as trouble. */
+export function hasFailedLongAgo({ status, since }: ShownNode, now: number): boolean {
+  return status === 'failed' && isLongGone({ goneSince: since }, now);
 }
 
 /** Sorts nodes: failed, then with the most critical instances, suspect, with warnings, and planned absences last. */

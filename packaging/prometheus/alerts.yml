@@ -33,6 +33,50 @@ groups:
           (service:folkmoot_service_instances:usable or 0 * max_over_time(service:folkmoot_service_instances:usable[1d]))
           == bool 0
 
+      - record: cluster:folkmoot_members:live
+        expr: >
+          max by (cluster, namespace, job) (sum without (status) (folkmoot_members{status=~"alive|suspect|leaving"}))
+
+      # Releases before 0.6.0 do not say how long ago their members failed.
+      - record: cluster:folkmoot_members:recently_failed
+        expr: >
+          max by (cluster, namespace, job) (
+            folkmoot_members_recently_failed or ignoring (status) folkmoot_members{status="failed"}
+          )
+
+      # The size of a cluster before a failure. The rule keeps its own last value until the cluster has had that size
+      # again for 5 minutes, or lists no failed member, and for a day at most.
+      - record: cluster:folkmoot_members:before_failure
+        expr: >
+          (
+            cluster:folkmoot_members:before_failure > min_over_time(cluster:folkmoot_members:live[5m])
+              <= max_over_time(cluster:folkmoot_members:live[1d])
+            or min_over_time(cluster:folkmoot_members:live[10m] offset 1m) > cluster:folkmoot_members:live
+              and cluster:folkmoot_members:recently_failed > min_over_time(cluster:folkmoot_members:recently_failed[2m])
+          )
+          and on (cluster, namespace, job) folkmoot_members{status="failed"} > 0
+
+      # Failed members that nothing has replaced. The second part covers a cluster whose size was changing anyway.
+      - record: cluster:folkmoot_members:missing
+        expr: >
+          cluster:folkmoot_members:before_failure - cluster:folkmoot_members:live > 0
+          or cluster:folkmoot_members:recently_failed > 0
+            and cluster:folkmoot_members:live < max_over_time(cluster:folkmoot_members:live[15m])
+
+      # Critical instances, without those of members that are long gone and have been replaced.
+      - record: service:folkmoot_service_instances:critical
+        expr: >
+          max without (status) (service_status:folkmoot_service_instances:max{status="critical"})
+            and service:folkmoot_service_instances:usable < max_over_time(service:folkmoot_service_instances:usable[1d])
+            and on (cluster, namespace, job) cluster:folkmoot_members:missing
+          or max by (cluster, namespace, job, service) (
+            label_replace(
+              folkmoot_service_instances{status="critical"} - ignoring (status) folkmoot_service_instances_long_gone
+                or ignoring (status) folkmoot_service_instances{status="critical"},
+              "service", "$1", "exported_service", "(.+)"
+            )
+          )
+
       - alert: FolkmootServiceDown
         expr: >
           service:folkmoot_service_instances:down == 1
@@ -48,15 +92,15 @@ groups:
         expr: >
           max by (cluster, namespace, job, service) (
             (
-              service_status:folkmoot_service_instances:max{status="critical"} > 0
-              or changes(service_status:folkmoot_service_instances:max{status="critical"}[15m]) >= 5
+              service:folkmoot_service_instances:critical > 0
+              or changes(service:folkmoot_service_instances:critical[15m]) >= 5
             )
             unless on (cluster, namespace, job, service)
               changes(service_status:folkmoot_service_instances:max{status="maintenance"}[10m]) > 0
             unless on (cluster, namespace, job) changes(folkmoot_members{status="left"}[10m]) > 0
-            or min_over_time(service_status:folkmoot_service_instances:max{status="critical"}[50m]) > 0
-              and service_status:folkmoot_service_instances:max offset 50m
-              and service_status:folkmoot_service_instances:max
+            or min_over_time(service:folkmoot_service_instances:critical[50m]) > 0
+              and service:folkmoot_service_instances:critical offset 50m
+              and service:folkmoot_service_instances:critical
           )
         for: 10m
         labels:
@@ -66,17 +110,18 @@ groups:
 
       - alert: FolkmootMembersFailed
         expr: >
-          max by (cluster, namespace, job) (
-            folkmoot_members{status="failed"} > 0 or changes(folkmoot_members{status="failed"}[15m]) >= 5
-          )
+          cluster:folkmoot_members:missing
+          or max by (cluster, namespace, job) (changes(folkmoot_members{status="failed"}[15m]) >= 5)
+            and max_over_time(cluster:folkmoot_members:recently_failed[15m]) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: 'Members have failed, now or again and again: folkmoot members -status=failed, folkmoot why NAME.'
+          summary: 'Members have failed and are not replaced, or fail again and again: folkmoot members -status=failed, folkmoot why NAME.'
 
       # Nodes are scraped at different moments, so their counts differ during a deploy. The first part therefore asks
-      # for a gap that has lasted, among nodes that are not new. The second part finds short, frequent partitions.
+      # for a gap that has lasted, among nodes that are not new. The second part finds short, frequent partitions:
+      # the count of failed members rises and falls. That count itself differs between old and young nodes.
       - alert: FolkmootNodesDisagree
         expr: >
           max by (cluster, namespace, job) (
@@ -87,11 +132,13 @@ groups:
           ) > 0
           or
           max by (cluster, namespace, job) (
-            avg_over_time(folkmoot_members{status="failed"}[15m]) and folkmoot_members and folkmoot_members offset 15m
+            avg_over_time(folkmoot_members{status="alive"}[15m]) and folkmoot_members and folkmoot_members offset 15m
           )
           - min by (cluster, namespace, job) (
-            avg_over_time(folkmoot_members{status="failed"}[15m]) and changes(folkmoot_members{status="failed"}[15m]) >= 5
-              and folkmoot_members and folkmoot_members offset 15m
+            avg_over_time(folkmoot_members{status="alive"}[15m]) and folkmoot_members and folkmoot_members offset 15m
+              and ignoring (status) changes(folkmoot_members{status="failed"}[15m]) - 3
+                >= resets(folkmoot_members{status="failed"}[15m])
+              and ignoring (status) resets(folkmoot_members{status="failed"}[15m]) >= 2
           ) > 0.25
         for: 2m
         labels:
@@ -123,11 +170,15 @@ groups:
         annotations:
           summary: The protocol's thread of {{ $labels.instance }} was lost and started again. Its log says why.
 
+      # A node with a wrong key opens connections. Packets alone come from another cluster that once had this address.
       - alert: FolkmootWrongKey
         expr: >
-          rate(folkmoot_messages_dropped_total{reason=~"undecryptable|not-encrypted"}[5m]) > 0
-          or rate(folkmoot_messages_dropped_total{reason=~"undecryptable|not-encrypted"}[15m]) > 0
-            and changes(folkmoot_messages_dropped_total[1h]) >= 3
+          (
+            rate(folkmoot_messages_dropped_total{reason=~"undecryptable|not-encrypted"}[5m]) > 0
+            or rate(folkmoot_messages_dropped_total{reason=~"undecryptable|not-encrypted"}[15m]) > 0
+              and changes(folkmoot_messages_dropped_total[1h]) >= 3
+          )
+          unless ignoring (reason) rate(folkmoot_wrong_key_connections_total[15m]) == 0
         for: 5m
         labels:
           severity: warning

@@ -44,14 +44,14 @@ export function parseZonePreference(option: string, given: unknown): ResolvedZon
   return parseOptions(zonePreferenceOptions, options, option);
 }
 
-/** Returns the total number of a service's instances in a zone, healthy or not. */
+/** Counts a service's instances in a zone, healthy or not. Those that are long gone have probably been replaced. */
 export function countInZone(
   registry: Pick<Registry, 'resolve'>,
   { service, tag }: ServiceName,
   zone: string,
 ): number {
   const options = { healthy: false, hasPort: true, zone, ...(tag !== undefined && { tag }) };
-  return registry.resolve(service, options).length;
+  return registry.resolve(service, options).filter(({ isLongGone }) => isLongGone !== true).length;
 }
 
 export class ZonePreference {

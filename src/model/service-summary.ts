@@ -1,5 +1,6 @@
 /** Summarises the health of a service in one line, for the web page and `folkmoot top`. */
 
+import { withoutLongGone } from './long-gone.ts';
 import type { ServiceRecord } from './service.ts';
 
 /** The fields of an instance that the summary uses. */
@@ -10,6 +11,7 @@ export interface Summarised extends Pick<ServiceRecord, 'mode' | 'checks'> {
   readonly maintenanceReason?: string | undefined;
   readonly nodeMaintenanceReason?: string | undefined;
   readonly isStale?: boolean;
+  readonly isLongGone?: boolean | undefined;
 }
 
 /** The health levels of a service, worst first. `down`: no instance is usable. `degraded`: only some are usable. */
@@ -33,9 +35,10 @@ const namedMax = 2;
 /** Summarises the health of a service. `usable` is the number of instances that `resolve` returns. */
 export function conditionOf(
   service: string,
-  instances: readonly Summarised[],
+  listed: readonly Summarised[],
   usable: number,
 ): ServiceCondition {
+  const instances = withoutLongGone(listed);
   const total = instances.length;
   const trouble = troublesText(instances, ({ node }) => node);
   const level = levelOf(usable, total, trouble);

@@ -57,6 +57,8 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
    * the registry is frozen (for example after a mass failure). It also stays for `restartGraceMs` during a restart.
    */
   readonly isStale: boolean;
+  /** `true` once the instance's member has been failed for ten minutes, and absent otherwise. */
+  readonly isLongGone?: boolean;
   /** A number that increases each time the instance's node restarts. */
   readonly epoch: number;
   /** The sequence number of the instance's last change. The numbering begins again with each new `epoch`. */

@@ -148,6 +148,7 @@ type NotCompared =
   | 'givenAddress'
   | 'nodeStatus'
   | 'isStale'
+  | 'isLongGone'
   | 'epoch'
   | 'version'
   | 'time'

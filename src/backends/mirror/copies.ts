@@ -79,6 +79,7 @@ type NotCopied =
   | 'status'
   | 'nodeStatus'
   | 'isStale'
+  | 'isLongGone'
   | 'epoch'
   | 'version'
   | 'time'

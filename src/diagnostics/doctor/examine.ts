@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 import { processNow } from '../../system/process-now.ts';
 import { formatAddress, sameAddress } from '../../model/address.ts';
+import { isLongGone } from '../../model/long-gone.ts';
 import type { Member } from '../../model/member.ts';
 import { shuffle } from '../../model/random.ts';
 import type { FolkmootNode, NodeStats } from '../../index.ts';
@@ -52,9 +53,11 @@ export async function examine(subject: Subject): Promise<Examination> {
   const { node, registry, disputes, count } = subject;
   const before = await node.stats();
   const peers = chosen(node, count);
+  const { recent, longGone } = failedOf(node);
+  const sought = [...recent, ...longGone].slice(0, missingMax);
   const [tests, missing, self] = await Promise.all([
     Promise.all(peers.map((peer) => testPeer(node, peer))),
-    Promise.all(gone(node).map((member) => lookFor(node, member))),
+    Promise.all(sought.map((member) => lookFor(node, member))),
     callByTcp(node, node.name),
   ]);
   // Wait to see whether packets with a wrong key or label keep arriving. A misconfigured node sends about one packet
@@ -68,10 +71,14 @@ export async function examine(subject: Subject): Promise<Examination> {
   const findings = [
     membersFinding(
       members.filter(({ status }) => status === 'alive' || status === 'suspect').length,
-      members.filter(({ status }) => status === 'failed').map(nameOf),
+      recent.map(nameOf),
+      longGone.length,
     ),
     ...seedFindings(after),
-    ...missingFindings(missing),
+    // Another program may well have taken over the address of a member that is long gone.
+    ...missingFindings(
+      missing.filter(({ fault }, at) => at < recent.length || fault === undefined),
+    ),
     ...peerFindings(tests, address),
     advertiseFinding(tests, {
       address,
@@ -126,10 +133,14 @@ function chosen({ members, name: own }: FolkmootNode, count: number): readonly M
   return shuffle(Array.from(members.values()).filter(isPeer), Math.random).slice(0, count);
 }
 
-/** Picks failed members at random. */
-function gone({ members }: FolkmootNode): readonly Member[] {
+/** The failed members, in random order. */
+function failedOf({ members }: FolkmootNode): Record<'recent' | 'longGone', readonly Member[]> {
   const failed = Array.from(members.values()).filter(({ status }) => status === 'failed');
-  return shuffle(failed, Math.random).slice(0, missingMax);
+  const [shuffled, now] = [shuffle(failed, Math.random), processNow()];
+  return {
+    recent: shuffled.filter((member) => !isLongGone(member, now)),
+    longGone: shuffled.filter((member) => isLongGone(member, now)),
+  };
 }
 
 function twinsOf({ members, name, address }: FolkmootNode): readonly Member[] {

@@ -117,10 +117,15 @@ export function restartFindings({ restarts }: NodeStats): readonly Finding[] {
   ];
 }
 
-export function membersFinding(alive: number, failed: readonly string[]): Finding {
+export function membersFinding(
+  alive: number,
+  failed: readonly string[],
+  longGone: number,
+): Finding {
   const check = 'members';
   if (failed.length === 0) {
-    return { check, verdict: 'ok', text: `${alive} members are alive, none has failed` };
+    const rest = longGone === 0 ? 'none has failed' : `${longGone} failed over ten minutes ago`;
+    return { check, verdict: 'ok', text: `${alive} members are alive, ${rest}` };
   }
   const [first = ''] = failed;
   return {

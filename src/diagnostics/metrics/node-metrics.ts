@@ -5,6 +5,7 @@ import type { FolkmootNode, NodeStats } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
 import type { NodeInternals } from '../../node/internals.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
+import { processNow } from '../../system/process-now.ts';
 import { LoopLag } from './loop-lag.ts';
 import type { MetricValues } from './metric.ts';
 import type { Reading, Services } from './reading.ts';
@@ -43,7 +44,8 @@ export class NodeMetrics {
     const { requests, openRegistry } = this.#internals;
     const reading: Reading = {
       name: this.#node.name,
-      members: this.#node.members.values(),
+      now: processNow(),
+      members: [...this.#node.members.values()],
       stats: this.#stats,
       services: servicesOf(openRegistry as ServiceRegistry | undefined), // `openRegistry` holds no other type.
       requests,

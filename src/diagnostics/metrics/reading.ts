@@ -10,7 +10,9 @@ import type { Avoidances } from '../../registry/lookup/avoidances.ts';
 
 export interface Reading {
   readonly name: string;
-  readonly members: Iterable<Member>;
+  /** The time of the reading, by the clock of the members' records. */
+  readonly now: number;
+  readonly members: readonly Member[];
   /** The node's statistics; `undefined` until the engine's thread has answered for the first time. */
   readonly stats: NodeStats | undefined;
   /** The data about services; `undefined` if the node has no open registry. */

@@ -4,6 +4,7 @@
  */
 
 import type { HistogramCounts } from '../../model/histogram.ts';
+import { isLongGone } from '../../model/long-gone.ts';
 import type { NodeStats, SeedStats } from '../../node/api.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { MetricDescription, Sample } from './metric.ts';
@@ -34,6 +35,16 @@ export const metrics: readonly Metric[] = [
       const counts = { alive: 0, suspect: 0, leaving: 0, left: 0, failed: 0 };
       for (const { status } of members) counts[status] += 1;
       return byLabel(Object.entries(counts));
+    },
+  },
+  {
+    name: 'folkmoot_members_recently_failed',
+    type: 'gauge',
+    help: 'Failed members that are not yet long gone',
+    labels: [],
+    read: ({ members, now }) => {
+      const recent = members.filter((one) => one.status === 'failed' && !isLongGone(one, now));
+      return [{ labels: [], value: recent.length }];
     },
   },
   ofThread(
@@ -157,6 +168,13 @@ export const metrics: readonly Metric[] = [
   },
   ofThread(
     'counter',
+    'folkmoot_wrong_key_connections_total',
+    'Connections with a wrong or missing key',
+    ({ streamDrops = {} }) =>
+      (streamDrops.undecryptable ?? 0) + (streamDrops['not-encrypted'] ?? 0),
+  ),
+  ofThread(
+    'counter',
     'folkmoot_send_errors_total',
     'Packets that the operating system did not send',
     ({ sendErrors }) => sendErrors,
@@ -194,6 +212,17 @@ export const metrics: readonly Metric[] = [
     help: 'Instances in the cluster: passing, warning, critical or maintenance',
     labels: ['service', 'status'],
     read: ({ services }) => (services === undefined ? [] : instancesByStatus(services)),
+  },
+  {
+    name: 'folkmoot_service_instances_long_gone',
+    type: 'gauge',
+    help: 'Critical instances whose member is long gone',
+    labels: ['service'],
+    read: ({ services }) =>
+      Array.from(services?.instances ?? [], ([service, all]) => ({
+        labels: [service],
+        value: all.filter((one) => one.isLongGone === true && statusOf(one) === 'critical').length,
+      })),
   },
   {
     name: 'folkmoot_partitions',

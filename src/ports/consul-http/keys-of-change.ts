@@ -37,6 +37,7 @@ type NotShown =
   | 'zone'
   | 'restartGraceMs'
   | 'status'
+  | 'isLongGone'
   | 'epoch'
   | 'version'
   | 'time'

@@ -156,6 +156,7 @@ type NotInService =
   | 'nodeStatus'
   | 'nodeHealth'
   | 'isStale'
+  | 'isLongGone'
   | 'maintenanceReason'
   | 'nodeMaintenanceReason';
 

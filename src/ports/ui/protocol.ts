@@ -38,6 +38,7 @@ export interface ShownInstance {
   readonly nodeStatus: 'alive' | 'suspect' | 'leaving' | 'failed';
   /** Whether the registry's `resolve` returns this instance to clients. */
   readonly isUsable: boolean;
+  readonly isLongGone?: boolean | undefined;
 }
 
 /** Identifies an instance. */

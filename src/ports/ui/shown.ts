@@ -42,6 +42,7 @@ export function shownInstance(instance: ServiceInstance): ShownInstance {
     checks,
     nodeStatus,
     isUsable: isHealthy(instance),
+    isLongGone: instance.isLongGone,
   };
 }
 

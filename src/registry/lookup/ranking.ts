@@ -1,5 +1,6 @@
 /** Filters a service's instances and groups them by reliability. Caches the result until the service changes. */
 
+import { withoutLongGone } from '../../model/long-gone.ts';
 import type { ServiceInstance } from '../api.ts';
 import type { ResolveRequest } from './resolve-request.ts';
 import { healthRank, healthRankForKey, isFit, isMeant, mayFillUp } from './selection.ts';
@@ -47,7 +48,9 @@ function rank<T extends ServiceInstance<unknown>>(
 ): Ranking<T> {
   const meant = instances.filter((instance) => isMeant(instance, selection));
   const fit = meant.filter((instance) => isFit(instance, selection));
-  const others = meant.filter((instance) => !isFit(instance, selection) && mayFillUp(instance));
+  const others = withoutLongGone(meant).filter(
+    (instance) => !isFit(instance, selection) && mayFillUp(instance),
+  );
   return { fit: byHealthRank(fit, rate), fitCount: fit.length, others: byHealthRank(others, rate) };
 }
 

@@ -13,6 +13,7 @@ export interface MemberSources {
   part(this: void, owner: string): OwnerPart<KnownService> | undefined;
   /** Whether `owner` is a failed member whose services the frozen registry keeps. */
   isHeld(this: void, owner: string): boolean;
+  isLongGone(this: void, owner: string): boolean;
 }
 
 export function memberOffers({
@@ -20,6 +21,7 @@ export function memberOffers({
   members,
   part: partOf,
   isHeld,
+  isLongGone,
 }: MemberSources): (owner: string) => EpochOffer | undefined {
   return (owner) => {
     const part = partOf(owner);
@@ -28,7 +30,13 @@ export function memberOffers({
     if (owner !== self && isOfFormerEpoch(part, member)) return undefined;
     const { status: nodeStatus } = member;
     const isStale = nodeStatus === 'failed' && isHeld(owner);
-    const own = { address: unmapIp(member.ip), epoch: part.epoch, nodeStatus, isStale };
+    const own = {
+      address: unmapIp(member.ip),
+      epoch: part.epoch,
+      nodeStatus,
+      isStale,
+      isLongGone: !isStale && isLongGone(owner),
+    };
     return {
       epoch: part.epoch,
       services: part.services,

@@ -12,6 +12,7 @@ export interface InstanceState {
   readonly epoch: number;
   readonly nodeStatus: ServiceInstance['nodeStatus'];
   readonly isStale: boolean;
+  readonly isLongGone?: boolean;
 }
 
 /** The current services of one owner. */
@@ -175,6 +176,9 @@ export class ServiceIndex {
  * record. The speed matters, because a mass failure changes thousands of instances at once.
  */
 function inState(listed: Listed, state: InstanceState): Listed {
+  if ((listed.instance.isLongGone ?? false) !== (state.isLongGone ?? false)) {
+    return listedAs(listed.instance.node, listed.known, state);
+  }
   if (isAsBefore(listed, state)) return listed;
   const { address, epoch, nodeStatus, isStale } = state;
   const instance = Object.freeze({ ...listed.instance, address, epoch, nodeStatus, isStale });
@@ -233,6 +237,7 @@ function instanceOf(node: string, known: KnownService, state: InstanceState): Se
     ...(givenAddress !== '' && { givenAddress }),
     ...(taggedAddresses !== undefined && { taggedAddresses: objectOf(taggedAddresses) }),
     ...later,
+    ...(state.isLongGone === true && { isLongGone: true }),
   });
 }
 

@@ -13,6 +13,7 @@ import { isLive } from '../../model/status-change.ts';
 import type { CatalogueStore } from './catalogue-store.ts';
 import type { Clock } from '../clock.ts';
 import { FreezeGuard } from './freeze.ts';
+import { LongGoneMembers } from './long-gone-members.ts';
 import { memberOffers } from './member-offers.ts';
 import { RestartGrace } from './restart-grace.ts';
 import { ServiceIndex } from './service-index.ts';
@@ -40,6 +41,7 @@ export class ServiceView {
   readonly guard: FreezeGuard;
   readonly #options: ServiceViewOptions;
   readonly #grace: RestartGrace;
+  readonly #longGone: LongGoneMembers;
   readonly #statuses = new Map<string, MemberStatus>();
   /** The number of members that have neither failed nor left. */
   #present = 0;
@@ -65,6 +67,7 @@ export class ServiceView {
         this.#commit(this.#slice(names));
       },
     });
+    this.#longGone = new LongGoneMembers(clock, (name) => this.#commit(this.#slice([name])));
     this.#grace = new RestartGrace({
       clock,
       members,
@@ -73,6 +76,7 @@ export class ServiceView {
         members,
         part: (owner) => store.part(owner),
         isHeld: (owner) => this.guard.isHeld(owner),
+        isLongGone: (owner) => this.#longGone.has(owner),
       }),
       expired: (owner) => {
         this.#commit([owner]);
@@ -121,6 +125,7 @@ export class ServiceView {
     this.#subscription.unsubscribe();
     this.#cancelSlice?.();
     this.#grace.close();
+    this.#longGone.close();
     this.guard.close();
     this.#changed.complete();
   }
@@ -174,6 +179,7 @@ export class ServiceView {
     if (status === 'suspect') this.#suspects += 1;
     if (status === undefined) this.#statuses.delete(name);
     else this.#statuses.set(name, status);
+    this.#longGone.follow(name, this.#options.members.get(name));
   }
 
   #commit(owners: Iterable<string>): void {

@@ -1,29 +1,18 @@
 /** Each shipped alert, judged by `promtool` on what nodes have reported in a scene, beside a second, healthy cluster. */
 // @module-tag long
 
-import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
 import { metricsText } from 'folkmoot/metrics';
 import { beforeAll, describe, expect, it } from 'vitest';
 
 import { valuesIn } from '../../support/metric-lines.ts';
-import { peerRecords } from '../../support/peer-records.ts';
 import { at as addressOf, embed } from '../node/embedded.ts';
+import { falseAlertsIn } from './day.ts';
+import { asked, judge, packaging, promtool, rules } from './judge.ts';
 import { prolonged, scrapeMs, seriesOf, startRecorder } from './recording.ts';
 import type { Recorder, Recording } from './recording.ts';
-
-const promtool = peerRecords.find(({ id }) => id === 'promtool');
-const packaging = fileURLToPath(new URL('../../../packaging/prometheus/', import.meta.url));
-const rules = join(packaging, 'alerts.yml');
-const asked = new RegExp(
-  `^(${readFileSync(rules, 'utf8')
-    .match(/\bfolkmoot_\w+/g)
-    ?.join('|')})$`,
-);
 
 /** The labels that the Prometheus Operator gives a target. */
 const operator = { job: 'shop', namespace: 'shop', service: 'folkmoot-agent' };
@@ -140,6 +129,15 @@ const scenes: Readonly<Record<string, Scene>> = {
     fires: ['MembersFailed', 'ServiceInstanceCritical'],
     play: spells([crash, 17, 18]),
   },
+  'a lost machine is not replaced': {
+    fires: ['MembersFailed', 'ServiceInstanceCritical'],
+    stays: ['MembersFailed', 'ServiceInstanceCritical'],
+    play: spells([{ begin: ({ cluster }) => cluster.crash('n2', { host: true }) }, 17, 18]),
+  },
+  'a lost machine is replaced late': {
+    fires: ['MembersFailed', 'ServiceInstanceCritical'],
+    play: spells([{ ...crash, end: ({ cluster, names }) => names.push(cluster.add()) }, 17, 18]),
+  },
   'a member crashes often': {
     fires: ['MembersFailed', 'ServiceInstanceCritical'],
     play: spells([crash, 1, 3]),
@@ -156,29 +154,6 @@ async function record(play: Scene['play']): Promise<Recording> {
   await play(recorder);
   await recorder.pass(2);
   return prolonged(recorder.recording, 40);
-}
-
-/** Evaluates each expression at the end of the recording, and returns what differs from the expected samples. */
-function judge(
-  series: readonly object[],
-  minutes: number,
-  expected: Record<string, object[]>,
-): string {
-  const folder = mkdtempSync(join(tmpdir(), 'folkmoot-alerts-'));
-  const promql_expr_test = Object.entries(expected).map(([expr, exp_samples]) => {
-    return { expr, eval_time: `${Math.floor(minutes) - 1}m`, exp_samples };
-  });
-  const interval = `${scrapeMs}ms`;
-  const tests = [{ interval, input_series: series, promql_expr_test }];
-  const file = join(folder, 'test.yml');
-  // YAML includes JSON.
-  writeFileSync(
-    file,
-    JSON.stringify({ rule_files: [rules], evaluation_interval: interval, tests }),
-  );
-  const run = spawnSync(promtool?.binary ?? '', ['test', 'rules', file], { encoding: 'utf8' });
-  rmSync(folder, { recursive: true });
-  return run.status === 0 ? '' : `${run.status} ${run.stdout}${run.stderr}`;
 }
 
 it('each alert has a scene', () => {
@@ -221,7 +196,10 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
     expect(differences).toBe('');
   });
 
-  // These nodes use real sockets, because the simulator does not count the streams that a node refuses.
+  it('end after deploys and replaced machines, also in the cluster next door', async () => {
+    expect(await falseAlertsIn(2)).toBe('');
+  });
+
   it.each([1, 10])('name a wrong key that is tried every %i minutes', async (everyMinutes) => {
     await using node = await embed('n1', { encryptKey: Buffer.alloc(32, 1) });
     await using stranger = await embed('stranger', { encryptKey: Buffer.alloc(32, 2) });
@@ -231,7 +209,7 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
       const scrape = new Map([['n1', valuesIn((await metricsText(node)).text)]]);
       recording.push(...prolonged([scrape], everyMinutes));
     }
-    const series = seriesOf(recording, operator, /dropped/);
+    const series = seriesOf(recording, operator, /dropped|wrong_key/);
     const differences = judge(series, 40, {
       'group by (alertname) (ALERTS{alertstate="firing"})': [
         { labels: '{alertname="FolkmootWrongKey"}', value: 1 },

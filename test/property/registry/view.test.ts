@@ -6,6 +6,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
+import { longGoneMs } from '../../../src/model/long-gone.ts';
 import type { MemberStatus } from '../../../src/model/member.ts';
 import type { ChangeSet, ServiceInstance } from '../../../src/registry/api.ts';
 import { CatalogueStore } from '../../../src/registry/view/catalogue-store.ts';
@@ -272,6 +273,7 @@ describe('the registry’s list of instances', () => {
         expect(registry.resolve('log').every(({ nodeStatus }) => nodeStatus !== 'failed')).toBe(
           true,
         );
+        node.clock.pass(longGoneMs);
         expect(node.clock.timers).toBe(0);
       }),
       { numRuns: 500 },
@@ -294,6 +296,7 @@ describe('the registry’s list of instances', () => {
             members,
             part: (name) => store.part(name),
             isHeld: () => false,
+            isLongGone: () => false,
           }),
         );
         fresh.refresh(store.owners);

@@ -1,0 +1,42 @@
+/** Runs the shipped alert rules on recorded series, with `promtool test rules`. */
+
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { peerRecords } from '../../support/peer-records.ts';
+import { scrapeMs } from './recording.ts';
+
+export const promtool = peerRecords.find(({ id }) => id === 'promtool');
+export const packaging = fileURLToPath(new URL('../../../packaging/prometheus/', import.meta.url));
+export const rules = join(packaging, 'alerts.yml');
+export const asked = new RegExp(
+  `^(${readFileSync(rules, 'utf8')
+    .match(/\bfolkmoot_\w+/g)
+    ?.join('|')})$`,
+);
+
+/** Evaluates each expression at the end of the recording, and returns what differs from the expected samples. */
+export function judge(
+  series: readonly object[],
+  minutes: number,
+  expected: Record<string, object[]>,
+): string {
+  const folder = mkdtempSync(join(tmpdir(), 'folkmoot-alerts-'));
+  const promql_expr_test = Object.entries(expected).map(([expr, exp_samples]) => {
+    return { expr, eval_time: `${Math.floor(minutes) - 1}m`, exp_samples };
+  });
+  const interval = `${scrapeMs}ms`;
+  const tests = [{ interval, input_series: series, promql_expr_test }];
+  const file = join(folder, 'test.yml');
+  // YAML includes JSON.
+  writeFileSync(
+    file,
+    JSON.stringify({ rule_files: [rules], evaluation_interval: interval, tests }),
+  );
+  const run = spawnSync(promtool?.binary ?? '', ['test', 'rules', file], { encoding: 'utf8' });
+  rmSync(folder, { recursive: true });
+  return run.status === 0 ? '' : `${run.status} ${run.stdout}${run.stderr}`;
+}
