@@ -3,10 +3,13 @@
  * have left, and the recent user events.
  */
 
+import { isLongGone } from '../../model/long-gone.ts';
 import { nodeStateNumbers } from '../../model/member.ts';
+import type { Member } from '../../model/member.ts';
 import type { NodeEntry, PushPull, Uint64 } from '../../model/message.ts';
 import { lastLamportTime } from '../../model/lamport.ts';
 import type { LamportClock } from '../../model/lamport.ts';
+import { randomInteger } from '../../model/random.ts';
 import type { SerfState } from '../../model/serf-message.ts';
 import { retireKnownJoins } from '../gossip/backlog.ts';
 import type { Context } from '../context.ts';
@@ -24,11 +27,17 @@ export interface MergeOptions {
   readonly isEntering: boolean;
 }
 
+/**
+ * Maximum number of recently departed members in one state, and likewise of those that are long gone. They matter only
+ * to a node that has missed a leave, and later push/pulls name others.
+ */
+const departedMax = 512;
+
 /** This node's Serf state, encoded. */
 export function localSerfState(ctx: Context): Uint8Array {
   const statusTimes = new Map<string, Uint64>();
   const leftMembers: string[] = [];
-  for (const member of ctx.members.values()) {
+  for (const member of membersToName(ctx)) {
     // Omits a leaving member. Receivers would read its `statusTime` as a join, and would then ignore the real leave
     // intent, which has the same Lamport time.
     if (member.memberState === 'none' || member.memberState === 'leaving') continue;
@@ -44,6 +53,20 @@ export function localSerfState(ctx: Context): Uint8Array {
     events: ctx.events.slots,
     queryTime: ctx.queryClock.time,
   });
+}
+
+function membersToName(ctx: Context): Iterable<Member> {
+  if (ctx.failedMembers + ctx.leftMembers <= departedMax) return ctx.members.values();
+  const [known, recent, longGone]: [Member[], Member[], Member[]] = [[], [], []];
+  for (const member of ctx.members.values()) {
+    if (member.nodeState !== 'unknown') known.push(member);
+    else (isLongGone(member, ctx.now) ? longGone : recent).push(member);
+  }
+  const randomPage = (all: readonly Member[]): readonly Member[] => {
+    const start = departedMax * randomInteger(ctx.random, Math.ceil(all.length / departedMax));
+    return all.slice(start, start + departedMax);
+  };
+  return known.concat(randomPage(recent), randomPage(longGone));
 }
 
 /** Merges a remote Serf state. Intents are not rebroadcast, because the other nodes already know them. */

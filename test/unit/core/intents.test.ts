@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { assert, describe, expect, it } from 'vitest';
 import { codec } from '../../../src/wire/codec.ts';
 import { Harness, addressOf, alive } from './harness.ts';
 
@@ -289,6 +289,38 @@ describe('a status time of this node that only other members know', () => {
     const times = decoded.ok && decoded.value.kind === 'serf-state' && decoded.value.statusTimes;
     expect(times && [...times.keys()]).toEqual(['a']);
   });
+});
+
+it('a state names a changing part of many old leaves, and each recent one', () => {
+  const node = new Harness();
+  const comeAndGo = (name: string): void => {
+    node.hear('c', { ...alive('b'), node: name }, dead(name, name));
+    node.hearSerf('c', leave(name, 5));
+  };
+  for (let at = 0; at < 1_100; at += 1) comeAndGo(`pod-${at}`);
+  node.advance(600_000);
+  comeAndGo('recent');
+  node.advance(60_000);
+  const states = Array.from({ length: 20 }, () => {
+    const message = {
+      kind: 'push-pull',
+      join: false,
+      nodes: [],
+      userState: new Uint8Array(),
+    } as const;
+    const [reply] = node.input({
+      kind: 'stream-request',
+      stream: 1,
+      from: addressOf('c'),
+      message,
+    });
+    assert(reply?.kind === 'stream-reply' && reply.message?.kind === 'push-pull');
+    const state = codec.decodeSerf(reply.message.userState);
+    assert(state.ok && state.value.kind === 'serf-state');
+    return state.value.leftMembers ?? [];
+  });
+  expect(states.every((left) => left.length <= 513 && left.includes('recent'))).toBe(true);
+  expect(new Set(states.flat()).size).toBe(1_101);
 });
 
 it('the departed members in an older node’s state displace no intent that came by gossip', () => {
