@@ -118,6 +118,8 @@ export interface RegistrationSpec {
   readonly resumed?: readonly CheckSummary[];
   /** The checks that must restart even if their definition is unchanged, for example to reset a TTL timer. */
   readonly starts?: readonly CheckStart[];
+  /** Whether the service has too few passing instances to lose this one to a timeout. */
+  readonly isNeeded?: boolean;
 }
 
 /** Returns the part of a check that is gossiped to all nodes. */

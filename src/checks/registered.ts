@@ -48,6 +48,10 @@ export class Registered {
     return this.#checks.get(name);
   }
 
+  setNeeded(isNeeded: boolean): void {
+    for (const check of this.#checks.values()) check.setNeeded(isNeeded);
+  }
+
   start(): void {
     for (const check of this.#checks.values()) check.start();
   }

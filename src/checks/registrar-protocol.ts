@@ -14,6 +14,8 @@ export type RegistrarRequest =
   /** With `awaitSpread`, the reply is sent only after the change has been gossiped to other nodes. */
   | { readonly kind: 'deregister'; readonly id: string; readonly awaitSpread: boolean }
   | ({ readonly kind: 'set-mode'; readonly id: string; readonly awaitSpread: boolean } & ModeState)
+  /** Changes {@link RegistrationSpec.isNeeded}. */
+  | { readonly kind: 'set-needed'; readonly id: string; readonly isNeeded: boolean }
   /** Sets the status of a TTL check or an alias check. These checks get their status from outside. */
   | {
       readonly kind: 'report';

@@ -116,6 +116,11 @@ export class Registrar {
         return this.#inOrder(request.id, () => this.#deregister(request));
       case 'set-mode':
         return this.#inOrder(request.id, () => this.#setMode(request));
+      case 'set-needed':
+        return this.#inOrder(request.id, async () => {
+          this.#registered.get(request.id)?.setNeeded(request.isNeeded);
+          return done;
+        });
       case 'report':
         return this.#report(request);
       case 'outputs':
@@ -174,6 +179,7 @@ export class Registrar {
       return result;
     }
     if (before !== undefined) this.#end(before, now);
+    now.setNeeded(registration.isNeeded === true);
     now.start();
     return done;
   }

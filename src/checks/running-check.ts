@@ -18,6 +18,12 @@ import type { Semaphore } from '../system/semaphore.ts';
 
 export type { TimerFunctions };
 
+const keptRemark = ' (the instance stays in service, because too few others pass)';
+
+/** The outputs of a run that has not ended in time, or that could not begin because the one before has not. */
+const timeoutOutput =
+  /^(?:timed out: not done within|no answer within|its last run has not ended|the previous run was aborted)/;
+
 export interface RunningCheckOptions {
   readonly spec: CheckSpec;
   readonly resumed: CheckStatus | undefined;
@@ -55,6 +61,7 @@ export class RunningCheck {
       turn: fromPromise<void, CheckRunInput>(({ input, signal }) => own(input).#takeSlot(signal)),
       run: fromPromise<CheckOutcome, CheckRunInput>(({ input, signal }) => own(input).#run(signal)),
     },
+    guards: { isKept: ({ context: { subject } }) => own({ subject }).#isKept },
     delays: { retry: ({ context: { subject } }) => own({ subject }).#options.retryMs() },
   });
 
@@ -64,6 +71,11 @@ export class RunningCheck {
   #status: CheckStatus;
   /** The status that is published. It lags behind `#status` while the new status is being stored. */
   #shown: CheckStatus;
+  #isNeeded = false;
+  /** Whether the check has been in service, and all its critical results since then were timeouts. */
+  #isOnlyLate: boolean;
+  /** Whether the check is critical but shows `warning`, because it is only late and its instance is needed. */
+  #isKept = false;
   #criticalSince: number | undefined;
   #results = 0;
   #ranAt: number | undefined;
@@ -84,9 +96,13 @@ export class RunningCheck {
     this.#actor = createActor(RunningCheck.#machine, { clock, input });
     this.#status = statusOfCheck(this.#actor.getSnapshot());
     this.#shown = this.#status;
+    this.#isOnlyLate = this.#status !== 'critical';
     if (this.#status === 'critical') this.#criticalSince = options.now();
     this.#actor.on('verdict', ({ status: verdict, output }) => {
-      options.judged({ status: verdict, output });
+      // A check that is kept in service reports that instead.
+      const isKept =
+        verdict === 'critical' && this.#isNeeded && this.#isOnlyLate && timeoutOutput.test(output);
+      if (!isKept) options.judged({ status: verdict, output });
     });
     this.#actor.subscribe({
       next: (snapshot) => this.#saw(snapshot),
@@ -105,7 +121,7 @@ export class RunningCheck {
       name,
       status: this.#shown,
       kind: probe.kind,
-      output: clipped(last?.output ?? '', outputBytesMax),
+      output: clipped(`${last?.output ?? ''}${this.#isKept ? keptRemark : ''}`, outputBytesMax),
       ranAt: this.#ranAt,
       tookMs: this.#tookMs,
     };
@@ -128,6 +144,11 @@ export class RunningCheck {
   /** Sets the status that {@link summary} and {@link output} show. */
   show(status: CheckStatus): void {
     this.#shown = status;
+  }
+
+  setNeeded(isNeeded: boolean): void {
+    this.#isNeeded = isNeeded;
+    this.#saw(this.#actor.getSnapshot());
   }
 
   /** Accepts a result that is reported from outside. Has an effect only on TTL and alias checks. */
@@ -213,10 +234,18 @@ export class RunningCheck {
       if (snapshot.context.ttlMs !== undefined) this.#ranAt = now;
       this.#tookMs = now - (this.#ranAt ?? now);
     }
-    const status = statusOfCheck(snapshot);
+    const verdict = statusOfCheck(snapshot);
+    const { last } = snapshot.context;
+    if (last?.status === 'critical') this.#isOnlyLate &&= timeoutOutput.test(last.output);
+    else if (verdict !== 'critical') this.#isOnlyLate = true;
+    const wasKept = this.#isKept;
+    this.#isKept = verdict === 'critical' && this.#isOnlyLate && this.#isNeeded;
+    this.#criticalSince = verdict === 'critical' ? (this.#criticalSince ?? now) : undefined;
+    const status = this.#isKept ? 'warning' : verdict;
+    if (verdict === 'critical' && this.#isKept !== wasKept)
+      this.#options.judged({ ...this.latest, status });
     if (status === this.#status) return;
     this.#status = status;
-    this.#criticalSince = status === 'critical' ? now : undefined;
     this.#options.changed(this);
   }
 

@@ -131,6 +131,8 @@ const configured = setup({
   guards: {
     isReportedTo: ({ context }) => context.ttlMs !== undefined,
     hasPatience: ({ context }) => context.deregisterCriticalAfterMs !== undefined,
+    /** Provide this guard to put off the expiry of a critical check whose instance is kept in service. */
+    isKept: (): boolean => false,
     wasPassing: ({ context }) => context.resumed === 'passing',
     wasWarning: ({ context }) => context.resumed === 'warning',
     wasCritical: ({ context }) => context.resumed === 'critical',
@@ -306,7 +308,12 @@ const verdict = configured.createStateConfig({
           { target: 'passing', actions: ['count', 'tell'] },
         ],
       },
-      after: { patience: { guard: 'hasPatience', target: '#check.expired' } },
+      after: {
+        patience: [
+          { guard: 'isKept', target: 'critical', reenter: true },
+          { guard: 'hasPatience', target: '#check.expired' },
+        ],
+      },
     },
   },
 });

@@ -135,6 +135,8 @@ export class LocalRegistration implements Returning {
   #deregistration: Promise<void> | undefined;
   #attachment: Attachment | undefined;
   isWell: IsWell | undefined;
+  /** While an instance is needed, a check that times out does not take it out of service. */
+  isNeeded = false;
   /** Whether the service was registered again after an expiry, without the program having asked for it. */
   hasComeBack = false;
 
@@ -458,6 +460,7 @@ export class LocalRegistration implements Returning {
       checks: specs,
       ...(recordBytesMax !== undefined && { recordBytesMax }),
       ...(starts.length > 0 && { starts }),
+      ...(this.isNeeded && { isNeeded: true }),
     };
     const resumed = this.#wasKnown && !this.#isKnown ? this.instance?.checks : undefined;
     return resumed === undefined ? spec : { ...spec, resumed };

@@ -12,6 +12,7 @@ import { nodeRecordId, nodeRecordService } from '../../model/service.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import type { Registration } from '../api.ts';
 import { followAliases } from './check-aliases.ts';
+import { followPanicThreshold } from './panic-threshold.ts';
 import { checkIdOf } from '../options/check-ids.ts';
 import type { LocalRegistration, NamedCheck, NamedService } from './local-registration.ts';
 import type { ChangeListener } from './registrations.ts';
@@ -36,6 +37,7 @@ export class OwnRegistrations {
     this.#parts = parts;
     const { registrations, view, tools, host } = parts;
     const { index } = view;
+    followPanicThreshold(tools.node, view, registrations);
     followAliases(registrations.aliased, registrations.aliased$, {
       self: tools.node,
       isAlive: (node) => {

@@ -124,6 +124,15 @@ export class Registrations {
     return registration;
   }
 
+  setNeeded(id: string, isNeeded: boolean): void {
+    const registration = this.get(id);
+    if (registration === undefined || registration.isNeeded === isNeeded) return;
+    registration.isNeeded = isNeeded;
+    const request = () => ({ kind: 'set-needed', id, isNeeded: registration.isNeeded }) as const;
+    // The request fails only if the registrar has ended. A new one learns the value with the registration.
+    this.#options.ask('keep a service', request).catch(() => undefined);
+  }
+
   checkFunction(id: string, check: string): CheckFunction | undefined {
     return this.get(id)?.checkFunction(check);
   }

@@ -240,6 +240,7 @@ export class FakeNode implements RegistryNode {
         this.#announce(changed);
         break;
       }
+      case 'set-needed':
       case 'report':
       case 'outputs':
       case 'take-results':

@@ -1,0 +1,79 @@
+/** Checks that merely time out never leave a service with too few instances. */
+
+import { createServer } from 'node:http';
+import { describe, expect, it } from 'vitest';
+
+import { createRegistry } from '../../src/registry/index.ts';
+import { startCluster } from '../../src/testing/index.ts';
+
+type State = 'well' | 'late' | 'sick';
+const names = ['a', 'b', 'c'];
+
+describe.each(['route', 'function'])('a service that is checked by a %s', (kind) => {
+  async function start(states: State[] = ['well', 'well', 'well'], check = {}) {
+    const cluster = await startCluster({ nodes: ['caller', ...names] }, async (node) => {
+      const registry = await createRegistry(node);
+      const health = async (): Promise<boolean> => {
+        const state = states[names.indexOf(node.name)];
+        if (state === 'late') await new Promise((resolve) => setTimeout(resolve, 25_000));
+        return state !== 'sick';
+      };
+      if (node.name === 'caller') return registry;
+      if (kind === 'route')
+        await registry.serve('web', createServer().listen(80), { health, check });
+      else await registry.register('web', { port: 80, checks: [{ run: health, ...check }] });
+      return registry;
+    });
+    const caller = cluster.apps.get('caller')!;
+    /** The instances that the caller can use, a minute after the states have changed. */
+    const after = async (...next: State[]): Promise<string> => {
+      Object.assign(states, next);
+      await cluster.run(60_000);
+      return caller
+        .resolve('web')
+        .map(({ node, status }) => `${node} ${status}`)
+        .toSorted()
+        .join(', ');
+    };
+    await cluster.run(2_000);
+    return { cluster, caller, after };
+  }
+
+  it('keeps all instances while all are late, also beyond their time to deregister', async () => {
+    const { caller, after } = await start(undefined, { deregisterCriticalAfterMs: 30_000 });
+    const sizes: number[] = [];
+    caller.watch('web').subscribe(({ instances }) => sizes.push(instances.length));
+    await after('late', 'late', 'late');
+    expect(await after()).toBe('a warning, b warning, c warning');
+    expect(await after('well', 'well')).toBe('a passing, b passing');
+    expect(Math.min(...sizes)).toBeGreaterThan(0);
+    await after();
+    expect(caller.resolve('web', { healthy: false })).toHaveLength(2);
+  });
+
+  it('drops an instance that hangs, but only while the others are well', async () => {
+    const { after } = await start();
+    expect(await after('late')).toBe('b passing, c passing');
+    expect(await after('late', 'late')).toBe('a warning, b warning, c passing');
+    expect(await after('well', 'well')).toBe('a passing, b passing, c passing');
+  });
+
+  it('keeps no instance that has said that it is critical, or is in maintenance', async () => {
+    const { cluster, after } = await start();
+    await after('sick');
+    await cluster.call('b', () => cluster.apps.get('b')!.maintenance(true));
+    expect(await after('late', 'late', 'late')).toBe('c warning');
+    expect(await after('late', 'late', 'sick')).toBe('');
+  });
+
+  it('keeps the last survivor', async () => {
+    const { cluster, after } = await start();
+    for (const name of ['b', 'c']) cluster.crash(name);
+    expect(await after('late')).toBe('a warning');
+  });
+
+  it('admits no instance that has never passed', async () => {
+    const { after } = await start(['late', 'late', 'late']);
+    expect(await after()).toBe('');
+  });
+});
