@@ -1,11 +1,16 @@
-/** The one place that chooses an instance, for HTTP, gRPC and sockets. It ranks the instances by their records. */
+/**
+ * The one place that chooses an instance, for HTTP, gRPC and sockets. It asks three questions: who may serve (`ranks`),
+ * who is preferred (the zone and slow start), and who is next (`Turns`, and then `LeastLoaded`).
+ */
 
 import type { Random } from '../model/random.ts';
+import { weightOf } from '../model/service.ts';
 import type { ServiceInstance } from '../registry/api.ts';
 import type { AvoidanceReason } from '../registry/lookup/avoidances.ts';
-import type { RankingOptions, ServiceReader } from './client-options.ts';
+import { rendezvousHash } from '../registry/lookup/rendezvous.ts';
+import type { Distribution, RankingOptions, ServiceReader } from './client-options.ts';
 import type { InstanceRecord, InstanceRecords } from './instance-records.ts';
-import { LoadWatch } from './load-watch.ts';
+import { LeastLoaded } from './least-loaded.ts';
 import { OutlierDetector } from './outlier-detector.ts';
 import { meaningOf } from './service-host.ts';
 import type { ServiceName } from './service-host.ts';
@@ -18,7 +23,7 @@ import { countInZone, ZonePreference } from './zone-preference.ts';
 
 export interface BalancerContext {
   readonly registry: ServiceReader;
-  readonly options: RankingOptions & { readonly isLoadAware: boolean };
+  readonly options: RankingOptions & Distribution;
   readonly records: InstanceRecords;
   readonly silences: SilenceWatch;
   readonly now: () => number;
@@ -59,52 +64,45 @@ export interface Candidates {
   bestRank?(this: void, instance: ServiceInstance): number;
 }
 
-/** One choice of an instance. */
-export interface Choice {
-  /** Whether the request has a key, which only a released option may take away from its owner. */
-  readonly isKeyed?: boolean;
-  /** Whether the request has met trouble already, so that it must not be used to probe an avoided instance. */
-  readonly isRepeat?: boolean;
-  /** Proposes an instance quickly. It is called until an instance is fine, or until it returns `undefined`. */
-  readonly propose?: (proposals: number) => ServiceInstance | undefined;
-  /** Returns all instances that may be chosen, in order of preference. Called only if no proposal was fine. */
-  readonly ordered: () => readonly ServiceInstance[];
-}
-
 export class Balancer {
   readonly #context: BalancerContext;
-  readonly #turns: Turns;
-  readonly #load: LoadWatch | undefined;
+  /** The instances in the preferred zone take turns among themselves, and so do the others. */
+  readonly #inZone: Turns<InstanceRecord>;
+  readonly #others: Turns<InstanceRecord>;
+  readonly #loads: LeastLoaded | undefined;
   readonly #detector: OutlierDetector | undefined;
   readonly #zones: ZonePreference | undefined;
   #candidates: Candidates | undefined;
   #records: readonly InstanceRecord[] = [];
+  /** The time of the current choice. */
+  #now = 0;
 
-  constructor(name: ServiceName, context: BalancerContext) {
+  /** `firstZone` is the zone of the strategy `zone-first`, which is preferred as long as one instance there can serve. */
+  constructor(name: ServiceName, context: BalancerContext, firstZone?: string) {
     const { registry, options, now, random } = context;
-    const { outlierDetection, preferZone, isLoadAware } = options;
+    const { outlierDetection, preferZone, isLoadAware, rotation } = options;
     const countAll = (zone: string): number =>
       countInZone(registry, meaningOf(name, registry), zone);
     this.#context = context;
-    this.#turns = new Turns(random);
-    this.#zones = preferZone && new ZonePreference(preferZone, countAll, random);
+    this.#inZone = new Turns(rotation, random);
+    this.#others = new Turns(rotation, random);
+    const { zone = firstZone, overprovisioningFactor = Infinity } = preferZone ?? {};
+    if (zone !== undefined)
+      this.#zones = new ZonePreference({ zone, overprovisioningFactor }, countAll);
     this.#detector = outlierDetection && new OutlierDetector(outlierDetection, now);
-    if (isLoadAware || (preferZone && outlierDetection)) {
-      this.#load = new LoadWatch(preferZone?.zone, now);
-    }
+    if (isLoadAware || (preferZone && outlierDetection)) this.#loads = new LeastLoaded(now, random);
   }
-
-  /** Proposes the instances in turn. Two rounds' worth of turns hold at least one whole round. */
-  readonly inTurn = (proposals: number): ServiceInstance | undefined =>
-    proposals < 2 * this.#records.length ? this.#turns.next() : undefined;
 
   /** Called when the candidates have changed. */
   set(candidates: Candidates): void {
-    const { records, now } = this.#context;
+    const { records, options, now } = this.#context;
+    const { instances } = candidates;
     const before = this.#records;
-    const present = candidates.instances.map((instance) =>
-      Object.assign(records.of(instance), { instance }),
-    );
+    const isWeighted = options.isWeighted && instances.some((one) => weightOf(one) > 0);
+    const present = instances.map((instance) => {
+      const weight = isWeighted ? weightOf(instance) : 1;
+      return Object.assign(records.of(instance), { instance, weight });
+    });
     // Instances that exist when the client starts, or that end an outage, do not count as new.
     for (const record of present) record.usableSince ??= before.length === 0 ? -Infinity : now();
     const kept = new Set(present);
@@ -113,131 +111,154 @@ export class Balancer {
     if (service && service.records.size > kept.size) records.keepOnly(service, candidates.listed());
     this.#candidates = candidates;
     this.#records = present;
-    this.#turns.set(candidates.instances);
-    this.#load?.set(present);
+    const weighty = present.filter(({ weight }) => weight > 0);
+    this.#inZone.members = weighty.filter((record) => this.#isInZone(record));
+    this.#others.members = weighty.filter((record) => !this.#isInZone(record));
+    this.#loads?.set(weighty);
     this.#detector?.set(present);
     this.#zones?.set(present);
   }
 
-  /** Returns the first instance with the best rank. */
-  choose(choice: Choice): ServiceInstance | undefined {
-    const now = this.#prepare(choice);
-    let best = choice.propose?.(0);
-    const rank = best === undefined ? Infinity : this.#rank(best, choice, now);
-    if (rank !== ranks.fine) best = this.#search(best, rank, choice, now);
-    const avoidance = best && this.#context.records.of(best).load.avoidance;
-    if (avoidance !== undefined && this.#isJudged(best, choice))
-      this.#load?.probing(avoidance, now);
-    return best;
+  /** Returns the instance whose turn it is. If none is fine, returns the best of `ordered`. */
+  next(ordered: () => Iterable<ServiceInstance>): ServiceInstance | undefined {
+    this.#prepare(undefined);
+    const pool = this.#zones?.isStaying === true ? this.#inZone : this.#others;
+    const loads = this.#context.options.isLoadAware ? this.#loads : undefined;
+    let passed: InstanceRecord[] | undefined;
+    // Two rounds' worth of turns hold at least one whole round.
+    for (let turn = 0; turn < 2 * pool.members.length; turn += 1) {
+      const due = pool.next();
+      let chosen = this.#isFine(due) ? due : undefined;
+      if (chosen && loads) chosen = loads.choose(due, pool.members, this.#isFine, this.#now);
+      if (chosen !== due) (passed ??= []).push(due);
+      if (chosen === undefined) continue;
+      if (passed !== undefined) this.#report(passed, ranks.fine, false);
+      return chosen.instance;
+    }
+    return this.#best(ordered(), false);
+  }
+
+  /** Returns the first instance with the best rank. This is for a given order: by key, by distance, or for a retry. */
+  firstOf(ordered: Iterable<ServiceInstance>, key?: string): ServiceInstance | undefined {
+    this.#prepare(key);
+    return this.#best(ordered, key !== undefined);
   }
 
   /** Whether the instance's node answers pings and is not suspected. */
   isSound(instance: ServiceInstance): boolean {
-    return this.#rank(instance, { isRepeat: true }, this.#context.now()) < ranks.suspected;
+    return this.#rankNow(instance) < ranks.suspected;
   }
 
   /** Whether the instance should get a request only if no other can take it. */
   isAvoided(instance: ServiceInstance): boolean {
-    return this.#rank(instance, { isRepeat: true }, this.#context.now()) >= ranks.slow;
+    return this.#rankNow(instance) >= ranks.slow;
   }
 
   /** Starts to measure a request. Returns `undefined` if no option needs the measurement. */
-  begin(instance: ServiceInstance, isKeyed = false): Trial | undefined {
-    const { records, options } = this.#context;
-    const record = records.of(instance);
-    const isTimed = options.isLoadAware && !isKeyed;
-    // In a zone that fails, the peers for comparison are outside the zone, so their results count too.
-    const isMeasured = isTimed || (this.#zones !== undefined && this.#detector !== undefined);
-    const load = isMeasured ? this.#load?.begin(record, isTimed) : undefined;
-    return bothTrials(load, this.#detector?.begin(record));
+  begin(instance: ServiceInstance): Trial | undefined {
+    const record = this.#context.records.of(instance);
+    return bothTrials(this.#loads?.begin(record), this.#detector?.begin(record));
   }
 
-  /** Looks for a better instance than the first proposal. */
-  #search(
-    first: ServiceInstance | undefined,
-    firstRank: number,
-    choice: Choice,
-    now: number,
-  ): ServiceInstance | undefined {
-    let [best, bestRank] = [first, firstRank];
-    let passed = first && new Map([[first, firstRank]]);
-    const isFine = (instance: ServiceInstance): boolean => {
-      const rank = this.#rank(instance, choice, now);
+  #prepare(key: string | undefined): void {
+    const { now, random } = this.#context;
+    this.#now = now();
+    this.#loads?.advance(this.#now);
+    this.#detector?.compareIfDue();
+    if (this.#zones === undefined) return;
+    // A key draws the same number each time, so that it has one owner while a part of the requests leaves the zone.
+    const drawn = key === undefined ? random() : rendezvousHash([key]);
+    this.#zones.draw(this.#now, drawn, (record) =>
+      key === undefined
+        ? record.weight === 0 ||
+          (this.#fitness(record, false) === ranks.fine && !this.#isSlow(record))
+        : !this.#isEjected(record) && !this.#isFailing(record, true),
+    );
+  }
+
+  #best(ordered: Iterable<ServiceInstance>, isKeyed: boolean): ServiceInstance | undefined {
+    const seen: InstanceRecord[] = [];
+    let best: ServiceInstance | undefined;
+    let bestRank = Infinity;
+    for (const instance of ordered) {
+      const record = this.#context.records.of(instance);
+      const rank = this.#rank(record, isKeyed);
       if (rank < bestRank) [best, bestRank] = [instance, rank];
-      if (rank >= ranks.slow) (passed ??= new Map()).set(instance, rank);
-      return rank === ranks.fine;
-    };
-    for (let proposals = 1; ; proposals += 1) {
-      const proposed = first && choice.propose?.(proposals);
-      if (proposed === undefined) choice.ordered().some(isFine);
-      if (proposed === undefined || isFine(proposed)) break;
+      if (rank === ranks.fine) break;
+      seen.push(record);
     }
-    if (passed !== undefined) this.#report(passed, bestRank);
+    this.#report(seen, bestRank, isKeyed);
     return best;
   }
 
-  /** Brings the records up to date, and returns the time. */
-  #prepare(choice: Choice): number {
-    const now = this.#context.now();
-    const [first] = this.#records;
-    if (first !== undefined) first.service.calls += 1;
-    this.#load?.sweep(now);
-    this.#turns.isStrict = this.#load?.wantsStrictTurns(now) === true;
-    this.#detector?.compareIfDue();
-    this.#zones?.draw(now, (record) => {
-      const { instance, outlier, refusedUntil } = record;
-      const isAvoided = this.#isJudged(instance, choice) && this.#load?.avoidanceOf(record, now);
-      const isRefusing = now < refusedUntil && this.#isJudged(instance, choice);
-      return !isAvoided && !isRefusing && now >= (outlier?.ejectedUntil ?? 0);
-    });
-    return now;
+  /** A slow instance may still take turns, because `LeastLoaded` weighs its latency against the load of the others. */
+  readonly #isFine = (record: InstanceRecord): boolean =>
+    this.#fitness(record, false) === ranks.fine && !this.#isWarmingUp(record);
+
+  #rankNow(instance: ServiceInstance): number {
+    this.#now = this.#context.now();
+    return this.#rank(this.#context.records.of(instance), false);
   }
 
-  /**
-   * Whether the comparison with its peers can make this choice skip the instance. Outlier detection alone ejects too
-   * few instances to give up a zone that fails, so it uses the comparison for the preferred zone.
-   */
-  #isJudged(instance: ServiceInstance | undefined, { isKeyed }: Pick<Choice, 'isKeyed'>): boolean {
-    const { isLoadAware, preferZone, outlierDetection } = this.#context.options;
-    if (isLoadAware && isKeyed !== true) return true;
-    return Boolean(outlierDetection && preferZone && instance?.zone === preferZone.zone);
-  }
-
-  #rank(instance: ServiceInstance, choice: Omit<Choice, 'ordered'>, now: number): number {
-    const own = this.#ownRank(this.#context.records.of(instance), choice, now);
-    const bestRank = choice.isKeyed === true ? undefined : this.#candidates?.bestRank;
-    return Math.max(own, bestRank?.(instance) ?? ranks.fine);
-  }
-
-  #ownRank(record: InstanceRecord, choice: Omit<Choice, 'ordered'>, now: number): number {
-    const { options, silences, random } = this.#context;
-    const { instance } = record;
-    const { isKeyed = false, isRepeat = false } = choice;
-    if (silences.isAvoided(instance)) return ranks.silent;
-    if (now < record.refusedUntil) return ranks.refusing;
-    if (now < (record.outlier?.ejectedUntil ?? 0)) return ranks.outlier;
-    if (options.isLoadAware && !isKeyed && this.#turns.isSpare(instance)) return ranks.spare;
-    const avoidance = this.#isJudged(instance, choice) && this.#load?.avoidanceOf(record, now);
-    if (avoidance) {
-      if (isRepeat || !this.#load?.isProbeDue(record, avoidance, now))
-        return ranks[avoidance.fault];
-      // A zone that gets no requests could never show that it has recovered.
-      if (instance.zone === options.preferZone?.zone) return ranks.fine;
-    }
-    if (this.#zones?.isPreferred(instance) === false) return ranks.otherZone;
+  #rank(record: InstanceRecord, isKeyed: boolean): number {
+    const fitness = this.#fitness(record, isKeyed);
+    if (fitness !== ranks.fine) return fitness;
+    if (!isKeyed && this.#isSlow(record)) return ranks.slow;
+    if (this.#zonesFor(isKeyed)?.isStaying === !this.#isInZone(record)) return ranks.otherZone;
     // A slow start is drawn for each request, so it would spread one key over several instances.
-    if (options.slowStart === undefined || isKeyed) return ranks.fine;
-    const ageMs = now - (record.usableSince ?? now);
-    return isHeldBack(options.slowStart, ageMs, random) ? ranks.warmingUp : ranks.fine;
+    return !isKeyed && this.#isWarmingUp(record) ? ranks.warmingUp : ranks.fine;
   }
 
-  #report(passed: ReadonlyMap<ServiceInstance, number>, chosenRank: number): void {
-    const { registry, records } = this.#context;
-    for (const [instance, rank] of passed) {
-      const reason = reasons.get(rank);
-      // A queue that is soon worked off is no news for an operator.
-      const isBrief = reason === 'slow' && records.of(instance).load.repeats === 0;
-      if (reason && rank > chosenRank && !isBrief) registry.avoidances?.add(instance, reason);
+  /** Who may serve: returns `fine`, or a rank from `failing` on. */
+  #fitness(record: InstanceRecord, isKeyed: boolean): number {
+    const { instance } = record;
+    const given = isKeyed ? ranks.fine : (this.#candidates?.bestRank?.(instance) ?? ranks.fine);
+    if (given === ranks.unconnected) return given;
+    if (this.#context.silences.isAvoided(instance, isKeyed)) return ranks.silent;
+    if (this.#now < (isKeyed ? record.brieflyRefusedUntil : record.refusedUntil))
+      return ranks.refusing;
+    if (given !== ranks.fine) return given;
+    if (this.#isEjected(record)) return ranks.outlier;
+    if (!isKeyed && record.weight === 0) return ranks.spare;
+    return this.#isFailing(record, isKeyed) ? ranks.failing : ranks.fine;
+  }
+
+  /** Outlier detection alone ejects too few instances to give up a zone that fails, so it uses the error rates there. */
+  #isFailing(record: InstanceRecord, isKeyed: boolean): boolean {
+    const isJudged =
+      (this.#context.options.isLoadAware && !isKeyed) ||
+      (this.#detector !== undefined && this.#zonesFor(isKeyed)?.zone === record.instance.zone);
+    return isJudged && this.#loads?.isFailing(record, this.#now) === true;
+  }
+
+  #isSlow(record: InstanceRecord): boolean {
+    return this.#context.options.isLoadAware && this.#loads?.isSlow(record, this.#now) === true;
+  }
+
+  #isEjected({ outlier }: InstanceRecord): boolean {
+    return this.#now < (outlier?.ejectedUntil ?? 0);
+  }
+
+  /** A key replaces the strategy, and so ignores the zone of `zone-first`. */
+  #zonesFor(isKeyed: boolean): ZonePreference | undefined {
+    return isKeyed && !this.#context.options.preferZone ? undefined : this.#zones;
+  }
+
+  #isInZone({ instance }: InstanceRecord): boolean {
+    return instance.zone === this.#zones?.zone;
+  }
+
+  #isWarmingUp({ usableSince = this.#now }: InstanceRecord): boolean {
+    const { options, random } = this.#context;
+    const ageMs = this.#now - usableSince;
+    return options.slowStart !== undefined && isHeldBack(options.slowStart, ageMs, random);
+  }
+
+  #report(passed: readonly InstanceRecord[], chosenRank: number, isKeyed: boolean): void {
+    for (const record of passed) {
+      const rank = this.#rank(record, isKeyed);
+      const reason = rank > chosenRank && reasons.get(rank);
+      if (reason) this.#context.registry.avoidances?.add(record.instance, reason);
     }
   }
 }

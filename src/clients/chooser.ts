@@ -1,5 +1,7 @@
 /** Tells the balancer which instances may get each attempt of a request: the first attempt, retries and hedges. */
 
+import { map, skip, takeWhile } from 'rxjs';
+
 import { errorCode, errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import { isServiceName } from '../model/service.ts';
@@ -7,8 +9,9 @@ import type { ResolveOptions, ServiceInstance } from '../registry/api.ts';
 import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
 import { addressOf } from './address-of.ts';
 import { Balancer, ranks } from './balancer.ts';
-import type { BalancerContext, Choice } from './balancer.ts';
+import type { BalancerContext } from './balancer.ts';
 import type { ResolvedClientOptions } from './client-options.ts';
+import { processOf } from './instance-records.ts';
 import { readyOrLate } from './registry-ready.ts';
 import { RetryBudget } from './retry-budget.ts';
 import { meaningOf, readingsOf } from './service-host.ts';
@@ -49,37 +52,34 @@ export class Chooser {
   readonly #queries: readonly PreparedQuery[];
   /** The candidates that the balancer knows. */
   #instances: readonly ServiceInstance[] = [];
-  /** The choice for a first attempt without a key, if there is a prepared query. */
-  readonly #usual: Choice;
+  /** Whether the instances take turns. Otherwise the registry orders them for each request. */
+  readonly #takesTurns: boolean;
+  #isWatching = false;
 
   constructor(target: ServiceHost, shared: SharedState) {
     const { registry, options, now } = shared;
     this.target = target;
     this.#shared = shared;
-    this.balancer = new Balancer(target, shared);
-    const pickOnce = (proposals: number): ServiceInstance | undefined =>
-      proposals === 0 ? this.#query()?.pick() : undefined;
-    this.#usual = {
-      propose: options.isLoadAware ? this.balancer.inTurn : pickOnce,
-      ordered: () => (this.#instances.length === 0 ? [] : this.#resolve(undefined)),
-    };
     this.budget = options.retryBudget && new RetryBudget(options.retryBudget, now);
     // Do not prepare a query for an invalid service name. The error is thrown later, when a request calls `resolve`.
     const readings = isServiceName(target.service) ? readingsOf(target) : [];
     this.#queries = readings.flatMap(
       (name) => registry.prepare?.(name.service, this.#resolveOptions(name)) ?? [],
     );
+    const { near, strategy } = options.order;
+    const zone = strategy === 'zone-first' ? this.#queries[0]?.ownZone : undefined;
+    const preferred = options.preferZone?.zone ?? zone;
+    const hasTwoZones = zone !== undefined && zone !== preferred;
+    this.#takesTurns = near === undefined && strategy !== 'least-rtt' && !hasTwoZones;
+    this.balancer = new Balancer(target, shared, zone);
   }
 
   /** The instance for the first attempt of a request. `key` is the key for rendezvous hashing. */
   first(key?: string): ServiceInstance | undefined {
-    const query = key === undefined ? this.#query() : undefined;
-    if (query === undefined) {
-      const instances = this.#observed(key);
-      return this.balancer.choose({ isKeyed: key !== undefined, ordered: () => instances });
-    }
+    const query = key === undefined && this.#takesTurns ? this.#query() : undefined;
+    if (query === undefined) return this.balancer.firstOf(this.#observed(key), key);
     this.#follow(query);
-    return this.balancer.choose(this.#usual);
+    return this.#instances.length === 0 ? undefined : this.balancer.next(this.#ordered);
   }
 
   /**
@@ -91,7 +91,7 @@ export class Chooser {
     const instances = this.#observed(key);
     const without = (some: readonly ServiceInstance[]): ServiceInstance | undefined => {
       const addresses = new Set(some.map(addressOf));
-      return this.#best(
+      return this.balancer.firstOf(
         instances.filter((one) => !addresses.has(addressOf(one))),
         key,
       );
@@ -108,7 +108,7 @@ export class Chooser {
     const tried = new Map(failures.map(({ instance, failure }) => [addressOf(instance), failure]));
     const instances = this.#observed(key);
     const instance =
-      this.#best(
+      this.balancer.firstOf(
         instances.filter((one) => !tried.has(addressOf(one))),
         key,
       ) ?? instances.find((one) => tried.get(addressOf(one)) === 'broken');
@@ -123,7 +123,7 @@ export class Chooser {
     const addresses = new Set(asked.map(addressOf));
     const isCandidate = (instance: ServiceInstance): boolean =>
       !addresses.has(addressOf(instance)) && !this.#shared.silences.isAvoided(instance);
-    return this.#withinBudget(this.#best(this.#observed(key).filter(isCandidate), key));
+    return this.#withinBudget(this.balancer.firstOf(this.#observed(key).filter(isCandidate), key));
   }
 
   /**
@@ -142,6 +142,12 @@ export class Chooser {
   /** Whether the registry still offers the address of `instance` under this host name. */
   offers(instance: ServiceInstance): boolean {
     return this.#resolve(undefined).map(addressOf).includes(addressOf(instance));
+  }
+
+  /** Whether the process of `instance` still has it registered, healthy or not. */
+  lists(instance: ServiceInstance): boolean {
+    const listed = this.#shared.registry.resolve(instance.service, { healthy: false });
+    return listed.map(processOf).includes(processOf(instance));
   }
 
   /** Whether a new request would find a better instance than `slow`, which has not accepted a connection in time. */
@@ -254,8 +260,8 @@ export class Chooser {
     const { instances } = query;
     if (instances === this.#instances) return;
     this.#instances = instances;
-    // The other strategies propose only the healthiest instances anyway.
-    const preferred = new Set(this.#shared.options.isLoadAware ? query.healthiest : instances);
+    if (instances[0] && this.#shared.options.slowStart) this.#watch(instances[0].service);
+    const preferred = new Set(query.healthiest);
     const bestRank = (instance: ServiceInstance): number =>
       preferred.has(instance) ? ranks.fine : ranks.suspected;
     this.balancer.set({
@@ -264,6 +270,24 @@ export class Chooser {
       ...(preferred.size < instances.length && { bestRank }),
     });
   }
+
+  /** Slow start must see when an instance comes, also while no request is sent. */
+  #watch(service: string): void {
+    if (this.#isWatching) return;
+    this.#isWatching = true;
+    // Nobody closes an interceptor, so the watch must not keep it alive.
+    const self = new WeakRef<Chooser>(this);
+    this.#shared.registry
+      .watch(service, { healthy: false })
+      .pipe(
+        skip(1),
+        map(() => self.deref()),
+        takeWhile(Boolean),
+      )
+      .subscribe((chooser) => chooser.#follow(chooser.#query() as PreparedQuery));
+  }
+
+  readonly #ordered = (): readonly ServiceInstance[] => this.#resolve(undefined);
 
   #resolve(key: string | undefined): readonly ServiceInstance[] {
     const { registry, options } = this.#shared;
@@ -277,11 +301,6 @@ export class Chooser {
     order: ResolveOptions = this.#shared.options.order,
   ): ResolveOptions {
     return { ...this.#shared.options.selection, ...(tag !== undefined && { tag }), ...order };
-  }
-
-  #best(instances: readonly ServiceInstance[], key?: string): ServiceInstance | undefined {
-    const isKeyed = key !== undefined;
-    return this.balancer.choose({ isKeyed, isRepeat: true, ordered: () => instances });
   }
 
   #withinBudget(instance: ServiceInstance | undefined): ServiceInstance | undefined {

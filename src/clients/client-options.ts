@@ -15,6 +15,8 @@ import type { RetryBudgetOptions } from './retry-budget.ts';
 import { defaultSuffix } from './service-host.ts';
 import { slowStartOptions } from './slow-start.ts';
 import type { SlowStartOptions } from './slow-start.ts';
+import type { Rotation } from './turns.ts';
+import { missingKey } from './unused-options.ts';
 import { parseZonePreference } from './zone-preference.ts';
 import type { ZonePreferenceOptions } from './zone-preference.ts';
 
@@ -33,8 +35,8 @@ export interface ClientOptions extends Pick<
   'healthy' | 'minHealthy' | 'near' | 'zone'
 > {
   /**
-   * How the client chooses an instance. With `load-aware`, the instances take turns by weight, and the client skips
-   * those that are much slower or fail much more often than the others. The other strategies are those of `resolve`.
+   * How the client chooses an instance. With `load-aware`, the instances take turns by weight, a busy or slow one
+   * passes its turn on, and a failing one is skipped. `round-robin`, `random` and `weighted` ignore load and errors.
    * Default: `least-rtt` if you pass `near`, otherwise `load-aware`.
    */
   readonly strategy?: NonNullable<ResolveOptions['strategy']> | 'load-aware';
@@ -71,7 +73,7 @@ export interface ClientOptions extends Pick<
   readonly slowStart?: boolean | SlowStartOptions;
   /**
    * Sends requests to the given zone, as long as enough of the zone's instances are healthy. Otherwise some requests go
-   * to other zones. In contrast, the strategy `zone-first` leaves a zone only if that zone has no instance at all.
+   * to other zones. In contrast, the strategy `zone-first` leaves a zone only if no instance there can serve.
    */
   readonly preferZone?: string | ZonePreferenceOptions;
   /**
@@ -106,11 +108,28 @@ const ownOptions = {
 
 export type RankingOptions = OptionValues<typeof rankingOptions>;
 
-export interface ResolvedClientOptions extends OptionValues<typeof ownOptions> {
+/** What a strategy means for requests without a key. */
+export interface Distribution {
+  /** Whether the client measures the instances, and avoids those that are busy, slow or failing. */
+  readonly isLoadAware: boolean;
+  readonly isWeighted: boolean;
+  readonly rotation: Rotation;
+}
+
+export const distributions = {
+  'load-aware': { isLoadAware: true, isWeighted: true, rotation: 'shifted' },
+  'zone-first': { isLoadAware: true, isWeighted: false, rotation: 'shifted' },
+  'least-rtt': { isLoadAware: true, isWeighted: false, rotation: 'shifted' },
+  weighted: { isLoadAware: false, isWeighted: true, rotation: 'shuffled' },
+  random: { isLoadAware: false, isWeighted: false, rotation: 'shuffled' },
+  'round-robin': { isLoadAware: false, isWeighted: false, rotation: 'strict' },
+} as const satisfies Record<Exclude<(typeof strategies)[number], 'rendezvous'>, Distribution>;
+
+export interface ResolvedClientOptions extends OptionValues<typeof ownOptions>, Distribution {
   /** Whether the user has set `connectTimeoutMs`. Only then does one timeout rule out the last instance. */
   readonly isConnectTimeoutSet: boolean;
-  /** Whether requests without a key use the strategy `load-aware`. */
-  readonly isLoadAware: boolean;
+  /** A message for each option that has no effect. */
+  readonly warnings: readonly string[];
   /** The options that select which instances are used. */
   readonly selection: Pick<ResolveOptions, 'hasPort' | 'healthy' | 'minHealthy' | 'zone'>;
   /** The options that sort the instances. They apply only to requests without a key for rendezvous hashing. */
@@ -124,7 +143,10 @@ export const clientOptions: readonly string[] = [...Object.keys(ownOptions), ...
 export const askedForOptions = 'options';
 
 /** @throws FolkmootError `ERR_OPTION` for a value that is not valid. */
-export function resolveClientOptions(options: ClientOptions): ResolvedClientOptions {
+export function resolveClientOptions(
+  options: ClientOptions,
+  warnings: readonly string[] = [],
+): ResolvedClientOptions {
   const { healthy, minHealthy, near, zone } = options;
   if (options.strategy !== undefined) parseChoice('strategy', options.strategy, strategies);
   // The strategy `rendezvous` needs a key, so requests without a key use the default.
@@ -132,20 +154,25 @@ export function resolveClientOptions(options: ClientOptions): ResolvedClientOpti
   if (strategy === 'load-aware' && near !== undefined) {
     throw optionError('near', near, "It goes with 'least-rtt' and 'zone-first', not 'load-aware'.");
   }
-  const isLoadAware = strategy === 'load-aware' || (strategy === undefined && near === undefined);
+  const meant = strategy ?? (near === undefined ? 'load-aware' : 'least-rtt');
   return {
     ...readOptions(ownOptions, options),
     isConnectTimeoutSet: options.connectTimeoutMs !== undefined,
-    isLoadAware,
+    ...distributions[meant],
+    warnings: [...missingKey(options), ...warnings],
     selection: {
       hasPort: true,
       ...(healthy !== undefined && { healthy }),
       ...(minHealthy !== undefined && { minHealthy }),
       ...(zone !== undefined && { zone }),
     },
-    order: isLoadAware
-      ? { strategy: 'weighted' }
-      : { ...(near !== undefined && { near }), ...(strategy !== undefined && { strategy }) },
+    order:
+      meant === 'load-aware'
+        ? { strategy: 'weighted' }
+        : {
+            ...(near !== undefined && { near }),
+            ...(strategy !== undefined && { strategy: meant }),
+          },
   };
 }
 

@@ -4,7 +4,7 @@ import { nameKey } from '../model/service.ts';
 import type { ServiceInstance } from '../registry/api.ts';
 import { addressOf } from './address-of.ts';
 import { BoundedMap } from './bounded-map.ts';
-import { LoadStats } from './load-stats.ts';
+import { Load } from './load.ts';
 import type { OutlierStats } from './outlier-stats.ts';
 
 /** Maximum number of services whose records a client keeps. The service that was first called longest ago is dropped. */
@@ -12,7 +12,7 @@ const recordedServicesMax = 1_024;
 
 interface ServiceRecords {
   readonly records: Map<string, InstanceRecord>;
-  /** How often the client has chosen an instance of this service. */
+  /** The number of measured requests that the client has sent to this service. */
   calls: number;
 }
 
@@ -22,9 +22,13 @@ export class InstanceRecord {
   readonly service: ServiceRecords;
   /** Until this time, the client tries the instance last, because a connection to it has failed. */
   refusedUntil = -Infinity;
+  /** The same for requests with a key, which should return to their owner soon. */
+  brieflyRefusedUntil = -Infinity;
+  /** The weight by which the instance takes turns. */
+  weight = 1;
   /** When the instance became usable, for slow start. `undefined` while it is not usable. */
   usableSince: number | undefined;
-  readonly load = new LoadStats();
+  readonly load = new Load();
   /** Set at the first request, if outlier detection is on. */
   outlier: OutlierStats | undefined;
   isDropped = false;
@@ -71,6 +75,6 @@ export class InstanceRecords {
 }
 
 /** The key has the epoch, because what one process did says nothing about the process that replaces it. */
-function processOf(instance: ServiceInstance): string {
+export function processOf(instance: ServiceInstance): string {
   return JSON.stringify([instance.node, instance.id, instance.epoch, addressOf(instance)]);
 }

@@ -68,15 +68,18 @@ export class OutlierDetector {
     const host = statsOf(record);
     const running = { host, startedAt: this.#now(), isTimed: false, position: -1 };
     this.#running.add(running);
+    let isAnswered = false;
     return {
       answered: () => {
+        isAnswered = true;
         this.#time(running);
       },
       end: (verdict) => {
         if (!this.#running.delete(running)) return;
         // Do not record the latency of a failure, because quick errors would make the instance look fast.
         if (!isFailure(verdict)) this.#time(running);
-        this.#note(host, verdict);
+        // A caller may leave a good response before its end.
+        this.#note(host, verdict === 'unknown' && isAnswered ? 'success' : verdict);
       },
     };
   }

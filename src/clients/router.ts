@@ -14,6 +14,7 @@ import { InstanceRecords } from './instance-records.ts';
 import { PollGate } from './poll-gate.ts';
 import { parseServiceHost } from './service-host.ts';
 import { SilenceWatch } from './silence-watch.ts';
+import { warnOnce } from './unused-options.ts';
 
 /** Maximum number of host names whose `Chooser` is cached. When the cache is full, the oldest entry is dropped. */
 const choosersMax = 1_024;
@@ -37,6 +38,7 @@ export class Router {
       ...options.selection,
       ...options.order,
     });
+    for (const warning of options.warnings) warnOnce(registry, warning);
     this.silences = new SilenceWatch(registry, options.silenceMs, now);
     const records = new InstanceRecords();
     this.ejections = new Ejections(records, options.ejectMs, now);

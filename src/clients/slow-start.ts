@@ -7,6 +7,7 @@ import { checked, duration, integer } from '../model/option-table.ts';
 import type { OptionTable } from '../model/option-table.ts';
 import type { Random } from '../model/random.ts';
 
+/** How a new instance's share of requests grows. */
 export interface SlowStartOptions {
   /** How long an instance counts as new, in milliseconds. Default 30,000. */
   readonly slowStartWindowMs?: number;

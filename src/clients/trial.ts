@@ -2,15 +2,16 @@
 
 /**
  * The result of an attempt. `shed` means that the instance turned the request down for lack of capacity, as with the
- * status 429. `unknown` means that the client cancelled the attempt, which is neither a success nor a failure.
- * `unanswered` is a failure in which the instance said nothing, as at a timeout. `unavailable` is a failure that
- * may be for lack of capacity, as with the status 503.
+ * status 429. `unavailable` is a failure that may have the same cause, as with 503. `rejected` means that the instance
+ * blames the request, as with 404. `unanswered` is a failure in which it said nothing, as at a timeout. `unknown`
+ * means that the caller cancelled the attempt.
  */
-export type TrialResult = 'success' | 'failure' | 'unanswered' | 'unavailable' | 'shed' | 'unknown';
+export type TrialResult =
+  'success' | 'rejected' | 'shed' | 'unavailable' | 'unanswered' | 'failure' | 'unknown';
 
-/** Measures one request to an instance. */
+/** Measures one request to an instance, until the body of its response ends. */
 export interface Trial {
-  /** Records the latency when the response begins. The request may still fail afterwards. */
+  /** Called when the response begins. The request may still fail afterwards. */
   answered(): void;
   /** Records the result. Only the first call has an effect. */
   end(result: TrialResult): void;
@@ -20,10 +21,11 @@ export function isFailure(result: TrialResult): boolean {
   return result === 'failure' || result === 'unanswered' || result === 'unavailable';
 }
 
-export function resultOfStatus(status: number): TrialResult {
-  if (status === 503) return 'unavailable';
-  if (status >= 500) return 'failure';
-  return status === 429 ? 'shed' : 'success';
+/** Reports the status of an HTTP response. An error status is a result, but a good one still needs its whole body. */
+export function reportStatus(trial: Trial | undefined, status: number): void {
+  if (status < 400) trial?.answered();
+  else if (status < 500) trial?.end(status === 429 ? 'shed' : 'rejected');
+  else trial?.end(status === 503 ? 'unavailable' : 'failure');
 }
 
 /** Reports one attempt to two trials, of which either may be missing. */

@@ -1,12 +1,13 @@
-/**
- * Lets instances take turns by weight. The first round begins at a random instance, so that clients do not move in step.
- * Each further round is shifted at random, so that a pattern in a client's requests does not always hit the same instance.
- */
+/** Round robin: lets the instances of one pool take turns. */
 
 import { randomInteger, shuffle } from '../model/random.ts';
 import type { Random } from '../model/random.ts';
-import { weightOf } from '../model/service.ts';
-import type { ServiceInstance } from '../registry/api.ts';
+
+/**
+ * How one round follows another. `strict` repeats it, and `shuffled` draws a new order. `shifted` begins each round a few
+ * places further, so that clients do not move in step, and a pattern in the requests does not always hit one instance.
+ */
+export type Rotation = 'strict' | 'shifted' | 'shuffled';
 
 /** Multiples of the golden ratio spread most evenly over the interval from 0 to 1. */
 const goldenRatio = (Math.sqrt(5) - 1) / 2;
@@ -14,64 +15,61 @@ const goldenRatio = (Math.sqrt(5) - 1) / 2;
 /** A larger shift would space the requests to an instance less evenly, so that it would need more connections. */
 const shiftMax = 3;
 
-export class Turns {
-  /** Lets each round begin where the last one began. Evenly spaced requests keep the queues of a full service shortest. */
-  isStrict = false;
+export class Turns<Member extends { readonly weight: number }> {
+  readonly #rotation: Rotation;
   readonly #random: Random;
-  #instances: readonly ServiceInstance[] = [];
+  #members: readonly Member[] = [];
   #weight = 0;
   #hasEqualWeights = true;
-  #round: readonly ServiceInstance[] = [];
+  #round: readonly Member[] = [];
   #position = 0;
   #turnsLeft = 0;
   /** Decides which instances get a turn in this round, if their weights amount to fractions of a turn. */
   #offset: number;
 
-  constructor(random: Random) {
+  constructor(rotation: Rotation, random: Random) {
+    this.#rotation = rotation;
     this.#random = random;
     this.#offset = random();
   }
 
-  /** Whether the instance never gets a turn, because its weight is 0 and that of another instance is not. */
-  isSpare(instance: ServiceInstance): boolean {
-    return !this.#hasEqualWeights && weightOf(instance) === 0;
+  get members(): readonly Member[] {
+    return this.#members;
   }
 
-  set(instances: readonly ServiceInstance[]): void {
-    this.#instances = instances;
-    this.#weight = instances.reduce((sum, instance) => sum + weightOf(instance), 0);
-    this.#hasEqualWeights = instances.every(
-      (one) => weightOf(one) * instances.length === this.#weight,
-    );
+  set members(members: readonly Member[]) {
+    this.#members = members;
+    this.#weight = members.reduce((sum, { weight }) => sum + weight, 0);
+    this.#hasEqualWeights = members.every(({ weight }) => weight === members[0]?.weight);
     this.#turnsLeft = 0;
-    this.#position = randomInteger(this.#random, instances.length);
+    if (this.#rotation === 'shifted') this.#position = randomInteger(this.#random, members.length);
   }
 
-  next(): ServiceInstance | undefined {
-    if (this.#instances.length === 0) return undefined;
+  /** The pool must not be empty. */
+  next(): Member {
     if (this.#turnsLeft === 0) {
       // A steady order suits the CPU's caches, which matters with hundreds of connections.
-      this.#round = this.#hasEqualWeights ? this.#instances : this.#weightedRound();
+      const isSteady = this.#hasEqualWeights && this.#rotation !== 'shuffled';
+      this.#round = isSteady ? this.#members : this.#drawRound();
       this.#turnsLeft = this.#round.length;
-      const shift = this.isStrict
-        ? 0
-        : 1 + randomInteger(this.#random, Math.min(this.#round.length, shiftMax));
-      this.#position = (this.#position + shift) % this.#round.length;
+      if (this.#rotation === 'shifted')
+        this.#position += 1 + randomInteger(this.#random, Math.min(this.#turnsLeft, shiftMax));
+      this.#position %= this.#turnsLeft;
     }
     this.#turnsLeft -= 1;
-    return this.#round[this.#position++ % this.#round.length];
+    return this.#round[this.#position++ % this.#round.length] as Member;
   }
 
   /** A round has as many turns as there are instances. It is shuffled, to separate the turns of a heavy instance. */
-  #weightedRound(): ServiceInstance[] {
-    const instances = this.#instances;
-    const round: ServiceInstance[] = [];
+  #drawRound(): Member[] {
+    const members = this.#members;
+    const round: Member[] = [];
     this.#offset = (this.#offset + goldenRatio) % 1;
     let sum = 0;
-    for (const instance of instances) {
-      sum += weightOf(instance);
-      const turns = Math.floor((sum * instances.length) / this.#weight + this.#offset);
-      while (round.length < turns) round.push(instance);
+    for (const member of members) {
+      sum += member.weight;
+      const turns = Math.floor((sum * members.length) / this.#weight + this.#offset);
+      while (round.length < turns) round.push(member);
     }
     return shuffle(round, this.#random);
   }

@@ -7,14 +7,14 @@ import { isObject } from '../model/is-object.ts';
 import { optionError } from '../model/option-error.ts';
 import { checked, integer, parseOptions } from '../model/option-table.ts';
 import type { OptionTable } from '../model/option-table.ts';
-import type { Random } from '../model/random.ts';
-import type { Registry, ServiceInstance } from '../registry/api.ts';
+import type { Registry } from '../registry/api.ts';
 import type { InstanceRecord } from './instance-records.ts';
 import type { ServiceName } from './service-host.ts';
 
 /** How long the number of instances in the zone is cached. */
 const countedMs = 1_000;
 
+/** Which zone a client prefers, and when requests begin to leave it. */
 export interface ZonePreferenceOptions {
   /** The zone that is preferred. */
   readonly zone: string;
@@ -55,20 +55,23 @@ export function countInZone(
 }
 
 export class ZonePreference {
+  /** Whether the current request prefers the instances in the zone. Otherwise it prefers those outside. */
+  isStaying = true;
   readonly #options: ResolvedZonePreference;
   readonly #countAll: (zone: string) => number;
-  readonly #random: Random;
   /** The candidates in the preferred zone. */
   #records: readonly InstanceRecord[] = [];
   #all = 0;
   #countedAt = -Infinity;
-  #isLeaving = false;
 
   /** `countAll` returns the number of instances in a zone, healthy or not. */
-  constructor(options: ResolvedZonePreference, countAll: (zone: string) => number, random: Random) {
+  constructor(options: ResolvedZonePreference, countAll: (zone: string) => number) {
     this.#options = options;
     this.#countAll = countAll;
-    this.#random = random;
+  }
+
+  get zone(): string {
+    return this.#options.zone;
   }
 
   set(records: readonly InstanceRecord[]): void {
@@ -76,8 +79,8 @@ export class ZonePreference {
     this.#countedAt = -Infinity;
   }
 
-  /** Decides at random whether the next request stays in the preferred zone. The odds depend on the zone's health. */
-  draw(now: number, isWell: (record: InstanceRecord) => boolean): void {
+  /** Decides by the zone's health whether the next request stays in it. `drawn` is a number from 0 to 1. */
+  draw(now: number, drawn: number, isWell: (record: InstanceRecord) => boolean): void {
     const { zone, overprovisioningFactor } = this.#options;
     if (now - this.#countedAt >= countedMs) {
       this.#countedAt = now;
@@ -85,14 +88,6 @@ export class ZonePreference {
     }
     const well = this.#records.filter(isWell).length;
     const share = well === 0 ? 0 : ((well / this.#all) * overprovisioningFactor) / 100;
-    this.#isLeaving = share < 1 && this.#random() >= share;
-  }
-
-  /**
-   * Whether this instance is preferred for the next request. If `draw` has decided that the request stays in the
-   * zone, the instances in the zone are preferred. Otherwise the instances outside the zone are preferred.
-   */
-  isPreferred({ zone }: ServiceInstance): boolean {
-    return (zone === this.#options.zone) !== this.#isLeaving;
+    this.isStaying = drawn < share;
   }
 }

@@ -147,7 +147,7 @@ class LossBalancer implements experimental.LoadBalancer {
     if (picks.size === 0) return undefined;
     const { balancer } = channel;
     const ordered = (): ServiceInstance[] => shuffle([...picks.keys()], Math.random);
-    const instance = balancer.choose({ propose: balancer.inTurn, ordered });
+    const instance = balancer.next(ordered);
     return instance && picks.get(instance);
   }
 
@@ -204,13 +204,15 @@ function bestPick(
 ): experimental.PickResult {
   const results = new Map<ServiceInstance, experimental.PickResult>();
   const first = picker.pick(args);
-  const propose = (proposals: number): ServiceInstance | undefined => {
-    if (proposals >= channel.instances.length) return undefined;
-    const picked = proposals === 0 ? first : picker.pick(args);
-    const instance = channel.at(picked.subchannel?.getAddress() ?? '');
-    if (instance !== undefined) results.set(instance, picked);
-    return instance;
-  };
-  const best = channel.balancer.choose({ propose, ordered: () => [] });
+  function* proposals(): Generator<ServiceInstance> {
+    for (let count = 0; count < channel.instances.length; count += 1) {
+      const picked = count === 0 ? first : picker.pick(args);
+      const instance = channel.at(picked.subchannel?.getAddress() ?? '');
+      if (instance === undefined) return;
+      results.set(instance, picked);
+      yield instance;
+    }
+  }
+  const best = channel.balancer.firstOf(proposals());
   return (best && results.get(best)) ?? first;
 }

@@ -7,7 +7,12 @@ import type { Subscription } from 'rxjs';
 
 import { errorMessage } from '../../model/error-message.ts';
 import { addressOf } from '../address-of.ts';
-import { askedForOptions, demandRegistry, resolveRankingOptions } from '../client-options.ts';
+import {
+  askedForOptions,
+  demandRegistry,
+  distributions,
+  resolveRankingOptions,
+} from '../client-options.ts';
 import type { ClientOptions, ServiceReader } from '../client-options.ts';
 import { InstanceRecords } from '../instance-records.ts';
 import { readyOrLate } from '../registry-ready.ts';
@@ -136,7 +141,7 @@ export function folkmootResolver(
         parsePath(target.path),
         {
           registry,
-          options: { ...shared, isLoadAware: own === 'load-aware' },
+          options: { ...shared, ...distributions[own ?? 'round-robin'] },
           records: new InstanceRecords(),
           silences,
           now,
@@ -144,7 +149,7 @@ export function folkmootResolver(
         },
         {
           isRetried: retryRuleOf(channelOptions),
-          takesTurns: own === 'load-aware' || own === 'weighted',
+          takesTurns: own !== undefined,
         },
       );
       super({ registry, options, channel, target, listener, config });

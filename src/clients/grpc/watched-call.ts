@@ -122,8 +122,9 @@ function callOutcome({ code, details }: StatusObject): Outcome {
 
 function resultOf({ code }: StatusObject): TrialResult {
   if (code === status.CANCELLED) return 'unknown';
+  if (code === status.OK) return 'success';
   if (code === status.DEADLINE_EXCEEDED) return 'unanswered';
   if (code === status.RESOURCE_EXHAUSTED) return 'shed';
   if (code === status.UNAVAILABLE) return 'unavailable';
-  return faults.has(code) ? 'failure' : 'success';
+  return faults.has(code) ? 'failure' : 'rejected';
 }

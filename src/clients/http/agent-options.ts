@@ -4,6 +4,7 @@ import type { AgentOptions } from 'node:http';
 
 import { clientOptions, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions } from '../client-options.ts';
+import { unusedByAgent } from '../unused-options.ts';
 import { refuseMistyped } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
 import { parseBoolean } from '../../model/parse-option.ts';
@@ -38,7 +39,7 @@ export function resolveAgentOptions(given: ServiceSocketOptions): ResolvedAgentO
     throw optionError('rendezvousKey', key, 'Give a string: the key to map to an instance.');
   }
   return {
-    options: resolveClientOptions(given),
+    options: resolveClientOptions(given, unusedByAgent(given)),
     key,
     resendReads: parseBoolean('resendReads', resendReads),
   };

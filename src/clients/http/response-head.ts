@@ -14,7 +14,10 @@ const answered = Symbol('answered');
 let isSubscribed = false;
 
 /** Calls `listener` with the status of a request's response, or of each response on a socket. */
-export function onStatus(source: ClientRequest | Socket, listener: (status: number) => void): void {
+export function onStatus(
+  source: ClientRequest | Socket,
+  listener: (status: number, response: IncomingMessage) => void,
+): void {
   if (!isSubscribed) subscribe(channel, announce);
   isSubscribed = true;
   (source as EventEmitter).on(answered, listener);
@@ -22,6 +25,6 @@ export function onStatus(source: ClientRequest | Socket, listener: (status: numb
 
 function announce(message: unknown): void {
   const { request, response } = message as { request: ClientRequest; response: IncomingMessage };
-  request.emit(answered, response.statusCode ?? 0);
-  request.socket?.emit(answered, response.statusCode ?? 0);
+  request.emit(answered, response.statusCode ?? 0, response);
+  request.socket?.emit(answered, response.statusCode ?? 0, response);
 }

@@ -3,7 +3,7 @@
  * Once it is connected, it carries one request at a time.
  */
 
-import type { ClientRequest } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import type { Socket } from 'node:net';
 
@@ -14,8 +14,9 @@ import type { Departures } from '../departures.ts';
 import { isRead } from '../hedging.ts';
 import type { Router } from '../router.ts';
 import { unreachableError } from '../silence-watch.ts';
-import { resultOfStatus } from '../trial.ts';
-import type { Trial } from '../trial.ts';
+import { reportStatus } from '../trial.ts';
+import type { Trial, TrialResult } from '../trial.ts';
+import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ResolvedAgentOptions } from './agent-options.ts';
 import { Connection } from './connection.ts';
@@ -57,6 +58,7 @@ export class ServiceLink implements ConnectionOwner {
   #request: ClientRequest | undefined;
   /** How many bytes the connection had received when the current request began. */
   #receivedBefore = 0;
+  #response: IncomingMessage | undefined;
   #trial: Trial | undefined;
 
   constructor(
@@ -73,7 +75,10 @@ export class ServiceLink implements ConnectionOwner {
     this.#dial = dial;
     socket.once('close', () => this.#close());
     // This listener serves all requests of the socket, because one for each request would cost more.
-    onStatus(socket, (status) => this.#trial?.end(resultOfStatus(status)));
+    onStatus(socket, (status, response) => {
+      this.#response = response;
+      reportStatus(this.#trial, status);
+    });
   }
 
   get instance(): ServiceInstance | undefined {
@@ -100,14 +105,13 @@ export class ServiceLink implements ConnectionOwner {
 
   /** Most programs destroy the request at its event `timeout`, which would look like a cancellation. */
   requestTimedOut(): void {
-    this.#trial?.end('unanswered');
+    if (this.#response === undefined) this.#trial?.end('unanswered');
   }
 
   /** Called when a request is over. After an upgrade the user owns the socket, and long silences on it are normal. */
   end(): void {
-    // The error code cannot tell who ended the request: Node reports `ECONNRESET` also if the caller did.
-    if (this.socket.readableEnded) this.#trial?.end('failure');
-    else this.#trial?.end(this.socket.errored ? 'unanswered' : 'unknown');
+    this.#trial?.end(resultOf(this.socket, this.#response));
+    this.#response = undefined;
     this.socket.head = undefined;
     this.#request = undefined;
     this.#trial = undefined;
@@ -199,7 +203,7 @@ export class ServiceLink implements ConnectionOwner {
     silences.delete(connection);
     connection.socket.destroy();
     if (failure === 'refused') ejections.add(instance);
-    (this.#trial ?? this.#measure(instance))?.end('failure');
+    (this.#trial ?? this.chooser.balancer.begin(instance))?.end('failure');
     this.#failures.push({ instance, failure, error });
   }
 
@@ -215,12 +219,8 @@ export class ServiceLink implements ConnectionOwner {
     if (this.#request === undefined) return;
     this.#receivedBefore = connection.received;
     this.#context.router.silences.add(connection);
-    this.#trial = this.#measure(connection.instance);
+    this.#trial = this.chooser.balancer.begin(connection.instance);
     if (!connection.isEstablished) process.nextTick(() => this.#announce(connection.instance));
-  }
-
-  #measure(instance: ServiceInstance): Trial | undefined {
-    return this.chooser.balancer.begin(instance, this.#context.key !== undefined);
   }
 
   /** Emits `lookup`, as a socket does that connects to a name. Libraries such as got start their timeouts then. */
@@ -239,7 +239,7 @@ export class ServiceLink implements ConnectionOwner {
     if (!head || !other) return;
     const spare = new Connection(this.#dial(other), other, this);
     this.#spare = spare;
-    const trial = this.#measure(other);
+    const trial = this.chooser.balancer.begin(other);
     spare.socket.once('close', () => trial?.end('unknown'));
     spare.socket.write(head, 'latin1');
     spare.socket.once('data', (chunk: Buffer) => {
@@ -276,4 +276,15 @@ export class ServiceLink implements ConnectionOwner {
     this.#waiting?.abort();
     if (this.#departing !== undefined) this.#context.departures.delete(this.#departing);
   }
+}
+
+/** The error code cannot tell who ended a request: Node reports `ECONNRESET` also if the caller did. */
+function resultOf(socket: RelaySocket, response: IncomingMessage | undefined): TrialResult {
+  const { readableEnded, errored } = socket;
+  if (response?.complete === true) return 'success';
+  if (readableEnded) return 'failure';
+  if (!errored) return 'unknown';
+  // A caller that stops reading a body destroys the socket with an error of its own.
+  const isCut = Reflect.get(Object(errored), 'syscall') === 'read' || FolkmootError.is(errored);
+  return response === undefined || isCut ? 'unanswered' : 'unknown';
 }

@@ -41,15 +41,20 @@ export function isBrokenConnection(error: Error): boolean {
   return connectionCodes.has(code) || brokenCodes.has(code);
 }
 
+/** The codes of undici's timeouts, of a deadline, of a lost instance, and of a body that is shorter than announced. */
+const faultCodes: ReadonlySet<string> = new Set([
+  'UND_ERR_HEADERS_TIMEOUT',
+  'UND_ERR_BODY_TIMEOUT',
+  'ERR_TIMEOUT',
+  'ERR_INSTANCE_LOST',
+  'UND_ERR_RES_CONTENT_LENGTH_MISMATCH',
+]);
+
 /** What an error that is not one of the connection says about the instance. */
 export function resultOf(error: Error): TrialResult {
-  return isTimeout(error) ? 'unanswered' : 'unknown';
-}
-
-/** Whether the error is a timeout: undici's own, a deadline, or the caller's `AbortSignal.timeout`. */
-function isTimeout(error: Error): boolean {
-  const code = errorCode(error) ?? '';
-  return (
-    code === 'UND_ERR_HEADERS_TIMEOUT' || code === 'ERR_TIMEOUT' || error.name === 'TimeoutError'
-  );
+  const isFault = faultCodes.has(errorCode(error) ?? '');
+  // `AbortSignal.timeout` gives a `TimeoutError`.
+  return isFault || error.name === 'TimeoutError' || error.name === 'HTTPParserError'
+    ? 'unanswered'
+    : 'unknown';
 }

@@ -11,7 +11,7 @@ import { scheduleHedges } from '../hedging.ts';
 import { requestInfo, requestOutcome } from '../request-operation.ts';
 import type { Router } from '../router.ts';
 import { unreachableError } from '../silence-watch.ts';
-import { resultOfStatus } from '../trial.ts';
+import { reportStatus } from '../trial.ts';
 import type { TrialResult } from '../trial.ts';
 import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
@@ -22,7 +22,7 @@ import { CurrentAttempt, LegacyAttempt } from './attempt-handlers.ts';
 import type { Attempt, AttemptOwner } from './attempt.ts';
 import { isBrokenConnection, isConnectError, resultOf } from './connection-error.ts';
 import { isLegacy } from './legacy-handlers.ts';
-import { budgetError, isRetry, retriedCallOf } from './outer-retries.ts';
+import { budgetError, instanceForCall, isPinned, isRetry, retriedCallOf } from './outer-retries.ts';
 import type { RetriedCall } from './outer-retries.ts';
 import { canMove, canResend, discard, isStream, replayable } from './replayable-body.ts';
 import { RequestControl } from './request-control.ts';
@@ -169,19 +169,21 @@ export class Failover implements AttemptOwner, OpenRequest {
       return false;
     }
     // A status below 200, such as 103, is informational. The final response is still to come.
-    if (status >= 200) this.#commit(attempt, resultOfStatus(status));
+    if (status >= 200) this.#commit(attempt, status);
     else this.control.attempt = attempt.controller;
     this.#status = status;
     return true;
   }
 
   upgraded(attempt: Attempt): void {
-    this.#commit(attempt, 'success');
+    this.#commit(attempt, 101);
+    attempt.trial?.end('success');
     this.#end();
     this.#isNotified = true;
   }
 
   ended(forward: () => void): void {
+    this.#answered?.trial?.end('success');
     this.#end();
     // Set `#isNotified` only after `forward` has run. If the caller's handler throws, `#fail` must still notify that
     // handler. Undici's retry handler throws on purpose, to restart a request.
@@ -192,7 +194,8 @@ export class Failover implements AttemptOwner, OpenRequest {
   failed(attempt: Attempt, error: Error): void {
     const failure = this.#failureOf(attempt, error);
     const hasOther = this.#hasOther(attempt);
-    this.#abandon(attempt, failure === undefined ? resultOf(error) : 'failure', error);
+    const isCut = attempt === this.#answered && !this.control.aborted && isBrokenConnection(error);
+    this.#abandon(attempt, failure !== undefined || isCut ? 'failure' : resultOf(error), error);
     if (failure !== undefined) this.#failures.push({ instance: attempt.instance, failure, error });
     if (failure === 'refused') this.#client.router.ejections.add(attempt.instance);
     if (hasOther) return;
@@ -205,6 +208,7 @@ export class Failover implements AttemptOwner, OpenRequest {
    * write is never moved after it was sent, even with `retryNonIdempotent`. The first instance might just be paused.
    */
   unreachable(attempt: Attempt): void {
+    if (this.#isPinned) return;
     if (!canMove(this.body, attempt.isSent) || (attempt.isSent && !isSafe(this.#options))) return;
     const { instance } = attempt;
     try {
@@ -222,6 +226,10 @@ export class Failover implements AttemptOwner, OpenRequest {
   /** Runs `forward` with the request's deadline, so that the caller's retries and redirects inherit the deadline. */
   notify<T>(forward: () => T): T {
     return restoreDeadline(this.#deadline, forward);
+  }
+
+  get #isPinned(): boolean {
+    return isPinned(this.#call, this.#options);
   }
 
   get #wasSent(): boolean {
@@ -242,6 +250,7 @@ export class Failover implements AttemptOwner, OpenRequest {
   }
 
   #mayRetry(failure: Failure): boolean {
+    if (this.#isPinned) return false;
     if (!this.#wasSent) return true;
     const { retryNonIdempotent } = this.#client.options;
     return (
@@ -259,8 +268,8 @@ export class Failover implements AttemptOwner, OpenRequest {
 
   #choose(): boolean {
     try {
-      const instance = this.#isRetry
-        ? this.#chooser.again(this.#call?.asked ?? [], this.#key)
+      const instance = this.#call
+        ? instanceForCall(this.#call, this.#options, this.#chooser, this.#key)
         : this.#chooser.first(this.#key);
       if (instance !== undefined) return this.#sendFirst(instance);
       // `#sendLater` never rejects.
@@ -296,7 +305,7 @@ export class Failover implements AttemptOwner, OpenRequest {
 
   #sendFirst(instance: ServiceInstance): boolean {
     const { hedging } = this.#client.options;
-    if (hedging !== undefined && mayHedge(this.#options)) {
+    if (hedging !== undefined && mayHedge(this.#options) && !this.#isPinned) {
       this.#stopHedging = scheduleHedges(hedging, () => this.#hedge());
     }
     return this.#sendTo(instance);
@@ -339,7 +348,7 @@ export class Failover implements AttemptOwner, OpenRequest {
 
   #dispatch(instance: ServiceInstance): boolean {
     const options = this.#origin.optionsFor(instance, this.#options, this.body, this.#deadline);
-    const trial = this.#chooser.balancer.begin(instance, this.#key !== undefined);
+    const trial = this.#chooser.balancer.begin(instance);
     this.#call?.asked.push(instance);
     const attempt = isLegacy(this.handler)
       ? new LegacyAttempt(this, instance, trial)
@@ -362,13 +371,15 @@ export class Failover implements AttemptOwner, OpenRequest {
   }
 
   /** Chooses this attempt as the one whose response goes to the caller, and aborts all other attempts. */
-  #commit(attempt: Attempt, result: TrialResult): void {
+  #commit(attempt: Attempt, status: number): void {
     this.#stopHedging?.();
     for (const other of this.#attempts) {
       if (other !== attempt)
         this.#abandon(other, 'unknown', new Error('Another instance has answered.'));
     }
-    attempt.trial?.end(result);
+    reportStatus(attempt.trial, status);
+    if (this.#call !== undefined && status < 300)
+      this.#call.source = { instance: attempt.instance, origin: String(this.#options.origin) };
     this.#client.router.ejections.delete(attempt.instance);
     this.#answered = attempt;
     this.control.attempt = attempt.controller;

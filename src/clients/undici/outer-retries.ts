@@ -7,6 +7,9 @@ import type { Dispatcher } from 'undici';
 
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { addressOf } from '../address-of.ts';
+import type { Chooser } from '../chooser.ts';
+import { headerOf } from './request-headers.ts';
 
 type Dispatch = Dispatcher['dispatch'];
 type Options = Dispatcher.DispatchOptions;
@@ -14,6 +17,8 @@ type Options = Dispatcher.DispatchOptions;
 /** The earlier attempts of a call that undici may retry. */
 export interface RetriedCall {
   readonly asked: ServiceInstance[];
+  /** The instance whose response has begun. A retry asks for the rest of that response. */
+  source?: { readonly instance: ServiceInstance; readonly origin: string };
   /** How the latest attempt ended: with an error or a status. `undefined` until an attempt has ended. */
   last: { readonly error: Error | undefined; readonly status: number | undefined } | undefined;
 }
@@ -41,6 +46,42 @@ export function retriedCallOf(options: Options): RetriedCall | undefined {
 /** Whether the next request of the call is a retry. After a redirect, it is not. */
 export function isRetry({ last }: RetriedCall): boolean {
   return last !== undefined && (last.error !== undefined || (last.status ?? 0) >= 400);
+}
+
+/**
+ * Whether the request resumes a download that no other instance may finish, because its file may differ. With a strong
+ * ETag, undici sends `If-Match`, and refuses the rest of another file itself.
+ */
+export function isPinned(call: RetriedCall | undefined, options: Options): boolean {
+  return (
+    sourceOf(call, options) !== undefined &&
+    headerOf(options.headers, 'if-match')?.startsWith('"') !== true
+  );
+}
+
+/** @throws FolkmootError `ERR_INSTANCE_LOST` if the call is pinned to an instance that is gone. */
+export function instanceForCall(
+  call: RetriedCall,
+  options: Options,
+  chooser: Chooser,
+  key: string | undefined,
+): ServiceInstance | undefined {
+  const { asked, last } = call;
+  const source = sourceOf(call, options);
+  if (source === undefined) return isRetry(call) ? chooser.again(asked, key) : chooser.first(key);
+  const mayMove = !isPinned(call, options);
+  const wasSending = (last?.status ?? Infinity) < 400;
+  if ((wasSending || !mayMove) && chooser.lists(source)) return source;
+  if (mayMove) return chooser.again(asked, key);
+  const { service, id, node } = source;
+  const message = `A download from the instance ${id} of ${service} cannot be resumed, because that instance is gone. Start it again.`;
+  const details = { service, id, node, address: addressOf(source) };
+  throw new FolkmootError('ERR_INSTANCE_LOST', message, details, { cause: last?.error });
+}
+
+/** With redirects, the requests of one call can go to several services. */
+function sourceOf(call: RetriedCall | undefined, { origin }: Options): ServiceInstance | undefined {
+  return call?.source?.origin === String(origin) ? call.source.instance : undefined;
 }
 
 /** Undici does not retry an error with this code, so the caller gets it at once. */

@@ -1,35 +1,29 @@
-/** A faster `pick`, for clients that call it on every request. Caches the parsed options and matching instances. */
+/** A faster look-up, for clients that need one on every request. Caches the parsed options and matching instances. */
 
 import type { ResolveOptions, ServiceInstance, ServiceMeta } from '../api.ts';
 import { ranked } from './ranking.ts';
 import type { ReadTarget } from './reader.ts';
 import { resolveRequest, withMinHealthy } from './resolve-request.ts';
 import type { ResolveRequest } from './resolve-request.ts';
-import { orderContext } from './resolve.ts';
 import type { ResolveTools } from './resolve.ts';
-import { firstInOrder, inOrder } from './strategies.ts';
 
-/** A reusable `pick`. The query needs no disposal, because it holds no subscription. Each call reads current data. */
+/** A reusable look-up. The query needs no disposal, because it holds no subscription. Each call reads current data. */
 export class PreparedQuery {
+  /** The zone of the registry, which the strategy `zone-first` prefers. */
+  readonly ownZone: string;
   readonly #target: ReadTarget<ServiceMeta>;
   readonly #request: ResolveRequest;
-  readonly #tools: ResolveTools;
   /** The service's instances at the last read. `#instances` and `#best` are computed from this array. */
   #listed: readonly ServiceInstance[] = [];
   #instances: readonly ServiceInstance[] = [];
   /** The matching instances with the best health. The strategy chooses among these. */
   #best: readonly ServiceInstance[] | undefined;
 
-  /** For the strategy `random`: the instances that have not yet been picked in this round, in random order. */
-  #round: ServiceInstance[] = [];
-  /** For the strategy `round-robin`: the number of earlier picks. */
-  #turns = 0;
-
   /** @throws FolkmootError `ERR_OPTION`. */
   constructor(target: ReadTarget<ServiceMeta>, options: ResolveOptions, tools: ResolveTools) {
     this.#target = target;
     this.#request = resolveRequest(withMinHealthy(options, target.minHealthy));
-    this.#tools = tools;
+    this.ownZone = tools.zone;
   }
 
   /** Whether the service has an instance, in any state. */
@@ -54,22 +48,6 @@ export class PreparedQuery {
     return this.#target.read();
   }
 
-  /**
-   * Picks an instance. The strategy `random` picks every instance once, in random order, before it starts a new round.
-   * With independent random picks, a request would often go to an instance that is still handling an earlier request.
-   * The client would then need a second connection to that instance.
-   */
-  pick(): ServiceInstance | undefined {
-    this.#refresh();
-    if (this.#round.length > 0 || this.#best === undefined) return this.#round.pop();
-    const { strategy } = this.#request;
-    if (strategy === 'round-robin') return this.#best[this.#turns++ % this.#best.length];
-    const context = orderContext(this.#target.service, this.#request, this.#tools);
-    if (strategy !== 'random') return firstInOrder(strategy, this.#best, context);
-    this.#round = [...inOrder(strategy, this.#best, context)];
-    return this.#round.pop();
-  }
-
   #refresh(): void {
     const listed = this.#target.read();
     if (listed === this.#listed) return;
@@ -79,6 +57,5 @@ export class PreparedQuery {
     this.#listed = listed;
     this.#instances = new Array<ServiceInstance>().concat(...levels);
     this.#best = levels[0];
-    this.#round = [];
   }
 }

@@ -1,7 +1,7 @@
 /** In every combination of the options that choose an instance, each option keeps its promise. */
 
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { errorsOf, percent, play, shareOf } from '../../unit/clients/fleet.ts';
@@ -14,6 +14,12 @@ const strategies = [
   'zone-first',
   'rendezvous',
 ] as const;
+
+// `rendezvous` warns, because the simulated callers pass their keys without the option.
+beforeEach(() => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  return () => warn.mockRestore();
+});
 
 const stories = fc.record({
   options: fc.record(
@@ -57,7 +63,7 @@ it('with any options, calls avoid failing instances, stay in their zone, and rea
         const all = await play(scene, options);
         const calls = all.filter(({ at }) => at > 2_000);
         const { strategy = 'load-aware', outlierDetection = false, preferZone } = options;
-        const isAware = !isKeyed && (strategy === 'load-aware' || strategy === 'rendezvous');
+        const isAware = !isKeyed && ['load-aware', 'rendezvous', 'zone-first'].includes(strategy);
         const isZoned = preferZone === 'a';
 
         const isProtected = isAware || (outlierDetection && (isZoned || failingCount === 1));
@@ -72,12 +78,49 @@ it('with any options, calls avoid failing instances, stay in their zone, and rea
           'a draining instance got calls': shareOf(all, count) > 0,
           'calls kept failing': isProtected && failing !== 'all' && errorsOf(calls) >= 2,
           'calls left a healthy zone': isZoned && failing === 'none' && inOwnZone < staying - 12,
-          'a key had two owners': isKeyed && !isMoved && owners.size !== 50,
+          'a key had two owners':
+            isKeyed && !(outlierDetection && failing !== 'none') && owners.size !== 50,
           'an instance was shunned': !isKeyed && !isMoved && isAlike && leastShare < 45 / count,
         };
         expect(Object.entries(faults).filter(([, isFound]) => isFound)).toEqual([]);
       },
     ),
     { numRuns: 80 },
+  );
+});
+
+it('with any options, equal instances get equal shares, also just after a fault of all has ended', async () => {
+  const faults = fc.constantFrom('none', 'closed', 'errors', 'slow');
+  await fc.assert(
+    fc.asyncProperty(stories, faults, async ({ options, inZone, outside, seed }, fault) => {
+      const zones = Array.from({ length: inZone + 1 + outside }, (_, at) =>
+        at <= inZone ? 'a' : 'b',
+      );
+      const has = (kind: string, now: number) => fault === kind && now > 1_000 && now < 2_000;
+      const all = await play(
+        {
+          seed,
+          seconds: 7,
+          instances: zones.map((zone) => ({ zone })),
+          isClosed: (_, now) => has('closed', now),
+          refuses: (_, now) => (has('errors', now) ? 503 : undefined),
+          takes: (_, cost, now) => (has('slow', now) ? 10 : 1) * cost,
+        },
+        {
+          ...options,
+          outlierDetection: options.outlierDetection === true && {
+            baseEjectionTimeMs: 1_000,
+            maxEjectionTimeMs: 1_000,
+          },
+        },
+      );
+      const calls = all.filter(({ at }) => at > (options.outlierDetection ? 3_000 : 2_200));
+      const pools = options.preferZone === 'a' ? ['a', 'b'] : ['ab'];
+      for (const pool of pools) {
+        const shares = zones.flatMap((zone, at) => (pool.includes(zone) ? shareOf(calls, at) : []));
+        expect(Math.max(...shares) - Math.min(...shares)).toBeLessThan(fault === 'none' ? 2 : 10);
+      }
+    }),
+    { numRuns: 60 },
   );
 });

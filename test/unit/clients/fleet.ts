@@ -6,7 +6,7 @@ import type { Chooser } from '../../../src/clients/chooser.ts';
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { Router } from '../../../src/clients/router.ts';
-import { resultOfStatus } from '../../../src/clients/trial.ts';
+import { reportStatus } from '../../../src/clients/trial.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import type { Random } from '../../../src/model/random.ts';
 import type { ServiceRecord } from '../../../src/model/service.ts';
@@ -28,6 +28,8 @@ export interface Scene {
   readonly takes?: (instance: number, cost: number, now: number) => number;
   /** The status of an answer that comes at once, or `undefined` if the instance does the work. */
   readonly refuses?: (instance: number, now: number, random: Random) => number | undefined;
+  /** Whether the instance refuses the connection. The call then has the status 502. */
+  readonly isClosed?: (instance: number, now: number) => boolean;
   readonly workers?: (instance: number) => number;
   /** A request that finds this many in the queue gets 503. */
   readonly queueMax?: number;
@@ -74,7 +76,7 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
   let now = 0;
   const choosers = Array.from({ length: scene.clients ?? 1 }, () => {
     const router = new Router(registry, resolveClientOptions(options), () => now, chance);
-    return router.chooserOf('web.service.folkmoot') as Chooser;
+    return { router, chooser: router.chooserOf('web.service.folkmoot') as Chooser };
   });
   const events = new DeadlineQueue<() => void>();
   const after = (ms: number, run: () => void): void => events.arm(now + ms, run);
@@ -102,22 +104,26 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
   const send = (index: number): void => {
     if (now >= scene.seconds * 1_000) return;
     const [at, key] = [now, scene.keyOf?.(index)];
-    const chooser = choosers[Math.floor(arrivals() * choosers.length)] as Chooser;
+    const { router, chooser } = choosers[Math.floor(arrivals() * choosers.length)]!;
     const chosen = chooser.first(key);
     if (chosen === undefined) throw new Error(`No instance was chosen at ${now} ms.`);
-    const trial = chooser.balancer.begin(chosen, key !== undefined);
+    const trial = chooser.balancer.begin(chosen);
     const instance = chosen.port - 1;
     let isOver = false;
     const end = (status: number): void => {
       if (isOver) return;
       isOver = true;
       if (status === 504) trial?.end(scene.isAborted ? 'unknown' : 'unanswered');
-      else trial?.end(resultOfStatus(status));
+      else reportStatus(trial, status);
+      trial?.end('success');
+      if (status === 502) router.ejections.add(chosen);
+      else router.ejections.delete(chosen);
       calls.push({ at, instance, ms: now - at, status, key });
       if (scene.isOneAtATime)
         after(Math.max(0, at + 1_000 / perSecond - now), () => send(index + 1));
     };
-    serve(instance, scene.cost?.(costs, index) ?? 10 + 20 * costs(), end);
+    if (scene.isClosed?.(instance, now)) end(502);
+    else serve(instance, scene.cost?.(costs, index) ?? 10 + 20 * costs(), end);
     const { timeoutMs } = scene;
     if (timeoutMs !== undefined)
       after(typeof timeoutMs === 'number' ? timeoutMs : timeoutMs(costs), () => end(504));
@@ -152,3 +158,8 @@ export function latencyOf(calls: readonly Call[], percentile: number): number {
   const times = calls.filter(({ status }) => status === 200).map(({ ms }) => ms);
   return times.toSorted((a, b) => a - b)[Math.floor((times.length * percentile) / 100)] ?? NaN;
 }
+
+export const firstTakes = (factor: number) => (instance: number, cost: number) =>
+  instance === 0 ? cost * factor : cost;
+
+export const since = (calls: readonly Call[], ms: number) => calls.filter(({ at }) => at >= ms);

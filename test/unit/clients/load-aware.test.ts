@@ -1,18 +1,15 @@
-/** The default strategy in virtual time: it avoids a bad instance, and is never worse than taking turns. */
+/** The default strategy in virtual time: it avoids a bad instance, keeps shares equal, and overloads nobody. */
 
 import { describe, expect, it } from 'vitest';
 
 import type { Random } from '../../../src/model/random.ts';
-import { errorsOf, latencyOf, offer, play, shareOf } from './fleet.ts';
+import { errorsOf, firstTakes, latencyOf, offer, play, shareOf, since } from './fleet.ts';
 import type { Call, Scene } from './fleet.ts';
 
 const inTurns = { strategy: 'random' } as const;
 const equal = (count: number) => Array.from({ length: count }, () => ({}));
-const firstTakes = (factor: number) => (instance: number, cost: number) =>
-  instance === 0 ? cost * factor : cost;
 const firstAnswers = (status: number) => (instance: number) =>
   instance === 0 ? status : undefined;
-const since = (calls: readonly Call[], ms: number) => calls.filter(({ at }) => at >= ms);
 const canary = [{ weight: 2 }, { weight: 19 }, { weight: 19 }];
 const oneAtATime = { perSecond: 5, isOneAtATime: true };
 
@@ -227,9 +224,13 @@ describe('taking turns does no better', () => {
     expect(latencyOf(aware, 90)).toBeLessThan(1.15 * latencyOf(plain, 90));
   });
 
-  it.each([1, 10])(
+  // Each client finds the limit of the others by reaching it, so the margin grows with the clients.
+  it.each([
+    [1, 0.25],
+    [10, 0.75],
+  ])(
     'if the others would turn down the load of a distant instance (%i clients)',
-    async (clients) => {
+    async (clients, margin) => {
       const scene: Scene = {
         seconds: 200,
         perSecond: 96,
@@ -240,7 +241,9 @@ describe('taking turns does no better', () => {
         takes: (instance, cost, now) => (instance === 0 && now > 5_000 ? 500 : cost),
         queueMax: 8,
       };
-      expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)) + 0.25);
+      expect(errorsOf(await play(scene))).toBeLessThan(
+        errorsOf(await play(scene, inTurns)) + margin,
+      );
     },
   );
 

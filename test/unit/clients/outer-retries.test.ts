@@ -6,12 +6,28 @@ import { describe, expect, it } from 'vitest';
 
 import { registryInterceptor } from '../../../src/clients/undici/index.ts';
 import type { RegistryInterceptorOptions } from '../../../src/clients/undici/index.ts';
+import { errorCode } from '../../../src/model/error-message.ts';
 import type { FakeRegistry } from '../../support/fake-registry.ts';
 import { dispatcherOf, open, start, url } from './dispatchers.ts';
 import { registryOf } from './servers.ts';
 
 const retry = { minTimeout: 1, maxTimeout: 1 };
 const failing = (name: string) => start(name, (_, response) => response.writeHead(503).end());
+
+/** Sends the first half of its file and hangs up. Sends the second half if it is asked for a range. */
+const cutting = (name: string, etag: string, onCut?: () => void) =>
+  start(name, ({ headers }, response) => {
+    if (headers.range !== undefined) {
+      response.writeHead(206, { etag, 'content-range': 'bytes 1-1/2' }).end(name);
+      return;
+    }
+    response.writeHead(200, { etag, 'content-length': 2 }).write(name, () => {
+      response.destroy();
+      onCut?.();
+    });
+  });
+
+const download = async (dispatcher: Dispatcher) => (await request(url, { dispatcher })).body.text();
 
 type Compose = (registry: FakeRegistry, options: RegistryInterceptorOptions) => Dispatcher;
 
@@ -42,6 +58,28 @@ describe.each<[string, Compose]>([
     expect(await (await request(url, { dispatcher })).body.text()).toBe('c');
     expect(servers.map(({ requests }) => requests.length)).toEqual([1, 1, 1]);
   });
+
+  it.each(['W/', ''])('resumes a download at its instance (ETag %s"…")', async (weak) => {
+    const servers = [await cutting('a', `${weak}"a"`), await cutting('b', `${weak}"b"`)];
+    expect(await download(compose(registryOf(...servers), {}))).toBe('aa');
+  });
+
+  it.each([
+    { fate: 'dead', etag: 'W/"x"', outcome: 'ECONNREFUSED' },
+    { fate: 'replaced', etag: 'W/"x"', outcome: 'ERR_INSTANCE_LOST' },
+    { fate: 'dead', etag: '"x"', outcome: 'ab' },
+  ])(
+    'leaves a $fate instance only if the ETag $etag is strong',
+    async ({ fate, etag, outcome }) => {
+      const other = await cutting('b', etag);
+      const first = await cutting('a', etag, () => {
+        if (fate === 'dead') void first.kill();
+        else registry.set([{ ...first.instance, epoch: 9 }, other.instance]);
+      });
+      const registry = registryOf(first, other);
+      expect(await download(compose(registry, {})).catch(errorCode)).toBe(outcome);
+    },
+  );
 
   it('counts towards the retry budget', async () => {
     const servers = [await failing('a'), await failing('b')];

@@ -1,0 +1,240 @@
+/**
+ * Least-loaded round robin (Site Reliability Engineering, chapter 20). The instance whose turn it is passes the turn on
+ * to one that costs less. The cost is the number of open requests plus one, times a penalty for latency above the usual.
+ * An instance whose error rate is well above the usual is skipped. The others relieve a slow or failing instance only
+ * while they have room, and it gets a probe now and then. See docs/internals/adr/0020-least-loaded-round-robin.md.
+ */
+
+import { randomInteger } from '../model/random.ts';
+import type { Random } from '../model/random.ts';
+import type { InstanceRecord } from './instance-records.ts';
+import { latencyGain, logOf, never, rateGain } from './load.ts';
+import type { Load, Moment } from './load.ts';
+import { isFailure } from './trial.ts';
+import type { Trial, TrialResult } from './trial.ts';
+
+/** A turn is compared with this many instances, so that a choice costs the same in a fleet of any size. */
+const comparedMax = 8;
+/** The usual value is this quantile of the instances. It lies below the median, because most instances can be bad. */
+const usualQuantile = 0.3;
+/** A few instances that answer prove that errors are avoidable. */
+const errorQuantile = 0.1;
+/** Latencies count as equal within this logarithm, plus this many standard errors. */
+const tolerance = 0.1;
+const standardErrors = 1.5;
+/** The penalty is this power of the ratio to the usual latency. From `slowPenalty` on, an instance is called slow. */
+const penaltyPower = 3;
+const slowPenalty = 3;
+/** An instance is failing if its error rate is this far above twice the usual: after four errors, if others have none. */
+const errorMargin = 0.1;
+/** A request is long after this multiple of the usual latency. */
+const longFactor = 8;
+/** An avoided instance gets a probe after this time and this many calls. */
+const probeMs = 5_000;
+const probeCalls = 160;
+/** Maximum number of turns that an instance can owe or be owed. */
+const leadMax = 64;
+
+export class LeastLoaded {
+  readonly #now: () => number;
+  readonly #random: Random;
+  #records: readonly InstanceRecord[] = [];
+  #choicesLeft = 0;
+  #usualLatency = Infinity;
+  #longMs = Infinity;
+  /** The mean squared difference between two successive latencies of one instance. */
+  #variance = tolerance;
+  #errorRateMax = errorMargin;
+  /** Whether the instances that do not fail can take more requests. */
+  #hasRoom = true;
+
+  constructor(now: () => number, random: Random) {
+    this.#now = now;
+    this.#random = random;
+  }
+
+  set(records: readonly InstanceRecord[]): void {
+    this.#records = records;
+    this.#choicesLeft = 0;
+  }
+
+  /** Called before each choice. Finds the usual values once per round. */
+  advance(now: number): void {
+    this.#choicesLeft -= 1;
+    if (this.#choicesLeft > 0) return;
+    const all = this.#records;
+    this.#choicesLeft = all.length;
+    const isKnown = (one: InstanceRecord): boolean => this.#isRecent(one, one.load.lastSent, now);
+    const timed = all.filter((one) => one.load.hasLatency && isKnown(one));
+    this.#usualLatency = usual(timed, ({ load }) => load.latency);
+    this.#longMs = longFactor * Math.exp(this.#usualLatency);
+    // If the latest requests of all have failed, the fault is shared, although the averages may not show that yet.
+    const errorsOf = (one: InstanceRecord): number =>
+      isKnown(one) ? Math.max(one.load.errorRate, Number(one.load.last === 'error')) : 0;
+    this.#errorRateMax = errorMargin + 2 * usual(all, errorsOf, errorQuantile);
+    const sound = all.filter((one) => !isKnown(one) || one.load.errorRate <= this.#errorRateMax);
+    const isFull = (one: InstanceRecord): boolean =>
+      isKnown(one) && (one.load.hasBacklog || !one.load.hasRoom(now));
+    this.#hasRoom = usual(sound, (one) => Number(isFull(one))) === 0;
+  }
+
+  /** Returns the instance that takes the turn of `due`, or `undefined` if the turn is left out. */
+  choose(
+    due: InstanceRecord,
+    pool: readonly InstanceRecord[],
+    isFine: (record: InstanceRecord) => boolean,
+    now: number,
+  ): InstanceRecord | undefined {
+    if (this.#needsProbe(due, now) && reservedOf(due) === 0) return reserve(due);
+    const needsRoom = due.load.drops > 0 || this.#penaltyOf(due.load) > 1;
+    let best = due;
+    let bestCost = this.#costOf(due, due.weight, now);
+    let isLighterCheaper = false;
+    const first = randomInteger(this.#random, pool.length);
+    for (let step = 0; step < Math.min(pool.length, comparedMax); step += 1) {
+      const other = pool[(first + step) % pool.length] as InstanceRecord;
+      const { load } = other;
+      const cost = load.last === 'success' ? this.#costOf(other, due.weight, now) : Infinity;
+      // At equal cost, turns go back to those who passed them on, which keeps the shares equal.
+      const isBetter = cost === bestCost ? load.lead < best.load.lead - 1 : cost < bestCost;
+      if (!isBetter || (needsRoom && !load.hasRoom(now)) || !isFine(other)) continue;
+      // A canary gets no more than its weight.
+      if (other.weight < due.weight && load.lead >= 0) isLighterCheaper = true;
+      else [best, bestCost] = [other, cost];
+    }
+    if (best === due) return isLighterCheaper && this.isSlow(due, now) ? undefined : reserve(due);
+    if (!this.isSlow(due, now)) {
+      due.load.lead = Math.max(due.load.lead - 1, -leadMax);
+      best.load.lead = Math.min(best.load.lead + 1, leadMax);
+    }
+    return reserve(best);
+  }
+
+  isFailing(record: InstanceRecord, now: number): boolean {
+    const { errorRate, lastFailed } = record.load;
+    return (
+      errorRate > this.#errorRateMax && this.#hasRoom && this.#isRecent(record, lastFailed, now)
+    );
+  }
+
+  /** Whether the instance answers much later than usual, or has left three requests in a row unanswered for long. */
+  isSlow(record: InstanceRecord, now: number): boolean {
+    const { load } = record;
+    const isHanging = (this.#openOf(load, now)[2]?.at ?? now) < now - this.#longMs;
+    const isLate = isHanging || this.#penaltyOf(load) > slowPenalty;
+    return isLate && this.#isRecent(record, load.lastSent, now);
+  }
+
+  begin(record: InstanceRecord): Trial {
+    const { load, service } = record;
+    const sent = { at: this.#now(), call: (service.calls += 1) };
+    const isProbe = this.#needsProbe(record, sent.at);
+    let isOver = false;
+    load.lastSent = sent;
+    load.usualThen = this.#usualLatency;
+    load.open.push(sent);
+    return {
+      answered: () => {
+        load.answeredUpTo = Math.max(load.answeredUpTo, sent.at);
+      },
+      end: (result) => {
+        if (!isOver) this.#end(record, sent, result, isProbe);
+        isOver = true;
+      },
+    };
+  }
+
+  #end(
+    { load, service }: InstanceRecord,
+    sent: Moment,
+    result: TrialResult,
+    isProbe: boolean,
+  ): void {
+    const now = this.#now();
+    const latency = logOf(now - sent.at);
+    const position = load.open.indexOf(sent);
+    if (position !== -1) load.open.splice(position, 1);
+    // A quick error must not make the instance look fast.
+    if (result === 'success' || latency > (load.samples > 0 ? load.latency : this.#usualLatency)) {
+      if (load.samples > 0)
+        this.#variance += ((latency - load.latest) ** 2 - this.#variance) * rateGain;
+      load.addLatency(latency, isProbe);
+    }
+    // Many callers cancel a request with a timer of their own, so only the wait shows that it is a timeout.
+    const isTimeout =
+      (result === 'unanswered' || result === 'unknown') &&
+      load.answeredUpTo < sent.at &&
+      latency > this.#usualLatency - tolerance;
+    if (result === 'success' || result === 'rejected') load.completed(sent, now);
+    else if (isTimeout) load.timedOut(sent, now);
+    else if (result === 'shed' || result === 'unavailable')
+      load.dropped(now, result === 'unavailable');
+    const isError = isTimeout || isFailure(result) || result === 'shed';
+    if (!isError && result === 'unknown') return;
+    load.last = isError ? 'error' : result;
+    load.errorRate += (Number(isError) - load.errorRate) * rateGain;
+    // An error that all shared must not count later, against the instances that are last to recover.
+    if (load.errorRate <= this.#errorRateMax) load.lastFailed = never;
+    else if (isError) load.lastFailed = { at: now, call: service.calls };
+  }
+
+  /** The cost of a turn that belongs to an instance of this `weight`. */
+  #costOf(record: InstanceRecord, weight: number, now: number): number {
+    const requests = this.#openOf(record.load, now);
+    // One long request may be a long poll. Only a further request can show that.
+    const isLong = requests.length > 0 && (requests[0] as Moment).at < now - this.#longMs;
+    const open = requests.length - Number(isLong) + reservedOf(record);
+    return ((open * weight) / record.weight + 1) * this.#penaltyOf(record.load);
+  }
+
+  /** A long request is no load once the instance has begun to answer it, or a later one. It is a stream or a long poll. */
+  #openOf({ open, answeredUpTo }: Load, now: number): readonly Moment[] {
+    const until = Math.min(answeredUpTo, now - this.#longMs);
+    while (open.length > 0 && (open[0] as Moment).at <= until) open.shift();
+    return open;
+  }
+
+  #penaltyOf({ hasLatency, latency, samples }: Load): number {
+    const excess = latency - this.#usualLatency - tolerance;
+    if (!hasLatency || excess <= 0) return 1;
+    const error = Math.sqrt(this.#variance / Math.min(samples, 2 / latencyGain));
+    return Math.max(1, Math.exp(penaltyPower * (excess - standardErrors * error)));
+  }
+
+  /** If the others have become clearly faster, the cause was shared, and may have ended for this instance too. */
+  #needsProbe(record: InstanceRecord, now: number): boolean {
+    const { lastSent, usualThen } = record.load;
+    const hasEased = usualThen < Infinity && usualThen - this.#usualLatency > 3 * tolerance;
+    return hasEased || !this.#isRecent(record, lastSent, now);
+  }
+
+  /** In a large fleet, the wait for a probe lasts a few rounds. Otherwise every turn would be one. */
+  #isRecent({ service }: InstanceRecord, { at, call }: Moment, now: number): boolean {
+    return (
+      now - at < probeMs || service.calls - call < Math.max(probeCalls, 4 * this.#records.length)
+    );
+  }
+}
+
+/** `node:http` and gRPC choose for a whole burst of requests before the first begins. Until then, the choices are load. */
+function reserve(record: InstanceRecord): InstanceRecord {
+  record.load.reserved = reservedOf(record) + 1;
+  record.load.reservedAt = record.service.calls;
+  return record;
+}
+
+function reservedOf({ load, service }: InstanceRecord): number {
+  return load.reservedAt === service.calls ? load.reserved : 0;
+}
+
+/** The quantile is by weight, so that a small canary does not set the standard. It is `Infinity` without records. */
+function usual(
+  records: readonly InstanceRecord[],
+  valueOf: (record: InstanceRecord) => number,
+  quantile = usualQuantile,
+): number {
+  let left = quantile * records.reduce((sum, { weight }) => sum + weight, 0);
+  const values = records.map((record) => ({ value: valueOf(record), weight: record.weight }));
+  values.sort((a, b) => a.value - b.value);
+  return values.find(({ weight }) => (left -= weight) <= 0)?.value ?? Infinity;
+}

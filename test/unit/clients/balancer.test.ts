@@ -1,0 +1,144 @@
+/** The choice of an instance, step by step, by counts. */
+
+import { expect, it, onTestFinished, vi } from 'vitest';
+
+import type { Chooser } from '../../../src/clients/chooser.ts';
+import { resolveClientOptions } from '../../../src/clients/client-options.ts';
+import type { ClientOptions } from '../../../src/clients/client-options.ts';
+import { Router } from '../../../src/clients/router.ts';
+import type { TrialResult } from '../../../src/clients/trial.ts';
+import { seededRandom } from '../../../src/model/random.ts';
+import type { ServiceInstance } from '../../../src/registry/api.ts';
+import { FakeNode } from '../registry/fake-node.ts';
+import { offer } from './fleet.ts';
+
+/** The registry's own zone is the empty one. */
+async function clientOf(options: ClientOptions = {}, zones = ['', '', '', '']) {
+  const node = new FakeNode();
+  const registry = await node.open();
+  onTestFinished(() => registry.close());
+  for (const [index, zone] of zones.entries()) offer(node, index, { zone });
+  const clock = { now: 0 };
+  const router = new Router(
+    registry,
+    resolveClientOptions(options),
+    () => clock.now,
+    seededRandom(1),
+  );
+  const chooser = router.chooserOf('web.service.folkmoot') as Chooser;
+  const at = (index: number) =>
+    registry.resolve('web').find(({ port }) => port === index + 1) as ServiceInstance;
+  /** Sends requests of 1 ms, one at a time, and counts them by instance. Without a result, a request stays open. */
+  const send = (
+    count: number,
+    resultOf: (index: number) => TrialResult | undefined = () => 'success',
+  ) => {
+    const counts = registry.resolve('web').map(() => 0);
+    for (let call = 0; call < count; call += 1) {
+      const instance = chooser.first() as ServiceInstance;
+      const trial = chooser.balancer.begin(instance);
+      const result = resultOf(instance.port - 1);
+      clock.now += 1;
+      if (result !== undefined) trial?.end(result);
+      counts[instance.port - 1]! += 1;
+    }
+    return counts;
+  };
+  return { node, registry, clock, router, chooser, at, send };
+}
+
+it('open streams are load at first, but do not starve their instance', async () => {
+  const { clock, chooser, at, send } = await clientOf();
+  send(40);
+  for (let stream = 0; stream < 20; stream += 1) chooser.balancer.begin(at(0))?.answered();
+  expect(send(8)[0]).toBe(0);
+  clock.now += 100;
+  expect(send(100)[0]).toBeGreaterThanOrEqual(25);
+});
+
+it('a long poll does not starve its instance', async () => {
+  const { clock, chooser, at, send } = await clientOf();
+  send(40);
+  chooser.balancer.begin(at(0));
+  clock.now += 100;
+  expect(send(100)[0]).toBe(25);
+});
+
+it('a burst that is chosen before any of it is sent does not all go to the idle instance', async () => {
+  const { chooser, at, send } = await clientOf();
+  send(40);
+  for (const index of [1, 2, 3]) chooser.balancer.begin(at(index));
+  const burst = Array.from({ length: 101 }, () => chooser.first());
+  expect(burst.filter((one) => one === at(0))).toHaveLength(26);
+});
+
+it('an instance that rejects requests at once takes over no turns', async () => {
+  const { send } = await clientOf();
+  send(40, (index) => (index === 0 ? 'rejected' : 'success'));
+  expect(send(40, (index) => (index === 0 ? 'rejected' : undefined))[0]).toBe(10);
+});
+
+it('an instance that hangs gets only probes, and is reported as slow', async () => {
+  const { registry, clock, at, send } = await clientOf();
+  const add = vi.spyOn(Reflect.get(registry, 'avoidances'), 'add');
+  send(40);
+  for (let probe = 0; probe < 3; probe += 1) {
+    expect(send(200, (index) => (index === 0 ? undefined : 'success'))[0]).toBe(
+      probe === 0 ? 2 : 1,
+    );
+    clock.now += 5_000;
+  }
+  expect(add).toHaveBeenLastCalledWith(at(0), 'slow');
+});
+
+it.each([
+  { refusing: [0], counts: [0, 40, 40, 40] },
+  { refusing: [0, 1, 2], counts: [30, 30, 30, 30] },
+  { refusing: [0, 1, 2, 3], counts: [30, 30, 30, 30] },
+])(
+  'a second after $refusing have refused, the shares are $counts',
+  async ({ refusing, counts }) => {
+    const { clock, router, at, send } = await clientOf();
+    send(4);
+    for (const index of refusing) router.ejections.add(at(index));
+    router.ejections.delete(at(3));
+    clock.now += 1_000;
+    expect(send(120)).toEqual(counts);
+  },
+);
+
+it('a key returns to its owner a second after a refused connection', async () => {
+  const { clock, router, chooser } = await clientOf();
+  const owner = chooser.first('key') as ServiceInstance;
+  router.ejections.add(owner);
+  expect(chooser.first('key')).not.toBe(owner);
+  clock.now += 1_000;
+  expect(chooser.first('key')).toBe(owner);
+});
+
+it('zone-first skips a failing instance, and leaves the zone only if all fail there', async () => {
+  const { send } = await clientOf({ strategy: 'zone-first' }, ['', '', 'b', 'b']);
+  expect(send(40, (index) => (index < 1 ? 'failure' : 'success'))).toEqual([4, 36, 0, 0]);
+  expect(send(44, (index) => (index < 2 ? 'failure' : 'success'))).toEqual([0, 4, 20, 20]);
+});
+
+it('a failing zone is left although it has most of the instances', async () => {
+  const { send } = await clientOf({ preferZone: 'a' }, ['a', 'a', 'a', 'a', 'b']);
+  expect(send(100, (index) => (index < 4 ? 'failure' : 'success'))).toEqual([4, 4, 4, 4, 84]);
+});
+
+it('zone-first moves no key into the zone', async () => {
+  const { registry, chooser } = await clientOf({ strategy: 'zone-first' }, ['', 'b', 'b']);
+  for (const key of 'abcdefgh') expect(chooser.first(key)).toBe(registry.pick('web', { key }));
+});
+
+it('a slow start counts from the arrival of an instance, also while the client is idle', async () => {
+  const { node, clock, send } = await clientOf({ slowStart: true }, ['']);
+  send(1);
+  offer(node, 1);
+  clock.now += 60_000;
+  offer(node, 2);
+  const [old = 0, warm = 0, cold] = send(200);
+  expect(Math.abs(warm - old)).toBeLessThan(2);
+  expect(cold).toBeLessThan(20);
+});
