@@ -18,7 +18,7 @@ import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ensureBuilt, ensurePackages } from './packages.mjs';
-import { root, show } from './run.mjs';
+import { capture, root, show } from './run.mjs';
 
 const isAll = process.argv.includes('--all');
 const isLong = isAll || process.argv.includes('--long');
@@ -32,18 +32,18 @@ const tracks = [
   // No unit test is long.
   { names: [...(isLong && !isAll ? [] : ['unit']), 'integration'], isShownAtEnd: false },
   { names: ['interop'], isShownAtEnd: true },
-  // A release's tests start many processes at once, and cannot be changed. So they wait for the others with deadlines.
-  { names: isLong ? ['released'] : [], after: ['integration', 'interop'], isShownAtEnd: false },
-  // The long simulations fill both cores for minutes, which even at a low priority delays real nodes.
+  { names: isLong ? ['released'] : [], after: ['integration'], isShownAtEnd: false },
+  // `integration` fills both cores. After it, the long simulations take the time in which the others wait.
   {
     names: ['property', 'sim', ...(isLong ? ['released-sim'] : [])],
-    after: isLong ? ['integration', 'interop', 'released'] : [],
-    isShownAtEnd: !isLong,
+    after: isLong ? ['integration'] : [],
+    isShownAtEnd: !isAll,
   },
 ];
 const projects = tracks.flatMap(({ names }) => names);
 /** What has no deadlines must not make those late that have, and takes the time that these leave. */
-const niceness = { sim: 5, property: 5, 'released-sim': 5 };
+const low = isLong ? 10 : 5;
+const niceness = { sim: low, property: low, 'released-sim': low };
 /** The projects of `test/released/vitest.config.ts` that these names stand for. */
 const released = { released: 'integration-*', 'released-sim': 'sim-*' };
 /** Ends tests that hang. */
@@ -118,12 +118,14 @@ async function runProject(name, how) {
   // The titles of the properties are the list of what Folkmoot guarantees.
   const shown = name === 'property' && isAll ? 'tree' : 'default';
   const args = [...selection, `--reporter=${shown}`, `--reporter=${reporter}`];
+  // These tests mostly wait, so two cores carry a third file.
+  if (name === 'interop' && isLong) args.push('--maxWorkers=3');
   const ok = await runVitest(args, { ...how, nice: niceness[name], report, log });
   const seconds = Math.round((Date.now() - startedAt) / 1_000);
   return { name, seconds, ...readReport(name, report, ok) };
 }
 
-/** In a process group of its own: a test that never yields could be ended in no other way. */
+/** Vitest stays in this session, because Linux may apply priorities only within a session. */
 async function runVitest(args, { nice, isShownAtEnd, report, log }) {
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
   const child = spawn(process.execPath, [vitest, 'run', ...args], {
@@ -141,10 +143,9 @@ async function runVitest(args, { nice, isShownAtEnd, report, log }) {
       FOLKMOOT_TEST_REPORT: report,
     },
     stdio: ['ignore', isShownAtEnd ? 'pipe' : 'inherit', 'pipe'],
-    detached: true,
   });
   // Before it starts processes of its own, which inherit it.
-  if (nice !== undefined) lowerPriority(child.pid, nice);
+  if (nice !== undefined) setPriority(child.pid, nice);
   const output = [];
   child.stdout?.on('data', (chunk) => output.push(chunk));
   createInterface({ input: child.stderr }).on('line', (text) => {
@@ -156,7 +157,7 @@ async function runVitest(args, { nice, isShownAtEnd, report, log }) {
   const end = (why) => {
     if (child.exitCode !== null || child.signalCode !== null) return;
     console.error(why);
-    process.kill(-child.pid, 'SIGKILL');
+    killTree(child.pid);
   };
   const timer = setTimeout(end, projectTimeoutMs, 'Ended: the project took too long.');
   running.add(end);
@@ -167,13 +168,19 @@ async function runVitest(args, { nice, isShownAtEnd, report, log }) {
   return code === 0;
 }
 
-/** Linux may share the processors between sessions first, and a detached process is a session of its own. */
-function lowerPriority(pid, nice) {
-  setPriority(pid, nice);
-  try {
-    writeFileSync(`/proc/${pid}/autogroup`, String(nice));
-  } catch {
-    // This system has no such groups.
+/** Kills a process and its descendants. A test that never yields could be ended in no other way. */
+function killTree(pid) {
+  const rows = [
+    ...capture('ps', ['-A', '-o', 'pid=', '-o', 'ppid=']).stdout.matchAll(/(\d+) +(\d+)/g),
+  ];
+  const tree = new Set([pid]);
+  for (const one of tree) {
+    for (const [, child, parent] of rows) if (Number(parent) === one) tree.add(Number(child));
+    try {
+      process.kill(one, 'SIGKILL');
+    } catch {
+      // It has ended already.
+    }
   }
 }
 

@@ -41,11 +41,11 @@ const allowed = {
 
 /** These files test the release's own repository, and not the package. */
 const aboutTheRepository =
-  /(?:package\/dockerfile|package\/install|node\/start-command)\.test\.ts$/;
+  /(?:package\/dockerfile|package\/install|package\/set-up|node\/start-command)\.test\.ts$/;
 
-/** These files describe the test machine. A change to them changes no test. */
+/** These files describe the test machine, or start processes on it. A change to them changes no test. */
 const aboutTheMachine =
-  /^(?:package(?:-lock)?\.json|test\/support\/(?:peer-records|host|ports)\.ts)$/;
+  /^(?:package(?:-lock)?\.json|test\/support\/(?:peer-records|host|ports|child)\.ts)$/;
 
 /** Returns a folder with the release's files, and with the current package in the place of its own. */
 export function checkOut(commit: string): string {

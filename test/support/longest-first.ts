@@ -13,6 +13,8 @@ const longest = [
   'sim/faults',
   'sim/process-death',
   'property/catalogue/replication',
+  'integration/metrics/alerts',
+  'integration/package/install',
   'integration/node/sharing',
   'integration/registry/distributed-log',
   'integration/registry/churn',
