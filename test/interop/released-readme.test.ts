@@ -1,0 +1,71 @@
+/** The README's programs run from the packed archive, in one cluster with those of the last two releases. */
+// @module-tag long
+
+import { execFile } from 'node:child_process';
+import { cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, it } from 'vitest';
+
+import { place } from '../integration/checks/script-place.ts';
+import { Child } from '../support/child.ts';
+import { Crew } from '../support/crew.ts';
+import { releases } from '../support/peer-records.ts';
+import { freePort } from '../support/ports.ts';
+import { present, releaseOf } from '../support/releases.ts';
+import { waitFor } from '../support/wait-for.ts';
+
+const run = promisify(execFile);
+const earlier = releases.slice(-2).map((id) => releaseOf(id));
+
+it.runIf(earlier.every(({ isReady }) => isReady))(
+  'the programs of three versions find and call each other',
+  async () => {
+    await using folder = await place();
+    await using crew = new Crew();
+    await symlink(join(present, 'node_modules'), join(folder.path, 'node_modules'));
+    const packed = await unpacked(folder.path);
+    const roots = [packed];
+    for (const { root, commit } of earlier)
+      roots.push(await copied(root, join(folder.path, commit)));
+
+    const ports: string[] = [];
+    const start = async (root: string, block: number): Promise<Child> => {
+      const readme = await readFile(join(root, 'README.md'), 'utf8');
+      // In the package's own folder, a program finds the package by its name.
+      const file = join(root, `${block}.mjs`);
+      await writeFile(file, [...readme.matchAll(/^```js\n(.*?)^```$/gms)][block]?.[1] ?? '');
+      ports.unshift(String(await freePort('127.0.0.1')));
+      return crew.add(new Child({ command: process.execPath, args: [file, ...ports] }));
+    };
+    const prints = (child: Child, lines: readonly string[]) =>
+      waitFor(() => (expect(child.lines).toEqual(expect.arrayContaining([...lines])), true), {
+        deadlineMs: 90_000,
+      });
+
+    const webs: Child[] = [];
+    for (const root of roots) webs.push(await start(root, 1));
+    const all = (text: string) => ports.slice(-roots.length).map((port) => `${text} web-${port}`);
+    for (const web of webs) await prints(web, all('hello from'));
+    const hello = await start(packed, 0);
+    await prints(hello, all('member-join'));
+    for (const web of webs) web.signal('SIGINT');
+    await prints(hello, all('member-leave'));
+  },
+);
+
+async function copied(root: string, to: string): Promise<string> {
+  await mkdir(to);
+  for (const name of ['dist', 'package.json', 'README.md'])
+    await cp(join(root, name), join(to, name), { recursive: true });
+  return to;
+}
+
+/** Packs a copy without scripts, because npm would run `prepare`, which builds while other tests use the build. */
+async function unpacked(folder: string): Promise<string> {
+  const cwd = await copied(present, join(folder, 'source'));
+  await run('npm', ['pkg', 'delete', 'scripts'], { cwd });
+  const { stdout } = await run('npm', ['pack', '--silent', '--no-update-notifier'], { cwd });
+  await run('tar', ['-xzf', stdout.trim(), '-C', folder], { cwd });
+  return join(folder, 'package');
+}
