@@ -1,128 +1,17 @@
-/** Go agents and nodes of ours find out together how far they are from each other. */
+/** Serf and Folkmoot read each other's coordinates. `property/coordinates` tests the accuracy, in virtual time. */
 // @module-tag long
 
 import { expect, it } from 'vitest';
-import { rttMs } from '../../src/coordinates/proximity.ts';
-import type { CoordinateView } from '../../src/coordinates/proximity.ts';
-import { Engine } from '../../src/core/engine.ts';
 import { profiles } from '../../src/node/options/profiles.ts';
-import { codec } from '../../src/wire/codec.ts';
-import { startInline } from '../../src/workers/inline-host.ts';
-import type { Runtime } from '../../src/workers/runtime.ts';
-import { runtimeOptions } from '../integration/support/runtime-options.ts';
-import { RuntimeRecorder } from '../integration/support/runtime-recorder.ts';
-import { startGoAgent } from '../support/go-agent.ts';
-import type { GoAgent } from '../support/go-agent.ts';
 import { describeWithPeers } from '../support/peers.ts';
-import { freePort } from '../support/ports.ts';
-import { openRelay } from '../support/relay.ts';
-import { waitFor } from '../support/wait-for.ts';
+import { learnDistances } from './distances.ts';
 
-/** Both of ours stand behind a relay, so the way between them leads through both. */
-const ways = [
-  { a: 'go', b: 'our-1', rttMsMin: 40 },
-  { a: 'go', b: 'our-2', rttMsMin: 80 },
-  { a: 'our-1', b: 'our-2', rttMsMin: 120 },
-] as const;
-const errorMax = 0.2;
-
-/** Round trips of which the median is taken for the truth. */
-const samplesMax = 15;
-
-describeWithPeers('a Go agent and two nodes of ours, of different distance', (peer) => {
-  it('agree with the truth on every round trip, each by its own coordinates', async () => {
-    await using go = await startGoAgent({ peer, name: 'go', profile: 'local' });
-    await using our1 = await startDistant('our-1', 40);
-    await using our2 = await startDistant('our-2', 80);
-    for (const { runtime } of [our1, our2]) {
-      const target = { ip: '127.0.0.1', port: go.port };
-      await runtime.command({ kind: 'join', targets: [target], ignoreOld: false });
-    }
-    const nodes = { 'our-1': our1, 'our-2': our2 };
-    await waitFor(
-      async () => {
-        const truths = await Promise.all(
-          ways.map(async ({ a, b, rttMsMin }) => {
-            const rtt = await nodes[b].measure(a);
-            expect(rtt).toBeGreaterThanOrEqual(rttMsMin - 1);
-            return { a, b, rtt };
-          }),
-        );
-        for (const { a, b, rtt } of truths) {
-          expectNear(await goEstimate(go, a, b), rtt, `${a}, ${b} by go`);
-          expectNear(rttMs(our1.coordinates, a, b), rtt, `${a}, ${b} by our-1`);
-          expectNear(rttMs(our2.coordinates, a, b), rtt, `${a}, ${b} by our-2`);
-        }
-        return true;
-      },
-      { describe: 'all estimates are right', deadlineMs: 150_000, everyMs: 1_000 },
-    );
-    expect(await our1.runtime.stats()).toMatchObject({ coordinateResets: 0 });
-    expect(await go.serf('info')).toMatch(/coordinate_resets = 0/);
+describeWithPeers('a Serf agent and two Folkmoot nodes', (peer) => {
+  it('each learn the delay of every round trip', async () => {
+    // A busy machine only lengthens a round trip, and one that outlasts its probe is not used.
+    await learnDistances(peer, (estimate, { rttMsMin }, what) => {
+      expect(estimate, what).toBeGreaterThan(0.8 * rttMsMin);
+      expect(estimate, what).toBeLessThan(profiles.lan.probeIntervalMs);
+    });
   });
 });
-
-function expectNear(estimate: number | undefined, rtt: number, what: string): void {
-  expect(Math.abs((estimate ?? NaN) - rtt) / rtt, what).toBeLessThan(errorMax);
-}
-
-/** As the Go agent's own command tells it. */
-async function goEstimate(go: GoAgent, a: string, b: string): Promise<number> {
-  const said = await go.serf('rtt', a, b);
-  return Number(/rtt: (?<ms>[\d.]+) ms/.exec(said)?.groups?.['ms'] ?? NaN);
-}
-
-/** A node of ours that every packet takes `delayMs` to. */
-async function startDistant(name: string, delayMs: number): Promise<DistantNode> {
-  const port = await freePort('127.0.0.1');
-  const relay = await openRelay({ packet: () => [delayMs] });
-  relay.target = port;
-  let engine: Engine | undefined;
-  // Of the local profile's 200 ms a busy machine would leave too little.
-  const options = runtimeOptions({ name, bind: { ip: '127.0.0.1', port }, engine: profiles.lan });
-  const samples = new Map<string, number[]>();
-  const runtime = await startInline(
-    { ...options, advertise: { ip: '127.0.0.1', port: relay.port } },
-    new RuntimeRecorder(),
-    {
-      createEngine: (engineOptions, now) => {
-        engine = new Engine(engineOptions, { codec, random: Math.random }, now);
-        return engine;
-      },
-    },
-  );
-  return {
-    runtime,
-    get coordinates() {
-      return engine?.coordinates ?? new Map();
-    },
-    measure: async (to) => {
-      const ping = {
-        kind: 'ping',
-        name: to,
-        over: 'udp',
-        bytes: undefined,
-        timeoutMs: 5_000,
-      } as const;
-      const result = await runtime.command(ping);
-      if (result.kind !== 'ping' || result.rttMs === undefined) throw new Error(`no ack of ${to}`);
-      const latest = [...(samples.get(to) ?? []), result.rttMs].slice(-samplesMax);
-      samples.set(to, latest);
-      return latest.toSorted((one, other) => one - other)[latest.length >> 1] ?? NaN;
-    },
-    [Symbol.asyncDispose]: async () => {
-      await runtime.close();
-      relay[Symbol.dispose]();
-    },
-  };
-}
-
-interface DistantNode extends AsyncDisposable {
-  readonly runtime: Runtime;
-  readonly coordinates: CoordinateView;
-  /**
-   * What a round trip to a member takes at present, in ms. A busy machine passes packets on later than the
-   * relays are told to, and coordinates follow what is, not what was meant.
-   */
-  measure(to: string): Promise<number>;
-}

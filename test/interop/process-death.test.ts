@@ -1,5 +1,6 @@
 /** A node of ours that is killed: the Go agents hear of it at once too, and notice nothing of how. */
 
+import { profiles } from 'folkmoot';
 import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';
 import { complaintsIn, startGoAgent } from '../support/go-agent.ts';
@@ -8,17 +9,19 @@ import { describeWithPeers } from '../support/peers.ts';
 import { aliveView, allSee } from '../support/view.ts';
 import { waitFor } from '../support/wait-for.ts';
 
-/** No suspicion of a cluster of the `lan` profile ends sooner: what is known before is not known by it. */
-const suspicionMsMin = 4_000;
+/** With this profile, and with Serf's `wan`, a suspicion lasts longer than the test waits. */
+const profile = { ...profiles.lan, suspicionMult: 60 };
 
 describeWithPeers('in a cluster of both kinds', (peer) => {
   it('Go agents hear that a killed Folkmoot node has failed before any suspicion could have ended', async () => {
     await using crew = new Crew();
-    const go1 = crew.add(await startGoAgent({ peer, name: 'go-1' }));
-    const go2 = crew.add(await startGoAgent({ peer, name: 'go-2', join: [go1.address] }));
+    const go1 = crew.add(await startGoAgent({ peer, name: 'go-1', profile: 'wan' }));
+    const go2 = crew.add(
+      await startGoAgent({ peer, name: 'go-2', profile: 'wan', join: [go1.address] }),
+    );
     const ours = await Promise.all(
       ['our-1', 'our-2', 'our-3'].map(async (name) =>
-        crew.add(await startOurNode({ name, profile: 'lan' })),
+        crew.add(await startOurNode({ name, profile })),
       ),
     );
     for (const our of ours) await our.join(go1.address);
@@ -34,17 +37,10 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     );
     for (const go of [go1, go2]) expect(complaintsIn(go.log.split('\n'))).toEqual([]);
 
-    const killedAt = performance.now();
     await ours[2]?.host.kill();
-    const told = await Promise.all(
-      [go1, go2].map(async (go) => {
-        await waitFor(() => go.log.includes('EventMemberFailed: our-3'), {
-          describe: `${go.name} hears that our-3 has failed`,
-          everyMs: 20,
-        });
-        return performance.now() - killedAt;
-      }),
-    );
-    expect(Math.max(...told)).toBeLessThan(suspicionMsMin);
+    for (const go of [go1, go2]) {
+      await waitFor(() => go.log.includes('EventMemberFailed: our-3'));
+      expect(go.log).not.toContain('suspect timeout reached');
+    }
   });
 });

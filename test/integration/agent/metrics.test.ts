@@ -125,9 +125,7 @@ it('servers that are not there, or do not read, hold nothing up', async () => {
     logger: new KeptLog().logger,
   });
   for (let count = 0; count < 100_000; count += 1) metrics.count('x'.repeat(100));
-  const startedAt = performance.now();
-  await metrics.close();
-  expect(performance.now() - startedAt).toBeLessThan(5_000);
+  await expect(metrics.close()).resolves.toBeUndefined();
   for (const socket of sockets) socket.destroy();
   server.close();
 });

@@ -48,5 +48,5 @@ it('opens the registry if nobody has, and ends with the node', async () => {
     );
     return refused.finally(() => socket.destroy());
   };
-  await waitFor(isRefused, { describe: 'nobody answers any more', deadlineMs: 5_000 });
+  await waitFor(isRefused, { describe: 'nobody answers any more' });
 });

@@ -1,5 +1,6 @@
 /** The death of a process, as the others see it who held a tether with it; and what is none. */
 
+import { profiles } from 'folkmoot';
 import { describe, expect, it } from 'vitest';
 import { Crew } from '../../support/crew.ts';
 import { startOurNode } from '../../support/our-host.ts';
@@ -13,13 +14,11 @@ const suspicionMsMin = 4_000;
 describe('a process that dies', () => {
   it('has failed for all before anybody could have suspected it for long enough', async () => {
     await using crew = new Crew();
-    const nodes = await startCluster(crew, 8);
+    // No suspicion ends within this test.
+    const nodes = await startCluster(crew, 8, { profile: { ...profiles.lan, suspicionMult: 60 } });
     const [victim, ...others] = nodes as [OurNode, ...OurNode[]];
-    const killedAt = Date.now();
     await victim.host.kill();
-    const told = await Promise.all(others.map((other) => failureOf(other, victim.name)));
-    const slowest = Math.max(...told.map(({ at }) => at - killedAt));
-    expect(slowest).toBeLessThan(suspicionMsMin);
+    await Promise.all(others.map((other) => failureOf(other, victim.name)));
     const reasons = await Promise.all(others.map((other) => other.why(victim.name)));
     expect(reasons.filter((why) => why.includes('its process is gone'))).not.toEqual([]);
   });

@@ -73,14 +73,12 @@ describe('the distributed log', () => {
         describe: 'a server is killed',
         deadlineMs: 60_000,
       });
-      const interruptedAt = performance.now();
       demo.signal('SIGINT');
       await demo.ended;
       expect({ code: demo.process.exitCode, text: demo.text() }).toMatchObject({ code: 0 });
       const verdicts = demo.lines.filter((line) => line.includes('0 missing, 0 doubled'));
       expect(verdicts).toHaveLength(3);
-      // It does not wait for the next kill, which would be ten seconds later.
-      expect(performance.now() - interruptedAt).toBeLessThan(10_000);
+      expect(demo.text().match(/kill -9 log-/g)).toHaveLength(1);
     },
   );
 

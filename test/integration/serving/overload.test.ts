@@ -5,23 +5,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 
 import { Client, credentials } from '@grpc/grpc-js';
-import { profiles } from 'folkmoot';
-import { createRegistry } from 'folkmoot/registry';
-import { registryDispatcher } from 'folkmoot/undici';
-import { Agent, request } from 'undici';
 import { afterAll, describe, expect, it } from 'vitest';
 
-import { Child } from '../../support/child.ts';
-import { Crew } from '../../support/crew.ts';
 import { freePort } from '../../support/ports.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { at, embed } from '../node/embedded.ts';
+import { cluster } from './busy-cluster.ts';
 
-const program = fileURLToPath(new URL('busy-program.mjs', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'folkmoot-busy-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -30,36 +21,6 @@ const hasty = {
   check: { intervalMs: 200, timeoutMs: 700, fall: 2 },
   eventLoopCheck: { intervalMs: 100, eventLoop: { warningMs: 1_000, criticalMs: 1_000 } },
 };
-
-async function cluster() {
-  const crew = new Crew();
-  const caller = crew.add(await embed('caller', { profile: profiles.lan }));
-  const registry = await createRegistry(caller);
-  const start = (name: string, setting: object = {}, more: object = {}): Child => {
-    const options = { name, bind: '127.0.0.1:0', seeds: [at(caller)], logger: false, ...more };
-    const args = [program, JSON.stringify({ options, ...setting })];
-    return crew.add(new Child({ command: process.execPath, args }));
-  };
-  /** Waits for the servers, and then collects every status that they have. */
-  const follow = async (min: number) => {
-    const instances = await registry.waitFor('web', { min, healthy: 'passing' });
-    const statuses = new Set<string>();
-    registry.watch('web', { healthy: false }).subscribe((changes) => {
-      for (const { status } of changes.instances) statuses.add(status);
-    });
-    return { statuses, origins: instances.map(({ port }) => `http://127.0.0.1:${port}`) };
-  };
-  const dispatcher = new Agent();
-  crew.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
-  const send = (url: string) => request(url, { dispatcher }).then(({ body }) => body.dump());
-  return {
-    registry,
-    start,
-    follow,
-    send,
-    [Symbol.asyncDispose]: () => crew[Symbol.asyncDispose](),
-  };
-}
 
 const times = (count: number, send: () => Promise<unknown>) =>
   Promise.all(Array.from({ length: count }, send));
@@ -132,49 +93,3 @@ it('a server without a health route recovers although a call of health never end
   isStuck = false;
   await waitFor(() => all.registry.resolve('web').length === 1);
 });
-
-/** Starts three servers and a client for them. Each server has answered once, so none is still starting. */
-async function service(crew: Crew, calledBy: 'name' | 'list') {
-  const all = crew.add(await cluster());
-  for (const name of ['a', 'b', 'c']) all.start(name);
-  const { statuses, origins } = await all.follow(3);
-  const dispatcher = calledBy === 'name' ? registryDispatcher(all.registry) : new Agent();
-  crew.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
-  const urls = origins.map((url) => (calledBy === 'name' ? 'http://web.service.folkmoot' : url));
-  const isAnswered = (url: string): Promise<boolean> =>
-    request(url, { dispatcher, signal: AbortSignal.timeout(10_000) })
-      .then(({ body }) => body.dump())
-      .then(
-        () => true,
-        () => false,
-      );
-  for (const url of urls) expect(await isAnswered(url)).toBe(true);
-  const calls: Promise<boolean>[] = [];
-  return {
-    statuses,
-    call: () => calls.push(isAnswered(urls[calls.length % urls.length] as string)),
-    answered: async () => (await Promise.all(calls)).filter(Boolean).length,
-  };
-}
-
-it(
-  'three overloaded servers answer as many requests by name as by a fixed list',
-  { tags: 'long', timeout: 180_000 },
-  async () => {
-    await using crew = new Crew();
-    const byName = await service(crew, 'name');
-    const byList = await service(crew, 'list');
-    // One loop sends to both, because a short stall at the start of a rush costs a few percent of its answers.
-    const began = performance.now();
-    // 75 requests a second for 30 s, then 30 a second for 15 s. The servers can answer 60.
-    for (let sent = 0; sent < 2_700; sent += 1) {
-      const dueMs = sent < 2_250 ? sent / 0.075 : 30_000 + (sent - 2_250) / 0.03;
-      if (began + dueMs > performance.now()) await pause(began + dueMs - performance.now());
-      byName.call();
-      byList.call();
-    }
-    const [answered, baseline] = await Promise.all([byName.answered(), byList.answered()]);
-    expect(byName.statuses).toEqual(new Set(['passing']));
-    expect(answered).toBeGreaterThan(0.97 * baseline);
-  },
-);

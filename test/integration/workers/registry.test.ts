@@ -1,6 +1,6 @@
 /** The registrar in a real worker thread, which sees the main thread from outside. */
 
-import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 
 import { catalogueDefaults } from '../../../src/catalogue/settings.ts';
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
@@ -111,8 +111,8 @@ describe('the registrar in a worker thread', () => {
     expect(await runtime.registrar({ kind: 'register', registration: { record, checks } })).toEqual(
       { ok: true, outputs: [] },
     );
-    const before = performance.now();
-    await runtime.close();
-    expect(performance.now() - before).toBeLessThan(2_000);
+    // The thread must end by itself, because the timeout that would terminate it never comes.
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    await runtime.close().finally(() => vi.useRealTimers());
   });
 });

@@ -8,7 +8,6 @@ import { join } from 'node:path';
 
 import { expect, it } from 'vitest';
 
-import { closeTimeoutMs } from '../../../src/workers/worker-host.ts';
 import { builtWorkerHost } from '../support/built.ts';
 import { runtimeOptions } from '../support/runtime-options.ts';
 import { RuntimeRecorder } from '../support/runtime-recorder.ts';
@@ -22,10 +21,9 @@ it('a runtime whose disk does not answer is closed all the same, and its port is
   const { startWorker } = await builtWorkerHost();
   const options = runtimeOptions({ name: 'a', engine: { tags: new Map([['pipe', pipe]]) } });
   const stuck = await startWorker(options, new RuntimeRecorder(), { entry });
-  const begun = performance.now();
   await stuck.close();
-  expect(performance.now() - begun).toBeLessThan(2 * closeTimeoutMs);
   const next = await startWorker({ ...options, bind: stuck.bound }, new RuntimeRecorder());
+  expect(next.bound).toEqual(stuck.bound);
   await next.close();
   // Somebody writes: now it can end. Opened for both, which waits for nobody if it has ended already.
   await (await open(pipe, 'r+')).close();

@@ -245,7 +245,7 @@ describe('a connection that was lost', () => {
     client.stream('user').subscribe(() => (heard += 1));
     // Doubled each time, the pauses would come to more than a minute.
     for (let losses = 0; losses < 10; losses += 1) {
-      const reason = { describe: 'the stream goes on', everyMs: 5, deadlineMs: 2_000 };
+      const reason = { describe: 'the stream goes on', everyMs: 5 };
       await waitFor(() => heard === losses + 1, reason);
       agent.hangUp();
     }

@@ -142,12 +142,12 @@ describe('a disk that does not answer', () => {
     await keeper.open();
     for (const fact of joined('b', at(2))) keeper.fact(fact);
     disk.hold();
-    expect(await msOf(keeper.close())).toBeLessThan(2 * snapshotPatienceMs);
+    expect(await msOf(() => keeper.close())).toBeLessThan(2 * snapshotPatienceMs);
     const resume = checkpointOf(joined('self', at(1)));
     disk.open = () => new Promise(() => undefined);
     const next = keep(disk, { resume }).keeper;
-    expect(await msOf(next.open())).toBeLessThan(2 * snapshotPatienceMs);
-    expect(await msOf(next.close())).toBeLessThan(2 * snapshotPatienceMs);
+    expect(await msOf(() => next.open())).toBeLessThan(2 * snapshotPatienceMs);
+    expect(await msOf(() => next.close())).toBeLessThan(2 * snapshotPatienceMs);
     disk.letGo();
   });
 
@@ -206,8 +206,15 @@ function checkpointOf(facts: readonly Fact[]): Checkpoint {
   return { members: [...members.values()], memberTime: 1, eventTime: 1, queryTime: 1 };
 }
 
-async function msOf(attempt: Promise<unknown>): Promise<number> {
-  const begun = performance.now();
-  await attempt;
-  return performance.now() - begun;
+/** How much virtual time the attempt takes. */
+async function msOf(attempt: () => Promise<unknown>): Promise<number> {
+  vi.useFakeTimers();
+  try {
+    const begun = Date.now();
+    const ended = attempt().then(() => Date.now());
+    await vi.advanceTimersByTimeAsync(10 * snapshotPatienceMs);
+    return (await ended) - begun;
+  } finally {
+    vi.useRealTimers();
+  }
 }

@@ -1,0 +1,35 @@
+import { fileURLToPath } from 'node:url';
+
+import { expect, it } from 'vitest';
+
+import { Child } from '../../test/support/child.ts';
+import { Crew } from '../../test/support/crew.ts';
+import { UdpPinger } from '../../test/support/udp-pinger.ts';
+import { waitFor } from '../../test/support/wait-for.ts';
+import { crowdedAgent } from '../../test/integration/rpc/crowd.ts';
+
+it('an agent answers probes within 50 ms, despite a crowd at its RPC port', async () => {
+  await using crew = new Crew();
+  const controlPort = await startBareResponder(crew);
+  const { agent, rogues, crowd } = await crowdedAgent(crew);
+  const pinged = crew.add(new UdpPinger({ name: 'crowded', port: agent.port }, 5));
+  const control = crew.add(new UdpPinger({ name: 'control', port: controlPort }, 5));
+  await crowd();
+  rogues.end();
+  const [ours, bare] = await Promise.all([pinged.report(), control.report()]);
+  expect(ours.count).toBeGreaterThan(50);
+  console.log(
+    `probes: p99 ${ours.p99.toFixed(1)} ms, of an idle process ${bare.p99.toFixed(1)} ms`,
+  );
+  expect(ours.p99).toBeLessThan(Math.max(50, 2 * bare.p99));
+});
+
+/** Where a process answers that has nothing else to do. */
+async function startBareResponder(crew: Crew): Promise<number> {
+  const args = [fileURLToPath(new URL('../../test/support/bare-responder.mjs', import.meta.url))];
+  const child = crew.add(new Child({ command: process.execPath, args }));
+  const port = await waitFor(() => /^port (?<port>\d+)/.exec(child.text())?.groups?.['port'], {
+    describe: 'the responder says where it is',
+  });
+  return Number(port);
+}

@@ -1,0 +1,10 @@
+import { defineConfig } from 'vitest/config';
+
+export default defineConfig({
+  test: {
+    include: ['stress/timed/*.test.ts'],
+    server: { deps: { external: [/\/dist\/.*\.js$/] } },
+    fileParallelism: false,
+    testTimeout: 180_000,
+  },
+});

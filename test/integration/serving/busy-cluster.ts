@@ -1,0 +1,43 @@
+/** A caller, and servers whose requests each hold the event loop for 50 ms. */
+
+import { fileURLToPath } from 'node:url';
+
+import { profiles } from 'folkmoot';
+import { createRegistry } from 'folkmoot/registry';
+import { Agent, request } from 'undici';
+
+import { Child } from '../../support/child.ts';
+import { Crew } from '../../support/crew.ts';
+import { at, embed } from '../node/embedded.ts';
+
+const program = fileURLToPath(new URL('busy-program.mjs', import.meta.url));
+
+export async function cluster() {
+  const crew = new Crew();
+  const caller = crew.add(await embed('caller', { profile: profiles.lan }));
+  const registry = await createRegistry(caller);
+  const start = (name: string, setting: object = {}, more: object = {}): Child => {
+    const options = { name, bind: '127.0.0.1:0', seeds: [at(caller)], logger: false, ...more };
+    const args = [program, JSON.stringify({ options, ...setting })];
+    return crew.add(new Child({ command: process.execPath, args }));
+  };
+  /** Waits for the servers, and then collects every status that they have. */
+  const follow = async (min: number) => {
+    const instances = await registry.waitFor('web', { min, healthy: 'passing' });
+    const statuses = new Set<string>();
+    registry.watch('web', { healthy: false }).subscribe((changes) => {
+      for (const { status } of changes.instances) statuses.add(status);
+    });
+    return { statuses, origins: instances.map(({ port }) => `http://127.0.0.1:${port}`) };
+  };
+  const dispatcher = new Agent();
+  crew.add({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
+  const send = (url: string) => request(url, { dispatcher }).then(({ body }) => body.dump());
+  return {
+    registry,
+    start,
+    follow,
+    send,
+    [Symbol.asyncDispose]: () => crew[Symbol.asyncDispose](),
+  };
+}
