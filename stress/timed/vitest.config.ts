@@ -4,6 +4,7 @@ export default defineConfig({
   test: {
     include: ['stress/timed/*.test.ts'],
     server: { deps: { external: [/\/dist\/.*\.js$/] } },
+    tags: [{ name: 'long' }],
     fileParallelism: false,
     testTimeout: 180_000,
   },

@@ -12,7 +12,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, dirname, extname, join, relative, resolve } from 'node:path';
 
 export const present = resolve(import.meta.dirname, '../..');
 
@@ -104,7 +104,7 @@ export function changedSince(commit: string, root: string, tests: readonly strin
     .filter((path) => path !== '' && !aboutTheMachine.test(path));
   // A test may compose the path of a program, a page or an example. So a mention of its name or folder counts.
   const mentions = changed.flatMap((path) => [
-    ...(path.endsWith('.ts') ? [] : [basename(path)]),
+    ...(['.ts', ''].includes(extname(path)) ? [] : [basename(path)]),
     ...(/^(?:docs|examples|packaging)(?=\/)|fixtures|vectors/.exec(path) ?? []),
   ]);
   return tests.filter((test) =>
