@@ -4,14 +4,13 @@ import { errorMessage } from '../../model/error-message.ts';
 import type { ServiceInput } from '../../registry/api.ts';
 import type { NamedCheck } from '../../registry/own-services/local-registration.ts';
 import {
-  asCritical,
+  recordBytesOf,
   resolveNodeRecord,
   resolveService,
 } from '../../registry/options/service-options.ts';
 import type { ResolvedService, ServiceSetting } from '../../registry/options/service-options.ts';
 import { CheckIds } from '../../registry/options/check-ids.ts';
 import { limitError } from '../../registry/options/service-values.ts';
-import { serviceRecordBytes } from '../../wire/service-record.ts';
 import { configError } from './config-error.ts';
 import { configKeys } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
@@ -82,9 +81,9 @@ export function conflictAmong(
   const ids = new CheckIds();
   let bytes = 0;
   const add = (resolved: ResolvedService, checks: ServiceInput['checks']): void => {
-    const { record, specs } = ids.identified(resolved, checks ?? [], []);
-    ids.hold(record.id, specs);
-    bytes += serviceRecordBytes({ ...record, checks: specs.map(asCritical) });
+    const service = ids.identified(resolved, checks ?? [], []);
+    ids.hold(service.record.id, service.specs);
+    bytes += recordBytesOf(service);
     for (const limit of ['nodeBytesMax', 'catalogueBytesMax'] as const) {
       const remedy = 'Declare less, or raise the limit on every node.';
       if (bytes > limits[limit])

@@ -1,11 +1,11 @@
 /** The steps between a loaded configuration and the start of the node. `folkmoot validate` takes them too. */
 
-import { capabilityKey, capabilityOf } from '../../catalogue/capability.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import type { NodeOptions } from '../../node/options/node-options.ts';
 import { parseTags } from '../../node/options/option-values.ts';
 import { resolveOptions } from '../../node/options/options.ts';
 import type { ResolvedOptions } from '../../node/options/options.ts';
+import { withRegistryTag } from '../../registry/options/registry-tag.ts';
 import { configError } from '../config/config-error.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
 import { withSeeds } from './joining.ts';
@@ -28,9 +28,9 @@ export function startOptions(
   const options = withSeeds(resolveOptions({ ...node, ...more }), join);
   if (registry === undefined) return options;
   try {
-    parseTags(new Map(options.runtime.engine.tags).set(capabilityKey, capabilityOf(Date.now())));
+    parseTags(withRegistryTag(options.runtime.engine.tags, Date.now()));
   } catch (cause) {
-    const text = `the registry adds its own tag, ${capabilityKey}. ${errorMessage(cause)}`;
+    const text = `the registry adds its own tag. ${errorMessage(cause)}`;
     throw configError(tagsFile ?? 'tags', text, cause);
   }
   return options;

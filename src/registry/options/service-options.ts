@@ -3,7 +3,6 @@
 import { isIPv6 } from 'node:net';
 
 import { summaryOf } from '../../checks/check-spec.ts';
-import type { CheckSpec } from '../../checks/check-spec.ts';
 import { definedFields } from '../../model/every-field.ts';
 import {
   isServiceAddress,
@@ -192,7 +191,7 @@ function resolveRecord(
   });
   const own = { address: address === '' ? nodeAddress : address, port };
   const checks = resolveChecks(given.checks, own, limits);
-  demandSize({ ...record, checks: checks.specs.map(asCritical) }, limits);
+  demandSize(recordBytesOf({ record, ...checks }), limits);
   return { record, ...checks };
 }
 
@@ -251,13 +250,15 @@ function demandLimits(
   throw limitError('metaBytesMax', { value, max: metaBytesMax }, remedy);
 }
 
-/** A dummy summary of a check, for measuring the record's size. The status does not affect that size. */
-export function asCritical(spec: CheckSpec): ServiceRecord['checks'][number] {
-  return summaryOf(spec, 'critical');
+/** The size of the record that other nodes get. The status of a check does not affect it. */
+export function recordBytesOf({ record, specs }: ResolvedService): number {
+  return serviceRecordBytes({
+    ...record,
+    checks: specs.map((spec) => summaryOf(spec, 'critical')),
+  });
 }
 
-function demandSize(record: ServiceRecord, { recordBytesMax: max }: RegistryLimits): void {
-  const value = serviceRecordBytes(record);
+function demandSize(value: number, { recordBytesMax: max }: RegistryLimits): void {
   if (value <= max) return;
   const remedy = 'Shorten its tags, its metadata, or the names and notes of its checks.';
   throw limitError('recordBytesMax', { value, max }, remedy);
