@@ -1,7 +1,7 @@
 /** What a server does with its copy of a partition, as tables. `play` explains the outcomes. */
 
 import assert from 'node:assert/strict';
-import { describe, it } from 'vitest';
+import { afterAll, beforeAll, describe, it } from 'vitest';
 
 import { play } from './scene.ts';
 import type { Step } from './scene.ts';
@@ -26,6 +26,11 @@ const giveUp: Step = { act: ({ partitions }) => partitions.giveUp() };
 const plan: Step = { act: ({ partitions }) => partitions.planRestart() };
 const stop: Step = { stop: true };
 
+// The retries have jitter. With this, the first one comes after 75 ms.
+const { random } = Math;
+beforeAll(() => void (Math.random = () => 0.5));
+afterAll(() => void (Math.random = random));
+
 describe('a stored copy that belongs elsewhere', () => {
   // prettier-ignore
   it.for<Row>([
@@ -43,6 +48,11 @@ describe('a stored copy that belongs elsewhere', () => {
     ['is released on while the owners sync', 'releasing ():', { ...stray, release: 'hangs' }, { see: 'a held, b held unsynced' }],
     ['is not released on when an owner fails', 'dormant (): sync a', { ...stray, release: 'fails' }, { see: 'a held, b held failed', ms: 8_000 }],
     ['is not released on when an owner has restarted', 'dormant (unsynced): sync ab', { ...stray, release: 'fails' }, { see: 'a held, b held restarted', sync: 'hangs' }],
+    ['is not released by a retry just after a suspicion', 'dormant ():', { ...stray, release: 'fails', ms: 110 }, { see: 'a held, b held suspect' }],
+    ['is acquired again if it returns during release', 'held (held): acquire ab, sync ab', { ...stray, release: 'hangs' }, { self: { weight: 1_000 } }],
+    ['stays if a substitute would share a node', 'dormant (stored): sync aab', { ...stray, copies: 3, see: 'a held, a held second, b held, c declined' }],
+    ['is released to owners of 0.4.0', 'absent (): sync ab, release', { ...stray, see: 'a held legacy, b held legacy' }],
+    ['is served if its holders lose it', 'surplus (surplus): acquire stored', { ...stray, isFrozen: true }, { see: 'a wanted, b wanted' }],
     ['is served if nobody holds it', 'surplus (surplus): acquire stored', { ...stray, see: 'a wanted, b wanted' }],
   ])('%s', assertOutcome);
 
@@ -123,6 +133,7 @@ describe('a holder that is no longer an owner', () => {
 describe('an owner', () => {
   // prettier-ignore
   it.for<Row>([
+    ['takes no more while most servers are critical', 'absent ():', { see: both, copies: 1, own: empty, self: { weight: 0.001 } }, { see: 'a held critical, b held critical', ms: 30_000 }],
     ['acquires, and syncs', 'held (held): acquire a, sync a', { ...owner, own: empty }],
     ['says that its stored copy is not synced yet', 'held (held stored unsynced): sync a, acquire a', { ...owner, sync: 'hangs' }],
     ['keeps its stored copy listed while it acquires', 'acquiring (stored wanted): sync a, acquire a', { ...owner, acquire: 'hangs' }],
@@ -172,6 +183,8 @@ describe('a partition without a holder', () => {
     ['waits longer for one that restarts', 'acquiring (wanted):', { own: empty, ...owner, acquire: 'hangs' }, { see: 'a stored restarting' }, { see: '', ms: 50_000 }],
     ['waits on during a freeze', 'acquiring (wanted):', { own: empty, ...owner, acquire: 'hangs' }, { see: '', isFrozen: true, ms: 50_000 }],
     ['waits only for the grace period', 'held (held): acquire lost', { own: empty, ...owner, acquire: 'hangs' }, { see: '', acquire: 'works', ms: 11_000 }],
+    ['is not acquired by a retry just after the holder has gone', 'acquiring (wanted):', { ...never, ...owner, acquire: 'fails', ms: 110 }, { see: '', acquire: 'works' }],
+    ['is not served from a partial copy', 'dormant ():', { ...owner, own: empty, acquire: 'hangs' }, { ...stray, isFrozen: true }, { see: 'a wanted, b wanted' }],
     ['starts when it is given up', 'held (held): acquire lost', never, giveUp],
     ['can be given up on any server', 'surplus (surplus): acquire lost', { ...never, ...stray, see: 'a, b' }, giveUp],
     ['is no longer given up once a holder was back', 'acquiring (wanted):', never, { ...giveUp, acquire: 'fails', ms: 100 }, owner, { see: 'a', ms: 9_000 }],
@@ -179,6 +192,7 @@ describe('a partition without a holder', () => {
 
   it.each<Step>([
     { acquire: 'hangs' },
+    { act: (server) => (server.isRefusing = true) },
     { ...owner, own: empty, acquire: 'hangs' },
     { ...never, self: { mode: 'draining' } },
   ])('is not given up while it has a copy, or by a server that drains (%#)', async (step) =>
@@ -225,6 +239,8 @@ describe('a bad copy', () => {
 describe('a stop', () => {
   // prettier-ignore
   it.for<Row>([
+    ['waits for release', 'releasing (failing release-EIO): stops late', { ...stray, release: 'fails' }, { release: 'hangs', ms: 6_000 }, stop],
+    ['succeeds with only a partial copy', 'dormant (): stops', { ...owner, own: empty, acquire: 'hangs' }, { see: 'a wanted', ...stop }],
     ['hands over first', 'absent (): sync ab, release, stops', owner, { see: both, ...stop }],
     ['waits for the sync among the owners', 'absent (): release, stops', owner, { see: 'a held, b held unsynced', ...stop, ms: 5_000 }, { see: both }],
     ['does not wait if that sync is stuck', 'dormant (stored): sync ab, stops', owner, { see: 'a held unsynced, b held unsynced failing', ...stop }],

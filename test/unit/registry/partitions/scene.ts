@@ -19,6 +19,7 @@ export interface Step extends Partial<Record<Call, Manner>> {
   readonly ms?: number;
   /** In the first step only. By default, there are two copies, and the disk has the partition. */
   readonly copies?: number;
+  readonly count?: number;
   readonly own?: { [Key in keyof OwnPartitionsOptions]?: OwnPartitionsOptions[Key] | undefined };
 }
 
@@ -35,9 +36,9 @@ const namesOf = (all: readonly ServiceInstance[]) =>
  * repeats: `dormant (stored): sync ab`.
  */
 export async function play(steps: readonly Step[]): Promise<{ outcome: string; server: Server }> {
-  const { copies = 2, own } = steps[0] ?? {};
+  const { count = 1, copies = 2, own } = steps[0] ?? {};
   const time = new Time();
-  const server = new Server(time, 'me', { count: 1, copies });
+  const server = new Server(time, 'me', { count, copies });
   const events = new Set<string>();
   const manners: Step = {};
   const call = async (name: Call, detail: string, signal: AbortSignal): Promise<void> => {
@@ -48,6 +49,7 @@ export async function play(steps: readonly Step[]): Promise<{ outcome: string; s
       await time.pause(durations[manner], manner === 'deaf' ? undefined : signal);
   };
   await server.partitions.own({
+    id: 'log',
     stored: [0],
     acquire: (_, { from, origin, signal }) =>
       call('acquire', origin === 'holders' ? namesOf(from) : origin, signal),

@@ -66,6 +66,34 @@ describe('whether a can stop', () => {
   });
 });
 
+it('gives the state of each server, and counts surplus partitions as held', () => {
+  const text = 'd held failed, a held, b surplus draining, c stored restarting';
+  const { servers = [] } = statusOfInstances(instancesOf(text, 2), false) ?? {};
+  assert.equal(
+    servers.map(({ state, holds }) => `${state} ${holds}`).join(),
+    'serving 1,draining 1,restarting 0,failed 1',
+  );
+});
+
+it('believes an instance, and not the outdated copy that a mirror has made of it', () => {
+  const [a, b, before] = instancesOf('a held, b wanted, b held restarted', 2);
+  const copy = {
+    ...before!,
+    node: 'm',
+    id: 'mirror-m/b/log',
+    meta: { ...before?.meta, 'mirrored-from': 'b' },
+  };
+  assert.equal(statusOfInstances([a!, b!, copy], false)?.servers[0]?.canStop, false);
+});
+
+it('does not count a claim that another instance has copied', () => {
+  const [a, b] = instancesOf('a held, b', 2);
+  assert.equal(
+    statusOfInstances([a!, { ...b!, meta: a!.meta }], false)?.servers[0]?.canStop,
+    false,
+  );
+});
+
 describe('a partition with two copies', () => {
   // prettier-ignore
   it.each([

@@ -4,7 +4,7 @@
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { BehaviorSubject } from 'rxjs';
+import { BehaviorSubject, NEVER } from 'rxjs';
 
 import type { FolkmootError } from '../../../../src/model/error.ts';
 import { partitionsMetaKey } from '../../../../src/model/partitions-meta.ts';
@@ -93,8 +93,10 @@ export class Time {
 
   async run(ms: number): Promise<void> {
     const end = this.#now + ms;
+    await nextTurn();
     for (;;) {
-      await nextTurn();
+      // This lets all promises settle, and costs less than a turn of the event loop.
+      await new Promise((resolve) => process.nextTick(resolve));
       let next;
       for (const timer of this.#timers) if (timer.at < (next?.at ?? Infinity)) next = timer;
       if (next === undefined || next.at > end) break;
@@ -136,10 +138,21 @@ export class Server {
       registrations: this.#registrations,
       freeze$: this.#freeze,
       ready: async () => {},
-      watch: () => this.#listed,
+      watch: (_: string, { healthy = true }) => (healthy ? NEVER : this.#listed),
       resolve: (_: string, { healthy = true }) => (healthy ? [] : this.#listed.value.instances),
     } as unknown as Registry;
     this.#freeze.subscribe((freeze) => Object.assign(registry, { freeze }));
+    // The partitions must find their own registration among the others of the process.
+    for (const [service, id] of [
+      ['web', 'log'],
+      ['log', 'other'],
+    ]) {
+      const fields = { service: { value: service }, input: { value: { id } } };
+      this.#registrations.set(
+        `${service} ${id}`,
+        Object.create(LocalRegistration.prototype, fields),
+      );
+    }
     this.#registrations.set('log', this.#registration());
     this.partitions = new ServicePartitions(
       { registries: [registry], clock: time, owning: new Set() },
@@ -199,6 +212,7 @@ export class Server {
     };
     return Object.create(LocalRegistration.prototype, {
       service: { value: 'log' },
+      input: { value: { id: 'log' } },
       instance: { get: () => this.instance },
       isDraining: { get: () => this.instance.mode === 'draining' },
       attach: { value: attach },

@@ -1,0 +1,41 @@
+/** No `release` takes a needed copy, servers that may stop are never the only ones with a record, and all ends in place. */
+
+import fc from 'fast-check';
+import { afterEach, describe, expect, it } from 'vitest';
+
+import { expectOverall } from '../../support/counterexample.ts';
+import { actions, names, Stage } from './partition-story.ts';
+
+const step = fc.tuple(
+  fc.constantFrom(...names),
+  fc.constantFrom(...actions),
+  fc.constantFrom(100, 1_000, 3_000, 12_000),
+);
+const stories = fc.record({
+  copies: fc.constantFrom(1, 2, 3),
+  lagsMs: fc.tuple(...names.map(() => fc.constantFrom(1, 50, 400))),
+  steps: fc.array(step, { maxLength: 12, size: 'max' }),
+});
+
+const { random } = Math;
+afterEach(() => void (Math.random = random));
+
+async function assertStories(numRuns: number): Promise<void> {
+  // The back-off of the calls has jitter.
+  Math.random = () => 0.5;
+  let [releases, wipes] = [0, 0];
+  const property = fc.asyncProperty(stories, async (story) => {
+    const stage = new Stage(story);
+    await stage.play();
+    expect(stage.counts.confirmed).toBeGreaterThan(0);
+    releases += stage.counts.releases;
+    wipes += stage.counts.wipes;
+  });
+  await fc.assert(property, { numRuns });
+  expectOverall(() => expect([releases > numRuns, wipes > 0]).toEqual([true, true]));
+}
+
+describe('partitions keep every record while calls fail, hang or are slow, and servers come and go', () => {
+  it('in 50 stories', () => assertStories(50));
+  it('in 400 stories', { tags: 'long' }, () => assertStories(400));
+});

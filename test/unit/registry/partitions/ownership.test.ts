@@ -1,0 +1,114 @@
+/** What a server publishes and refuses, and whom it lists as holders. */
+
+import assert from 'node:assert/strict';
+import { it } from 'vitest';
+
+import { ClusterAge } from '../../../../src/registry/partitions/cluster-age.ts';
+import { peerOf } from '../../../../src/registry/partitions/peers.ts';
+import { play } from './scene.ts';
+import type { Step } from './scene.ts';
+import { instancesOf, Server, Time } from './world.ts';
+
+it('publishes exactly the partitions on its disk, and that the cluster is not new', async () => {
+  const own = { stored: [200, 3, 41], startEmpty: 'if-new' } as const;
+  const { claim } = (await play([{ count: 201, own, ms: 20 }])).server;
+  assert.deepEqual([[...(claim?.stored ?? [])], claim?.age], [[3, 41, 200], 'old']);
+});
+
+it.each([
+  [new Error('ENOSPC: no room'), 'copy-ENOSPC'],
+  [new Error('the password is SECRET'), 'copy-'],
+])('publishes only the code of the error %s', async (error, failure) => {
+  const act: Step['act'] = ({ partitions }) => partitions.reportBadCopy(1, error);
+  const { server } = await play([{ count: 2 }, { act, acquire: 'hangs' }]);
+  assert.deepEqual([server.claim?.held, server.claim?.failure], [[0], failure]);
+});
+
+it('runs a limited number of calls, and aborts them when it is closed', async () => {
+  const signals: AbortSignal[] = [];
+  const own: Step['own'] = { acquire: (_, { signal }) => new Promise(() => signals.push(signal)) };
+  (await play([{ count: 6, own }])).server.partitions.close();
+  assert.deepEqual(
+    signals.map(({ aborted }) => aborted),
+    [true, true, true, true],
+  );
+});
+
+it('aborts a release when an owner is suspected', async () => {
+  const signals: AbortSignal[] = [];
+  const own: Step['own'] = { release: (_, { signal }) => new Promise(() => signals.push(signal)) };
+  await play([
+    { own, see: 'a held, b held', self: { weight: 0 } },
+    { see: 'a held, b held suspect' },
+  ]);
+  assert.equal(signals[0]?.aborted, true);
+});
+
+it.each([true, false])(
+  'confirms a planned restart only when it is published: %s',
+  async (isPublished) => {
+    let isConfirmed = false;
+    const act = async (server: Server) => {
+      server.isRefusing = !isPublished;
+      await server.partitions.planRestart();
+      isConfirmed = true;
+    };
+    await play([{}, { act }]);
+    assert.equal(isConfirmed, isPublished);
+  },
+);
+
+it('gives up only the partitions that it is told to', async () => {
+  const { server } = await play([{ count: 3, own: { stored: [], startEmpty: 'never' } }]);
+  assert.deepEqual(server.partitions.giveUp([1]), [1]);
+});
+
+it('lists the usable holders, the leaving ones last, and announces only changes', () => {
+  const server = new Server(new Time(), 'me', { count: 1 });
+  const seen: string[] = [];
+  server.partitions.holders$.subscribe(({ holders }) =>
+    seen.push(holders.map(({ node }) => node).join('')),
+  );
+  for (const b of ['held', 'held unsynced', 'held critical'])
+    server.see(instancesOf(`a surplus, b ${b}`, 1));
+  assert.deepEqual(seen, ['ba', 'a']);
+});
+
+it.each<[see: string, options: object, refusal: string | undefined]>([
+  ['', { stored: [1] }, 'count'],
+  ['', { storedCount: 2 }, 'count'],
+  ['', { stored: ['0.log'] }, 'stored'],
+  ['', { stored: 0 }, 'stored'],
+  ['', { stored: [0], sync: undefined }, 'sync'],
+  ['', { startEmpty: 'no' }, 'startEmpty'],
+  ['', { stuckAfterMs: 0 }, 'stuckAfterMs'],
+  ['a held count8', {}, 'count'],
+  ['a held count8 legacy, b held count8 legacy', {}, 'count'],
+  ['a held count8 legacy', {}, undefined],
+  ['a count8', {}, undefined],
+  ['a held count8, b', {}, undefined],
+])('own beside %j with %j refuses the option %s', async (see, options, refusal) => {
+  const server = new Server(new Time(), 'me', { count: 1 });
+  server.see(instancesOf(see, 1));
+  const owning = server.partitions.own({ acquire() {}, sync() {}, release() {}, ...options });
+  assert.equal(
+    await owning.catch((error: { details: { option: string } }) => error.details.option),
+    refusal,
+  );
+});
+
+it('refuses a second own for the instance', async () => {
+  const { partitions } = (await play([{}])).server;
+  await assert.rejects(partitions.own({ acquire() {}, release() {} }), { code: 'ERR_STATE' });
+});
+
+it.each([
+  ['a', 2, 'unknown'],
+  ['a held new, b', 2, 'new'],
+  ['a held new, b', 1, 'old'],
+  ['a held legacy, b', 2, 'old'],
+])('a cluster of %s with %i partitions is %s', (text, count, expected) => {
+  const age = new ClusterAge({ count, foundersMin: 2, isOld: false });
+  age.update(new Map(instancesOf(text, 2).map((one) => [one.node, peerOf(one)!])));
+  assert.equal(age.age, expected);
+});
