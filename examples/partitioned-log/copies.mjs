@@ -1,4 +1,5 @@
 // This server's copies, as the writes and reads of any server reach them.
+import { isUnwritable } from './partition-file.mjs';
 import { hasKey } from './record.mjs';
 
 export class Refusal extends Error {
@@ -36,7 +37,12 @@ export class Copies {
     if (sentTo && holders.some((holder) => !sentTo.includes(processOf(holder)))) {
       this.#partitions.requestSync(partition);
     }
-    return appended;
+    if (sentTo || holders.length <= 2) return appended;
+    // A copy that cannot catch up gives way, as long as two others remain.
+    return appended.catch((error) => {
+      if (isUnwritable(error)) this.#partitions.reportBadCopy(partition, error);
+      throw error;
+    });
   }
 
   /** During its last `sync`, a holder takes no writes, but a read may need its answer. */

@@ -15,7 +15,11 @@ export class PartitionFile {
   #size;
   /** How many bytes before that belong to damaged records. */
   #damagedBytes = 0;
+  /** The size of the latest append, unless it has succeeded. */
+  #refusedBytes = 0;
   #isChecking = false;
+  #waiting = [];
+  #appended;
   #queue = Promise.resolve();
 
   constructor(fs, path, partition, onFault) {
@@ -30,17 +34,35 @@ export class PartitionFile {
     return this.#inOrder(() => this.#open());
   }
 
+  /** Appends that wait share one sync. No write waits for the third holder, so a slow disk must catch up by itself. */
   append(bytes) {
-    return this.#inOrder(async () => {
+    if (this.#waiting.push(bytes) > 1) return this.#appended;
+    this.#appended = this.#inOrder(async () => {
+      const batch = Buffer.concat(this.#waiting.splice(0));
+      this.#refusedBytes = batch.length;
       await this.#open();
-      await this.#handle.appendFile(bytes);
+      await this.#handle.appendFile(batch);
       await this.#handle.datasync();
-      this.#size += bytes.length;
+      this.#size += batch.length;
+      this.#refusedBytes = 0;
+    });
+    return this.#appended;
+  }
+
+  /** Rejects while the disk would still refuse an append that it has refused. */
+  demandRoom() {
+    return this.#inOrder(async () => {
+      if (this.#refusedBytes === 0) return;
+      await this.#open();
+      await this.#handle.appendFile(Buffer.alloc(this.#refusedBytes));
+      await this.#handle.truncate(this.#size);
+      this.#refusedBytes = 0;
     });
   }
 
   remove() {
     return this.#inOrder(async () => {
+      this.#size = undefined;
       await this.#close();
       await this.#fs.rm(this.#path, { force: true });
     });
@@ -94,20 +116,23 @@ export class PartitionFile {
 
   async #open() {
     if (this.#handle) return;
+    // A file that has vanished since it was last open must not come back as zeros.
+    if (this.#size > 0 && (await this.stat()).size < this.#size) throw this.#damage();
     await createDurably(this.#fs, this.#path);
-    await this.#checkedSize();
+    const size = await this.#checkedSize();
     this.#handle = await this.#fs.open(this.#path, 'a');
+    await this.#handle.truncate(size);
   }
 
-  /** The next use checks the file again, and so cuts off what a failed append has left. */
+  /** The next append opens the file again, and cuts off what a failed append has left. */
   async #close() {
     await this.#handle?.close().catch(() => {});
-    this.#handle = this.#size = undefined;
+    this.#handle = undefined;
   }
 
   async #checkedSize() {
     try {
-      this.#size ??= await this.#cutTornEnd();
+      this.#size ??= await this.#findEnd();
       return this.#size;
     } catch (error) {
       if (error.code === 'ENOENT') return 0;
@@ -116,7 +141,7 @@ export class PartitionFile {
   }
 
   /** A crash during an append can leave a part of a record. That record was never confirmed. */
-  async #cutTornEnd() {
+  async #findEnd() {
     let position = 0;
     let size = 0;
     this.#damagedBytes = 0;
@@ -126,11 +151,8 @@ export class PartitionFile {
       this.#damagedBytes += position - line.length - size;
       size = position;
     }
-    await withFile(this.#fs, this.#path, 'r+', async (file) => {
-      await file.truncate(size);
-      // The earlier process may have died before it synced these records, and from now on others count on them.
-      await file.datasync();
-    });
+    // The earlier process may have died before it synced these records, and from now on others count on them.
+    await withFile(this.#fs, this.#path, 'r+', (file) => file.datasync());
     return size;
   }
 
@@ -163,15 +185,21 @@ export class PartitionFile {
     return new Error(`EDAMAGED: ${this.#path} is not as it was written`);
   }
 
-  /** Runs `work` after all earlier work. If it fails, the copy is bad. */
+  /** Runs `work` after all earlier work. Reports its failure. */
   #inOrder(work) {
     const result = this.#queue.then(work);
     this.#queue = result.catch((error) => {
       this.#onFault(error);
+      if (!isUnwritable(error)) this.#size = undefined;
       return this.#close();
     });
     return result;
   }
+}
+
+/** Whether the disk has refused a write, but may still be readable. */
+export function isUnwritable({ code }) {
+  return code === 'ENOSPC' || code === 'EDQUOT' || code === 'EROFS';
 }
 
 /** A new file survives a power cut only if its folder is synced too. */

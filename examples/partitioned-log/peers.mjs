@@ -4,13 +4,16 @@ import { json, text } from 'node:stream/consumers';
 import { batchesOf, linesOf } from './record.mjs';
 
 const answerMs = 5_000;
+const waitingMax = 1_000;
 
 export class Peers {
-  // Without a limit, each write would open another connection to a paused server.
+  // Without limits, the writes for a paused server would use up the connections, and then the memory.
   #agent = new Agent({ keepAlive: true, maxSockets: 128, timeout: answerMs });
 
   /** Returns the answer as a stream. Without a `signal`, the call fails if the holder is silent for 5 s. */
   async call({ node, address: host, port }, route, query, { body, signal } = {}) {
+    const waiting = this.#agent.requests[this.#agent.getName({ host, port })];
+    if (waiting?.length >= waitingMax) throw new Error(`${node} is too far behind`);
     const path = `/copy/${route}?${new URLSearchParams(query)}`;
     const response = await new Promise((resolve, reject) => {
       const call = request({ agent: this.#agent, host, port, path, method: 'POST', signal });

@@ -2,6 +2,7 @@
 import { createServer } from 'node:http';
 import { Copies } from './copies.mjs';
 import { handlerOf } from './http.mjs';
+import { isUnwritable } from './partition-file.mjs';
 import { Peers } from './peers.mjs';
 import { Replication } from './replication.mjs';
 
@@ -9,7 +10,11 @@ export async function startLog(registry, port, store) {
   const partitions = registry.partitions('log', { count: 64, copies: 3 });
   const peers = new Peers();
   const { stored, storedCount } = await store.list();
-  store.watch((partition, error) => partitions.reportBadCopy(partition, error));
+  store.watch((partition, error) => {
+    // Disks often fill up together, and their copies must then go on serving reads.
+    if (isUnwritable(error)) partitions.requestSync(partition);
+    else partitions.reportBadCopy(partition, error);
+  });
 
   await partitions.own({
     stored,
@@ -28,6 +33,8 @@ export async function startLog(registry, port, store) {
     async sync(partition, { to, signal }) {
       const file = store.fileOf(partition);
       await Promise.all(to.map((holder) => peers.sendMissing(file, holder, signal)));
+      // The status shows a full disk for as long as this fails.
+      if (partitions.stateOf(partition) === 'held') await file.demandRoom();
     },
     release: (partition) => store.fileOf(partition).remove(),
   });

@@ -37,6 +37,8 @@ export interface StoryOptions {
   /** The number of partitions. Default: that of the example. */
   readonly count?: number;
   readonly plant?: Plant;
+  /** A scene to play before the story's steps. */
+  readonly scene?: (stage: Stage) => Promise<void>;
   /** Another release of Folkmoot. */
   readonly folkmoot?: typeof current;
 }
@@ -76,6 +78,7 @@ export async function tellLogStory(story: LogStory, options: StoryOptions = {}):
   cluster.always(() => void (ledger.finding !== undefined && cluster.fail(ledger.finding)));
   const stage = { cluster, folkmoot, ledger, diskOf, wiped: new Set<string>(), hasLostDisk: false };
   await recover(stage);
+  await options.scene?.(stage);
   for (const outage of outages) await playOutage(stage, outage);
   for (const step of steps) {
     await play(stage, step);
@@ -198,7 +201,7 @@ async function restartAll(
 async function recover(stage: Stage): Promise<void> {
   const { cluster, diskOf } = stage;
   for (const node of cluster.names) {
-    Object.assign(diskOf(node), { isFull: false, isDead: false, hangs: false });
+    Object.assign(diskOf(node), { isFull: false, isReadOnly: false, isDead: false, hangs: false });
     await play(stage, { kind: 'restart', node });
   }
   await cluster.settle({ quietMs: 0 });

@@ -26,6 +26,30 @@ describe('the partitioned log keeps every confirmed record on exactly three serv
     await fc.assert(property, { numRuns: 1, endOnFailure: true });
   });
 
+  it.each(['isFull', 'isReadOnly'] as const)(
+    'and serves whole reads, and shows as stuck, while one disk and then each disk %s',
+    async (fault) => {
+      await tellLogStory(
+        { nodes: ['a', 'b', 'c'], seed: 1, steps: [] },
+        {
+          count: 1,
+          async scene({ cluster, ledger, diskOf }) {
+            await cluster.until(() => ledger.confirmed.size === 1);
+            const report = () => cluster.apps.get('a')?.status()?.partitions[0];
+            diskOf('b')[fault] = true;
+            await cluster.until(() => report()?.holders.join() === 'a,c');
+            for (const name of cluster.names) diskOf(name)[fault] = true;
+            await cluster.until(() => report()?.failing.length === 3, { withinMs: 120_000 });
+            expect(report()?.holders).toEqual(['a', 'c']);
+            for (const key of ledger.confirmed.keys()) {
+              expect(await cluster.call('a', () => ledger.faultOfRead(key))).toBeUndefined();
+            }
+          },
+        },
+      );
+    },
+  );
+
   it('when the server without seeds returns empty between two crashes', async () => {
     const schedule = Schedule.parse(`4 servers; n1 stops; 10 s pass; n1 starts again; n2 crashes;
       n3 crashes; 1 s pass (seed 797472008)`);

@@ -17,6 +17,7 @@ const failure = (code: string) => Object.assign(new Error(code), { code });
 
 export class SimulatedDisk {
   isFull = false;
+  isReadOnly = false;
   /** Whether every call fails. */
   isDead = false;
   /** Whether syncs wait. */
@@ -83,6 +84,7 @@ export class SimulatedDisk {
 
   #fileOf(name: string, flags: string): DiskFile {
     if (this.isDead) throw failure('EIO');
+    if (this.isReadOnly && flags !== 'r') throw failure('EROFS');
     const file = this.#files.get(name) ?? {
       data: Buffer.alloc(0),
       syncedBytes: 0,
@@ -121,6 +123,7 @@ export class SimulatedDisk {
         file.syncedBytes = Math.min(file.syncedBytes, size);
       },
       appendFile: async (bytes: Buffer) => {
+        if (this.isReadOnly) throw failure('EROFS');
         file.data = Buffer.concat([file.data, this.isFull ? bytes.subarray(0, 12) : bytes]);
         if (this.isFull) throw failure('ENOSPC');
       },

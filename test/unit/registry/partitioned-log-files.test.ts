@@ -45,6 +45,15 @@ it('a file of 0.5.0 is read whole and in its order, before newer records', async
   expect([await read(), faults]).toEqual([['first', 'sec\tond', 'third'], []]);
 });
 
+it('a read has all appends that began before it', async () => {
+  const { file, read } = await openFile();
+  const appends = [2, 3, 4].map((time) =>
+    file.append(encode({ key: 'k', id: time, body: '', time })),
+  );
+  expect(await read()).toHaveLength(6);
+  await Promise.all(appends);
+});
+
 it.each([
   ['vanished', fs.rm, 'ENOENT'],
   ['been emptied', fs.truncate, 'EDAMAGED'],
