@@ -25,7 +25,7 @@ interface RunningFollower {
 export interface LifetimeParts {
   readonly log?: NodeLogger | undefined;
   /** The registry's node, if the registry uses gossip. Stopping the registry also stops the node. */
-  readonly node?: Pick<FolkmootNode, 'state' | 'stop'> | undefined;
+  readonly node?: Pick<FolkmootNode, 'state' | 'stop' | 'nearest'> | undefined;
   /** Throws if the registry would refuse the service. */
   judge(this: void, input: ServiceInput): void;
   close(this: void): Promise<void>;
@@ -73,6 +73,16 @@ export class Lifetime {
   get status(): ServingStatus {
     if (this.isOver) return 'stopping';
     return [...this.#servers].find(({ status }) => status !== 'ready')?.status ?? 'ready';
+  }
+
+  /** The estimated round trip to the farthest member. It is 0 without gossip or without network coordinates. */
+  async farthestMs(): Promise<number> {
+    try {
+      const members = await this.#parts.node?.nearest();
+      return members?.findLast(({ rttMs }) => rttMs !== undefined)?.rttMs ?? 0;
+    } catch {
+      return 0;
+    }
   }
 
   /** Adds a server, and returns a function that removes it. */

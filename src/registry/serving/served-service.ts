@@ -1,5 +1,7 @@
 /** Manages the lifecycle of a server's service, from its registration to the shutdown of the server. */
 
+import { setTimeout as pause } from 'node:timers/promises';
+
 import { backOffMs } from '../../model/back-off.ts';
 import { Deferred } from '../../model/deferred.ts';
 import { errorCode } from '../../model/error-message.ts';
@@ -20,6 +22,9 @@ import type { ServeOptions } from './serve-options.ts';
 
 /** Maximum time to wait for clients to stop sending requests, if `drainGraceMs` is not set. */
 const graceMsMax = 1_000;
+
+/** Members within this round trip count as one site, for which the quiet period alone is enough. */
+const nearMsMax = 20;
 
 /** Maximum time to wait for `health` while the server is deregistered. */
 const healthMsMax = 10_000;
@@ -223,10 +228,22 @@ export class ServedService implements Served, RunningServer {
     const graceMs = options.drainGraceMs ?? (isPatient ? undefined : 0);
     if (!signal.aborted)
       await this.#quietly('drain', () => abortable(this.#announce(graceMs), signal));
-    if (options.drainGraceMs === undefined && !isPatient) await server.quiet(graceMsMax, signal);
+    if (options.drainGraceMs === undefined && !isPatient) {
+      if (!signal.aborted)
+        await this.#quietly('drain', () => abortable(this.#awaitDistantCallers(), signal));
+      await server.quiet(graceMsMax, signal);
+    }
     const handOver = async (): Promise<unknown> => options.handOver?.(signal);
     if (!signal.aborted) await this.#quietly('hand-over', () => abortable(handOver(), signal));
     this.#closing.abort();
+  }
+
+  /** A quiet server may still get requests that a distant caller has sent before gossip told it of the drain. */
+  async #awaitDistantCallers(): Promise<void> {
+    const farthestMs = Math.max(
+      ...(await Promise.all(this.#parts.lifetimes.map((one) => one.farthestMs()))),
+    );
+    if (farthestMs > nearMsMax) await pause(Math.min(3 * farthestMs, graceMsMax));
   }
 
   async #announce(graceMs: number | undefined): Promise<void> {
