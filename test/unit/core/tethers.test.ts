@@ -211,6 +211,17 @@ describe('a tether that closes', () => {
     expect(node.member('b')?.status).toBe('alive');
   });
 
+  it('is forgotten when the ack of the first ping arrives after the second ping', () => {
+    const { node, tether } = tetheredTo('b');
+    node.input({ kind: 'tether-closed', tether, hasParted: false });
+    const sequence = node.sentOf('ping').at(-1)?.sequence ?? 0;
+    refused(node);
+    node.advance(400, () => looks(node).length === 2);
+    node.hear('b', { kind: 'ack', sequence, payload: null });
+    refused(node);
+    expect(node.member('b')?.status).toBe('alive');
+  });
+
   it('is checked again after a pause of this process, and when the member has sent something since', () => {
     const { node, tether } = tetheredTo('b');
     node.input({ kind: 'tether-closed', tether, hasParted: false });

@@ -1,0 +1,128 @@
+/** Distance, a tunnel and a proxy are not faults, and hide no fault. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+
+import { lan, networks } from '../cluster/networks.ts';
+import { libraries } from './callers.ts';
+import { startFleet } from './networked-fleet.ts';
+import type { Scene } from './networked-fleet.ts';
+
+const scenes: fc.Arbitrary<Scene> = fc.record({
+  seed: fc.noShrink(fc.nat(0xffff)),
+  network: networks,
+  library: fc.constantFrom(...libraries),
+});
+
+const farthest = { ...lan, regions: 6, roundTripMs: 300 };
+const examples = [farthest, { ...farthest, hasTunnel: true, isProxied: true }].map(
+  (network): [Scene] => [{ seed: 1, network, library: 'undici' }],
+);
+
+const onAnyNetwork = (holds: (scene: Scene) => Promise<void>): Promise<void> =>
+  fc.assert(fc.asyncProperty(scenes, holds), { numRuns: 10, examples });
+
+it('no key moves, no request is sent twice, and no member is suspected', () =>
+  onAnyNetwork(async (scene) => {
+    const { cluster, seen, send, ownerOf } = await startFleet(scene);
+    const keys = Array.from({ length: 60 }, (_, index) => `user-${index}`);
+    const owners = keys.map(ownerOf);
+    const servers = await cluster.call('caller', async () => {
+      const calls = [];
+      for (const key of keys) {
+        calls.push(
+          send(Math.random() < 0.5 ? 'GET' : 'POST', key, Math.random() < 0.2 ? 1_000 : 10),
+        );
+        await new Promise((resolve) => void setTimeout(resolve, 200 * Math.random()));
+      }
+      return Promise.all(calls);
+    });
+    expect(servers).toEqual(owners);
+    expect(seen.requests).toHaveLength(keys.length);
+    expect(seen.accusations).toEqual([]);
+  }));
+
+it('a burst of events reaches every member', () =>
+  onAnyNetwork(async (scene) => {
+    const { cluster, seen } = await startFleet(scene);
+    const payloads = Array.from({ length: 60 }, (_, index) => Buffer.alloc(100 + index));
+    await cluster.call('a', (_, node) =>
+      Promise.all(payloads.map((payload) => node.emit('cache', payload, { coalesce: false }))),
+    );
+    await cluster.run(5_000);
+    expect(seen.events).toBe(payloads.length * cluster.names.length);
+  }));
+
+it('short rejections make no member suspect, and move no running request', () =>
+  onAnyNetwork(async (scene) => {
+    const { cluster, seen, send, ownerOf } = await startFleet(scene);
+    const { read } = await cluster.call('caller', () => ({ read: send('GET', 'key', 30_000) }));
+    await cluster.run(1_000);
+    for (const names of [['caller'], cluster.names]) {
+      cluster.faults.reject(names, 500 + (scene.seed % 2_000));
+      await cluster.run(14_000);
+    }
+    expect(seen.accusations).toEqual([]);
+    expect(await cluster.until(read)).toBe(ownerOf('key'));
+    expect(seen.requests).toHaveLength(1);
+  }));
+
+it('keys stay with their owners after a short rejection', () =>
+  onAnyNetwork(async (scene) => {
+    const { cluster, send, ownerOf } = await startFleet(scene);
+    cluster.faults.reject(['caller'], 1_000);
+    expect(await cluster.call('caller', () => send('POST', 'key', 0))).toBe('ECONNREFUSED');
+    await cluster.run(3_000);
+    for (const key of ['key', 'one', 'two', 'three', 'four']) {
+      expect(await cluster.call('caller', () => send('POST', key, 0))).toBe(ownerOf(key));
+    }
+  }));
+
+it('when a machine vanishes, a read moves, new writes avoid it, and a running write ends', () =>
+  onAnyNetwork(async (scene) => {
+    const { cluster, seen, send, ownerOf } = await startFleet(scene);
+    const owner = ownerOf('key');
+    const calls = await cluster.call('caller', () => ({
+      read: send('GET', 'key', 500),
+      write: send('POST', 'key', 500),
+    }));
+    await cluster.until(() => seen.requests.length === 2);
+    cluster.crash(owner, { host: true });
+    const withinMs = 800 + 8 * scene.network.roundTripMs;
+    const next = await cluster.until(calls.read, { withinMs, what: 'the moved read' });
+    expect(cluster.names).toContain(next);
+    expect(await cluster.call('caller', () => send('POST', 'key', 0), { withinMs })).toBe(next);
+    expect(await cluster.until(calls.write, { withinMs: 15_000 })).toBe('ERR_INSTANCE_LOST');
+  }));
+
+it('when only the node dies, its server finishes the running requests', () =>
+  onAnyNetwork(async (scene) => {
+    const { cluster, seen, send, ownerOf } = await startFleet(scene, 250);
+    const owner = ownerOf('key');
+    const calls = await cluster.call('caller', () => [
+      send('GET', 'key', 40_000),
+      send('POST', 'key', 40_000),
+    ]);
+    await cluster.run(1_000 + (scene.seed % 3_000));
+    await cluster.call(owner, (_, node) => node.shutdown());
+    expect(await cluster.until(Promise.all(calls))).toEqual([owner, owner]);
+    expect(seen.accusations).toContain(`caller: ${owner} failed`);
+    expect(seen.requests).toHaveLength(2);
+  }));
+
+it('a graceful stop loses no write, and is not taken for a failure', () =>
+  onAnyNetwork(async (scene) => {
+    const { cluster, seen, send, ownerOf } = await startFleet(scene);
+    await cluster.call('caller', () => send('POST', 'key', 0));
+    await cluster.run(1_000);
+    // The write leaves just before the news of the drain arrives.
+    const { write } = await cluster.call('caller', () => ({
+      write: new Promise((resolve) => {
+        setTimeout(() => resolve(send('POST', 'key', 0)), 0.45 * scene.network.roundTripMs);
+      }),
+    }));
+    await cluster.stop(ownerOf('key'));
+    expect(cluster.names).toContain(await cluster.until(write));
+    await cluster.run(10_000);
+    expect(seen.accusations).toEqual([]);
+  }));
