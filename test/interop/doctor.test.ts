@@ -222,6 +222,7 @@ describe.runIf(hasNamespaces).concurrent('the doctor', () => {
         advertise: { verdict: 'fail', text: '10.0.2.15' },
       });
       expect(findings.find(({ check }) => check === 'advertise')?.remedy).toContain(advice);
+      expect(findings.map(({ check }) => check)).not.toContain('failed');
     }
     await Promise.all(wrong.map(({ agent }) => agent.kill()));
     const flags = [anywhere, '-advertise=198.18.7.0/24'];

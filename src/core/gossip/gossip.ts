@@ -3,7 +3,7 @@
 import type { Address } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
 import { sample } from '../../model/random.ts';
-import { batchBytesMax } from './batch-size.ts';
+import { batchBytesMax } from '../../model/batch-size.ts';
 import type { BroadcastQueue, PacketSpace } from './broadcast-queue.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';

@@ -77,9 +77,12 @@ export async function examine(subject: Subject): Promise<Examination> {
     ...seedFindings(after),
     // Another program may well have taken over the address of a member that is long gone.
     ...missingFindings(
-      missing.filter(({ fault }, at) => at < recent.length || fault === undefined),
+      missing
+        .filter(({ fault }, at) => at < recent.length || fault === undefined)
+        // At its own address, this node has only reached itself.
+        .filter((member) => member.address !== address),
     ),
-    ...peerFindings(tests, address),
+    ...peerFindings(tests, advice !== undefined && tests.length === 0 ? 'this node' : address),
     advertiseFinding(tests, {
       address,
       ip: node.address.ip,

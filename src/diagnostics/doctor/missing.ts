@@ -41,10 +41,11 @@ export function missingFindings(all: readonly Missing[]): readonly Finding[] {
   if (strange.length > 0) {
     findings.push({
       check: 'failed',
-      verdict: 'fail',
+      // A proxy on this machine hangs up for any address, so only a reply proves that something listens.
+      verdict: strange.every(({ fault }) => fault?.reason === 'closed') ? 'warn' : 'fail',
       text: `at the address of ${strange.length} failed members something listens that does not understand this node${listed(strange, show)}`,
       remedy:
-        "compare its key (-encrypt, keyring file) and its -label with this node's, and check that it is still the same node",
+        "compare its key (-encrypt, keyring file) and its -label with this node's, and check that it is still the same node; behind a mesh's proxy, this is normal",
     });
   }
   return findings;

@@ -1,6 +1,6 @@
 /** Turns the results of the tests with other members into findings, with remedies. */
 
-import { packetBytesDefault } from '../../core/gossip/batch-size.ts';
+import { packetBytesDefault } from '../../model/batch-size.ts';
 import { packetBytesHardMin } from '../../node/options/limits.ts';
 import type { Finding } from './examination.ts';
 import { streamBytes } from './limits.ts';
@@ -142,7 +142,7 @@ function isAble(report: PeerTest['report']): boolean {
 function tooLarge(check: string, clipped: readonly Path[], way: 'from' | 'to'): Finding {
   const lost = Math.min(...clipped.map(({ inUse }) => inUse));
   const passed = Math.min(...clipped.map((path) => path.passed));
-  const setting = 'packet_bytes_max (limits.packetBytesMax)';
+  const setting = 'packet_bytes_max';
   const lower =
     passed < packetBytesHardMin
       ? `${setting} helps only if at least ${packetBytesHardMin} bytes pass`

@@ -2,7 +2,7 @@
 
 import { connect } from 'node:net';
 
-import { batchBytesMax } from '../../core/gossip/batch-size.ts';
+import { batchBytesMax } from '../../model/batch-size.ts';
 import { formatAddress, unmapIp } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';

@@ -1,6 +1,6 @@
 /** The table of the option `limits`. Where Serf has the same setting, the default is Serf's. */
 
-import { packetBytesDefault } from '../../core/gossip/batch-size.ts';
+import { packetBytesDefault } from '../../model/batch-size.ts';
 import type { ProtocolLimits } from '../../core/options.ts';
 import { userEventBytesHardMax } from '../../model/message-bounds.ts';
 import { boolean, duration, integer } from '../../model/option-table.ts';

@@ -64,7 +64,7 @@ describe('the doctor', () => {
   it('judges by the packet size in use, and names the value that helps', () => {
     expect(verdicts(out({ udp: 1_200, udpInUse: 1_200 }))).toMatchObject({ 'udp-out': 'ok' });
     expect(remedyOf(out({ udp: 1_024, udpInUse: 1_200 }), 'udp-out')).toContain(
-      'packet_bytes_max (limits.packetBytesMax) to 1024',
+      'packet_bytes_max to 1024',
     );
   });
 
@@ -142,6 +142,10 @@ describe('the doctor', () => {
     const [back, stranger, ...others] = missingFindings(all);
     expect(back?.text).toContain('n0 at');
     expect(stranger?.text).toContain('n1 at');
+    expect(stranger?.verdict).toBe('warn');
+    expect(missingFindings([{ ...all[0]!, fault: fault('undecryptable') }])[0]?.verdict).toBe(
+      'fail',
+    );
     expect(others).toEqual([]);
   });
 

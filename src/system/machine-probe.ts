@@ -64,5 +64,5 @@ function sendDatagram({ ip, port }: Address, failed: (error: Error) => void): ()
   const socket = createSocket(ip.includes(':') ? 'udp6' : 'udp4').unref();
   socket.on('error', failed).on('connect', () => socket.send(''));
   socket.connect(port, ip);
-  return () => socket.close();
+  return () => socket.removeAllListeners('connect').close();
 }
