@@ -4,12 +4,13 @@
 //   node board.mjs 127.0.0.1:7002 127.0.0.1:7001   joins it from another terminal
 // Packages: folkmoot
 import { styleText } from 'node:util';
-import { createNode } from 'folkmoot';
+import { createNode, stopOnSignals } from 'folkmoot';
 
 const colours = { alive: 'green', suspect: 'yellow', leaving: 'blue', left: 'gray', failed: 'red' };
 
-const [bind = '127.0.0.1:7001', ...others] = process.argv.slice(2);
-const node = await createNode({ name: bind, bind, tags: { pid: `${process.pid}` } });
+const [bind = '127.0.0.1:7001', ...seeds] = process.argv.slice(2);
+const node = await createNode({ name: bind, bind, seeds, tags: { pid: `${process.pid}` } });
+stopOnSignals(node);
 
 node.members$.subscribe((members) => {
   console.clear();
@@ -18,10 +19,3 @@ node.members$.subscribe((members) => {
     console.log(styleText(colours[status], status.padEnd(7)), name, ...shownTags);
   }
 });
-
-process.once('SIGINT', async () => {
-  await node.leave();
-  await node.shutdown();
-});
-
-if (others.length > 0) await node.join(others);

@@ -4,7 +4,7 @@
 //   node member-page.mjs 127.0.0.1:7002 127.0.0.1:7001   joins it from another terminal
 // Packages: folkmoot, react, react-dom
 import { createServer } from 'node:http';
-import { createNode } from 'folkmoot';
+import { createNode, stopOnSignals } from 'folkmoot';
 import { createElement, useSyncExternalStore } from 'react';
 import { renderToString } from 'react-dom/server';
 
@@ -17,8 +17,9 @@ function MemberList({ node }) {
   return createElement('ul', null, items);
 }
 
-const [bind = '127.0.0.1:7001', ...others] = process.argv.slice(2);
-const node = await createNode({ name: bind, bind });
+const [bind = '127.0.0.1:7001', ...seeds] = process.argv.slice(2);
+const node = await createNode({ name: bind, bind, seeds });
+stopOnSignals(node);
 
 const server = createServer((_, response) => {
   response.setHeader('Content-Type', 'text/html; charset=utf-8');
@@ -26,12 +27,3 @@ const server = createServer((_, response) => {
   response.end(renderToString(createElement(MemberList, { node })));
 });
 server.listen(0, '127.0.0.1', () => console.log(`http://127.0.0.1:${server.address().port}/`));
-
-process.once('SIGINT', async () => {
-  server.close();
-  server.closeAllConnections();
-  await node.leave();
-  await node.shutdown();
-});
-
-if (others.length > 0) await node.join(others);
