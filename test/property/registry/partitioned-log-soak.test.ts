@@ -29,7 +29,7 @@ describe('the partitioned log keeps every confirmed record on exactly three serv
   it.each(['isFull', 'isReadOnly'] as const)(
     'and serves whole reads, and shows as stuck, while one disk and then each disk %s',
     async (fault) => {
-      await tellLogStory(
+      const confirmed = await tellLogStory(
         { nodes: ['a', 'b', 'c'], seed: 1, steps: [] },
         {
           count: 1,
@@ -47,6 +47,7 @@ describe('the partitioned log keeps every confirmed record on exactly three serv
           },
         },
       );
+      expect(confirmed).toBeGreaterThan(0);
     },
   );
 
