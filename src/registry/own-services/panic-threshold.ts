@@ -5,6 +5,7 @@
  * A warning does not count as passing, so no decision changes that of another node.
  */
 
+import { withoutLongGone } from '../../model/long-gone.ts';
 import { nodeRecordService } from '../../model/service.ts';
 import type { ServiceInstance } from '../api.ts';
 import type { RegistryView } from '../registry-parts.ts';
@@ -24,7 +25,7 @@ export function followPanicThreshold(
       if (service !== nodeRecordService && changes.some(({ now }) => isOwn(now)))
         followed.add(service);
       if (!followed.has(service)) continue;
-      const instances = view.index.instancesOf(service);
+      const instances = withoutLongGone(view.index.instancesOf(service));
       const serving = instances.filter(isServing);
       const passing = serving.filter(({ status }) => status === 'passing').length;
       const own = instances.filter(isOwn);

@@ -66,7 +66,7 @@ const layers: Readonly<Record<string, readonly string[]>> = {
   grpc: ['system', 'model', 'clients', 'types:registry'],
   net: ['system', 'model', 'clients', 'types:registry'],
   fastify: ['system', 'model', 'node', 'clients', 'registry'],
-  metrics: ['model', 'node', 'types:registry'],
+  metrics: ['system', 'model', 'node', 'types:registry'],
   opentelemetry: ['system', 'node', 'metrics'],
   doctor: ['system', 'model', 'node', 'index', 'types:registry'],
   dns: ['system', 'model', 'node', 'registry'],
