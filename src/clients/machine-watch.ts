@@ -34,8 +34,9 @@ interface Machine {
   /** The functions that end the open probes. */
   readonly probes: (() => void)[];
   hasAnswered: boolean;
-  hasHungUp: boolean;
   unanswered: number;
+  /** The value that `unanswered` had at the latest hang-up, or 0. */
+  hungUpAt: number;
   /** Time is counted in ticks, so that a blocked event loop cannot make a machine look gone. */
   ticksSinceProbe: number;
   ticksSinceAsked: number;
@@ -59,8 +60,9 @@ export class MachineWatch {
     const machine = this.#machines.get(key) ?? this.#add(key, instance);
     if (machine === undefined) return 'gone';
     machine.ticksSinceAsked = 0;
-    const limit = machine.hasHungUp ? hangUpsMsMax / this.#tickMs : unansweredMax;
-    if (machine.unanswered >= limit) return 'gone';
+    const { unanswered, hungUpAt } = machine;
+    if (unanswered - hungUpAt >= unansweredMax || hungUpAt * this.#tickMs >= hangUpsMsMax)
+      return 'gone';
     return machine.hasAnswered ? 'up' : 'unknown';
   }
 
@@ -72,7 +74,7 @@ export class MachineWatch {
     const address = this.#registry.gossipAddressOf?.(instance);
     if (address === undefined) return undefined;
     const counts = { unanswered: 0, ticksSinceProbe: 0, ticksSinceAsked: 0 };
-    const machine = { address, probes: [], hasAnswered: false, hasHungUp: false, ...counts };
+    const machine = { address, probes: [], hasAnswered: false, hungUpAt: 0, ...counts };
     this.#machines.set(key, machine);
     this.#timer ??= setInterval(() => this.#tick(), this.#tickMs).unref();
     probe(machine);
@@ -100,14 +102,14 @@ export class MachineWatch {
 /** After one proof, an accepted connection is answer enough, because an agent that starts listens before it replies. */
 function probe(machine: Machine): void {
   const { address, probes } = machine;
-  // One late ack must leave no warning in an agent's log.
-  const wantsReply = machine.hasHungUp && machine.unanswered > 2 * unaskedTicksMax;
+  // One late ack must leave no warning in an agent's log. A proxy may hold a ping, so other probes go between.
+  const wantsReply = machine.hungUpAt > 2 * unaskedTicksMax && machine.unanswered % 4 === 0;
   const end = probeMachine(address, wantsReply, (event) => {
     if (event === 'unsent') machine.unanswered = Math.max(0, machine.unanswered - 1);
     else if (event === 'proof' || machine.hasAnswered) {
-      Object.assign(machine, { hasAnswered: true, hasHungUp: false, unanswered: 0 });
+      Object.assign(machine, { hasAnswered: true, hungUpAt: 0, unanswered: 0 });
       for (const endOther of probes.splice(0)) endOther();
-    } else if (event === 'hung-up') machine.hasHungUp = true;
+    } else if (event === 'hung-up') machine.hungUpAt = machine.unanswered;
   });
   machine.unanswered += 1;
   machine.ticksSinceProbe = 0;

@@ -126,3 +126,15 @@ it('a graceful stop loses no write, and is not taken for a failure', () =>
     await cluster.run(10_000);
     expect(seen.accusations).toEqual([]);
   }));
+
+it('a hang-up from before the machine vanished does not delay the end of a write', async () => {
+  const { cluster, send, ownerOf } = await startFleet({ seed: 1, network: lan, library: 'undici' });
+  const owner = ownerOf('key');
+  // Without UDP, the first ack is late, so the client probes the machine while its node still runs.
+  cluster.faults.partition(['caller'], [owner], { protocol: 'udp' });
+  const { write } = await cluster.call('caller', () => ({ write: send('POST', 'key', 60_000) }));
+  await cluster.run(1_000);
+  cluster.crash(owner, { host: true });
+  await cluster.until(() => cluster.node('caller').members.get(owner)?.status === 'failed');
+  expect(await cluster.until(write, { withinMs: 2_100 })).toBe('ERR_INSTANCE_LOST');
+});
