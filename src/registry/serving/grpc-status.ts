@@ -55,6 +55,13 @@ export class GrpcStatus {
       .health({ isOwnCheck: true })
       .then(({ code }) => (isWell = code !== 503));
     await within(this.#timeoutMs, asked);
+    if (isWell === undefined && this.#isWell === false) {
+      // A call that hangs is no recovery, so the failure stands until a call succeeds.
+      void asked.then((hasPassed) => this.#record(number, hasPassed ? undefined : false)); // Never rejects.
+    } else this.#record(number, isWell);
+  }
+
+  #record(number: number, isWell: boolean | undefined): void {
     if (number > this.#answered) [this.#answered, this.#isWell] = [number, isWell];
   }
 

@@ -164,6 +164,27 @@ describe.concurrent('a served gRPC server', () => {
     },
   );
 
+  it('keeps a failure while health hangs, until a call succeeds, however late', async () => {
+    await using one = await member();
+    const { server } = prices();
+    using client = clientOf(await bind(server));
+    let result: boolean | Promise<boolean> = true;
+    await one.registry.serve('prices', server, {
+      health: () => result,
+      check: { intervalMs: 600_000, timeoutMs: 300 },
+      eventLoopCheck: false,
+    });
+    await one.registry.waitFor('prices');
+    result = false;
+    expect(await client.call(checkPath)).toBe(notServing);
+    let finish: (isWell: boolean) => void = () => undefined;
+    result = new Promise((resolve) => (finish = resolve));
+    expect(await client.call(checkPath)).toBe(notServing);
+    result = new Promise(() => undefined);
+    finish(true);
+    expect(await client.call(checkPath)).toBe(serving);
+  });
+
   it('answers before the deadline if health is slow, and keeps the latest result', async () => {
     await using one = await member();
     const { server } = prices();
