@@ -27,7 +27,7 @@ const files = {
     export async function GET(request) {
       const { node, registry } = await cluster();
       await registry.ready();
-      if (request.url.endsWith('slow')) {
+      if (request.url.includes('slow')) {
         const signalled = new Promise((resolve) => process.once('SIGTERM', () => setTimeout(resolve, 1_000)));
         console.log('a request is running');
         await signalled;

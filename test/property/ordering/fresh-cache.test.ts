@@ -18,6 +18,8 @@ const eventSlots = 32;
 
 interface Server {
   readonly cache: Set<string>;
+  /** The keys that this server has written. */
+  readonly own: Set<string>;
   /** The Lamport time of each event that has arrived, by its key. */
   readonly times: Map<string, number>;
 }
@@ -32,7 +34,7 @@ const steps = fc.record({
 type Step = typeof steps extends fc.Arbitrary<infer Value> ? Value : never;
 
 function serve(node: FolkmootNode): Server {
-  const server: Server = { cache: new Set(), times: new Map() };
+  const server: Server = { cache: new Set(), own: new Set(), times: new Map() };
   node.event$.subscribe(({ payload, time }) =>
     server.times.set(Buffer.from(payload).toString(), time),
   );
@@ -43,6 +45,7 @@ function serve(node: FolkmootNode): Server {
 /** Every cache holds the old value of a key when that key is written. */
 async function write(cluster: TestCluster<Server>, name: string, key: string): Promise<void> {
   for (const { cache } of cluster.apps.values()) cache.add(key);
+  cluster.apps.get(name)?.own.add(key);
   await Promise.all([cluster.node(name).emit('invalidate', key), cluster.run(20)]);
 }
 
@@ -63,7 +66,7 @@ async function play(cluster: TestCluster<Server>, step: Step, number: number): P
   await cluster.run(step.restMs);
 }
 
-it('leaves a key stale only if its event shares an old Lamport time with one that has arrived', () =>
+it('leaves a key stale only if its event shares an old Lamport time with another', () =>
   fc.assert(
     fc.asyncProperty(
       fc.nat(),
@@ -79,12 +82,20 @@ it('leaves a key stale only if its event shares an old Lamport time with one tha
         const servers = [...cluster.apps.values()];
         const clock = Math.max(...servers.flatMap(({ times }) => [...times.values()])) + 1;
         const hasCut = story.some(({ fault }) => fault === 'cut' || fault === 'pause');
-        for (const [name, { cache, times }] of cluster.apps) {
-          const seen = new Set(times.values());
-          const isNamedLoss = (key: string): boolean => {
-            const time = Math.max(...servers.map((server) => server.times.get(key) ?? 0));
-            return hasCut && seen.has(time) && time < clock - eventSlots;
-          };
+        const keys = [...new Set(servers.flatMap(({ times }) => [...times.keys()]))];
+        // The sender of an early event knows only its provisional time, which is lower.
+        const timeOf = (key: string) =>
+          Math.max(...servers.map(({ times }) => times.get(key) ?? 0));
+        for (const [name, { cache, times, own }] of cluster.apps) {
+          // These times show no gap: their event has arrived, was reported as missed, or is older than the server.
+          const used = new Set(keys.filter((key) => !cache.has(key)).map(timeOf));
+          const fromOthers = [...times].filter(([key]) => !own.has(key)).map(([, time]) => time);
+          const skippedBefore =
+            ignoreOld && !node.seeds.includes(name) ? Math.min(...fromOthers) : 0;
+          const isNamedLoss = (key: string): boolean =>
+            hasCut &&
+            used.has(timeOf(key)) &&
+            timeOf(key) < Math.max(clock - eventSlots, skippedBefore);
           expect(
             [...cache].filter((key) => !isNamedLoss(key)),
             name,
