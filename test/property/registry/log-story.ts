@@ -117,12 +117,12 @@ function replaced<T extends object>(target: T, parts: Partial<T>): T {
   });
 }
 
-/** Whenever a status says that a server may stop, the other disks must have every record. */
+/** Whenever a status says that a server may stop, the other disks must have every record. 0.4.0 has no status. */
 function auditCanStop({ cluster, ledger, wiped }: Stage): void {
   for (const app of cluster.apps.values()) {
     // No status can know of a lost disk before the news has arrived.
     if (processesOf(app).some((process) => wiped.has(process))) continue;
-    for (const { node, canStop } of app.status()?.servers ?? []) if (canStop) ledger.audit(node);
+    for (const { node, canStop } of app.status?.()?.servers ?? []) if (canStop) ledger.audit(node);
   }
 }
 
@@ -216,7 +216,7 @@ async function recover(stage: Stage): Promise<void> {
 }
 
 function troubleOf({ cluster }: Stage): string | undefined {
-  const reports = [...cluster.apps.values()].flatMap((app) => app.status()?.partitions ?? []);
+  const reports = [...cluster.apps.values()].flatMap((app) => app.status?.()?.partitions ?? []);
   return reports.find(({ conditions }) => conditions.length > 0)?.reason;
 }
 

@@ -170,6 +170,16 @@ describe('a claim', () => {
     expect(decodeClaim(encodeClaim(claim))?.unsynced.size).toBe(countMax);
   });
 
+  it('keeps its pending syncs when it has to leave details out', () => {
+    const set = new Set(Array.from({ length: countMax / 2 }, (_, at) => 2 * at));
+    const lastSeen = new Map(['a', 'b'].map((node) => [node, set]));
+    const claim = { ...plain, count: countMax, copies: 2, held: [...set], surplus: [] };
+    for (const details of [{ wanted: set, failing: set }, { lastSeen }]) {
+      const text = encodeClaim({ ...claim, ...details, unsynced: set });
+      expect(decodeClaim(text)?.unsynced).toEqual(set);
+    }
+  });
+
   it('from other software lists each partition at most once, or is no claim', () => {
     expect(decodeClaim('4.1.b__.b__.later')).toEqual({
       ...plain,
