@@ -2,6 +2,7 @@
 
 import type { Scenario } from './scenario.ts';
 import { age } from './scenarios/age.ts';
+import { busy, busySockets } from './scenarios/busy.ts';
 import { calls } from './scenarios/calls.ts';
 import { catalogueJoin, serviceBurst } from './scenarios/catalogue.ts';
 import { changes } from './scenarios/changes.ts';
@@ -47,6 +48,8 @@ export const scenarios: readonly Scenario[] = [
   rpc,
   consulPorts,
   clients,
+  busy,
+  busySockets,
   fleet,
   fairness,
   calls,

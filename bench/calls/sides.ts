@@ -63,9 +63,13 @@ function httpSides(registry: Registry): Sides {
 function grpcSides(registry: Registry): Sides {
   const { path, requestSerialize: write, responseDeserialize: read } = readMethod;
   const empty = Buffer.alloc(0);
-  const callOf = (target: string): Call => {
+  // A balancer in the service config would replace Folkmoot's strategy, so only the baseline names one.
+  const roundRobin = {
+    'grpc.service_config': JSON.stringify({ loadBalancingConfig: [{ round_robin: {} }] }),
+  };
+  const callOf = (target: string, options = {}): Call => {
     const client = new Client(target, credentials.createInsecure(), {
-      'grpc.service_config': JSON.stringify({ loadBalancingConfig: [{ round_robin: {} }] }),
+      ...options,
       'grpc.enable_http_proxy': 0,
     });
     return () =>
@@ -78,7 +82,7 @@ function grpcSides(registry: Registry): Sides {
   registerResolver(registry);
   registerResolver(registry, { scheme: 'guarded', outlierDetection: true });
   return {
-    'by address': callOf(`ipv4:${addressesOf(registry).join()}`),
+    'by address': callOf(`ipv4:${addressesOf(registry).join()}`, roundRobin),
     'by name': callOf(`folkmoot:///${service}`),
     guarded: callOf(`guarded:///${service}`),
   };

@@ -1,0 +1,83 @@
+/** How well clients choose among instances whose queues are in use. */
+
+import { seededRandom } from '../../src/model/random.ts';
+import { isClearlyWorse } from '../busy/model.ts';
+import type { Outcome } from '../busy/model.ts';
+import { rules } from '../busy/rules.ts';
+import { drawScene, scenes } from '../busy/scenes.ts';
+import type { Scene } from '../busy/scenes.ts';
+import { libraries, playOnSockets, strategies } from '../busy/sockets.ts';
+import { playVirtual } from '../busy/virtual.ts';
+import type { Case, Samples, Scenario } from '../scenario.ts';
+
+const seed = 1;
+const random = seededRandom(seed);
+const sets = new Map([
+  [`${scenes.size} scenes`, [...scenes.values()]],
+  ['100 drawn', Array.from({ length: 100 }, () => drawScene(random))],
+]);
+const ruleNames = Object.keys(rules);
+const sidesOf = (library: string): string[] => strategies.map((one) => `${library}, ${one}`);
+
+export const busy: Scenario = {
+  name: 'busy',
+  title: 'Clients: a busy fleet',
+  about:
+    'Time is virtual. In the scenes, requests have uneven costs at 75 % load, half of the machines are older, six of ten slow down, one is slow while a tenant gets 429, or one cuts every body. A rule has "lost" a scene if its p99 is 1.5 times that of another, or it has one point more errors. `busy-sockets` confirms scenes with real clients.',
+  published: {
+    cases: /^(tail-75|generations|most-slow-down|tenant-429|cut-streams|\d.*)$/,
+    repeats: 1,
+  },
+  kinds: ['ours'],
+  figures: figuresOf({ p99: 'ms', errors: '%', lost: 'scenes' }, ruleNames),
+  cases: [...scenes.keys(), ...sets.keys()].map(caseOf),
+  quickCases: [caseOf('quiet')],
+  async run({ case: { label } }) {
+    const play = (scene: Scene): Outcome[] =>
+      Object.values(rules).map((rule) => playVirtual(scene, rule, seed));
+    const rows = sets.get(label)?.map(play);
+    if (rows === undefined) return samplesOf(ruleNames, play(scenes.get(label) as Scene));
+    const lost = (at: number): number =>
+      rows.filter((row) => row.some((other) => isClearlyWorse(row[at] as Outcome, other))).length;
+    return Object.fromEntries(ruleNames.map((name, at) => [`lost, ${name}`, lost(at)]));
+  },
+};
+
+export const busySockets: Scenario = {
+  name: 'busy-sockets',
+  title: 'Clients: a busy fleet on real sockets',
+  about:
+    'Each client library plays scenes of `busy` for 20 s, against servers that wait on timers.',
+  kinds: ['ours'],
+  figures: figuresOf({ p99: 'ms', errors: '%' }, Object.keys(libraries).flatMap(sidesOf)),
+  cases: ['tail-75', 'generations', 'tenant-429', 'cut-streams'].map(caseOf),
+  quickCases: [caseOf('cut-streams')],
+  async run({ isQuick, case: { label } }) {
+    const scene = { ...(scenes.get(label) as Scene), seconds: isQuick ? 1 : 20 };
+    const samples = {};
+    for (const library of Object.keys(libraries) as (keyof typeof libraries)[])
+      Object.assign(samples, samplesOf(sidesOf(library), await playOnSockets(scene, library)));
+    return samples;
+  },
+};
+
+function caseOf(label: string): Case {
+  return { label, nodes: 1, profile: 'lan' };
+}
+
+function figuresOf(units: Record<string, string>, sides: readonly string[]): Scenario['figures'] {
+  return Object.fromEntries(
+    Object.entries(units).flatMap(([name, unit]) =>
+      sides.map((side) => [`${name}, ${side}`, { unit, better: 'lower' }] as const),
+    ),
+  );
+}
+
+function samplesOf(sides: readonly string[], outcomes: readonly Outcome[]): Samples {
+  return Object.fromEntries(
+    outcomes.flatMap(({ p99, errors }, at) => [
+      [`p99, ${sides[at]}`, p99] as const,
+      [`errors, ${sides[at]}`, errors] as const,
+    ]),
+  );
+}
