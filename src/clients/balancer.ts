@@ -4,10 +4,10 @@
  */
 
 import type { Random } from '../model/random.ts';
+import { rendezvousHash } from '../model/rendezvous-hash.ts';
 import { weightOf } from '../model/service.ts';
 import type { ServiceInstance } from '../registry/api.ts';
 import type { AvoidanceReason } from '../registry/lookup/avoidances.ts';
-import { rendezvousHash } from '../registry/lookup/rendezvous.ts';
 import type { Distribution, RankingOptions, ServiceReader } from './client-options.ts';
 import type { InstanceRecord, InstanceRecords } from './instance-records.ts';
 import { LeastLoaded } from './least-loaded.ts';

@@ -17,7 +17,7 @@ import type { Trial, TrialResult } from './trial.ts';
 const comparedMax = 8;
 /** The usual value is this quantile of the instances. It lies below the median, because most instances can be bad. */
 const usualQuantile = 0.3;
-/** A few instances that answer prove that errors are avoidable. */
+/** A few instances that answer prove that errors are avoidable, whatever their weight. */
 const errorQuantile = 0.1;
 /** Latencies count as equal within this logarithm, plus this many standard errors. */
 const tolerance = 0.1;
@@ -33,13 +33,14 @@ const longFactor = 8;
 const probeMs = 5_000;
 const probeCalls = 160;
 /** Maximum number of turns that an instance can owe or be owed. */
-const leadMax = 64;
+const leadMax = 32;
 
 export class LeastLoaded {
   readonly #now: () => number;
   readonly #random: Random;
   #records: readonly InstanceRecord[] = [];
   #choicesLeft = 0;
+  #comparedAt = -Infinity;
   #usualLatency = Infinity;
   #longMs = Infinity;
   /** The mean squared difference between two successive latencies of one instance. */
@@ -58,11 +59,12 @@ export class LeastLoaded {
     this.#choicesLeft = 0;
   }
 
-  /** Called before each choice. Finds the usual values once per round. */
+  /** Called before each choice. Finds the usual values once per round, but sorts at most one instance per millisecond. */
   advance(now: number): void {
     this.#choicesLeft -= 1;
-    if (this.#choicesLeft > 0) return;
     const all = this.#records;
+    if (this.#choicesLeft > 0 || now - this.#comparedAt < all.length) return;
+    this.#comparedAt = now;
     this.#choicesLeft = all.length;
     const isKnown = (one: InstanceRecord): boolean => this.#isRecent(one, one.load.lastSent, now);
     const timed = all.filter((one) => one.load.hasLatency && isKnown(one));
@@ -71,7 +73,9 @@ export class LeastLoaded {
     // If the latest requests of all have failed, the fault is shared, although the averages may not show that yet.
     const errorsOf = (one: InstanceRecord): number =>
       isKnown(one) ? Math.max(one.load.errorRate, Number(one.load.last === 'error')) : 0;
-    this.#errorRateMax = errorMargin + 2 * usual(all, errorsOf, errorQuantile);
+    const errorRates = all.map(errorsOf).sort((a, b) => a - b);
+    this.#errorRateMax =
+      errorMargin + 2 * (errorRates[Math.floor(errorQuantile * (all.length - 1))] ?? 0);
     const sound = all.filter((one) => !isKnown(one) || one.load.errorRate <= this.#errorRateMax);
     const isFull = (one: InstanceRecord): boolean =>
       isKnown(one) && (one.load.hasBacklog || !one.load.hasRoom(now));
@@ -89,6 +93,8 @@ export class LeastLoaded {
     const needsRoom = due.load.drops > 0 || this.#penaltyOf(due.load) > 1;
     let best = due;
     let bestCost = this.#costOf(due, due.weight, now);
+    // Nothing costs less than an idle instance. This saves most comparisons in a large fleet.
+    if (bestCost === 1 && due.load.lead <= 0) return reserve(due);
     let isLighterCheaper = false;
     const first = randomInteger(this.#random, pool.length);
     for (let step = 0; step < Math.min(pool.length, comparedMax); step += 1) {
@@ -103,7 +109,8 @@ export class LeastLoaded {
       else [best, bestCost] = [other, cost];
     }
     if (best === due) return isLighterCheaper && this.isSlow(due, now) ? undefined : reserve(due);
-    if (!this.isSlow(due, now)) {
+    // An instance that is slow or hangs is owed nothing. Otherwise it would be flooded when it recovers.
+    if (!this.isSlow(due, now) && (due.load.open[1]?.at ?? now) >= now - this.#longMs) {
       due.load.lead = Math.max(due.load.lead - 1, -leadMax);
       best.load.lead = Math.min(best.load.lead + 1, leadMax);
     }
@@ -111,10 +118,12 @@ export class LeastLoaded {
   }
 
   isFailing(record: InstanceRecord, now: number): boolean {
-    const { errorRate, lastFailed } = record.load;
-    return (
-      errorRate > this.#errorRateMax && this.#hasRoom && this.#isRecent(record, lastFailed, now)
-    );
+    const { errorRate, lastFailed, lastSent, last } = record.load;
+    if (errorRate <= this.#errorRateMax || lastFailed === never || !this.#hasRoom) return false;
+    // A probe is a single request, also in a burst.
+    const isProbed =
+      last === 'error' && (reservedOf(record) > 0 || this.#isRecent(record, lastSent, now));
+    return isProbed || this.#isRecent(record, lastFailed, now);
   }
 
   /** Whether the instance answers much later than usual, or has left three requests in a row unanswered for long. */
@@ -153,7 +162,8 @@ export class LeastLoaded {
     const now = this.#now();
     const latency = logOf(now - sent.at);
     const position = load.open.indexOf(sent);
-    if (position !== -1) load.open.splice(position, 1);
+    if (position === 0) load.open.shift();
+    else if (position > 0) load.open.splice(position, 1);
     // A quick error must not make the instance look fast.
     if (result === 'success' || latency > (load.samples > 0 ? load.latency : this.#usualLatency)) {
       if (load.samples > 0)
@@ -231,9 +241,8 @@ function reservedOf({ load, service }: InstanceRecord): number {
 function usual(
   records: readonly InstanceRecord[],
   valueOf: (record: InstanceRecord) => number,
-  quantile = usualQuantile,
 ): number {
-  let left = quantile * records.reduce((sum, { weight }) => sum + weight, 0);
+  let left = usualQuantile * records.reduce((sum, { weight }) => sum + weight, 0);
   const values = records.map((record) => ({ value: valueOf(record), weight: record.weight }));
   values.sort((a, b) => a.value - b.value);
   return values.find(({ weight }) => (left -= weight) <= 0)?.value ?? Infinity;

@@ -85,7 +85,8 @@ export class Load {
   addLatency(sample: number, isProbe: boolean): void {
     this.samples += 1;
     const step = Math.min(sample - this.latency, latencyStepMax);
-    if (this.samples === 1 || (step < 0 && (isProbe || !this.hasLatency))) this.latency = sample;
+    if (this.samples === 1 || (step < 0 && (isProbe || this.samples <= samplesMin)))
+      this.latency = sample;
     else this.latency += step * Math.max(latencyGain, 1 / this.samples);
     this.latest = sample;
   }

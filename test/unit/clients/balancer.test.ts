@@ -127,6 +127,32 @@ it('a failing zone is left although it has most of the instances', async () => {
   expect(send(100, (index) => (index < 4 ? 'failure' : 'success'))).toEqual([4, 4, 4, 4, 84]);
 });
 
+it('a failing instance is skipped although it has most of the weight', async () => {
+  const { node, send } = await clientOf({}, ['', '']);
+  offer(node, 0, { weight: 20 });
+  expect(send(100, (index) => (index === 0 ? 'failure' : 'success'))).toEqual([4, 96]);
+});
+
+it('only one request of a burst probes a failing instance', async () => {
+  const { clock, chooser, at, send } = await clientOf();
+  send(200, (index) => (index === 0 ? 'failure' : 'success'));
+  clock.now += 5_000;
+  const burst = Array.from({ length: 40 }, () => chooser.first() as ServiceInstance);
+  expect(burst.filter((one) => one === at(0))).toHaveLength(1);
+  for (const instance of burst) chooser.balancer.begin(instance);
+  expect(send(40, () => undefined)[0]).toBe(0);
+});
+
+it('an instance is not flooded with the turns that it has missed while it hung', async () => {
+  const { clock, chooser, at, send } = await clientOf();
+  send(40);
+  const hung = [1, 2].map(() => chooser.balancer.begin(at(0)));
+  clock.now += 100;
+  send(400);
+  for (const trial of hung) trial?.end('success');
+  expect(send(100)).toEqual([25, 25, 25, 25]);
+});
+
 it('zone-first moves no key into the zone', async () => {
   const { registry, chooser } = await clientOf({ strategy: 'zone-first' }, ['', 'b', 'b']);
   for (const key of 'abcdefgh') expect(chooser.first(key)).toBe(registry.pick('web', { key }));

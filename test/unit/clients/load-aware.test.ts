@@ -123,9 +123,13 @@ describe('shares', () => {
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThan(1.01);
   });
 
-  it.each<[string, Omit<Scene, 'seconds'>]>([
-    ['with slow routes, uploads and long polls', { cost: mixed }],
-    ['if every fifth call is slow', { cost: (_, index) => (index % 5 === 0 ? 500 : 10) }],
+  it.each<[string, Partial<Scene>]>([
+    // An instance can be a few dozen turns ahead, which is over 1 % of the calls in 10 s.
+    ['with slow routes, uploads and long polls', { seconds: 30, cost: mixed }],
+    [
+      'if every fifth call is slow',
+      { seconds: 30, cost: (_, index) => (index % 5 === 0 ? 500 : 10) },
+    ],
     ['if all fail', { refuses: () => 503 }],
     ['if all begin to fail', { refuses: (_, now) => (now > 3_000 ? 503 : undefined) }],
     [
