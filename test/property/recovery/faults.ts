@@ -64,13 +64,13 @@ export class Faults {
 
   async #begin(step: Step): Promise<void> {
     const { cluster } = this.#fleet;
-    const able = [...cluster.apps.keys()].filter((name) => !cluster.isPaused(name));
+    const able = [...this.#fleet.apps.keys()].filter((name) => !cluster.isPaused(name));
     const count = Math.min(able.length, Math.max(1, Math.floor(step.share * able.length)));
     const victims = Array.from(
       { length: count },
       (_, at) => able[(step.first + at) % able.length]!,
     );
-    const others = cluster.names.filter((name) => !victims.includes(name));
+    const others = this.#fleet.names.filter((name) => !victims.includes(name));
     const blocked = { isBlocked: true };
     const cut = [
       { from: victims, to: others, conditions: blocked },
@@ -140,13 +140,13 @@ export class Faults {
 
   async #call(name: string): Promise<void> {
     const { cluster } = this.#fleet;
-    await cluster.call(name, (app) => app.call(Math.min(cluster.names.length, 10)));
+    await cluster.call(name, (app) => app.call(Math.min(this.#fleet.names.length, 10)));
   }
 
   async #emitAndStop(name: string, step: Step): Promise<void> {
     const { cluster } = this.#fleet;
     const { members } = cluster.node(name);
-    const hearers = [...cluster.apps.values()].filter(({ node }) => {
+    const hearers = [...this.#fleet.apps.values()].filter(({ node }) => {
       const member = members.get(node.name);
       const isListed = member?.status === 'alive' && member.ip === node.address.ip;
       return isListed && node.members.get(name)?.status === 'alive';

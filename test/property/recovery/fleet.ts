@@ -1,6 +1,8 @@
 /** The servers of a story. Each runs a node and a registry, offers one service, and records what it hears. */
 
 import { createServer } from 'node:http';
+import { pino } from 'pino';
+import { merge } from 'rxjs';
 import { request } from 'undici';
 
 import { registryDispatcher } from '../../../src/clients/undici/index.ts';
@@ -19,6 +21,8 @@ export interface App {
   readonly events: ReadonlySet<string>;
   /** When each member last joined, in virtual ms. */
   readonly joinedAt: ReadonlyMap<string, number>;
+  /** The number of values that the streams of the node and the registry have emitted, in a story with a past. */
+  emissions(this: void): number;
   /** Calls the service `count` times in a row. Resolves to the names of the servers that answered. */
   call(count: number): Promise<ReadonlySet<string>>;
 }
@@ -29,7 +33,11 @@ export class Fleet {
   readonly revivals: string[] = [];
   /** The servers that have stopped gracefully and are still down, with their last records. */
   readonly stopped = new Map<string, Member>();
+  /** The number of log lines of each server, in a story with a past. */
+  readonly logLines = new Map<string, number>();
   readonly story: Story;
+  /** The servers of the past, which have no seeds and take no part in the story's faults. */
+  readonly #guests = new Set<string>();
 
   private constructor(story: Story) {
     this.story = story;
@@ -39,21 +47,57 @@ export class Fleet {
     const fleet = new Fleet(story);
     const { nodes, seed, profile, hasSnapshot } = story;
     const everyName = (): readonly string[] =>
-      fleet.cluster?.names ?? Array.from({ length: nodes }, (_, at) => `n${at + 1}`);
+      fleet.cluster === undefined
+        ? Array.from({ length: nodes }, (_, at) => `n${at + 1}`)
+        : fleet.names;
     const seeds = { none: [], one: ['n1'], all: [everyName] }[story.seeds];
-    const node = {
-      profile,
-      seeds,
-      journalEntriesMax: 1,
-      ...(hasSnapshot && { snapshot: 'state' }),
+    const node = (name: string) => {
+      const common = { profile, journalEntriesMax: 1 };
+      if (fleet.#guests.has(name)) return common;
+      const write = (line: string): void => {
+        // A node notices a change of its seeds only at its next look-up, which can be minutes later.
+        if (line.includes('a source of seeds has answered')) return;
+        fleet.logLines.set(name, (fleet.logLines.get(name) ?? 0) + 1);
+      };
+      return {
+        ...common,
+        seeds,
+        ...(hasSnapshot && { snapshot: 'state' }),
+        ...(story.past && { logger: pino({}, { write }) }),
+      };
     };
     fleet.cluster = await startCluster({ nodes, seed, node, join: false }, (started, start) => {
       const isJoined = story.seeds === 'none' && start.restarts === 0 && started.name !== 'n1';
       // A new server might find nobody, and then has no way to the others.
-      if (isJoined) started.join([fleet.#oldest()]).catch(() => undefined);
+      if (isJoined && !fleet.#guests.has(started.name))
+        started.join([fleet.#oldest()]).catch(() => undefined);
       return fleet.#run(started);
     });
     return fleet;
+  }
+
+  /** The names of the story's servers, including those that are down. */
+  get names(): readonly string[] {
+    return this.cluster.names.filter((name) => !this.#guests.has(name));
+  }
+
+  /** The running processes of the story's servers. */
+  get apps(): ReadonlyMap<string, App> {
+    return new Map([...this.cluster.apps].filter(([name]) => !this.#guests.has(name)));
+  }
+
+  /** Starts or restarts a server of the past, and joins it to `via`. */
+  async startGuest(
+    name: string,
+    { ip, via }: Partial<Record<'ip' | 'via', string | undefined>>,
+  ): Promise<void> {
+    const { cluster } = this;
+    const isKnown = this.#guests.has(name);
+    this.#guests.add(name);
+    if (isKnown) cluster.restart(name, { ip });
+    else cluster.add(name, { ip });
+    await cluster.until(() => cluster.apps.has(name));
+    if (via !== undefined) await cluster.call(name, (_app, node) => node.join([via]));
   }
 
   /** Whether the story makes calls. The other stories open no sockets, which saves time and memory. */
@@ -62,7 +106,8 @@ export class Fleet {
   }
 
   #oldest(): string {
-    return this.cluster?.names.find((name) => this.cluster.isRunning(name)) ?? 'n1';
+    if (this.cluster === undefined) return 'n1';
+    return this.names.find((name) => this.cluster.isRunning(name)) ?? 'n1';
   }
 
   async #run(node: FolkmootNode): Promise<App> {
@@ -75,7 +120,19 @@ export class Fleet {
     this.#watchForRevivals(node);
     const registry = await createRegistry(node);
     await registry.register({ service: 'work', port: 80 });
-    if (!this.hasCalls) return { node, registry, events, joinedAt, call: async () => new Set() };
+    let emitted = 0;
+    if (this.story.past !== undefined && !this.#guests.has(node.name)) {
+      const instances$ = registry.watch('work', { healthy: false });
+      merge(
+        node.members$,
+        node.status$,
+        registry.services$,
+        registry.freeze$,
+        instances$,
+      ).subscribe(() => (emitted += 1));
+    }
+    const app = { node, registry, events, joinedAt, emissions: () => emitted };
+    if (!this.hasCalls) return { ...app, call: async () => new Set() };
     const headers = { connection: 'close' };
     createServer((_request, response) => response.writeHead(200, headers).end(node.name)).listen(
       80,
@@ -90,7 +147,7 @@ export class Fleet {
       for (let done = 0; done < count; done += 1) answered.add(await ask().catch(() => ''));
       return answered;
     };
-    return { node, registry, events, joinedAt, call };
+    return { ...app, call };
   }
 
   #watchForRevivals(node: FolkmootNode): void {

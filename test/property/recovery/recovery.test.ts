@@ -9,13 +9,14 @@ import type { Story } from './stories.ts';
 import { tellStory } from './tell.ts';
 
 /** Large clusters and long outages take seconds each. */
-const isQuick = ({ nodes, steps }: Story): boolean =>
-  nodes <= 8 && steps.every(({ forMs }) => forMs <= 120_000);
+const isQuick = ({ nodes, steps, past }: Story): boolean =>
+  nodes <= 8 && (past?.departed ?? 0) <= 12 && steps.every(({ forMs }) => forMs <= 120_000);
 
 async function expectRecovery(drawn: fc.Arbitrary<Story>, numRuns: number): Promise<void> {
-  const seen = { events: 0, firewalls: 0, slowestMs: 0 };
+  const seen = { pasts: 0, events: 0, firewalls: 0, slowestMs: 0 };
   const property = fc.asyncProperty(drawn, async (story) => {
     const { events, hadFirewall, tookMs } = await tellStory(story);
+    seen.pasts += Number(story.past !== undefined);
     seen.events += events;
     seen.firewalls += Number(hadFirewall);
     seen.slowestMs = Math.max(seen.slowestMs, tookMs);
@@ -26,6 +27,16 @@ async function expectRecovery(drawn: fc.Arbitrary<Story>, numRuns: number): Prom
 
 it('a cluster becomes whole again after restarts, moves, pauses and cuts', () =>
   expectRecovery(stories.filter(isQuick), 100));
+
+it.each(['stop', 'kill'] as const)(
+  'a fleet whose pods ended by %s behaves like a fresh one',
+  async (ending) => {
+    const past = { departed: 4, endings: [ending], young: 6, hasNeighbours: true, isMoved: true };
+    const setUp = { seed: 1, nodes: 2, profile: 'lan', seeds: 'one', hasSnapshot: true } as const;
+    const { tookMs } = await tellStory({ ...setUp, past, steps: [], firewall: 'none' });
+    expect(tookMs).toBe(0);
+  },
+);
 
 it(
   'a cluster of up to 30 becomes whole again after outages of up to an hour',

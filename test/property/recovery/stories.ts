@@ -26,7 +26,21 @@ export interface Step {
   readonly thenMs: number;
 }
 
+/** What a fleet has lived through before its story begins. */
+export interface Past {
+  /** The number of pods that have come and gone. */
+  readonly departed: number;
+  readonly endings: readonly (typeof endings)[number][];
+  /** The number of servers that have started since, at the pods' addresses. */
+  readonly young: number;
+  /** Whether a second cluster now uses some of the pods' names and addresses. */
+  readonly hasNeighbours: boolean;
+  /** Whether the pod that returns has a new address. */
+  readonly isMoved: boolean;
+}
+
 export interface Story {
+  readonly past?: Past | undefined;
   readonly seed: number;
   readonly nodes: number;
   readonly profile: 'lan' | 'wan' | 'local';
@@ -63,6 +77,17 @@ const step = fc.record({
   thenMs: fc.constantFrom(0, 50, 1_000, 4_000, 15_000, 70_000),
 });
 
+const pasts: fc.Arbitrary<Past> = fc.record({
+  departed: fc.oneof(
+    { weight: 24, arbitrary: fc.integer({ min: 3, max: 12 }) },
+    fc.integer({ min: 13, max: 300 }),
+  ),
+  endings: fc.subarray([...endings], { minLength: 1 }),
+  young: fc.integer({ min: 1, max: 8 }),
+  hasNeighbours: fc.boolean(),
+  isMoved: fc.boolean(),
+});
+
 export const stories: fc.Arbitrary<Story> = fc
   .record({
     seed: fc.noShrink(fc.nat(2 ** 31 - 1)),
@@ -76,9 +101,12 @@ export const stories: fc.Arbitrary<Story> = fc
       { weight: 4, arbitrary: fc.constant('none' as const) },
       fc.constantFrom('gateways', 'half-connected'),
     ),
+    // A past takes several times as long to simulate as the rest of a story. So few have one, and only small fleets.
+    past: fc.oneof({ weight: 19, arbitrary: fc.constant(undefined) }, pasts),
   })
   .map(({ swarm: chosen, steps, ...setUp }) => ({
     ...setUp,
+    past: setUp.nodes <= 8 ? setUp.past : undefined,
     steps: steps.map((each) => ({
       ...each,
       kind: chosen.kinds[each.kind % chosen.kinds.length]!,

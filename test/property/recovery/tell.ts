@@ -3,10 +3,13 @@
  * faults, end them, and give the cluster a fixed time to recover.
  */
 
+import { profiles } from '../../../src/node/options/profiles.ts';
 import { Faults } from './faults.ts';
 import { Fleet } from './fleet.ts';
 import type { App } from './fleet.ts';
-import type { Story } from './stories.ts';
+import { checkRest, conductOf, liveThrough } from './past.ts';
+import type { Conduct } from './past.ts';
+import type { Past, Story } from './stories.ts';
 import { flawOf, groupsOf, ownersAt } from './whole.ts';
 
 const minuteMs = 60_000;
@@ -44,10 +47,11 @@ export async function tellStory(story: Story): Promise<Outcome> {
   const fleet = await Fleet.start(story);
   const { cluster } = fleet;
   const faults = new Faults(fleet);
-  await untilWhole(fleet, () => [[...cluster.apps.values()]], 0);
+  await untilOne(fleet, 0);
+  if (story.past !== undefined) await compareWithFresh(fleet, story.past);
   await cluster.run(story.seed % 10_000);
   await faults.play();
-  const running = cluster.names.filter((name) => cluster.isRunning(name));
+  const running = fleet.names.filter((name) => cluster.isRunning(name));
   await cluster.until(() => running.every((name) => cluster.apps.has(name)));
   const groups = groupsOf(fleet, faults);
   const tookMs = await untilWhole(fleet, groups);
@@ -62,8 +66,38 @@ export async function tellStory(story: Story): Promise<Outcome> {
     await untilWhole(fleet, groups);
   }
   if (fleet.revivals[0] !== undefined) cluster.fail(fleet.revivals[0]);
-  for (const name of running) cluster.crash(name);
+  for (const name of cluster.apps.keys()) cluster.crash(name);
   return { tookMs, hasSeed: hasSeed(fleet, running), events, hadFirewall };
+}
+
+/** Ages a fleet, and requires that it then behaves like one with the same servers and no departed members. */
+async function compareWithFresh(fleet: Fleet, past: Past): Promise<void> {
+  const twin = await Fleet.start(fleet.story);
+  await untilOne(twin, 0);
+  const fresh = await conductAfter(twin, { ...past, departed: 0 });
+  for (const name of twin.apps.keys()) twin.cluster.crash(name);
+  const old = await conductAfter(fleet, past);
+  const { cluster, story } = fleet;
+  if (old.choices !== fresh.choices) cluster.fail('the old fleet chooses other instances');
+  // Chance decides whether news takes a few rounds of gossip more, or waits for a digest or two.
+  const roundsMore = { join: 5, service: 25, failure: 5 };
+  for (const what of ['join', 'service', 'failure'] as const) {
+    const lateMs = Math.round(old.tookMs[what] - fresh.tookMs[what]);
+    if (lateMs > roundsMore[what] * profiles[story.profile].gossipIntervalMs) {
+      cluster.fail(`the old fleet knows of a ${what} ${lateMs} ms later than a fresh one`);
+    }
+  }
+}
+
+async function conductAfter(fleet: Fleet, past: Past): Promise<Conduct> {
+  await liveThrough(fleet, past);
+  await untilOne(fleet, steadyMs);
+  if (past.departed > 0) await checkRest(fleet);
+  return conductOf(fleet, past);
+}
+
+function untilOne(fleet: Fleet, forMs: number): Promise<number> {
+  return untilWhole(fleet, () => [[...fleet.apps.values()]], forMs);
 }
 
 function hasSeed({ story }: Fleet, running: readonly string[]): boolean {
@@ -74,7 +108,7 @@ function hasSeed({ story }: Fleet, running: readonly string[]): boolean {
 async function untilWhole(fleet: Fleet, groups: () => readonly App[][], forMs = steadyMs) {
   const { cluster, story } = fleet;
   const began = cluster.now;
-  const servers = hasSeed(fleet, [...cluster.apps.keys()]) ? 0 : cluster.names.length;
+  const servers = hasSeed(fleet, [...cluster.apps.keys()]) ? 0 : fleet.names.length;
   const withinMs = wholeWithinMs[story.profile] + servers * reconnectMsPerServer;
   let wholeAt: number | undefined;
   for (;;) {

@@ -19,8 +19,8 @@ function lists(app: App, { node: other }: App): boolean {
  * Returns a function that splits the running servers into groups, each of which must become one cluster. Call this when
  * the faults end. A server that lists another one at that time must not forget it, unless that one has left before.
  */
-export function groupsOf({ cluster, story }: Fleet, faults: Faults): () => readonly App[][] {
-  const apps = [...cluster.apps.values()];
+export function groupsOf({ apps: running, story }: Fleet, faults: Faults): () => readonly App[][] {
+  const apps = [...running.values()];
   const knew = new Map(
     apps.map((app) => [
       app,
