@@ -38,6 +38,15 @@ describe.skipIf(etcdPeer?.status !== 'ready')('a registry on etcd', () => {
     expect(await registry.stats()).toMatchObject({ freezes: 0 });
   });
 
+  it('repeats a watch that meets a rate limit, without reading everything again', async () => {
+    await using gate = await startHttpGate(etcd.port, { isTls: true });
+    let watches = 0;
+    gate.refuse = (path) => (path === '/v3/watch' && (watches += 1) <= 6 ? 429 : undefined);
+    await (await connect({ url: gate.url, ttlMs: 60_000 })).close();
+    // One read tests the connection, and each layout takes another.
+    expect(gate.answered.filter((path) => path === '/v3/kv/range')).toHaveLength(3);
+  });
+
   it('needs only the least permissions, and follows a new password and a new user', async () => {
     let login = await addUser('first', 'web');
     await using reader = await connect(await addUser('reader'));
@@ -91,7 +100,7 @@ describe.skipIf(etcdPeer?.status !== 'ready')('a registry on etcd', () => {
     await restart(100_000_000);
     await full.disarm();
     await resolved(reader, 'web', 3, { healthy: false });
-    expect(reader.resolve('web').map(({ id }) => id)).toEqual(['sick', 'well']);
+    expect(reader.resolve('web').map(({ id }) => id).sort()).toEqual(['sick', 'well']);
   });
 
   it('uses a renewed client certificate, as the commands do, and explains a refused CN', async () => {

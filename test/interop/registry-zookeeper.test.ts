@@ -14,6 +14,7 @@ import { resolveServerOptions } from '../../src/backends/server-options.ts';
 import { writeAcl } from '../../src/backends/zookeeper/zk-acl.ts';
 import { ZkClient } from '../../src/backends/zookeeper/zk-client.ts';
 import { childrenOf, deleteNode, readNode } from '../../src/backends/zookeeper/zk-nodes.ts';
+import { ZooKeeperShell } from '../checker/subjects/zookeeper-shell.ts';
 import { Child } from '../support/child.ts';
 import { keptWarnings } from '../support/kept-log.ts';
 import { startMuteServer } from '../support/mute-server.ts';
@@ -244,6 +245,18 @@ describeRegistry({
         await web.deregister();
         await resolved(reader, 'web', 0);
       }
+    });
+
+    it('takes an instance out while a quota refuses its maintenance', async () => {
+      await using owner = await logIn('full', 'shop', 'one', { ttlMs: 4_000 });
+      await using shell = await ZooKeeperShell.open(zooKeeper.port);
+      const isListed = async () => (await shell.list('/full/services/web')).length > 0;
+      const web = await owner.register('web', { port: 1 });
+      await shell.setQuota('/full');
+      await web.maintenance(true);
+      expect(await isListed()).toBe(false);
+      await shell.deleteQuota('/full');
+      await waitFor(isListed);
     });
 
     it('reports a refused request, and uses the next server', async () => {

@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import http from 'node:http';
 import https from 'node:https';
+import type { Socket } from 'node:net';
 import { pipeline } from 'node:stream';
 
 import { certificates } from './certificates.ts';
@@ -44,6 +45,9 @@ export async function startHttpGate(target: number, { isTls = false } = {}): Pro
     response.on('close', () => onward.destroy());
   };
   const server = isTls ? https.createServer(certificates.server, pass) : http.createServer(pass);
+  // `closeAllConnections` misses those that are in their TLS handshake.
+  const sockets: Socket[] = [];
+  server.on('connection', (socket: Socket) => sockets.push(socket));
   const port = await freePort(host);
   const gate: HttpGate = {
     port,
@@ -53,7 +57,7 @@ export async function startHttpGate(target: number, { isTls = false } = {}): Pro
     refuse: () => undefined,
     [Symbol.asyncDispose]: async () => {
       const closed = once(server.close(), 'close');
-      server.closeAllConnections();
+      for (const socket of sockets) socket.destroy();
       await closed;
     },
   };

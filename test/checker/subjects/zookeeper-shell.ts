@@ -14,6 +14,7 @@ const operations = {
   auth: 100,
   closeSession: -11,
 };
+const quotas = '/zookeeper/quota';
 const noNode = -101;
 const anyVersion = -1;
 const patienceMs = 20_000;
@@ -52,7 +53,18 @@ export class ZooKeeperShell implements AsyncDisposable {
     return answer?.texts().map((name) => `${path}/${name}`) ?? [];
   }
 
-  async create(path: string, data: string): Promise<void> {
+  /** Gives a top-level path a hard quota of one byte, as `setquota -B 1` does. */
+  async setQuota(path: string): Promise<void> {
+    await this.#create(quotas + path, '');
+    await this.#create(`${quotas}${path}/zookeeper_limits`, 'count=-1,bytes=-1=;byteHardLimit=1');
+    await this.#create(`${quotas}${path}/zookeeper_stats`, 'count=0,bytes=0');
+  }
+
+  async deleteQuota(path: string): Promise<void> {
+    for (const node of [...(await this.list(quotas + path)), quotas + path]) await this.delete(node);
+  }
+
+  async #create(path: string, data: string): Promise<void> {
     await this.#ask('create', (request) =>
       request.text(path).text(data).int(1).int(permissions.all).text('world').text('anyone').int(0),
     );

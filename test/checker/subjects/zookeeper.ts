@@ -46,21 +46,9 @@ class OperatedZooKeeper implements Operated {
     this.#renewals += 1;
   }
 
-  /** Sets a hard quota of one byte, as `setquota -B 1 /folkmoot` does. */
   async fill(): Promise<Repair> {
-    const quota = '/zookeeper/quota/folkmoot';
-    const nodes = [
-      [quota, ''],
-      [`${quota}/zookeeper_limits`, 'count=-1,bytes=-1=;byteHardLimit=1'],
-      [`${quota}/zookeeper_stats`, 'count=0,bytes=0'],
-    ] as const;
-    await this.#inShell(async (shell) => {
-      for (const [path, data] of nodes) await shell.create(path, data);
-    });
-    return () =>
-      this.#inShell(async (shell) => {
-        for (const [path] of nodes.toReversed()) await shell.delete(path);
-      });
+    await this.#inShell((shell) => shell.setQuota('/folkmoot'));
+    return () => this.#inShell((shell) => shell.deleteQuota('/folkmoot'));
   }
 
   start(options: { readonly keepData: boolean }): Promise<void> {
