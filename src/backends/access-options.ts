@@ -36,6 +36,7 @@ export function parseLogin(user: unknown, password: unknown): Login | undefined 
 export function parseToken(value: unknown): string | undefined {
   const token = typeof value === 'string' ? value.trim() : value;
   if (token === undefined) return undefined;
+  if (token === '') throw optionError('token', token, 'Its file or variable may be empty.');
   if (typeof token === 'string' && /^[\x21-\x7e]+$/.test(token)) return token;
   throw optionError('token', '(hidden)', 'Give the SecretID of an ACL token.');
 }

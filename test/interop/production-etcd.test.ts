@@ -100,7 +100,12 @@ describe.skipIf(etcdPeer?.status !== 'ready')('a registry on etcd', () => {
     await restart(100_000_000);
     await full.disarm();
     await resolved(reader, 'web', 3, { healthy: false });
-    expect(reader.resolve('web').map(({ id }) => id).sort()).toEqual(['sick', 'well']);
+    expect(
+      reader
+        .resolve('web')
+        .map(({ id }) => id)
+        .sort(),
+    ).toEqual(['sick', 'well']);
   });
 
   it('uses a renewed client certificate, as the commands do, and explains a refused CN', async () => {

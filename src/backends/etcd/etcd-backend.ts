@@ -136,7 +136,7 @@ export class EtcdBackend implements Backend {
     this.#undeleted.delete(entry.record.id);
   }
 
-  /** Deletes a key of this lease without a transaction. Past its quota, etcd 3.4 refuses even those that only delete. */
+  /** Deletes a key of this lease without a transaction. A full etcd 3.4.16 refuses even those that only delete. */
   async #deleteAlone(key: string, lease: string, signal: AbortSignal): Promise<void> {
     const range = { key: base64(key) };
     const { kvs } = (await this.#client.ask('kv/range', range, signal)) as RangeAnswer;

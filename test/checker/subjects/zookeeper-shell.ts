@@ -61,7 +61,8 @@ export class ZooKeeperShell implements AsyncDisposable {
   }
 
   async deleteQuota(path: string): Promise<void> {
-    for (const node of [...(await this.list(quotas + path)), quotas + path]) await this.delete(node);
+    for (const node of [...(await this.list(quotas + path)), quotas + path])
+      await this.delete(node);
   }
 
   async #create(path: string, data: string): Promise<void> {
