@@ -133,7 +133,7 @@ export class Context implements StepScope {
   readonly queryClock: LamportClock;
 
   readonly events: EventWindow;
-  readonly earlyEvents: EarlyEvents;
+  readonly earlyEvents = new EarlyEvents();
   readonly eventGaps: EventGaps;
   readonly eventCopies = new EventCopies();
   readonly sentEvents = new SentEvents();
@@ -171,7 +171,6 @@ export class Context implements StepScope {
     this.queryClock = new LamportClock(queryTime);
     this.events = new EventWindow(options.eventSlots);
     this.events.ignoreBefore(ignoredBefore(options).eventTime);
-    this.earlyEvents = new EarlyEvents(options.eventSlots);
     this.eventGaps = new EventGaps(eventTime);
     this.awareness = new Awareness(options.awarenessMax);
     const { name, membersMax } = options;

@@ -33,15 +33,13 @@ import type { Output } from './output.ts';
 import { answerGone, isPingForUs, receivePacket, receiveSerfStream } from './packets.ts';
 import type { Receivers } from './packets.ts';
 import { OwnEvents } from './messaging/own-events.ts';
-import { considerEvents } from './messaging/user-events.ts';
+import { considerEvents, sendEarlyEvents } from './messaging/user-events.ts';
 import { Prober } from './detection/prober.ts';
 import {
   armFirstPushPull,
-  catchUpPushPull,
   mergeQuietly,
   pushPullTick,
-  earlyPushPull,
-  finalPushPull,
+  extraPushPull,
   startPushPull,
 } from './joining/push-pull.ts';
 import { oldEventsOf, rejoin } from './joining/rejoin.ts';
@@ -293,13 +291,13 @@ export class Engine {
       case 'push-pull':
         return pushPullTick(ctx);
       case 'early-sync':
-        return earlyPushPull(ctx);
+      case 'final-sync':
       case 'event-gap':
-        return catchUpPushPull(ctx);
+        return extraPushPull(ctx, timer.kind);
+      case 'early-events':
+        return sendEarlyEvents(ctx);
       case 'rejoin':
         return rejoin(ctx);
-      case 'final-sync':
-        return finalPushPull(ctx);
       case 'reap':
         return reap(ctx);
       case 'reconnect':

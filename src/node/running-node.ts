@@ -99,11 +99,19 @@ export async function startNode(
   projection.lifecycle.send({ type: 'started' });
   const commands = new PendingCommands(runtime, projection.lifecycle);
   const parts = { options, projection, inbox, runtime, commands, startMs: processNow() - begunAt };
-  const node = Object.assign(new RunningNode(parts), messagingOf(parts), observingOf(parts));
+  const core = new RunningNode(parts);
+  const node = Object.assign(
+    core,
+    messagingOf(parts, () => core.isReady),
+    observingOf(parts),
+  );
   obeyDelegates(parts);
   adviseOnAddress(node, node[internals], options.host.interfaces);
   if (!options.seeding.isDeferred) node[internals].seeder.start();
-  void inbox.losses.whileEntering(node[internals].readiness.reached()); // Never rejects.
+  // A node that returns from a snapshot is owed the events of its absence.
+  if ((runtime.remembered ?? []).length === 0) {
+    void inbox.losses.whileEntering(node[internals].readiness.reached()); // Never rejects.
+  }
   return node;
 }
 

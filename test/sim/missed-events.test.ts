@@ -110,6 +110,59 @@ describe('an event from before the first join', () => {
   });
 });
 
+describe('servers that start together, and emit at once,', () => {
+  const pods = ['p', 'q', 'r', 's', 't'];
+
+  async function scaledUp(seed: number): Promise<TestCluster<Heard>> {
+    const node = (name: string) => ({ limits, seeds: name === 'a' ? [] : [...pods, 'a'] });
+    const cluster = await startCluster({ nodes: ['a'], seed, join: false, node }, (one) => {
+      if (pods.includes(one.name)) void one.emit('early', one.name);
+      return listen(one);
+    });
+    cluster.add('b');
+    await stream(cluster, 'a', 100);
+    for (const name of pods) cluster.add(name);
+    return cluster;
+  }
+
+  it.each([1, 2, 3])('deliver each event once (seed %i)', async (seed) => {
+    const cluster = await scaledUp(seed);
+    await cluster.run(60_000);
+    for (const name of cluster.names) expect(copiesAt(cluster, name), name).toBe(pods.length);
+  });
+
+  it.each([1_500, 40_000])('reach a cluster that was out of reach for %i ms', async (ms) => {
+    const cluster = await scaledUp(1);
+    cluster.faults.isolate(pods);
+    await cluster.run(ms);
+    cluster.faults.heal();
+    await cluster.run(150_000);
+    expect(copiesAt(cluster, 'b')).toBe(pods.length);
+  });
+});
+
+it('a backlog from before the first join may exceed the window', async () => {
+  const cluster = await startCluster({ nodes: ['a', 'x'], join: false, node: { profile } }, listen);
+  await stream(cluster, 'x', 700);
+  await cluster.until(cluster.node('x').join(['a']));
+  await cluster.run(10_000);
+  expect(heardBy(cluster, 'a').got).toHaveLength(700);
+});
+
+it.each([
+  [10, []],
+  [50, ['network']],
+])('a node that returns from its snapshot after %i events reports %j', async (count, missed) => {
+  const node = { limits, seeds: ['a'], snapshot: '/snapshot' };
+  const cluster = await startCluster({ nodes: ['a', 'b'], join: false, node }, listen);
+  await cluster.run(5_000);
+  cluster.crash('b');
+  await stream(cluster, 'a', count);
+  cluster.restart('b');
+  await cluster.run(20_000);
+  expect(allMissed(cluster)).toEqual(missed);
+});
+
 describe('a new member', () => {
   it.each([
     [false, 32],

@@ -36,19 +36,18 @@ export function pushPullTick(ctx: Context): void {
   pushPullWithAnyone(ctx);
 }
 
-/** Runs an extra push/pull if the cluster is still growing fast ({@link ./early-sync.ts}). */
-export function earlyPushPull(ctx: Context): void {
-  if (ctx.earlySync.isDue(ctx)) pushPullWithAnyone(ctx);
-}
-
-/** Runs an extra push/pull in a large cluster ({@link ./final-sync.ts}). */
-export function finalPushPull(ctx: Context): void {
-  if (ctx.finalSync.isDue(ctx)) pushPullWithAnyone(ctx);
-}
-
-/** Runs an extra push/pull if user events are still missing ({@link ../messaging/event-gaps.ts}). */
-export function catchUpPushPull(ctx: Context): void {
-  if (ctx.localState === 'alive' && ctx.eventGaps.isDue(ctx)) pushPullWithAnyone(ctx);
+/** Runs an extra push/pull, if the reason for its timer still holds. */
+export function extraPushPull(
+  ctx: Context,
+  timer: 'early-sync' | 'final-sync' | 'event-gap',
+): void {
+  if (timer === 'event-gap' && ctx.localState !== 'alive') return;
+  const owners = {
+    'early-sync': ctx.earlySync,
+    'final-sync': ctx.finalSync,
+    'event-gap': ctx.eventGaps,
+  };
+  if (owners[timer].isDue(ctx)) pushPullWithAnyone(ctx);
 }
 
 function pushPullWithAnyone(ctx: Context): void {

@@ -26,7 +26,6 @@ export function mergeEvents(ctx: Context, state: SerfState, merge: EventMerge): 
   if (merge.oldEvents === 'ignore') ctx.events.ignoreBefore(remoteTime);
   if (merge.oldEvents !== 'defer') receiveAll(ctx, state, merge);
   if (merge.isNewCluster) ctx.eventGaps.entered(ctx, remoteTime);
-  if (!ctx.hasMerged) ctx.earlyEvents.keepUntil(ctx.now + ctx.options.streamTimeoutMs);
   sendEarlyEvents(ctx, remoteTime);
 }
 

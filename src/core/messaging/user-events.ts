@@ -61,6 +61,7 @@ export interface UserEventRequest {
   readonly payload: Uint8Array;
   /** Whether receivers may skip this event in favour of a later event with the same name. */
   readonly coalesce: boolean;
+  readonly isSeeking?: boolean;
 }
 
 /**
@@ -68,6 +69,9 @@ export interface UserEventRequest {
  * @returns the event's Lamport time, or an error if the event was not sent
  */
 export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRecord | number {
+  const { isSeeking = false } = request;
+  const isEarly = !(ctx.hasMerged || ctx.hasPeers) || (isSeeking && ctx.earlyEvents.unsent > 0);
+  if (!isEarly) flushEarlyEvents(ctx, 0);
   const time = ctx.eventClock.time;
   const { name, payload, coalesce } = request;
   const event: UserEventMessage = { kind: 'user-event', time, name, payload, coalesce };
@@ -80,12 +84,12 @@ export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRec
   // Refuse an event that is too large for a packet, because it would stay in the gossip queue forever.
   if (encoded.length > bytesMax) return eventTooLarge(ctx, encoded.length, bytesMax);
   ctx.eventClock.increment();
-  if (ctx.hasMerged || ctx.hasPeers) {
+  if (isEarly) {
+    deliver(ctx, event);
+    ctx.earlyEvents.add(ctx, event, isSeeking);
+  } else {
     handleUserEvent(ctx, event);
     broadcastEvent(ctx, encoded, ctx.eventCopies.remember(encoded));
-  } else {
-    deliver(ctx, event);
-    ctx.earlyEvents.add(event);
   }
   return time;
 }
@@ -98,19 +102,29 @@ export function publicEventTime(ctx: Context): number {
 /** Sends the early events ({@link ./early-events.ts}), with Lamport times of at least `remoteTime`. */
 export function sendEarlyEvents(ctx: Context, remoteTime = 0): void {
   if (ctx.earlyEvents.unsent === 0) return;
-  publish(ctx, ctx.earlyEvents.take(Math.max(remoteTime, publicEventTime(ctx))));
+  const mayWait = remoteTime <= publicEventTime(ctx) && ctx.localState === 'alive';
+  if (!mayWait || !ctx.earlyEvents.waitsForSeeds(ctx)) flushEarlyEvents(ctx, remoteTime);
+}
+
+function flushEarlyEvents(ctx: Context, remoteTime: number): void {
+  if (ctx.earlyEvents.unsent === 0) return;
+  const first = Math.max(remoteTime, publicEventTime(ctx));
+  ctx.eventGaps.entered(ctx, first);
+  publish(ctx, ctx.earlyEvents.take(ctx, first));
   ctx.eventGaps.skipTo(ctx.eventClock.time);
 }
 
 /** Called after each engine step, with the event clock and the number of unsent early events from before the step. */
 export function considerEvents(ctx: Context, timeBefore: number, unsentBefore: number): void {
   const { time } = ctx.eventClock;
-  if (unsentBefore > 0) {
-    if (ctx.hasPeers) sendEarlyEvents(ctx);
-  } else if (time - timeBefore > ctx.options.eventSlots) {
-    // Servers that start together can meet each other first. Their cluster is then too far ahead to take the events.
-    publish(ctx, ctx.earlyEvents.takeAgain(time, ctx.now));
+  const { earlyEvents } = ctx;
+  if (earlyEvents.unsent > 0) {
+    const hasHeardClock = time - earlyEvents.unsent > timeBefore - unsentBefore;
+    if (ctx.hasMerged || ctx.hasPeers) sendEarlyEvents(ctx, hasHeardClock ? time : 0);
+    return;
   }
+  if (unsentBefore === 0 && !earlyEvents.isEmpty)
+    publish(ctx, earlyEvents.takeAgain(ctx, time, time - timeBefore));
   if (ctx.hasMerged && !ctx.heldEvents.isHolding) ctx.eventGaps.consider(ctx);
 }
 

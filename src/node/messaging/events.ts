@@ -77,7 +77,7 @@ type AnyEvent = EventDefinition<never, unknown>;
 
 const memberEvent = /^member-(?:join|leave|failed|update|reap)$/;
 
-export function eventsOf({ commands, inbox }: NodeParts): EventApi {
+export function eventsOf({ commands, inbox }: NodeParts, isReady: () => boolean): EventApi {
   /** One shared stream per event definition, so that each event is decoded and counted only once. */
   const streams = new WeakMap<AnyEvent, Observable<UserEvent<unknown>>>();
 
@@ -100,8 +100,9 @@ export function eventsOf({ commands, inbox }: NodeParts): EventApi {
       kind: 'producer',
       attributes: { 'folkmoot.event': name },
     });
+    const command = { kind: 'user-event', name, payload, coalesce } as const;
     const sent = observed(info, () =>
-      commands.run({ kind: 'user-event', name, payload, coalesce }),
+      commands.run(isReady() ? command : { ...command, isSeeking: true }),
     );
     const { time } = await abortable(sent, signal);
     return { time };
