@@ -45,11 +45,14 @@ groups:
           )
 
       # The size of a cluster before a failure. The rule keeps its own last value until the cluster has had that size
-      # again for 5 minutes, or lists no failed member, and for a day at most.
+      # again for 5 minutes, or lists no failed member, and for a day at most. `unless` bridges a gap in the scrapes.
       - record: cluster:folkmoot_members:before_failure
         expr: >
           (
-            cluster:folkmoot_members:before_failure > min_over_time(cluster:folkmoot_members:live[5m])
+            (
+              cluster:folkmoot_members:before_failure
+              or max_over_time(cluster:folkmoot_members:before_failure[1h]) unless cluster:folkmoot_members:live offset 1m
+            ) > min_over_time(cluster:folkmoot_members:live[5m])
               <= max_over_time(cluster:folkmoot_members:live[1d])
             or min_over_time(cluster:folkmoot_members:live[10m] offset 1m) > cluster:folkmoot_members:live
               and cluster:folkmoot_members:recently_failed > min_over_time(cluster:folkmoot_members:recently_failed[2m])
@@ -63,12 +66,33 @@ groups:
           or cluster:folkmoot_members:recently_failed > 0
             and cluster:folkmoot_members:live < max_over_time(cluster:folkmoot_members:live[15m])
 
+      - record: service:folkmoot_service_instances:long_gone
+        expr: >
+          max by (cluster, namespace, job, service) (
+            label_replace(folkmoot_service_instances_long_gone, "service", "$1", "exported_service", "(.+)")
+          )
+
+      # Likewise the size of a service before a failure, which lies ten minutes back when an instance becomes long gone.
+      - record: service:folkmoot_service_instances:before_failure
+        expr: >
+          (
+            (
+              service:folkmoot_service_instances:before_failure
+              or max_over_time(service:folkmoot_service_instances:before_failure[1h])
+                unless service:folkmoot_service_instances:usable offset 1m
+            ) > min_over_time(service:folkmoot_service_instances:usable[5m])
+              <= max_over_time(service:folkmoot_service_instances:usable[1d])
+            or floor(quantile_over_time(0.25, service:folkmoot_service_instances:usable[10m] offset 11m))
+              > max_over_time(service:folkmoot_service_instances:usable[1m])
+              and service:folkmoot_service_instances:long_gone > min_over_time(service:folkmoot_service_instances:long_gone[2m])
+          )
+          and service:folkmoot_service_instances:long_gone > 0
+
       # Critical instances, without those of members that are long gone and have been replaced.
       - record: service:folkmoot_service_instances:critical
         expr: >
           max without (status) (service_status:folkmoot_service_instances:max{status="critical"})
-            and service:folkmoot_service_instances:usable < max_over_time(service:folkmoot_service_instances:usable[1d])
-            and on (cluster, namespace, job) cluster:folkmoot_members:missing
+            and service:folkmoot_service_instances:usable < service:folkmoot_service_instances:before_failure
           or max by (cluster, namespace, job, service) (
             label_replace(
               folkmoot_service_instances{status="critical"} - ignoring (status) folkmoot_service_instances_long_gone

@@ -92,6 +92,8 @@ export class Context implements StepScope {
   readonly tombstones = new Tombstones();
   /** The members whose last answer to a probe came only by TCP. A reconnect by UDP would not find them. */
   readonly tcpOnly = new Set<string>();
+  /** For each failed member, the number of live nodes before its failure. With that many again, it has been replaced. */
+  readonly sizeBeforeFailure = new Map<string, number>();
   /** The members whose removal was requested. The removal waits until SWIM reports the member as failed or left. */
   readonly pendingPrunes = new Set<string>();
   /** How long a failed or left member stays listed, in ms, keyed by member name. Overrides the general timeouts. */
@@ -237,7 +239,9 @@ export class Context implements StepScope {
     if (fact.kind === 'member-reaped') {
       this.coordinates?.forget(fact.name);
       this.tcpOnly.delete(fact.name);
+      this.sizeBeforeFailure.delete(fact.name);
     }
+    if (fact.kind === 'member-failed') this.sizeBeforeFailure.set(fact.name, this.liveNodes + 1);
     this.tombstones.fact(fact, before);
     if (!isLive(after)) this.roundTrips.forget(fact.name);
     this.tally.fact(fact);

@@ -425,6 +425,7 @@ export class Engine {
     if (purpose?.kind === 'verification')
       return this.#verifications.failed(ctx, purpose.sequence, failure);
     if (purpose?.kind === 'death-check') return this.#deathChecks.failed(ctx, purpose, failure);
+    if (purpose?.kind === 'reconnect') return this.#failedMembers.failed(ctx, purpose, failure);
     if (purpose?.kind === 'push-pull') {
       const { name: member } = purpose;
       ctx.noteThrottled('warn', 'a push/pull failed', { member, ...failure }, member);

@@ -59,6 +59,23 @@ it('they stay listed, count no more, and are as before when the member returns',
   expect(await read()).toEqual(before);
 });
 
+it('they are the last resort, after the instances that have just failed', async () => {
+  const cluster = await startCluster({ nodes: 4 }, async (node) => {
+    const own = await createRegistry(node);
+    if (node.name !== 'n1') await own.register({ service: 'web', port: 80 });
+    return own;
+  });
+  await cluster.run(5_000);
+  cluster.faults.isolate(['n3', 'n4']);
+  await cluster.run(longGoneMs + 60_000);
+  cluster.crash('n2');
+  await cluster.run(120_000);
+  for (const key of ['a', 'b', 'c', 'd']) {
+    const instances = cluster.apps.get('n1')!.resolve('web', { minHealthy: 2, key });
+    expect(instances).toMatchObject([{ node: 'n2' }, { isLongGone: true }]);
+  }
+});
+
 it('doctor stops reporting the member, and the stranger at its address', async () => {
   const node = (name: string) => ({ label: name === 'stranger' ? 'other' : 'own' });
   const cluster = await startCluster({ nodes: 2, node }, (own) => new Disputes(own));

@@ -108,6 +108,23 @@ describe('after members have failed', () => {
     },
   );
 
+  it('a long partition heals if only TCP returns', () => {
+    const sim = fleet({ nodes: 4 });
+    sim.faults.isolate(['n4']);
+    sim.run(2 * longGoneMs);
+    sim.faults.heal();
+    sim.faults.isolate(['n4'], { protocol: 'udp' });
+    expect(sim.runUntil(() => lists(sim, 'n4'))).toBeLessThan(35_000);
+  });
+
+  it('a node with another key at an old address gets no more connections', () => {
+    const sim = fleet({ nodes: 1, keys: [new Uint8Array(16).fill(1)] });
+    comeAndGo(sim, 1, 'crash');
+    sim.start({ ip: sim.node('pod-0').address.ip, keys: [new Uint8Array(16).fill(2)] });
+    sim.run(longGoneMs);
+    expect(trafficIn(sim, 120_000).streams).toBe(0);
+  });
+
   it('the member that has taken over an address gets no pings for the former one', () => {
     const sim = fleet({ nodes: 2 });
     comeAndGo(sim, 1, 'crash');

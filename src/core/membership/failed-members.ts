@@ -12,6 +12,7 @@ import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import { gossipTo, sendParts } from '../gossip/gossip.ts';
 import { addressOf, pingFor } from '../detection/prober.ts';
+import type { ExchangeFailure } from '../input.ts';
 import { startPushPull, startPushPullByName } from '../joining/push-pull.ts';
 
 /** Maximum number of pending pings. Above this limit, the oldest ping is forgotten. */
@@ -51,7 +52,8 @@ export class FailedMembers {
 
   /**
    * Tries to reconnect to this node's share of the failed members. As in Serf, one attempt opens a connection. The
-   * others cost one datagram each, and so do those to members that are long gone.
+   * others cost one datagram each, and so do those to members that are long gone and replaced. Their addresses may now
+   * belong to another cluster, which takes a connection with a foreign key for a failed join.
    */
   reconnect(ctx: Context): void {
     ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
@@ -60,9 +62,15 @@ export class FailedMembers {
       const purpose = { kind: 'reconnect', name, to } as const;
       const isLikely = rank === 0 && !isLongGone(member, ctx.now);
       if (isLikely) ctx.note('info', 'trying to reconnect to a failed member', { member: name });
-      if (isLikely || ctx.tcpOnly.has(name)) startPushPullByName(ctx, member, purpose);
+      const isMissed = rank === 0 && ctx.liveNodes < (ctx.sizeBeforeFailure.get(name) ?? 0);
+      if (isLikely || isMissed || ctx.tcpOnly.has(name)) startPushPullByName(ctx, member, purpose);
       else this.#ping(ctx, member, () => startPushPull(ctx, to, purpose));
     }
+  }
+
+  /** A member also counts as replaced once a node with another key has answered at its address. */
+  failed(ctx: Context, { name }: { readonly name: string }, { reason }: ExchangeFailure): void {
+    if (reason === 'undecryptable' || reason === 'remote-error') ctx.sizeBeforeFailure.delete(name);
   }
 
   #ping(ctx: Context, target: Target, onAck: (member: Member) => void): void {

@@ -48,7 +48,9 @@ function rank<T extends ServiceInstance<unknown>>(
 ): Ranking<T> {
   const meant = instances.filter((instance) => isMeant(instance, selection));
   const fit = meant.filter((instance) => isFit(instance, selection));
-  const others = withoutLongGone(meant).filter(
+  // Members that are long gone may only have lost gossip. So they are the last resort once all others have failed too.
+  const hasLive = meant.some(({ nodeStatus }) => nodeStatus !== 'failed');
+  const others = (hasLive ? withoutLongGone(meant) : meant).filter(
     (instance) => !isFit(instance, selection) && mayFillUp(instance),
   );
   return { fit: byHealthRank(fit, rate), fitCount: fit.length, others: byHealthRank(others, rate) };

@@ -66,10 +66,12 @@ export function mayFillUp({ mode }: ServiceInstance<unknown>): boolean {
 
 /**
  * Rates how unreliable an instance is. Every strategy prefers lower numbers. The order is: healthy (0), member is
- * suspected or leaving (1), stale (2), critical (3), stale and critical (4), member has failed (5), not serving (6).
+ * suspected or leaving (1), stale (2), critical (3), stale and critical (4), member has failed (5), member is long gone
+ * (6), not serving (7).
  */
 export function healthRank(instance: ServiceInstance<unknown>): number {
-  if (instance.mode !== 'serving') return 6;
+  if (instance.mode !== 'serving') return 7;
+  if (instance.isLongGone === true) return 6;
   if (instance.nodeStatus === 'failed' && !instance.isStale) return 5;
   const isCritical = instance.status === 'critical';
   if (instance.isStale) return isCritical ? 4 : 2;

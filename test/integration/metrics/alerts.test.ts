@@ -196,6 +196,23 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
     expect(differences).toBe('');
   });
 
+  it('stay for a service that lacks an instance, though the cluster has grown and scrapes were missed', () => {
+    // A machine dies at minute 15, and nothing is scraped from minute 30 to 38.
+    const series = Object.entries({
+      'folkmoot_members{status="alive"}': [9, 11, 11],
+      'folkmoot_service_instances{service="db",status="passing"}': [3, 2, 2],
+      'folkmoot_service_instances{service="db",status="critical"}': [0, 1, 1],
+      'folkmoot_service_instances_long_gone{service="db"}': [0, 0, 1],
+    }).map(([name, [before, recent, late]]) => ({
+      series: name,
+      values: `${before}+0x29 ${recent}+0x19 ${late}+0x9 stale _x15 ${late}+0x44`,
+    }));
+    const firing = [{ labels: '{alertname="FolkmootServiceInstanceCritical"}', value: 1 }];
+    expect(
+      judge(series, 60, { 'group by (alertname) (ALERTS{alertstate="firing"})': firing }),
+    ).toBe('');
+  });
+
   it('end after deploys and replaced machines, also in the cluster next door', async () => {
     expect(await falseAlertsIn(2)).toBe('');
   });
