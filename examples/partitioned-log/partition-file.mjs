@@ -42,7 +42,8 @@ export class PartitionFile {
       this.#refusedBytes = batch.length;
       await this.#open();
       await this.#handle.appendFile(batch);
-      await this.#handle.datasync();
+      // On macOS, O_SYNC leaves the data in the drive's cache.
+      if (process.platform === 'darwin') await this.#handle.datasync();
       this.#size += batch.length;
       this.#refusedBytes = 0;
     });
@@ -120,7 +121,8 @@ export class PartitionFile {
     if (this.#size > 0 && (await this.stat()).size < this.#size) throw this.#damage();
     await createDurably(this.#fs, this.#path);
     const size = await this.#checkedSize();
-    this.#handle = await this.#fs.open(this.#path, 'a');
+    // With `s` (O_SYNC), a write returns when it is on the disk. That spares a second trip to the thread pool.
+    this.#handle = await this.#fs.open(this.#path, 'as');
     await this.#handle.truncate(size);
   }
 

@@ -1,5 +1,4 @@
 // A write needs two holders, and a read all but one. So each read meets each confirmed write, and no server holds either up.
-import { setTimeout as pause } from 'node:timers/promises';
 import { processOf } from './copies.mjs';
 import { encode, linesOf, recordsOf } from './record.mjs';
 import { Round } from './round.mjs';
@@ -9,6 +8,8 @@ const confirmations = 2;
 const clockErrorMs = 5;
 const lastAnswerMs = 250;
 const patienceMs = 30_000;
+
+const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 export class Replication {
   #partitions;
@@ -30,8 +31,11 @@ export class Replication {
     this.#time = Math.max(this.#time + 1, Date.now() * 1_000);
     const line = encode({ ...record, time: this.#time });
     const partition = this.#partitions.partitionOf(record.key);
-    // Clocks and timers each round to a millisecond.
-    await Promise.all([this.#replicate(partition, line), pause(clockErrorMs + 2)]);
+    // `Date.now` rounds down to a millisecond.
+    const safeAt = performance.now() + clockErrorMs + 1;
+    await this.#replicate(partition, line);
+    // A timer can fire early.
+    while (performance.now() < safeAt) await pause(Math.ceil(safeAt - performance.now()));
   }
 
   async read(key) {

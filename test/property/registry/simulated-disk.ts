@@ -24,7 +24,7 @@ export class SimulatedDisk {
   hangs = false;
   /** How long a server takes to open a file for the first time after its start. */
   loadingMs = 0;
-  /** A planted fault: `datasync` does nothing. */
+  /** A planted fault: a sync does nothing. */
   ignoresSync = false;
   readonly #files = new Map<string, DiskFile>();
   readonly #removed: () => void;
@@ -77,7 +77,7 @@ export class SimulatedDisk {
         const name = basename(path);
         if (this.#files.has(name) && !loaded.has(name)) await pause(this.loadingMs);
         loaded.add(name);
-        return this.#handleOf(this.#fileOf(name, flags));
+        return this.#handleOf(this.#fileOf(name, flags), flags);
       },
     };
   }
@@ -91,7 +91,7 @@ export class SimulatedDisk {
       isListed: false,
     };
     if (this.#files.has(name)) return file;
-    if (flags !== 'a') throw failure('ENOENT');
+    if (!flags.startsWith('a')) throw failure('ENOENT');
     if (this.isFull) throw failure('ENOSPC');
     this.#files.set(name, file);
     return file;
@@ -104,7 +104,7 @@ export class SimulatedDisk {
     return { sync, close: async () => undefined };
   }
 
-  #handleOf(file: DiskFile): object {
+  #handleOf(file: DiskFile, flags: string): object {
     const sync = async () => {
       await pause(5);
       while (this.hangs) await pause(1_000);
@@ -126,6 +126,7 @@ export class SimulatedDisk {
         if (this.isReadOnly) throw failure('EROFS');
         file.data = Buffer.concat([file.data, this.isFull ? bytes.subarray(0, 12) : bytes]);
         if (this.isFull) throw failure('ENOSPC');
+        if (flags === 'as') await sync();
       },
     };
   }

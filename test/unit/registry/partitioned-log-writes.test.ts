@@ -57,6 +57,13 @@ describe('a write to the partitioned log', () => {
     expect(calls.filter((call) => call === 'append b')).toHaveLength(3);
   });
 
+  it('is confirmed only when a clock that is 5 ms behind has passed its time', async () => {
+    const sentAt = Date.now();
+    const { log } = logWith({ a() {}, b() {} });
+    const confirmedAt = await finished(log.write(record).then(() => Date.now()));
+    expect(confirmedAt - 5).toBeGreaterThan(sentAt);
+  });
+
   it('fails if only one holder stores it', async () => {
     const { log } = logWith({ a() {}, b: refuse, c: refuse });
     await expect(finished(log.write(record))).rejects.toThrow('ENOSPC');
