@@ -6,6 +6,7 @@ import { warnOfUsage } from './usage-warning.ts';
 
 /** Throws `ERR_OPTION` for an unknown option name. Without this check, a mistyped option would be silently ignored. */
 export function refuseUnknown(group: string, input: object, known: readonly string[]): void {
+  refuseNull(group, input, known);
   if (typeof input === 'string' && input !== '') {
     throw optionError(group || 'options', '(a string)', `Give ${objectWith(known)}.`);
   }
@@ -39,6 +40,7 @@ export function fieldsOf<Name extends string>(
  * lenient check for the options of another library, and wherever release 0.1.0 accepted unknown names.
  */
 export function refuseMistyped(input: object, known: readonly string[], group = ''): void {
+  refuseNull(group, input, known);
   if (typeof input !== 'object') return warnOfNonObject(group, input, known);
   for (const key of Object.keys(input).filter((name) => !known.includes(name))) {
     if (nearestText(key, known) !== undefined) refuseUnknown(group, { [key]: undefined }, known);
@@ -54,6 +56,10 @@ export function warnOfNonObject(call: string, input: unknown, known: readonly st
   warnOfUsage(
     `${call || 'Folkmoot'} ignores a ${typeof input} in the place of options. Give ${objectWith(known)}.${hint}`,
   );
+}
+
+function refuseNull(group: string, input: unknown, known: readonly string[]): void {
+  if (input === null) throw optionError(group || 'options', input, `Give ${objectWith(known)}.`);
 }
 
 function objectWith(known: readonly string[]): string {

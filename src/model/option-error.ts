@@ -1,6 +1,7 @@
 /** Creates the error for an invalid option. All parts of the package use it. */
 
 import { FolkmootError } from './error.ts';
+import { isPromise } from './realms.ts';
 
 /** The allowed values of a whole number, with both ends included. */
 export interface Range {
@@ -69,6 +70,7 @@ function escaped(text: string): string {
 function show(value: unknown): string | number {
   if (typeof value === 'number' && Number.isFinite(value)) return value;
   if (typeof value === 'string') return `'${escaped(clipped(value))}'`;
+  if (isPromise(value)) return 'a promise that was not awaited';
   if (typeof value === 'object' && value !== null) {
     return Array.isArray(value) ? 'a list' : 'an object';
   }

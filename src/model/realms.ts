@@ -27,6 +27,10 @@ export function isSet(value: unknown): value is ReadonlySet<unknown> {
   return value instanceof Set || classOf(value) === 'Set';
 }
 
+export function isPromise(value: unknown): value is Promise<unknown> {
+  return classOf(value) === 'Promise';
+}
+
 export function isDate(value: unknown): value is Date {
   return classOf(value) === 'Date';
 }

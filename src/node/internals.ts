@@ -86,6 +86,8 @@ export interface NodeInternals {
   addressAdvice?: string | undefined;
   /** The time at which the node was created, as returned by `processNow`. */
   readonly startedAt: number;
+  /** Set for a node of `startCluster`, which has no real process of its own. */
+  isSimulated?: true;
   /** The suffix that this process adds to its service ids. It exists only if several processes share the node. */
   readonly idSuffix?: string;
   /** The service registry's state for this node. It is stored here to avoid a module-level variable. */

@@ -26,6 +26,8 @@ const watchKey = Symbol.for('folkmoot.leaveOnExit');
  * program or framework handles SIGTERM itself. The host finishes and exits as it does without Folkmoot, and can use the
  * node until then. After a crash, the members still see a failure. Returns a function that undoes the call.
  *
+ * A service drains when you close its server. In the simulator this call does nothing, because `cluster.stop` leaves.
+ *
  * @throws FolkmootError `ERR_OPTION` for a node with `sharedSocket` or the `inline` runtime.
  * @example
  * ```ts
@@ -34,7 +36,9 @@ const watchKey = Symbol.for('folkmoot.leaveOnExit');
  * ```
  */
 export function leaveOnExit(node: FolkmootNode): () => void {
-  const { leaveSync } = internalsOf(node).commands;
+  const { commands, isSimulated } = internalsOf(node);
+  if (isSimulated) return () => undefined;
+  const { leaveSync } = commands;
   if (leaveSync === undefined) {
     const remedy =
       "With sharedSocket or runtime: 'inline', await node.stop() in your own handler instead of calling leaveOnExit.";

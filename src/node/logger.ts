@@ -75,14 +75,17 @@ export function resolveLogger(logger: NodeLogger | false | undefined): NodeLogge
   if (logger === false) return silentLogger;
   for (const level of ['debug', 'info', 'warn', 'error'] as const) {
     if (typeof logger?.[level] !== 'function') {
-      throw optionError('logger', logger, 'Give a pino logger, or false for silence.');
+      const remedy = `It has no method ${level}. Give a logger with debug, info, warn and error, such as pino or winston, or false for silence.`;
+      throw optionError('logger', logger, remedy);
     }
   }
   return isWinston(logger) ? forWinston(logger) : distinctFields(logger);
 }
 
+/** The module `winston` is a logger too. Its `transports` holds classes, and is no array. */
 function isWinston(logger: NodeLogger): boolean {
-  return 'transports' in logger && Array.isArray(logger.transports) && 'format' in logger;
+  if (!('transports' in logger && 'format' in logger)) return false;
+  return Array.isArray(logger.transports) || 'createLogger' in logger;
 }
 
 /** winston takes one object, whose `message` is the text. Its JSON format would write an error as `{}`. */

@@ -71,7 +71,7 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
 export interface ResolveOptions {
   /** Only instances with this tag, or with every tag in this array. Letter case is ignored. */
   readonly tag?: string | readonly string[];
-  /** Only instances in this zone. */
+  /** Only instances in this zone, even if it has none. To let a client use other zones then, give it `preferZone`. */
   readonly zone?: string;
   /** Whether to return only instances that have a port. Default `false`. */
   readonly hasPort?: boolean;
@@ -303,6 +303,8 @@ export interface Registry extends AsyncDisposable {
    * `node:http`, `https`, `http2`, `net` or `@grpc/grpc-js`. If the server is already listening, the call resolves
    * after the registration. Otherwise the call resolves at once. When you call `server.close()` or `tryShutdown()`, or
    * stop the registry or its node, the service is drained before the server closes.
+   *
+   * Clients use the instance once its checks have passed, a moment after the registration. {@link waitFor} awaits that.
    *
    * @throws FolkmootError the errors of `register`.
    * @example

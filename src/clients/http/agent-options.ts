@@ -29,6 +29,10 @@ export interface ResolvedAgentOptions {
 
 /** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
 export function resolveAgentOptions(given: ServiceSocketOptions): ResolvedAgentOptions {
+  if (Object(given) !== given) {
+    const remedy = 'Give an object. The URL names the service, as in http://web.service.folkmoot/.';
+    throw optionError('options', given, remedy);
+  }
   refuseMistyped(given, [...clientOptions, 'rendezvousKey', 'resendReads']);
   if ('hedging' in given) {
     const remedy = 'Give it to hedgedGet: an agent does not hedge requests.';

@@ -190,8 +190,9 @@ export interface NodeOptions {
    */
   readonly recorder?: RecorderInput | undefined;
   /**
-   * A pino logger, or `false` for no logging. Any object with the methods `debug`, `info`, `warn` and `error` works.
-   * Each method receives an object of fields and a message. Default: warnings and errors, as JSON on standard error.
+   * A pino or winston logger, or `false` for no logging. Any other object needs the methods `debug`, `info`, `warn` and
+   * `error`, which receive an object of fields and then the message. Default: warnings and errors, as JSON on standard
+   * error.
    */
   readonly logger?: NodeLogger | false | undefined;
 }

@@ -76,7 +76,7 @@ export function parseSeeds(options: SeedOptions): SeedPlan {
 function parseSources(option: string, seeds: unknown = []): readonly SeedSource[] {
   if (Array.isArray(seeds) && seeds.length <= seedsMax) return sourcesOf(seeds);
   const remedy = `Give a list of at most ${seedsMax} seeds, such as ['10.0.0.1', 'peers.example.com'].`;
-  throw optionError(option, typeof seeds === 'string' ? 'a string' : shownValue(seeds), remedy);
+  throw optionError(option, typeof seeds === 'string' ? '(a string)' : shownValue(seeds), remedy);
 }
 
 /**

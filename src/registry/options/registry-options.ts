@@ -30,7 +30,7 @@ export interface RegistryLimits extends CatalogueLimits {
 export interface RegistryOptions {
   /**
    * The zone of this node. The node's services are in this zone by default, and the strategy `zone-first` prefers
-   * instances in this zone. Default `''`.
+   * instances in this zone. To make a client prefer it, also pass it as the client's `preferZone`. Default `''`.
    */
   readonly zone?: string;
   /**

@@ -63,7 +63,7 @@ export function parseText(
 export function parseTexts(option: string, value: unknown): Readonly<Record<string, string>> {
   if (!isObject(value)) {
     const remedy = "Give an object of strings, such as { role: 'leader' }.";
-    throw optionError(option, typeof value === 'string' ? 'a string' : shownValue(value), remedy);
+    throw optionError(option, typeof value === 'string' ? '(a string)' : shownValue(value), remedy);
   }
   const entries = Object.entries(value);
   for (const [key, text] of entries) {

@@ -34,7 +34,8 @@ export interface ServeOptions extends Omit<ServiceInput, 'service' | 'port'> {
   readonly port?: number;
   /**
    * The path of the health route, or `false` for no route. Default `'/health'`. For a gRPC server, `false` leaves out
-   * the standard health service.
+   * the standard health service. Unless you set this option or `health`, the HTTP route answers only the built-in
+   * check, and other requests for `/health` reach your application.
    */
   readonly healthPath?: string | false;
   /**

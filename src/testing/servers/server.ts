@@ -3,6 +3,7 @@
 import type { Address } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { FolkmootNode, StopOptions } from '../../node/api.ts';
+import { internalsOf } from '../../node/internals.ts';
 import { startNode } from '../../node/running-node.ts';
 import { stopTimeoutOf } from '../../node/stopping.ts';
 import type { Cluster } from '../cluster.ts';
@@ -182,6 +183,7 @@ export class Server<App> {
     const resolved = resolveServerOptions(options, machine.id, address());
     const runtime = simulatedRuntime({ cluster, machine, process, disk: this.#disk });
     const running = await startNode(resolved, runtime);
+    internalsOf(running).isSimulated = true;
     const node = nodeInProcess(running, process);
     current.node = node;
     if (seeds !== undefined) void join(running, seeds, process, this.#isUnexpected); // Never rejects.

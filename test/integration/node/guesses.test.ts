@@ -33,6 +33,16 @@ const guesses = [
   ["client.updateTags({}, 'role').then(() => node.local.tags.has('role'))", 'false'],
   ["client.members('web-1')", 'name, status, tags'],
   ["client.stream('*', nothing)", 'stream(...).subscribe(callback)'],
+  ['createRegistry(Promise.resolve(node))', 'a promise that was not awaited'],
+  ['node.stop(null)', 'null. Give an object with some of: timeoutMs'],
+  ['node.ready(null)', 'null. Give an object with some of: signal'],
+  ["registry.watch('web', null)", 'null. Give an object with some of'],
+  ["new RegistryAgent(registry, 'web')", 'The URL names the service'],
+  ["F.createNode({ bind: '127.0.0.1:0', seeds: '' })", '(a string)'],
+  [
+    "startCluster({ nodes: 1 }, F.leaveOnExit).then(() => process.listenerCount('SIGTERM') + ' listeners')",
+    'result: 0 listeners',
+  ],
   ['startCluster(3, nothing)', 'Write startCluster({ nodes: 3 }'],
   ['(await startCluster({ nodes: 1 }, nothing)).until(async () => false)', 'does not await'],
   [
@@ -44,6 +54,7 @@ const guesses = [
 
 const program = `
   import * as F from 'folkmoot';
+  import { RegistryAgent } from 'folkmoot/http';
   import { createRegistry } from 'folkmoot/registry';
   import { connectRpc, serveRpc } from 'folkmoot/rpc';
   import { startCluster } from 'folkmoot/testing';

@@ -1,9 +1,9 @@
 /** The lines of a node's log, as collectors read them. */
 
 import pino from 'pino';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
-import { distinctFields } from '../../../src/node/logger.ts';
+import { distinctFields, resolveLogger, silentLogger } from '../../../src/node/logger.ts';
 
 /** The keys of a line, in order, each as often as it is there. */
 const keysOf = (line: string): string[] =>
@@ -37,5 +37,19 @@ describe('a line of the log', () => {
     );
     expect(keysOf(line).filter((key) => key === 'service')).toHaveLength(1);
     expect(JSON.parse(line)).toMatchObject({ service: 'shop', folkmoot_service: 'db', id: 'db-1' });
+  });
+});
+
+describe('the option logger', () => {
+  it("keeps the text with winston's default logger", () => {
+    const warn = vi.fn<() => void>();
+    const winston = { ...silentLogger, warn, transports: {}, format: {}, createLogger: {} };
+    resolveLogger(winston).warn({ member: 'a' }, 'text');
+    expect(warn.mock.calls).toEqual([[{ member: 'a', message: 'text' }]]);
+  });
+
+  it('names the method that a logger lacks', () => {
+    const likeNest = { ...silentLogger, info: undefined };
+    expect(() => resolveLogger(likeNest as never)).toThrow('It has no method info.');
   });
 });
