@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: ff1f26395de4ecbc",
-        "seed 20260801: 5c2b6fb14b68244a",
-        "seed 4294967295: 7be2911fafa382c1",
+        "seed 1: 6732bcc4efd999b5",
+        "seed 20260801: d3cb8f85d4b40d48",
+        "seed 4294967295: 03b8c640583e6a29",
       ]
     `);
   });
