@@ -50,6 +50,8 @@ export interface HttpRequest {
   readonly timeoutMs?: number;
   /** Whether the request may go to several servers at once, while the client looks for one that answers. */
   readonly isForAny?: boolean;
+  /** Whether the caller can do without an answer, so that a failure is no reason to switch servers. */
+  readonly isOptional?: boolean;
 }
 
 export class HttpServers {
@@ -150,7 +152,8 @@ export class HttpServers {
       this.#hasAnswered = true;
       return answer;
     } catch (error) {
-      if (!signal.aborted && !(error instanceof TooLargeError) && url === this.#url) {
+      const isServerBad = request.isOptional !== true && !(error instanceof TooLargeError);
+      if (!signal.aborted && isServerBad && url === this.#url) {
         this.#use(urls[(urls.indexOf(url) + 1) % urls.length] ?? url, error as Error);
         this.#hasAnswered = false;
       }

@@ -62,6 +62,15 @@ describe.skipIf(consulPeer?.status !== 'ready')('a registry on Consul', () => {
     expect(await reader.stats()).toMatchObject({ freezes: 0 });
   });
 
+  it('stays with its agent if only the node dump fails', async () => {
+    await using local = await startHttpGate(consul.port);
+    await using other = await startHttpGate(consul.port);
+    local.refuse = (path) => (path === dump ? 502 : undefined);
+    other.refuse = (path) => (path === '/v1/status/leader' ? 503 : undefined);
+    await using reader = await connect({ url: [local.url, other.url] });
+    expect([reader.resolve('consul').length, other.answered]).toEqual([1, []]);
+  });
+
   it('does not load the whole catalog for a few services', async () => {
     await using gate = await startHttpGate(consul.port);
     await using reader = await connect({

@@ -25,7 +25,7 @@ export interface CatalogQueryOptions {
   pause(this: void, ms: number, signal: AbortSignal): Promise<void>;
 }
 
-type Query = Pick<ConsulRequest, 'path' | 'query'>;
+type Query = Pick<ConsulRequest, 'path' | 'query' | 'isOptional'>;
 
 /** Thrown if Consul rejects the name of one service. Other services may still be readable. */
 class NameError extends Error {}
@@ -95,7 +95,11 @@ export class CatalogQueries {
     );
   }
 
-  async #ask({ path, query }: Query, index: number, signal: AbortSignal): Promise<ConsulAnswer> {
+  async #ask(
+    { path, query, isOptional = false }: Query,
+    index: number,
+    signal: AbortSignal,
+  ): Promise<ConsulAnswer> {
     const { client, datacenter: dc, ttlMs } = this.#options;
     // Only the end of a blocking query shows that its connection is alive.
     const blockMs = Math.min(waitMs, 2 * ttlMs);
@@ -104,7 +108,13 @@ export class CatalogQueries {
     // A non-blocking read gets a dummy wait time of 1 ms. The client uses a separate connection pool for requests with
     // a wait time, so the read cannot delay TTL renewals.
     const longestMs = index > 0 ? Math.ceil(blockMs * (17 / 16)) : 1;
-    const request = { path, query: { ...query, dc, ...blocking }, waitMs: longestMs };
+    const request = {
+      path,
+      query: { ...query, dc, ...blocking },
+      waitMs: longestMs,
+      // Once a query has answered, the registry relies on it.
+      isOptional: isOptional && index === 0,
+    };
     const answer = await client.send(request, signal);
     if (answer.status < 300) return answer;
     if (path[1] !== 'service' || !aboutName.has(answer.status)) throw refusal(request, answer);

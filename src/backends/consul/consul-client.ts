@@ -23,6 +23,7 @@ export interface ConsulRequest {
   readonly waitMs?: number;
   readonly timeoutMs?: number;
   readonly isForAny?: boolean;
+  readonly isOptional?: boolean;
 }
 
 export interface ConsulAnswer {

@@ -10,7 +10,7 @@ import { nameKey } from '../../model/service.ts';
 import type { ServiceCheck } from './consul-audit.ts';
 import type { ConsulInstance } from './consul-layout.ts';
 
-export const nodeDumpQuery = { path: ['internal', 'ui', 'nodes'] };
+export const nodeDumpQuery = { path: ['internal', 'ui', 'nodes'], isOptional: true };
 
 interface DumpedNode {
   readonly Node: string;

@@ -4,6 +4,8 @@
  * Where that does not pay or does not work, a {@link SharedWatch} does.
  */
 
+import { setMaxListeners } from 'node:events';
+
 import { RateLimitError } from '../connection-error.ts';
 import { reasonOf } from '../../model/check-result.ts';
 import { nameKey } from '../../model/service.ts';
@@ -15,6 +17,9 @@ import { SharedWatch } from './shared-watch.ts';
 
 /** A registry that follows a smaller share of the services reads them one by one, which takes far fewer bytes. */
 const dumpShareMin = 0.1;
+
+/** If the first node dump takes longer, the services are read one by one until it arrives. */
+export const dumpHeadStartMs = 3_000;
 
 export interface ServiceWatchOptions extends CatalogQueryOptions {
   readonly signal: AbortSignal;
@@ -34,7 +39,7 @@ export class ServiceWatches {
   /** The services that still wait for their first read. The initial load is complete when this set becomes empty. */
   #unread: Set<string> | undefined;
   #isCurrent = false;
-  /** Ends the query for the list of services. */
+  /** Ends the query for the list of services, and the `SharedWatch`. */
   #listing = new AbortController();
   #hasTriedDump = false;
   #skipped: ReadonlySet<string> = new Set();
@@ -53,6 +58,7 @@ export class ServiceWatches {
 
   #stop(): void {
     this.#listing.abort();
+    this.#shared = undefined;
     this.#stopBut(new Set());
   }
 
@@ -76,21 +82,29 @@ export class ServiceWatches {
   }
 
   async #followDump(): Promise<void> {
-    const { sink, signal } = this.#options;
+    const { sink, signal, pause } = this.#options;
     this.#hasTriedDump = true;
     this.#stop();
     let texts: ReadonlyMap<string, string> | undefined;
+    const isListing = (): boolean => !this.#listing.signal.aborted;
+    const fallBack = (): void => {
+      if (texts === undefined && !isListing()) this.#followList();
+    };
+    // The pause rejects only when the connection has ended.
+    pause(dumpHeadStartMs, signal).then(fallBack, () => undefined);
     try {
       await this.#queries.follow(nodeDumpQuery, signal, (dump) => {
         texts = this.#takeDump(dump, texts);
+        this.#stop();
       });
     } catch (error) {
-      if (texts !== undefined || signal.aborted || error instanceof RateLimitError) throw error;
+      if (texts !== undefined || signal.aborted) throw error;
+      if (error instanceof RateLimitError && !isListing()) throw error;
       sink.warn(
         'the services cannot be read at once, so each change costs many reads',
         reasonOf(error),
       );
-      this.#followList();
+      fallBack();
     }
   }
 
@@ -159,8 +173,14 @@ export class ServiceWatches {
   }
 
   #share(): SharedWatch {
+    const { signal } = this.#listing;
+    setMaxListeners(0, signal);
     return new SharedWatch({
       ...this.#options,
+      signal,
+      failed: (error) => {
+        if (!signal.aborted) this.#options.failed(error);
+      },
       queries: this.#queries,
       // Reserve one connection for the blocking query that watches the health checks.
       readsMax: Math.max(1, this.#options.connectionsMax - 1),
