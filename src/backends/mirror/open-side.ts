@@ -37,7 +37,7 @@ export async function openSide(text: string, tools: SideTools): Promise<Side> {
     const known = [gossip, ...Object.keys(servers).map((name) => `${name}://host:port`)];
     throw urlError(text, `is not the URL of a registry: give ${known.join(' or ')}.`);
   }
-  const connect = await kind.prepare(new ServerUrl(text, kind, environment));
+  const connect = await kind.prepare(new ServerUrl(text, kind, environment, logger));
   const options = { logger, ...(services !== undefined && { services }) };
   return serverSide((more) => connect({ ...options, ...more }), services);
 }

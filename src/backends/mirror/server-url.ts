@@ -5,6 +5,7 @@ import { join } from 'node:path';
 
 import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
+import type { NodeLogger } from '../../node/logger.ts';
 import type { CheckTlsInput } from '../../registry/options/check-input.ts';
 import { decodeText, loadBytes } from '../../system/read-text.ts';
 
@@ -44,18 +45,20 @@ export class ServerUrl {
   readonly #query: ReadonlyMap<string, string>;
   readonly #rules: UrlRules;
   readonly #environment: Variables;
+  readonly #log: NodeLogger | undefined;
 
   /**
    * Parses `scheme://host:port,host:port/path?name=value`.
    *
    * @throws FolkmootError `ERR_OPTION`.
    */
-  constructor(text: string, rules: UrlRules, environment: Variables) {
+  constructor(text: string, rules: UrlRules, environment: Variables, log?: NodeLogger) {
     const match = /^\w+:\/\/(?<hosts>[^/?#]*)(?<path>[^?#]*)(?:\?(?<query>[^#]*))?$/.exec(text);
     const { hosts = '', path = '', query = '' } = match?.groups ?? {};
     this.#query = new Map(new URLSearchParams(query));
     this.#rules = rules;
     this.#environment = environment;
+    this.#log = log;
     const names = ['tls', ...rules.settings, ...commonSettings];
     const unknown = [...this.#query.keys()].find((name) => !names.includes(name));
     if (unknown !== undefined) {
@@ -81,6 +84,9 @@ export class ServerUrl {
     const isImplied =
       this.has('ca') || this.has('cert') || ((hosts === '' || isNamed) && this.#isUsuallyTls);
     this.isTls = this.has('tls') ? this.get('tls') === 'true' : isImplied;
+    if (this.has('tls') && !this.isTls && this.#flag('tls') !== false) {
+      log?.warn({ reason: 'only tls=true turns it on' }, 'TLS is off');
+    }
   }
 
   /** Whether the server's own tool would use TLS with these variables. */
@@ -112,7 +118,7 @@ export class ServerUrl {
   /**
    * Returns a function that reads the file, or the folder of certificates, that a setting names.
    *
-   * @throws FolkmootError `ERR_OPTION` if it cannot be read now.
+   * @throws FolkmootError `ERR_OPTION` if it cannot be read now. A variable that 0.5.0 ignored causes only a warning.
    */
   async file(name: string): Promise<(() => Promise<string>) | undefined> {
     const path = this.get(name);
@@ -130,7 +136,11 @@ export class ServerUrl {
         throw new FolkmootError('ERR_OPTION', message, { value: path });
       }
     };
-    const first = await read();
+    const first = await read().catch((error: unknown) => {
+      if (this.has(name) || name === 'ca') throw error;
+      this.#log?.warn({ reason: errorMessage(error) }, 'a variable is ignored');
+    });
+    if (first === undefined) return undefined;
     const stats = await stat(path);
     // A pipe can be read only once.
     return stats.isFile() || stats.isDirectory() ? read : () => Promise.resolve(first);
@@ -140,7 +150,10 @@ export class ServerUrl {
   async tls(): Promise<(() => Promise<CheckTlsInput>) | undefined> {
     if (!this.isTls) return undefined;
     const ca = (await this.file('ca')) ?? (await this.file('caFolder'));
-    const [cert, key] = [await this.file('cert'), await this.file('key')];
+    const pair = [await this.file('cert'), await this.file('key')];
+    // Half a pair is useless. It is an error only if the URL asks for it.
+    const isUsed = !pair.includes(undefined) || this.has('cert') || this.has('key');
+    const [cert, key] = isUsed ? pair : [];
     const servername = this.get('servername');
     const skipVerify = this.#flag('skipVerify') ?? this.#flag('verify') === false;
     return async () =>

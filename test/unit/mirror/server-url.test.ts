@@ -9,6 +9,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { ServerUrl } from '../../../src/backends/mirror/server-url.ts';
 import type { Variables } from '../../../src/backends/mirror/server-url.ts';
 import { servers } from '../../../src/backends/mirror/servers.ts';
+import { keptWarnings } from '../../support/kept-log.ts';
 
 function parse(text: string, environment: Variables): ServerUrl {
   return new ServerUrl(text, servers[text.replace(/:.*/, '')]!, environment);
@@ -28,6 +29,32 @@ it.each<[string, Variables, string, boolean]>([
 ])('reads %s with %j as %s', (text, environment, place, isTls) => {
   const url = parse(text, environment);
   expect([url.hosts.join() + url.path, url.isTls]).toEqual([place, isTls]);
+});
+
+it('only warns of an unreadable file in a variable that 0.5.0 ignored', async () => {
+  const { warnings, logger } = keptWarnings();
+  const environment = {
+    CONSUL_HTTP_TOKEN_FILE: '/nowhere',
+    CONSUL_CLIENT_CERT: import.meta.filename,
+    CONSUL_CLIENT_KEY: '/nowhere',
+  };
+  const url = new ServerUrl('consul://a?tls=true', servers['consul']!, environment, logger);
+  expect(await url.file('tokenFile')).toBeUndefined();
+  expect(await (await url.tls())?.()).toEqual({ skipVerify: false });
+  expect(warnings).toHaveLength(2);
+  await expect(parse('consul://?tokenFile=/nowhere', {}).file('tokenFile')).rejects.toThrow(
+    'cannot be read',
+  );
+});
+
+it.each([
+  ['1', 1],
+  ['yes', 1],
+  ['false', 0],
+])('leaves TLS off for tls=%s, with %i warnings', (value, count) => {
+  const { warnings, logger } = keptWarnings();
+  const { isTls } = new ServerUrl(`consul://?tls=${value}`, servers['consul']!, {}, logger);
+  expect([isTls, warnings.length]).toEqual([false, count]);
 });
 
 it('reads renewed files, and prefers a parameter to a variable', async () => {
