@@ -6,6 +6,7 @@
 import { BehaviorSubject, Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import { nameKey } from '../model/service.ts';
 import type { ServiceRecord } from '../model/service.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import type { Freeze } from '../registry/api.ts';
@@ -239,19 +240,27 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   /**
    * Returns a node's entries, keyed by service id. Two entries can have the same id, for example after a failover
    * between Consul agents. If Folkmoot wrote both entries, only the newer entry is listed. If other software wrote the
-   * duplicate, the duplicate is listed under its key on the server.
+   * duplicate, or if it belongs to another service, it is listed under its key on the server.
    */
   #listed(node: string, ids?: ReadonlySet<string>): ReadonlyMap<string, Stored> {
     const { self, epoch } = this.#options;
     const listed = new Map<string, Stored>();
+    const newest = new Map<string, Stored>();
     const others: Stored[] = [];
     for (const stored of this.#store.of(node, ids)) {
       const { entry, known } = stored;
       // Skip this registry's own entries, because the view takes them from `#own`.
       if (node === self && entry.epoch === epoch) continue;
-      const other = listed.get(known.id);
+      const key = JSON.stringify([known.id, nameKey(entry.record.service)]);
+      const other = newest.get(key);
       if (entry.epoch === 0) others.push(stored);
-      else if (other === undefined || isNewer(entry, other.entry)) listed.set(known.id, stored);
+      else if (other === undefined || isNewer(entry, other.entry)) newest.set(key, stored);
+    }
+    for (const stored of newest.values()) {
+      const other = listed.get(stored.known.id);
+      const isFirst = other === undefined || isNewer(stored.entry, other.entry);
+      if (isFirst) listed.set(stored.known.id, stored);
+      if (other !== undefined) others.push(isFirst ? other : stored);
     }
     for (const stored of others) {
       const { id } = stored.known;

@@ -23,7 +23,7 @@ const remedies: ReadonlyMap<number, string> = new Map([
   [errors.badArguments, "Check the paths and the service's name, which cannot be '.' or '..'."],
   [
     errors.noAuth,
-    `${checkAccess} A service belongs to the user that has created it. After a change of password, also give previousPassword.`,
+    `${checkAccess} A service belongs to the user that has created it, and so do base paths from before 0.6.0. After a change of password, also give previousPassword.`,
   ],
   [errors.invalidAcl, checkAccess],
   [errors.authFailed, checkAccess],

@@ -4,9 +4,12 @@
  * formats.
  */
 
+import { unescape } from 'node:querystring';
+
 import type { Entry } from '../backend.ts';
 import { fromStored, metaOf, objectOf, parseJson, toStored } from '../entry-json.ts';
 import { isOffered } from '../offered.ts';
+import { nameKey } from '../../model/service.ts';
 
 /** The two base paths in ZooKeeper: one for Folkmoot's full records, and one for Apache Curator's records. */
 export interface ZkPaths {
@@ -24,6 +27,12 @@ export function isPath(path: string): boolean {
  */
 export function pathOf({ node, record }: Pick<Entry, 'node' | 'record'>): string {
   return `/${encodeURIComponent(record.service)}/${idOf({ node, record })}`;
+}
+
+/** Whether an entry lies under its own service. Elsewhere, it would escape that service's access control list. */
+export function isUnderItsService(path: string, { record }: Entry): boolean {
+  const folder = path.split('/').at(-2) ?? '';
+  return [folder, unescape(folder)].some((name) => nameKey(name) === nameKey(record.service));
 }
 
 function idOf({ node, record }: Pick<Entry, 'node' | 'record'>): string {

@@ -7,7 +7,7 @@ import { abortable } from '../../node/abort.ts';
 import { errors } from './zk-connection.ts';
 import type { ZkConnection } from './zk-connection.ts';
 import { childrenOf, isError, readNode, request } from './zk-nodes.ts';
-import { isPath, readEntry } from './zookeeper-layout.ts';
+import { isPath, isUnderItsService, readEntry } from './zookeeper-layout.ts';
 import type { ZkPaths } from './zookeeper-layout.ts';
 
 export interface ZooKeeperReaderOptions {
@@ -30,8 +30,12 @@ export async function followServices(
   // Replies arrive in request order, so the last reply for a path has the newest data.
   const read = async (path: string): Promise<void> => {
     const node = await readNode(connection, path).catch(skipping(path, sink));
-    const entry = node && readEntry(paths, path, node.data, node.changedAt);
+    let entry = node && readEntry(paths, path, node.data, node.changedAt);
     if (node !== undefined && entry === undefined) sink.unreadable(path, noInstanceReason);
+    if (entry && !isUnderItsService(path, entry)) {
+      sink.unreadable(path, 'it names another service than its path');
+      entry = undefined;
+    }
     if (isRead) sink.entry(path, entry ?? undefined);
     else if (entry) entries.set(path, entry);
     else entries.delete(path);

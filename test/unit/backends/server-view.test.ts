@@ -62,3 +62,14 @@ it('does not read an entry again while its owner adds and removes a thousand oth
   for (let at = 0; at < 1_000; at += 1) view.entry(`${at}`, undefined);
   expect([view.index.instancesOf('log').length, reads]).toEqual([1, 0]);
 });
+
+it('lets a newer entry with the same id hide only entries of its own service', () => {
+  const view = open();
+  view.entry('k', entryOf('b', 'x', 1));
+  view.entry('l', entryOf('b', 'x', 2));
+  view.entry('m', entryOf('b', 'x', 3, 'web'));
+  expect(view.index.instancesOf('log')).toMatchObject([{ epoch: 2 }]);
+  expect(view.index.instancesOf('web')).toMatchObject([{ id: 'x' }]);
+  view.entry('m', undefined);
+  expect(view.index.instancesOf('log')).toMatchObject([{ id: 'x', epoch: 2 }]);
+});

@@ -13,11 +13,7 @@ import { abortable } from '../../../src/node/abort.ts';
 
 /** Starts the watches, and lets the head start pass without a dump. */
 async function startWithLateDump() {
-  const [dump, headStart, never] = [
-    new Deferred<string>(),
-    new Deferred(),
-    new Deferred<never>(),
-  ];
+  const [dump, headStart, never] = [new Deferred<string>(), new Deferred(), new Deferred<never>()];
   const blocked = new Set<string>();
   const send = async ({ path, query }: ConsulRequest, signal: AbortSignal) => {
     const [part = ''] = path;
