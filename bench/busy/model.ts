@@ -68,7 +68,7 @@ export function serversOf(scene: Scene, { now, after }: Clock): Serve {
       });
     };
     if (refusal) return after(1, answer);
-    if (scene.streams) after(1, () => response.head(200));
+    if (scene.streams) response.head(200);
     if (lane.busy < scene.workers) work();
     else lane.queue.push(work);
   };
