@@ -1,4 +1,4 @@
-/** Four servers become two, and a partition takes longer to copy than a stop may last. */
+/** What a stop reports when several servers go. */
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it } from 'vitest';
@@ -28,4 +28,17 @@ it('the stop that takes last copies away says so, and the status names its serve
   await restart('cd');
   await cluster.run(5_000);
   expectKept('confirmed');
+});
+
+it('stops that hand everything over at the same time report nothing', async () => {
+  const leaving = ['a', 'b', 'c', 'd', 'e'];
+  const own = () => ({ sync: () => pause(200 * Math.random()) });
+  const { cluster, warnings } = await diskCluster({
+    nodes: [...leaving, 'f', 'g', 'h'],
+    copies: 3,
+    own,
+  });
+  await cluster.play({ steps: leaving.map((node) => ({ kind: 'crash', node, isGraceful: true })) });
+  await cluster.until(() => leaving.every((node) => !cluster.isRunning(node)));
+  expect(warnings.filter(({ text }) => text.startsWith('stopping'))).toEqual([]);
 });
