@@ -30,7 +30,11 @@ export const logWrite: Scenario = {
   quickCases: cases,
   async run({ isQuick }) {
     const crew = new Crew();
-    return measure(crew, isQuick ? 200 : 8_000).finally(() => crew[Symbol.asyncDispose]());
+    try {
+      return await measure(crew, isQuick ? 200 : 8_000);
+    } finally {
+      await crew[Symbol.asyncDispose]();
+    }
   },
 };
 
