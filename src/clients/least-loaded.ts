@@ -34,6 +34,8 @@ const probeMs = 5_000;
 const probeCalls = 160;
 /** Maximum number of turns that an instance can owe or be owed. */
 const leadMax = 32;
+/** A debt of more turns than this outweighs one open request. */
+const leadSlack = 8;
 
 export class LeastLoaded {
   readonly #now: () => number;
@@ -102,7 +104,10 @@ export class LeastLoaded {
       const { load } = other;
       const cost = load.last === 'success' ? this.#costOf(other, due.weight, now) : Infinity;
       // At equal cost, turns go back to those who passed them on, which keeps the shares equal.
-      const isBetter = cost === bestCost ? load.lead < best.load.lead - 1 : cost < bestCost;
+      const owed = best.load.lead - load.lead;
+      const isOverdue = Math.abs(owed) > leadSlack && !(owed > 0 ? load : best.load).mayHang;
+      const isTie = cost === bestCost || (isOverdue && Math.abs(cost - bestCost) === 1);
+      const isBetter = isTie ? owed > 1 : cost < bestCost;
       if (!isBetter || (needsRoom && !load.hasRoom(now)) || !isFine(other)) continue;
       // A canary gets no more than its weight.
       if (other.weight < due.weight && load.lead >= 0) isLighterCheaper = true;

@@ -17,8 +17,8 @@ const backlogFactor = 6;
 const backlogMsMin = 150;
 /** A request was dropped from a queue only if the wait was this multiple of the lowest latency. */
 const queuedFactor = 1.5;
-/** After such drops, the instance has room only below this share of that wait. */
-const dropShare = 0.2;
+/** After such drops, the instance has room only below this share of that wait. Reported overload counts for more. */
+const dropShares = { inferred: 0.2, reported: 0.05 };
 /** That limit doubles in this time. A backlog that lasts half as long is the instance's new normal. */
 const relaxMs = 60_000;
 
@@ -70,6 +70,11 @@ export class Load {
     return this.samples >= samplesMin;
   }
 
+  /** Whether the instance has answered nothing that was sent since its oldest open request. */
+  get mayHang(): boolean {
+    return this.answeredUpTo < (this.open[0] ?? never).at;
+  }
+
   get hasBacklog(): boolean {
     return this.#waitMs >= Math.max(backlogFactor * this.#calmMs, backlogMsMin);
   }
@@ -111,7 +116,7 @@ export class Load {
   dropped(now: number, isFull: boolean): void {
     this.drops += 1;
     if ((!isFull && this.drops < 2) || this.#waitMs <= queuedFactor * this.#calmMs) return;
-    this.#limitMs = dropShare * this.#waitMs;
+    this.#limitMs = (isFull ? dropShares.reported : dropShares.inferred) * this.#waitMs;
     this.#limitedAt = now;
   }
 }

@@ -17,24 +17,12 @@ import type { ServiceSocket } from './service-socket.ts';
 const routersMax = 64;
 
 /** The options of `createSocket` and `connect`. They mean the same as for the HTTP clients. */
-export type ConnectOptions = Pick<
-  ClientOptions,
-  | 'attemptsMax'
-  | 'connectTimeoutMs'
-  | 'ejectMs'
-  | 'healthy'
-  | 'minHealthy'
-  | 'near'
-  | 'silenceMs'
-  | 'strategy'
-  | 'waitMs'
-  | 'zone'
-> & {
+export type ConnectOptions = Pick<ClientOptions, (typeof sharedOptions)[number]> & {
   /** The key for rendezvous hashing. Connections with the same key go to the same instance. */
   readonly rendezvousKey?: string;
 };
 
-const optionNames = [
+const sharedOptions = [
   'attemptsMax',
   'connectTimeoutMs',
   'ejectMs',
@@ -45,8 +33,7 @@ const optionNames = [
   'strategy',
   'waitMs',
   'zone',
-  'rendezvousKey',
-] as const satisfies readonly (keyof ConnectOptions)[];
+] as const;
 
 /** Calls with equal options share a `Router`, so that each call avoids the instances that earlier calls could not reach. */
 const routers = new WeakMap<ServiceReader, BoundedMap<string, Router>>();
@@ -90,7 +77,7 @@ export function connect(
 function routeOf(registry: ServiceReader, name: string, options: ConnectOptions): Route {
   demandSocketInternals();
   demandRegistry(registry, 'resolve');
-  refuseUnknown('', options, optionNames);
+  refuseUnknown('', options, [...sharedOptions, 'rendezvousKey']);
   const { rendezvousKey: key } = options;
   if (key !== undefined && typeof key !== 'string') {
     throw optionError('rendezvousKey', key, 'Give a string: the key to map to an instance.');

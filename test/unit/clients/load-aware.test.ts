@@ -123,13 +123,9 @@ describe('shares', () => {
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThan(1.01);
   });
 
-  it.each<[string, Partial<Scene>]>([
-    // An instance can be a few dozen turns ahead, which is over 1 % of the calls in 10 s.
-    ['with slow routes, uploads and long polls', { seconds: 30, cost: mixed }],
-    [
-      'if every fifth call is slow',
-      { seconds: 30, cost: (_, index) => (index % 5 === 0 ? 500 : 10) },
-    ],
+  it.each<[string, Omit<Scene, 'seconds'>]>([
+    ['with slow routes, uploads and long polls', { cost: mixed }],
+    ['if every fifth call is slow', { cost: (_, index) => (index % 5 === 0 ? 500 : 10) }],
     ['if all fail', { refuses: () => 503 }],
     ['if all begin to fail', { refuses: (_, now) => (now > 3_000 ? 503 : undefined) }],
     [
@@ -228,13 +224,9 @@ describe('taking turns does no better', () => {
     expect(latencyOf(aware, 90)).toBeLessThan(1.15 * latencyOf(plain, 90));
   });
 
-  // Each client finds the limit of the others by reaching it, so the margin grows with the clients.
-  it.each([
-    [1, 0.25],
-    [10, 0.75],
-  ])(
+  it.each([1, 10])(
     'if the others would turn down the load of a distant instance (%i clients)',
-    async (clients, margin) => {
+    async (clients) => {
       const scene: Scene = {
         seconds: 200,
         perSecond: 96,
@@ -245,9 +237,7 @@ describe('taking turns does no better', () => {
         takes: (instance, cost, now) => (instance === 0 && now > 5_000 ? 500 : cost),
         queueMax: 8,
       };
-      expect(errorsOf(await play(scene))).toBeLessThan(
-        errorsOf(await play(scene, inTurns)) + margin,
-      );
+      expect(errorsOf(await play(scene))).toBeLessThan(errorsOf(await play(scene, inTurns)) + 0.25);
     },
   );
 
