@@ -33,6 +33,9 @@ const commonSettings = [
   'connectTimeoutMs',
 ];
 
+/** The variables for these settings apply to every URL, as they did in 0.5.0. */
+const forAnyCluster = ['ca', 'token', 'user', 'password'];
+
 /** Maximum size of a file of credentials: about four times an operating system's whole CA bundle. */
 export const secretFileBytesMax = 1024 * 1024;
 
@@ -81,6 +84,10 @@ export class ServerUrl {
     // The variables describe one cluster. A URL that names another, such as a mirror's other side, speaks for itself.
     const isNamed =
       this.get('servers') !== undefined && this.hosts.every((host) => usual.hosts.includes(host));
+    if (this.get('servers') !== undefined && !isNamed) {
+      const kept = forAnyCluster.flatMap((name) => rules.variables[name] ?? []);
+      this.#environment = Object.fromEntries(kept.map((name) => [name, environment[name]]));
+    }
     const isImplied =
       this.has('ca') || this.has('cert') || ((hosts === '' || isNamed) && this.#isUsuallyTls);
     this.isTls = this.has('tls') ? this.get('tls') === 'true' : isImplied;

@@ -31,6 +31,21 @@ it.each<[string, Variables, string, boolean]>([
   expect([url.hosts.join() + url.path, url.isTls]).toEqual([place, isTls]);
 });
 
+it('gives another cluster only the variables that 0.5.0 gave it', async () => {
+  const environment = {
+    CONSUL_HTTP_ADDR: 'a:1',
+    CONSUL_HTTP_AUTH: 'user:secret',
+    CONSUL_HTTP_SSL_VERIFY: 'false',
+    CONSUL_HTTP_TOKEN: 'token',
+  };
+  const settingsOf = async (host: string) => {
+    const url = parse(`consul://${host}?tls=true`, environment);
+    return [url.get('token'), url.get('basicAuth'), await (await url.tls())?.()];
+  };
+  expect(await settingsOf('a:1')).toEqual(['token', 'user:secret', { skipVerify: true }]);
+  expect(await settingsOf('b:1')).toEqual(['token', undefined, { skipVerify: false }]);
+});
+
 it('only warns of an unreadable file in a variable that 0.5.0 ignored', async () => {
   const { warnings, logger } = keptWarnings();
   const environment = {
