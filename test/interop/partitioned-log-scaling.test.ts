@@ -17,8 +17,7 @@ it('no read misses a confirmed record while 3 servers become 8, and then 3', asy
   await load.more(200);
   await servers.start(['d', 'e', 'f', 'g', 'h']);
   await load.more(200);
-  // All three first servers leave at once, so all holders of some partitions do.
-  await servers.drain(['a', 'b', 'c', 'd', 'e']);
+  // All three first servers stop at once, so all holders of some partitions do.
   await servers.stop(['a', 'b', 'c', 'd', 'e']);
   await load.more(200);
   const { confirmed, found } = await load.end();

@@ -98,16 +98,6 @@ export class LogServers implements AsyncDisposable {
     for (const name of names) this.#running.delete(name);
   }
 
-  /** Drains these servers at once. Unlike a stop, a drain has no deadline that a busy machine could miss. */
-  async drain(names: readonly string[]): Promise<void> {
-    const instances = this.#registry.resolve('log').filter(({ node }) => names.includes(node));
-    const drains = instances.map(async ({ port }) => {
-      const response = await request(`http://127.0.0.1:${port}/drain`, { method: 'POST' });
-      assert.equal(response.statusCode, 200, await response.body.text());
-    });
-    await Promise.all(drains);
-  }
-
   /** Stops all these servers at once, and expects that each has handed everything over. */
   async stop(names: readonly string[]): Promise<void> {
     const children = names.map((name) => this.#running.get(name) as Child);
