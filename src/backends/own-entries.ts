@@ -134,7 +134,7 @@ export class OwnEntries {
   seen(ids: Iterable<string>): void {
     for (const id of ids) {
       const own = this.#byId.get(id);
-      if (own?.record) this.#seen(own, this.#options.view.ownEntry(id));
+      if (own?.record) this.#seen(own, this.#options.view.ownEntry(own.record));
     }
   }
 

@@ -6,7 +6,6 @@
 import { BehaviorSubject, Subject } from 'rxjs';
 import type { Observable } from 'rxjs';
 
-import { nameKey } from '../model/service.ts';
 import type { ServiceRecord } from '../model/service.ts';
 import type { NodeLogger } from '../node/logger.ts';
 import type { Freeze } from '../registry/api.ts';
@@ -160,10 +159,14 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     if (this.#state.isFrozen) this.#enter(steady);
   }
 
-  /** Returns the server's newest entry that has this registry's node name and this service id. */
-  ownEntry(id: string): Entry | undefined {
+  /**
+   * Returns the server's newest entry that has this registry's node name and this service id. One of the same service
+   * comes first, because another service may belong to another user.
+   */
+  ownEntry({ id, service }: Pick<ServiceRecord, 'id' | 'service'>): Entry | undefined {
     const stored = this.#store.of(this.#options.self, [id]).filter(({ isHeld }) => !isHeld);
-    return stored.map(({ entry }) => entry).sort((a, b) => b.epoch - a.epoch)[0];
+    const entries = stored.map(({ entry }) => entry).sort((a, b) => b.epoch - a.epoch);
+    return entries.find(({ record }) => record.service === service) ?? entries[0];
   }
 
   /** Returns what earlier processes have left: at the address and port of `record`, or else under this node name. */
@@ -251,7 +254,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
       const { entry, known } = stored;
       // Skip this registry's own entries, because the view takes them from `#own`.
       if (node === self && entry.epoch === epoch) continue;
-      const key = JSON.stringify([known.id, nameKey(entry.record.service)]);
+      const key = JSON.stringify([known.id, entry.record.service]);
       const other = newest.get(key);
       if (entry.epoch === 0) others.push(stored);
       else if (other === undefined || isNewer(entry, other.entry)) newest.set(key, stored);

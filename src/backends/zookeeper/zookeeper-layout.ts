@@ -30,8 +30,11 @@ export function pathOf({ node, record }: Pick<Entry, 'node' | 'record'>): string
 }
 
 /** Whether an entry lies under its own service. Elsewhere, it would escape that service's access control list. */
-export function isUnderItsService(path: string, { record }: Entry): boolean {
+export function isUnderItsService(path: string, { record, epoch }: Entry): boolean {
   const folder = path.split('/').at(-2) ?? '';
+  // Only an entry with an epoch can replace another. Other software writes none, and may spell a name otherwise.
+  if (epoch > 0)
+    return unescape(folder) === record.service && folder === encodeURIComponent(record.service);
   return [folder, unescape(folder)].some((name) => nameKey(name) === nameKey(record.service));
 }
 

@@ -73,3 +73,15 @@ it('lets a newer entry with the same id hide only entries of its own service', (
   view.entry('m', undefined);
   expect(view.index.instancesOf('log')).toMatchObject([{ id: 'x', epoch: 2 }]);
 });
+
+it('lets no other spelling of a service hide an entry, from a reader or from its owner', () => {
+  const view = open();
+  for (const node of ['a', 'b']) {
+    view.entry(`${node}/log`, entryOf(node, 'x', 1));
+    view.entry(`${node}/LOG`, entryOf(node, 'x', 2, 'LOG'));
+  }
+  expect(view.index.instancesOf('log')).toContainEqual(
+    expect.objectContaining({ node: 'b', epoch: 1 }),
+  );
+  expect(view.ownEntry({ id: 'x', service: 'log' })?.epoch).toBe(1);
+});

@@ -1,7 +1,8 @@
 import { expect, it, vi } from 'vitest';
 
-import type { Sink } from '../../../src/backends/backend.ts';
+import type { Entry, Sink } from '../../../src/backends/backend.ts';
 import type { ZkConnection } from '../../../src/backends/zookeeper/zk-connection.ts';
+import { isUnderItsService } from '../../../src/backends/zookeeper/zookeeper-layout.ts';
 import { followServices } from '../../../src/backends/zookeeper/zookeeper-reader.ts';
 
 /** One reply for all requests: every service has the child `1`, whose record names the service `a b`. */
@@ -33,4 +34,15 @@ it('skips a record that lies under the path of another service, in both layouts'
     '/c/a b/1',
   ]);
   expect(sink.unreadable.mock.calls.map(([path]) => path)).toEqual(['/s/other/1', '/c/other/1']);
+});
+
+it.each([
+  ['web', 'web', true],
+  ['web', 'WEB', false],
+  ['web', '%77eb', false],
+  ['\uD800', 'web', false],
+])("takes an owner's record of %j under %s: %s", (service, folder, isTaken) => {
+  expect(isUnderItsService(`/s/${folder}/1`, { epoch: 1, record: { service } } as Entry)).toBe(
+    isTaken,
+  );
 });
