@@ -58,9 +58,15 @@ export class Twins {
 
   /** Says something to the engine, and the same to the machines. */
   say(input: Input, claims: readonly Said[]): void {
-    const heard = claims.flatMap((claim) => this.#eventsOf(claim));
+    const heard = claims.flatMap((claim) =>
+      this.#eventsOf(claim).map((one) => [...one, claim.kind] as const),
+    );
     const outputs = this.#engine.step(input, this.#now);
-    for (const [name, event] of heard) this.#tell(name, event);
+    for (const [name, event, source] of heard) {
+      // A push/pull that lists a known leave repeats it, and is no new intent.
+      const isListed = source === 'push-pull' && event.type === 'leave-intent';
+      if (!isListed || this.decided.get(name)?.status !== 'left') this.#tell(name, event);
+    }
     for (const output of outputs) this.#hearOfMove(output);
   }
 
