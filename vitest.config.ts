@@ -91,7 +91,8 @@ export default defineConfig({
     projects: [
       // Most of their time would go to loading the same modules two hundred times.
       project('unit', {
-        timeoutMs: 10_000,
+        // This only ends a test that hangs. On a busy machine, a second of work takes ten.
+        timeoutMs: 60_000,
         setupFiles: properties,
         isolate: false,
         execArgv: computing,
