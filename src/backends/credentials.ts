@@ -17,6 +17,8 @@ import type { ResolvedServerOptions } from './server-options.ts';
  *
  * @example
  * ```ts
+ * import { readFile } from 'node:fs/promises';
+ *
  * const registry = await connectConsul({ token: () => readFile('/run/secrets/token', 'utf8') });
  * ```
  */

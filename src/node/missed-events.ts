@@ -12,6 +12,7 @@ import type { MissedEvents } from './messaging/event-losses.ts';
  *
  * @example
  * ```ts
+ * const cache = new Map<string, string>();
  * missedEvents(node).subscribe(() => cache.clear());
  * ```
  */
