@@ -2,14 +2,14 @@
 // @module-tag long
 
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { expect, it } from 'vitest';
 
-import { CheckedLoad, LogServers } from '../support/partitioned-log.ts';
+import { CheckedLoad, LogServers, withPatientStop } from '../support/partitioned-log.ts';
 import { peerRecords } from '../support/peer-records.ts';
 
 const release = peerRecords.find(({ id }) => id === 'released-8377dd1a');
@@ -20,7 +20,9 @@ function installRelease(folder: string): string {
   symlinkSync(join(release?.binary ?? '', '../../..'), join(folder, 'node_modules', 'folkmoot'));
   const input = execFileSync('git', ['archive', '8377dd1a', 'examples']);
   execFileSync('tar', ['-x', '-C', folder], { input });
-  return join(folder, 'examples', 'partitioned-log.mjs');
+  const program = join(folder, 'examples', 'partitioned-log.mjs');
+  writeFileSync(program, withPatientStop(readFileSync(program, 'utf8')));
+  return program;
 }
 
 it.skipIf(release?.status !== 'ready')(

@@ -39,8 +39,15 @@ export function installLog(code: string): string {
   return folder;
 }
 
+/** How much data moves within the default timeout of a stop depends on the machine. */
+export function withPatientStop(code: string): string {
+  const call = 'stopOnSignals(registry';
+  assert.ok(code.includes(`${call})`));
+  return code.replace(call, `${call}, { timeoutMs: ${patience.deadlineMs} }`);
+}
+
 export class LogServers implements AsyncDisposable {
-  readonly #folder = installLog(logSource);
+  readonly #folder = installLog(withPatientStop(logSource));
   /** The program that the next servers run. */
   program = join(this.#folder, 'log.mjs');
   readonly #registry: RegistryWithPartitions;

@@ -215,7 +215,7 @@ describe.skipIf(promtool?.status !== 'ready')(`the alerts ${promtool?.reason ?? 
 
   it('end after deploys and replaced machines, also in the cluster next door', async () => {
     expect(await falseAlertsIn(2)).toBe('');
-  });
+  }, 480_000);
 
   it.each([1, 10])('name a wrong key that is tried every %i minutes', async (everyMinutes) => {
     await using node = await embed('n1', { encryptKey: Buffer.alloc(32, 1) });

@@ -36,7 +36,9 @@ export function judge(
     file,
     JSON.stringify({ rule_files: [rules], evaluation_interval: interval, tests }),
   );
-  const run = spawnSync(promtool?.binary ?? '', ['test', 'rules', file], { encoding: 'utf8' });
+  // With Go's default, promtool spends much of its time on collecting garbage.
+  const env = { ...process.env, GOGC: '800' };
+  const run = spawnSync(promtool?.binary ?? '', ['test', 'rules', file], { encoding: 'utf8', env });
   rmSync(folder, { recursive: true });
   return run.status === 0 ? '' : `${run.status} ${run.stdout}${run.stderr}`;
 }

@@ -102,7 +102,7 @@ describe.concurrent('the README', () => {
     const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
       scripts: Record<string, string>;
     };
-    const run = [...text.matchAll(/npm (?:run )?(?<name>start|test|(?<=run )[\w:]+)/g)];
+    const run = [...text.matchAll(/npm (?:run )?(?<name>start|test|(?<=run )\w+(?::\w+)?)/g)];
     expect(
       run.map((match) => match.groups?.['name'] ?? '').filter((name) => !(name in scripts)),
     ).toEqual([]);
