@@ -55,7 +55,8 @@ export function obstacleOf(server: Peer, nodes: readonly string[], census: Censu
     const all = parts[partition] ?? [];
     const holders = holdersAmong(all);
     const stopping = all.filter((one) => one.isHolder && stops(one) && !hasFailed(one.peer));
-    const owesSync = sound.has(partition) && claim.unsynced.has(partition);
+    // With one copy, even a bad one can have confirmed writes that no holder has.
+    const owesSync = (sound.has(partition) || copies === 1) && claim.unsynced.has(partition);
     if (areTooFew(holders)) scarce += 1;
     else if (owesSync || areTooFew(inSyncAmong(holders, partition))) unsynced += 1;
     // A client that does not know the new holders yet can still get a write confirmed by the old ones alone.
