@@ -24,6 +24,8 @@ export class Deliveries {
   readonly #lives = new Map<string, Life>();
   /** Event → the Lamport time that its sender was given. */
   readonly #assigned = new Map<string, number>();
+  /** The senders of events from before a first join. Such an event gets its final time at the join. */
+  readonly #early = new Map<string, Life>();
   #sent = 0;
 
   constructor(simulation: Simulation, windowSize: number) {
@@ -80,6 +82,7 @@ export class Deliveries {
       return this.#simulation.fail(`${node} could not send ${name}`);
     }
     this.#assigned.set(name, result.value.time);
+    if (this.#simulation.node(node).members.size === 1) this.#early.set(name, this.#lifeOf(node));
     return name;
   }
 
@@ -132,9 +135,19 @@ export class Deliveries {
     if (time < life.floor) problem(`though all before @${life.floor} is too old`);
     if (time < life.ignoredBelow) problem('from before its join');
     if (!codec.decodeText(payload).startsWith(`${name} from `)) problem('with another payload');
+    this.#settleTime(name, time);
     life.told.set(name, time);
     life.held.add(name);
     life.floor = Math.max(life.floor, this.#oldest(time + 1));
+  }
+
+  /** The first receiver shows an early event's final time. It may only rise, and all other receivers must agree. */
+  #settleTime(name: string, time: number): void {
+    const sender = this.#early.get(name);
+    if (sender === undefined || time < (this.#assigned.get(name) ?? 0)) return;
+    this.#early.delete(name);
+    this.#assigned.set(name, time);
+    sender.told.set(name, time);
   }
 
   /** The oldest time in the window of a clock. */
