@@ -43,6 +43,13 @@ export function handlerOf({ registry, partitions, copies, replication }) {
       await copies.append(partitionOf(query), bytes, JSON.parse(query.get('to')));
       return [200, 'stored'];
     },
+    'POST /copy/batch': async (_, request) => {
+      const writes = JSON.parse(await bodyOf(request, Infinity));
+      const append = async ([partition, line, to]) =>
+        copies.append(partition, Buffer.from(line), to);
+      const results = await Promise.allSettled(writes.map(append));
+      return [200, results.map(({ status }) => status === 'fulfilled')];
+    },
     'POST /copy/sync': (query) => {
       partitions.requestSync(partitionOf(query));
       return [200, 'requested'];

@@ -1,4 +1,5 @@
 // A write needs two holders, and a read all but one. So each read meets each confirmed write, and no server holds either up.
+import { Appends } from './appends.mjs';
 import { processOf } from './copies.mjs';
 import { encode, linesOf, recordsOf } from './record.mjs';
 import { Round } from './round.mjs';
@@ -14,6 +15,7 @@ const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 export class Replication {
   #partitions;
   #peers;
+  #appends;
   #copies;
   #time = 0;
   /** The name of this server, once it is registered. Its own copy needs no request. */
@@ -22,6 +24,7 @@ export class Replication {
   constructor({ partitions, peers, copies }) {
     this.#partitions = partitions;
     this.#peers = peers;
+    this.#appends = new Appends(peers);
     this.#copies = copies;
   }
 
@@ -70,7 +73,7 @@ export class Replication {
     const round = new Round(async (holder) => {
       const to = holdersNow().map(processOf);
       if (holder.node === this.node) return this.#copies.append(partition, body, to);
-      return this.#peers.send(holder, 'append', { partition, to: JSON.stringify(to) }, { body });
+      return this.#appends.send(holder, partition, body, to);
     });
     const isConfirmed = () => round.answered(holdersNow()).length >= confirmations;
     try {

@@ -1,5 +1,7 @@
 /** What the writes and reads of examples/partitioned-log ask of the holders, and when they are content. */
 
+import { Readable } from 'node:stream';
+
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
 const load = (file: string): Promise<unknown> =>
@@ -12,6 +14,9 @@ const { Replication } = (await load('replication.mjs')) as {
 };
 const { Copies } = (await load('copies.mjs')) as {
   Copies: new (partitions: object, store: object) => { append(...args: unknown[]): unknown };
+};
+const { handlerOf } = (await load('http.mjs')) as {
+  handlerOf(this: void, parts: object): (request: object, response: object) => Promise<void>;
 };
 const { encode } = (await load('record.mjs')) as { encode(this: void, record: object): Buffer };
 
@@ -77,6 +82,31 @@ describe('a write to the partitioned log', () => {
     const { log, calls } = logWith({ a() {}, b() {}, c });
     await finished(log.write(record));
     expect(calls).toEqual(['append a', 'append b', 'append c', ...syncs]);
+  });
+
+  it.each([
+    ['stores both', () => ['[true,true]'], 0],
+    ['stores only one', () => ['[true,false]'], 1],
+    ['runs 0.5.0', () => Promise.reject(Object.assign(new Error('404'), { isRefusal: true })), 2],
+  ])(
+    'shares a batch with the next, and goes alone unless that is stored: a holder %s',
+    async (_, answer, alone) => {
+      const b = vi.fn<() => unknown>().mockImplementationOnce(answer);
+      const { log, calls } = logWith({ a: () => ['[true,true]'], b });
+      await finished(Promise.all([log.write(record), log.write({ ...record, id: 's' })]));
+      expect(calls).toEqual(['batch a', 'batch b', ...Array<string>(alone).fill('append b')]);
+    },
+  );
+
+  it('is reported as stored in a batch only if the disk has it', async () => {
+    const append = (partition: number) => (partition === 1 ? refuse() : undefined);
+    const request = Readable.from([Buffer.from('[[0,"",[]],[1,"",[]]]')]);
+    const end = vi.fn<(text: string) => void>();
+    await handlerOf({ copies: { append } })(
+      Object.assign(request, { method: 'POST', url: '/copy/batch' }),
+      { setHeader() {}, end },
+    );
+    expect(end).toHaveBeenCalledWith('[true,false]\n');
   });
 
   it('makes a holder sync if the sender does not know all holders', () => {
