@@ -257,7 +257,8 @@ function forwarded(defaults: Readonly<Record<string, unknown>>): PropertyDescrip
       const value: unknown = target === undefined ? before : Reflect.get(target, name);
       return typeof value === 'function' ? value.bind(target) : value;
     }
-    return [name, { get, configurable: true }] as const;
+    // Deno's constructor assigns to one of these, which throws without a setter.
+    return [name, { get, set: () => undefined, configurable: true }] as const;
   });
   return Object.fromEntries(entries);
 }
