@@ -23,7 +23,7 @@ import { rolldown } from 'rolldown';
 import { capture, root } from './run.mjs';
 
 /** Bytes of the package, packed and unpacked. These bounds catch files that were added by accident. */
-const packedBytesMax = 4_700_000;
+const packedBytesMax = 4_500_000;
 const unpackedBytesMax = 17_000_000;
 /** Bytes of the web page as a browser loads it, compressed. */
 const pageBytesMax = 100_000;
