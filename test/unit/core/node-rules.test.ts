@@ -308,3 +308,11 @@ it('the answers to the outdated accusations of one packet share packets, within 
     names.map((name) => ({ kind: 'alive', node: name })),
   );
 });
+
+it('an outdated accusation gets the refutation, also while the member is suspected anew', () => {
+  const node = new Harness({ gossipAtOnce: false });
+  node.hear('b', alive('b'), alive('m', 2), suspect('m', 2));
+  node.clear();
+  node.hear('b', dead('m', 1));
+  expect(node.sentOf('alive')).toMatchObject([{ node: 'm', incarnation: 2 }]);
+});
