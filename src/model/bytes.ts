@@ -3,10 +3,11 @@
 /** Whether two byte strings are equal. `null` counts as empty. */
 export function sameBytes(a: Uint8Array | null, b: Uint8Array | null): boolean {
   if (a === b) return true;
-  const length = a?.length ?? 0;
-  if (length !== (b?.length ?? 0)) return false;
+  if (a === null || b === null) return (a ?? b)?.length === 0;
+  const { length } = a;
+  if (length !== b.length) return false;
   for (let index = 0; index < length; index += 1) {
-    if (a?.[index] !== b?.[index]) return false;
+    if (a[index] !== b[index]) return false;
   }
   return true;
 }

@@ -3,6 +3,7 @@
 import type { Message, NodeEntry, PushPull, ReplyTo } from '../model/message.ts';
 import { encodeHead, encodeKey } from './fields.ts';
 import { limits } from './limits.ts';
+import { messageBytes } from './message-bytes.ts';
 import { messageTypes } from './message-types.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
 import type { Dialect } from './msgpack-writer.ts';
@@ -66,9 +67,18 @@ export function encodeStreamMessage(message: Message, dialect: Dialect = 'old'):
 
 /** Encodes a message for a packet. Throws a `RangeError` if a value does not fit its field. */
 export function encodeMessage(message: Message, dialect: Dialect = 'old'): Uint8Array {
+  if (message.kind === 'user') return userMessage(message.payload);
   const writer = start(dialect);
   writeMessage(writer, message);
   return writer.finishMessage();
+}
+
+/** Every event that a node forwards is wrapped here, so the payload is copied only once. */
+function userMessage(payload: Uint8Array): Uint8Array {
+  const bytes = messageBytes(payload.length + 1);
+  bytes[0] = messageTypes.user;
+  bytes.set(payload, 1);
+  return bytes;
 }
 
 function start(dialect: Dialect): MsgpackWriter {
@@ -77,7 +87,7 @@ function start(dialect: Dialect): MsgpackWriter {
   return writer;
 }
 
-function writeMessage(writer: MsgpackWriter, message: Message): void {
+function writeMessage(writer: MsgpackWriter, message: Exclude<Message, { kind: 'user' }>): void {
   switch (message.kind) {
     case 'ping':
       writePing(writer, message);
@@ -107,10 +117,6 @@ function writeMessage(writer: MsgpackWriter, message: Message): void {
     case 'dead':
       writer.plain(deadHead);
       writeAccusation(writer, message);
-      return;
-    case 'user':
-      writer.byte(messageTypes.user);
-      writer.plain(message.payload);
       return;
     case 'push-pull':
       writePushPull(writer, message);

@@ -13,7 +13,7 @@ import { wireErrors } from './wire-error.ts';
 
 const nilTag = 0xc0;
 /** Maximum length of a byte string that is copied in a loop. Longer strings are copied with `Uint8Array.set`. */
-const copyByHandMax = 64;
+const copyByHandMax = 16;
 const uint32Size = 2 ** 32;
 
 /**
@@ -242,11 +242,12 @@ export class MsgpackReader {
     if (key === undefined) return false;
     const bytes = this.#bytes;
     const start = this.#position;
-    if (start + key.length > this.#end) return false;
-    for (let at = 0; at < key.length; at += 1) {
+    const { length } = key;
+    if (start + length > this.#end) return false;
+    for (let at = 0; at < length; at += 1) {
       if (bytes[start + at] !== key[at]) return false;
     }
-    this.#position = start + key.length;
+    this.#position = start + length;
     return true;
   }
 

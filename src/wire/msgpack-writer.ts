@@ -50,9 +50,10 @@ export class MsgpackWriter {
 
   /** Writes bytes as they are, and adds no header. Used for type bytes, encoded map keys and payloads. */
   plain(bytes: Uint8Array): void {
-    this.#reserve(bytes.length);
+    const { length } = bytes;
+    this.#reserve(length);
     this.#bytes.set(bytes, this.#position);
-    this.#position += bytes.length;
+    this.#position += length;
   }
 
   /** Writes one byte without a header. */

@@ -135,8 +135,9 @@ export function intoPackets(ctx: Context, messages: readonly Uint8Array[]): Uint
 }
 
 /** Maximum size of a Serf message in a gossip packet. */
-export function gossipBytesMax(ctx: Context): number {
-  return packetBudget(ctx) + oversizeBytes(ctx) - compoundPartBytes - 1;
+export function gossipBytesMax({ options }: Context): number {
+  const headerBytes = options.packetOverheadBytes + compoundHeaderBytes + compoundPartBytes + 1;
+  return options.packetBytesMax - headerBytes;
 }
 
 /** By how much a packet with a single broadcast may exceed {@link packetBudget}. */

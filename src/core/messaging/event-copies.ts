@@ -9,8 +9,9 @@ import { sameBytes } from '../../model/bytes.ts';
 /** Maximum number of remembered events. It is a prime, so that consecutive Lamport times get different hashes. */
 const eventsMax = 127;
 
-/** The hash covers the start of a message, where Serf and Folkmoot write the Lamport time. */
-const hashedBytes = 21;
+/** The hash covers the bytes in which Serf and Folkmoot write the Lamport time. */
+const timeStart = 12;
+const timeEnd = 21;
 
 /** Maximum number of copies of one event whose senders are remembered. */
 const sendersMax = 32;
@@ -40,8 +41,9 @@ export class EventCopies {
 }
 
 function hashOf(encoded: Uint8Array): number {
-  const end = Math.min(encoded.length, hashedBytes);
+  const end = Math.min(encoded.length, timeEnd);
   let hash = 0;
-  for (let at = 0; at < end; at += 1) hash = (hash * 256 + (encoded[at] as number)) % eventsMax;
+  for (let at = timeStart; at < end; at += 1)
+    hash = (hash * 256 + (encoded[at] as number)) % eventsMax;
   return hash;
 }

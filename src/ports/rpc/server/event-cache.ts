@@ -1,8 +1,10 @@
 /** Encodes each event once, and shares the encoded record among all streams. */
 
+import { encodeKey } from '../../../wire/fields.ts';
+import type { MsgpackWriter } from '../../../wire/msgpack-writer.ts';
 import type { AgentEvent } from '../backend.ts';
 import { encodeValue } from '../messages.ts';
-import { memberEventRecord, userEventRecord } from '../protocol.ts';
+import { memberEventRecord } from '../protocol.ts';
 import { rpcMember } from './members-cache.ts';
 
 /** Any event except a query. A shared event has the same encoding for all clients, so it is encoded only once. */
@@ -23,12 +25,31 @@ export function payloadOf({ payload }: { readonly payload: Uint8Array }): Uint8A
   return payload.length === 0 ? null : payload;
 }
 
+const beforeCoalesce = Uint8Array.of(0x85, ...encodeKey('Coalesce'));
+const beforeTime = Uint8Array.of(
+  ...encodeKey('Event'),
+  ...encodeKey('user'),
+  ...encodeKey('LTime'),
+);
+const nameKey = encodeKey('Name');
+const payloadKey = encodeKey('Payload');
+
+/** Writes the same bytes as `userEventRecord`, but faster, because user events come in streams. */
+const userEvent = {
+  write(writer: MsgpackWriter, event: Extract<AgentEvent, { kind: 'user' }>): void {
+    writer.plain(beforeCoalesce);
+    writer.bool(event.coalesce);
+    writer.plain(beforeTime);
+    writer.uint64(event.time);
+    writer.plain(nameKey);
+    writer.text(event.name);
+    writer.plain(payloadKey);
+    writer.bytes(payloadOf(event));
+  },
+};
+
 function encodeEvent(event: SharedEvent): Uint8Array {
-  if (event.kind === 'user') {
-    const { time: LTime, name: Name, coalesce: Coalesce } = event;
-    const Payload = payloadOf(event);
-    return encodeValue(userEventRecord, { Event: 'user', LTime, Name, Payload, Coalesce });
-  }
+  if (event.kind === 'user') return encodeValue(userEvent, event);
   const Members = event.members.map(rpcMember);
   return encodeValue(memberEventRecord, { Event: event.kind, Members });
 }
