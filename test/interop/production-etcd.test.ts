@@ -128,7 +128,7 @@ describe.skipIf(etcdPeer?.status !== 'ready')('a registry on etcd', () => {
     await waitFor(() => owner.freeze.isFrozen && owner.freeze.isRefused === true);
     tls = { ca, ...client };
     await waitFor(async () => Object.keys(await strict.read('folkmoot/')).length === 2);
-    const compared = new RunningSubcommand(['compare', '-from=etcd://', '-to=etcd://?ttlMs=9000'], {
+    const compared = new RunningSubcommand(['compare', '-from=etcd', '-to=etcd?ttlMs=9000'], {
       ETCDCTL_ENDPOINTS: urlOf(strict),
       ETCDCTL_CACERT: tlsFile('ca'),
       ETCDCTL_CERT: tlsFile('client'),

@@ -31,7 +31,7 @@ export async function openSide(text: string, tools: SideTools): Promise<Side> {
   // Always follow `mirrorService` too, because mirrors find each other through that service.
   const services = tools.services && [...tools.services, mirrorService];
   if (text === gossip) return gossipSide(connectAgent, services);
-  const scheme = /^[a-z]+(?=:\/\/)/.exec(text)?.[0] ?? '';
+  const scheme = /^[a-z]+(?=:\/\/|\?|$)/.exec(text)?.[0] ?? '';
   const kind = Object.hasOwn(servers, scheme) ? servers[scheme] : undefined;
   if (kind === undefined) {
     const known = [gossip, ...Object.keys(servers).map((name) => `${name}://host:port`)];

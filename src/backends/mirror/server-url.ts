@@ -51,13 +51,15 @@ export class ServerUrl {
   readonly #log: NodeLogger | undefined;
 
   /**
-   * Parses `scheme://host:port,host:port/path?name=value`.
+   * Parses `scheme://host:port,host:port/path?name=value`. Without `://`, the variables name the hosts.
    *
    * @throws FolkmootError `ERR_OPTION`.
    */
   constructor(text: string, rules: UrlRules, environment: Variables, log?: NodeLogger) {
-    const match = /^\w+:\/\/(?<hosts>[^/?#]*)(?<path>[^?#]*)(?:\?(?<query>[^#]*))?$/.exec(text);
-    const { hosts = '', path = '', query = '' } = match?.groups ?? {};
+    const match = /^\w+(?::\/\/(?<hosts>[^/?#]*)(?<path>[^?#]*))?(?:\?(?<query>[^#]*))?$/.exec(
+      text,
+    );
+    const { hosts, path = '', query = '' } = match?.groups ?? {};
     this.#query = new Map(new URLSearchParams(query));
     this.#rules = rules;
     this.#environment = environment;
@@ -71,16 +73,18 @@ export class ServerUrl {
       );
     }
     const usual = usualServers(this.get('servers'), rules.port);
-    this.hosts =
-      hosts === '' ? usual.hosts : hosts.split(',').map((host) => withPort(host, rules.port));
+    const isBare = hosts === undefined;
+    this.hosts = isBare
+      ? usual.hosts
+      : (hosts || '127.0.0.1').split(',').map((host) => withPort(host, rules.port));
     if (match === null || !this.hosts.every((host) => URL.canParse(`http://${host}`))) {
-      const source = match !== null && hosts === '' ? this.#nameOf('servers') : text;
+      const source = match !== null && isBare ? this.#nameOf('servers') : text;
       throw urlError(
         source,
         'is not valid: give scheme://host:port, or several hosts separated by commas.',
       );
     }
-    this.path = (path || (hosts === '' ? usual.path : '')).replace(/\/$/, '');
+    this.path = (isBare ? usual.path : path).replace(/\/$/, '');
     // The variables describe one cluster. A URL that names another, such as a mirror's other side, speaks for itself.
     const isNamed =
       this.get('servers') !== undefined && this.hosts.every((host) => usual.hosts.includes(host));
@@ -89,7 +93,7 @@ export class ServerUrl {
       this.#environment = Object.fromEntries(kept.map((name) => [name, environment[name]]));
     }
     const isImplied =
-      this.has('ca') || this.has('cert') || ((hosts === '' || isNamed) && this.#isUsuallyTls);
+      this.has('ca') || this.has('cert') || ((isBare || isNamed) && this.#isUsuallyTls);
     this.isTls = this.has('tls') ? this.get('tls') === 'true' : isImplied;
     if (this.has('tls') && !this.isTls && this.#flag('tls') !== false) {
       log?.warn({ reason: 'only tls=true turns it on' }, 'TLS is off');

@@ -17,14 +17,17 @@ function parse(text: string, environment: Variables): ServerUrl {
 
 it.each<[string, Variables, string, boolean]>([
   ['consul://', {}, '127.0.0.1:8500', false],
-  ['consul://', { CONSUL_HTTP_ADDR: 'https://a/consul/' }, 'a:443/consul', true],
-  ['consul://', { CONSUL_HTTP_ADDR: 'unix:///run/consul' }, '127.0.0.1:8500', false],
-  ['consul://', { CONSUL_HTTP_ADDR: 'a:1', CONSUL_CACERT: 'ca' }, 'a:1', false],
+  ['consul://', { CONSUL_HTTP_ADDR: 'https://a/consul/' }, '127.0.0.1:8500', false],
+  ['consul://', { CONSUL_HTTP_SSL: 'true' }, '127.0.0.1:8500', false],
+  ['consul', {}, '127.0.0.1:8500', false],
+  ['consul', { CONSUL_HTTP_ADDR: 'https://a/consul/' }, 'a:443/consul', true],
+  ['consul', { CONSUL_HTTP_ADDR: 'unix:///run/consul' }, '127.0.0.1:8500', false],
+  ['consul', { CONSUL_HTTP_ADDR: 'a:1', CONSUL_CACERT: 'ca' }, 'a:1', false],
   ['consul://a:1', { CONSUL_HTTP_ADDR: 'a:1', CONSUL_HTTP_SSL: '1' }, 'a:1', true],
   ['consul://b', { CONSUL_HTTP_ADDR: 'a:1', CONSUL_HTTP_SSL: 'true' }, 'b:8500', false],
-  ['etcd://', { ETCDCTL_ENDPOINTS: 'https://a:1, https://[::1]:2' }, 'a:1,[::1]:2', true],
-  ['etcd://', { ETCDCTL_ENDPOINTS: 'a:1', ETCDCTL_CACERT: 'ca' }, 'a:1', true],
-  ['etcd://', { ETCDCTL_ENDPOINTS: 'http://a:1', ETCDCTL_CACERT: 'ca' }, 'a:1', false],
+  ['etcd', { ETCDCTL_ENDPOINTS: 'https://a:1, https://[::1]:2' }, 'a:1,[::1]:2', true],
+  ['etcd', { ETCDCTL_ENDPOINTS: 'a:1', ETCDCTL_CACERT: 'ca' }, 'a:1', true],
+  ['etcd', { ETCDCTL_ENDPOINTS: 'http://a:1', ETCDCTL_CACERT: 'ca' }, 'a:1', false],
   ['zookeeper://a,b/chroot?ca=file', {}, 'a:2181,b:2181/chroot', true],
 ])('reads %s with %j as %s', (text, environment, place, isTls) => {
   const url = parse(text, environment);
