@@ -46,6 +46,7 @@ export async function demo(options: DemoOptions): Promise<void> {
     for (const { name, child } of cluster.servers) {
       print('demo', `${name} is process ${child.pid}: kill -9 ${child.pid} if you like`);
     }
+    await Promise.race([interrupted, cluster.firstRecord()]);
     const chaos = options.isChaotic ? cluster.chaos() : undefined;
     await Promise.race([interrupted, options.ended(options.seconds * 1_000)]);
     cluster.end();
@@ -93,6 +94,14 @@ class Cluster {
     const every = ['--every', this.#options.every];
     const name = 'producer';
     return this.#fork(name, [name, '--name', name, ...journal, ...every, ...this.#join()]);
+  }
+
+  /** Waits for the first acknowledgement, so that a slow start does not use up the time of the demonstration. */
+  async firstRecord(): Promise<void> {
+    const deadline = performance.now() + checkMs;
+    while (!this.#isEnding && !existsSync(this.#journal) && performance.now() < deadline) {
+      await this.#ending.next(100);
+    }
   }
 
   /** Kills and restarts the servers, one at a time. */
