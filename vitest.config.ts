@@ -67,7 +67,14 @@ const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
     server: { deps: { external: [/\/(?:build|dist)\/.*\.js$/] } },
     name,
     include: [`test/${name}/**/*.test.ts`],
-    tags: [{ name: 'long', description: 'Runs in `npm run test:long`, and not in `npm test`.' }],
+    tags: [
+      { name: 'long', description: 'Runs in `npm run test:long`, and not in `npm test`.' },
+      {
+        name: 'heavy',
+        description:
+          'Is long, and fills the cores or the disk. Runs after the other tests with deadlines.',
+      },
+    ],
     testTimeout: timeoutMs,
     hookTimeout: timeoutMs,
     // Projects run beside each other, and each has ports of its own.

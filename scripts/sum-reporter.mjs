@@ -11,15 +11,15 @@ const whyCharactersMax = 4_000;
 export default class SumReporter {
   #isSelected = () => true;
 
-  onInit({ config: { tagsFilter: [filter] = [] } }) {
-    if (filter === undefined) return;
-    this.#isSelected = ({ tags }) => tags.includes('long') === (filter === 'long');
+  onInit({ config: { tagsFilter = [] } }) {
+    this.#isSelected = ({ tags }) =>
+      tagsFilter.every((tag) => tags.includes(tag.replace('!', '')) !== tag.startsWith('!'));
   }
 
   onTestRunEnd(modules) {
     const sum = { passed: 0, failed: 0, skipped: 0, failures: [], skips: [] };
     for (const module of modules) {
-      // Vitest reports the tests of the other run, long or quick, as skipped.
+      // Vitest reports the tests that the filters leave to another run as skipped.
       for (const test of module.children.allTests()) if (this.#isSelected(test)) count(sum, test);
       // A file that could not be loaded, or a hook that failed, beside the tests.
       for (const suite of [module, ...module.children.allSuites()]) {

@@ -32,7 +32,12 @@ const tracks = [
   // No unit test is long.
   { names: [...(isLong && !isAll ? [] : ['unit']), 'integration'], isShownAtEnd: false },
   { names: ['interop'], isShownAtEnd: true },
-  { names: isLong ? ['released'] : [], after: ['integration'], isShownAtEnd: false },
+  // Beside a heavy test, a process can wait seconds for a core or the disk.
+  {
+    names: isLong ? ['heavy', 'released'] : [],
+    after: ['integration', 'interop'],
+    isShownAtEnd: false,
+  },
   // `integration` fills both cores. After it, the long simulations take the time in which the others wait.
   {
     names: ['property', 'sim', ...(isLong ? ['released-sim'] : [])],
@@ -110,19 +115,24 @@ async function runProject(name, how) {
   mkdirSync(reports, { recursive: true });
   for (const file of [report, log]) rmSync(file, { force: true });
   const startedAt = Date.now();
-  const selection =
-    name in released
-      ? ['--config', 'test/released/vitest.config.ts', '--project', released[name]]
-      : ['--project', name, ...(isAll ? [] : [`--tags-filter=${isLong ? 'long' : '!long'}`])];
   const reporter = join(root, 'scripts', 'sum-reporter.mjs');
   // The titles of the properties are the list of what Folkmoot guarantees.
   const shown = name === 'property' && isAll ? 'tree' : 'default';
-  const args = [...selection, `--reporter=${shown}`, `--reporter=${reporter}`];
-  // These tests mostly wait, so two cores carry a third file.
-  if (name === 'interop' && isLong) args.push('--maxWorkers=3');
+  const args = [...selectionOf(name), `--reporter=${shown}`, `--reporter=${reporter}`];
   const ok = await runVitest(args, { ...how, nice: niceness[name], report, log });
   const seconds = Math.round((Date.now() - startedAt) / 1_000);
   return { name, seconds, ...readReport(name, report, ok) };
+}
+
+/** Returns the arguments with which Vitest runs the tests of a name in `tracks`. */
+function selectionOf(name) {
+  if (name in released)
+    return ['--config', 'test/released/vitest.config.ts', '--project', released[name]];
+  if (name === 'heavy')
+    return ['--project=integration', '--project=interop', '--tags-filter=heavy', '--maxWorkers=1'];
+  const tags = isAll ? [] : [isLong ? 'long' : '!long'];
+  if (wanted.includes('heavy')) tags.push('!heavy');
+  return ['--project', name, ...tags.map((tag) => `--tags-filter=${tag}`)];
 }
 
 /** Vitest stays in this session, because Linux may apply priorities only within a session. */

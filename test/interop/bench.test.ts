@@ -1,5 +1,6 @@
 /** The benchmarks run against a real Go agent. What they measure is in docs/internals/BENCHMARKS.md. */
 // @module-tag long
+// @module-tag heavy
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

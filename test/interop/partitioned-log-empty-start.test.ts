@@ -1,5 +1,6 @@
 /** examples/partitioned-log.mjs as real processes, of which those without data start first. */
 // @module-tag long
+// @module-tag heavy
 
 import { createNode, formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';

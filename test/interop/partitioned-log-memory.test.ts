@@ -1,5 +1,6 @@
 /** The partitioned log moves far more data than its servers have in memory. */
 // @module-tag long
+// @module-tag heavy
 
 import { existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 /** examples/partitioned-log.mjs takes over from the example of 0.5.0, which runs on its own release. */
 // @module-tag long
+// @module-tag heavy
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';

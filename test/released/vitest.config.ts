@@ -42,7 +42,7 @@ function project(release: TestedRelease, kind: Kind) {
     test: {
       name: `${kind}-${release.version}`,
       include: testsOf(release, root, kind),
-      tags: [{ name: 'long' }],
+      tags: [{ name: 'long' }, { name: 'heavy' }],
       setupFiles: [join(import.meta.dirname, 'leave-out.ts')],
       server: { deps: { external: [/\/(?:build|dist)\/.*\.js$/] } },
       env: {

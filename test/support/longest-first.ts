@@ -14,7 +14,6 @@ const longest = [
   'sim/process-death',
   'property/catalogue/replication',
   'integration/metrics/alerts',
-  'integration/package/install',
   'integration/node/sharing',
   'integration/registry/distributed-log',
   'integration/registry/churn',
@@ -35,15 +34,8 @@ const longest = [
   'interop/registry-zookeeper',
 ];
 
-/**
- * These files run last, beside each other. They use all the CPU time that they get, so that a server in another test
- * would miss its deadlines.
- */
-const heaviest = ['interop/released-types', 'interop/partitioned-log/stories'];
-
 function rankOf({ moduleId }: TestSpecification): number {
-  const isThis = (name: string) => moduleId.endsWith(`/${name}.test.ts`);
-  return longest.some(isThis) ? -1 : heaviest.findIndex(isThis) + 1;
+  return longest.some((name) => moduleId.endsWith(`/${name}.test.ts`)) ? 0 : 1;
 }
 
 export class LongestFirst extends BaseSequencer {

@@ -1,8 +1,10 @@
 /** The README's install and its first program, as written, in a copy of the repository. */
 // @module-tag long
+// @module-tag heavy
 
 import { execFile } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -15,13 +17,15 @@ import { waitFor } from '../../support/wait-for.ts';
 import { root } from './packaged-agent.ts';
 
 const run = promisify(execFile);
+const timeoutMs = 600_000;
 
 it(
   "the README's commands install a package that runs its first program",
-  { timeout: 600_000 },
+  { timeout: timeoutMs },
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'folkmoot-install-'));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    // A disk that discards each freed block at once needs minutes to delete 30,000 files.
+    onTestFinished(() => rm(folder, { recursive: true, force: true }), timeoutMs);
     const [clone, project] = [join(folder, 'clone'), join(folder, 'hello')];
     const { stdout: files } = await run('git', ['ls-files', '-z'], { cwd: root });
     for (const path of files

@@ -1,4 +1,5 @@
 // @module-tag long
+// @module-tag heavy
 /** The simulator and real nodes work under each test runner, by the recipes of the manual. */
 
 import { readFileSync } from 'node:fs';
@@ -83,7 +84,7 @@ describe('Jest, with the packed archive', { timeout: 300_000 }, () => {
       'fast-check@4',
     ]);
   }, 600_000);
-  afterAll(() => project[Symbol.dispose]());
+  afterAll(() => project[Symbol.dispose](), 600_000);
 
   it('passes the checks and the guide in a CommonJS project like that of NestJS', () => {
     const recipe = JSON.parse(blockWith(page, 'transformIgnorePatterns')) as object;

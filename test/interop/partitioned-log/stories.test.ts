@@ -1,5 +1,6 @@
 /** examples/partitioned-log.mjs with real processes, networks and file systems. `FOLKMOOT_SEED` draws other stories. */
 // @module-tag long
+// @module-tag heavy
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
