@@ -74,6 +74,7 @@ export class Balancer {
   readonly #zones: ZonePreference | undefined;
   #candidates: Candidates | undefined;
   #records: readonly InstanceRecord[] = [];
+  #hasSpares = false;
   /** The time of the current choice. */
   #now = 0;
 
@@ -98,11 +99,11 @@ export class Balancer {
     const { records, options, now } = this.#context;
     const { instances } = candidates;
     const before = this.#records;
-    const isWeighted = options.isWeighted && instances.some((one) => weightOf(one) > 0);
-    const present = instances.map((instance) => {
-      const weight = isWeighted ? weightOf(instance) : 1;
-      return Object.assign(records.of(instance), { instance, weight });
-    });
+    const weights = options.isWeighted ? instances.map(weightOf) : [];
+    this.#hasSpares = weights.includes(0) && weights.some((weight) => weight > 0);
+    const present = instances.map((instance, at) =>
+      Object.assign(records.of(instance), { instance, weight: weights[at] || 1 }),
+    );
     // Instances that exist when the client starts, or that end an outage, do not count as new.
     for (const record of present) record.usableSince ??= before.length === 0 ? -Infinity : now();
     const kept = new Set(present);
@@ -111,7 +112,7 @@ export class Balancer {
     if (service && service.records.size > kept.size) records.keepOnly(service, candidates.listed());
     this.#candidates = candidates;
     this.#records = present;
-    const weighty = present.filter(({ weight }) => weight > 0);
+    const weighty = present.filter((record) => !this.#isSpare(record));
     this.#inZone.members = weighty.filter((record) => this.#isInZone(record));
     this.#others.members = weighty.filter((record) => !this.#isInZone(record));
     this.#loads?.set(weighty);
@@ -170,7 +171,7 @@ export class Balancer {
     const drawn = key === undefined ? random() : rendezvousHash([key]);
     this.#zones.draw(this.#now, drawn, (record) =>
       key === undefined
-        ? record.weight === 0 ||
+        ? this.#isSpare(record) ||
           (this.#fitness(record, false) === ranks.fine && !this.#isSlow(record))
         : !this.#isEjected(record) && !this.#isFailing(record, true),
     );
@@ -219,7 +220,7 @@ export class Balancer {
       return ranks.refusing;
     if (given !== ranks.fine) return given;
     if (this.#isEjected(record)) return ranks.outlier;
-    if (!isKeyed && record.weight === 0) return ranks.spare;
+    if (!isKeyed && this.#isSpare(record)) return ranks.spare;
     return this.#isFailing(record, isKeyed) ? ranks.failing : ranks.fine;
   }
 
@@ -233,6 +234,11 @@ export class Balancer {
 
   #isSlow(record: InstanceRecord): boolean {
     return this.#context.options.isLoadAware && this.#loads?.isSlow(record, this.#now) === true;
+  }
+
+  /** This is no part of the shared record, because under another tag, all instances may have the weight 0. */
+  #isSpare({ instance }: InstanceRecord): boolean {
+    return this.#hasSpares && weightOf(instance) === 0;
   }
 
   #isEjected({ outlier }: InstanceRecord): boolean {

@@ -91,10 +91,7 @@ export class Chooser {
     const instances = this.#observed(key);
     const without = (some: readonly ServiceInstance[]): ServiceInstance | undefined => {
       const addresses = new Set(some.map(addressOf));
-      return this.balancer.firstOf(
-        instances.filter((one) => !addresses.has(addressOf(one))),
-        key,
-      );
+      return this.balancer.firstOf(instances.filter((one) => !addresses.has(addressOf(one))));
     };
     return without(asked) ?? without(asked.slice(-1)) ?? without([]);
   }
@@ -107,11 +104,10 @@ export class Chooser {
     if (failures.length >= this.#shared.options.attemptsMax) return undefined;
     const tried = new Map(failures.map(({ instance, failure }) => [addressOf(instance), failure]));
     const instances = this.#observed(key);
+    const untried = instances.filter((one) => !tried.has(addressOf(one)));
     const instance =
-      this.balancer.firstOf(
-        instances.filter((one) => !tried.has(addressOf(one))),
-        key,
-      ) ?? instances.find((one) => tried.get(addressOf(one)) === 'broken');
+      this.balancer.firstOf(untried, key) ??
+      instances.find((one) => tried.get(addressOf(one)) === 'broken');
     return this.#withinBudget(instance);
   }
 

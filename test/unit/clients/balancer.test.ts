@@ -168,3 +168,13 @@ it('a slow start counts from the arrival of an instance, also while the client i
   expect(Math.abs(warm - old)).toBeLessThan(2);
   expect(cold).toBeLessThan(20);
 });
+
+it('an instance of weight 0 serves under its own tag, and is a spare of the whole service', async () => {
+  const { node, router, send } = await clientOf({ strategy: 'weighted' });
+  offer(node, 0, { weight: 0, tags: ['canary'] });
+  const canary = router.chooserOf('canary.web.service.folkmoot') as Chooser;
+  for (let round = 0; round < 3; round += 1) {
+    expect(canary.first()?.port).toBe(1);
+    expect(send(30)).toEqual([0, 10, 10, 10]);
+  }
+});
