@@ -168,13 +168,15 @@ export class HttpServers {
     this.#url = url;
   }
 
-  /** Repeats a request that meets a rate limit. Gives up when no repeated request has got through for a timeout. */
+  /** Repeats a request that meets a rate limit. Gives up when no repeated request has got through for a while. */
   async #withinLimit<T>(
     url: URL,
     request: HttpRequest,
     signal: AbortSignal,
     take: Take<T>,
   ): Promise<T> {
+    // Another server may have no limit, and a start must have time left for it.
+    const patienceMs = this.#timeoutMsOf(request) / (this.#options.urls.length > 1 ? 4 : 1);
     let limitedAt: number | undefined;
     for (let failures = 1; ; failures += 1) {
       try {
@@ -185,7 +187,7 @@ export class HttpServers {
         if (!signal.aborted) this.listener?.failed(error);
         if (!(error instanceof RateLimitError)) throw error;
         limitedAt ??= performance.now();
-        const endsAt = Math.max(limitedAt, this.#gotThroughAt) + this.#timeoutMsOf(request);
+        const endsAt = Math.max(limitedAt, this.#gotThroughAt) + patienceMs;
         const { leftMs } = this.#retryAfter(url, request);
         if (performance.now() + leftMs > endsAt) throw error;
         await pause(leftMs + backOffMs(failures, limitedBackOff, Math.random), undefined, {

@@ -86,7 +86,8 @@ export class CatalogQueries {
   /** Warns if the token may read no node. Consul then refuses nothing, but hides all instances. Never rejects. */
   async explainEmptiness(signal: AbortSignal): Promise<void> {
     if (this.#hasSeenNodes) return;
-    const nodes = await this.#ask({ path: ['catalog', 'nodes'] }, 0, signal).catch(() => undefined);
+    const query = { path: ['catalog', 'nodes'], isOptional: true };
+    const nodes = await this.#ask(query, 0, signal).catch(() => undefined);
     // A datacenter has at least the nodes of its servers.
     if (nodes?.text.trim() !== '[]') return;
     this.#options.sink.warn(

@@ -21,6 +21,9 @@ const dumpShareMin = 0.1;
 /** If the first node dump takes longer, the services are read one by one until it arrives. */
 export const dumpHeadStartMs = 3_000;
 
+/** How long a start waits for the warning about an empty catalogue, so that a short program still logs it. */
+const explanationMs = 1_000;
+
 export interface ServiceWatchOptions extends CatalogQueryOptions {
   readonly signal: AbortSignal;
   /** The services to follow, or `undefined` for all. */
@@ -194,9 +197,10 @@ export class ServiceWatches {
   }
 
   #complete(): void {
-    const { sink, signal, failed } = this.#options;
+    const { sink, signal, pause, failed } = this.#options;
     if (this.#isCurrent) return;
     this.#isCurrent = true;
-    this.#queries.explainEmptiness(signal).then(() => sink.current(), failed);
+    const explained = this.#queries.explainEmptiness(signal);
+    Promise.race([explained, pause(explanationMs, signal)]).then(() => sink.current(), failed);
   }
 }

@@ -147,11 +147,17 @@ export class ServerUrl {
         throw new FolkmootError('ERR_OPTION', message, { value: path });
       }
     };
+    const isRequired = this.has(name) || name === 'ca';
+    let reason = `${this.#nameOf(name)} names an empty file`;
     const first = await read().catch((error: unknown) => {
-      if (this.has(name) || name === 'ca') throw error;
-      this.#log?.warn({ reason: errorMessage(error) }, 'a variable is ignored');
+      if (isRequired) throw error;
+      reason = errorMessage(error);
+      return '';
     });
-    if (first === undefined) return undefined;
+    if (!isRequired && first.trim() === '') {
+      this.#log?.warn({ reason }, 'a variable is ignored');
+      return undefined;
+    }
     const stats = await stat(path);
     // A pipe can be read only once.
     return stats.isFile() || stats.isDirectory() ? read : () => Promise.resolve(first);

@@ -140,7 +140,30 @@ describe.concurrent('a registry on etcd', () => {
   });
 });
 
+/** An empty Consul, which answers 429 for some paths. */
+function limitedConsul(limited: RegExp) {
+  return mock(({ url = '' }, response) => {
+    if (url.includes('index=')) return;
+    response.writeHead(limited.test(url) ? 429 : 200, { 'X-Consul-Index': 1 });
+    response.end(line(url.endsWith('leader') ? '10.0.0.1:8300' : {}));
+  });
+}
+
 describe.concurrent('a registry on Consul', () => {
+  it('starts on the second agent if the first limits all reads', async () => {
+    await using first = await limitedConsul(/catalog|health/);
+    await using second = await limitedConsul(/^$/);
+    const url = [first.url, second.url];
+    await using registry = await connectConsul({ ...options, ttlMs: 60_000, url });
+    expect(registry.isReady).toBe(true);
+  });
+
+  it('starts although it cannot ask why it sees no instance', async () => {
+    await using consul = await limitedConsul(/nodes/);
+    await using registry = await connectConsul({ ...options, ttlMs: 60_000, url: consul.url });
+    expect(registry.isReady).toBe(true);
+  });
+
   it('skips an instance that it cannot read and a service that is too large, and keeps the others', async () => {
     const Service = { ID: 'w', Service: 'web', Address: '', Port: 80, ModifyIndex: 1 };
     const Node = { Node: 'n', Address: '10.0.0.1' };

@@ -65,6 +65,14 @@ it('only warns of an unreadable file in a variable that 0.5.0 ignored', async ()
   );
 });
 
+it('only warns of an empty token file in a variable', async () => {
+  const { warnings, logger } = keptWarnings();
+  const environment = { CONSUL_HTTP_TOKEN_FILE: '/dev/null' };
+  const url = new ServerUrl('consul://', servers['consul']!, environment, logger);
+  expect(await url.file('tokenFile')).toBeUndefined();
+  expect(warnings).toHaveLength(1);
+});
+
 it.each([
   ['1', 1],
   ['yes', 1],
