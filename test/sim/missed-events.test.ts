@@ -79,6 +79,15 @@ describe('an event from before the first join', () => {
     expect(cluster.names.map((name) => copiesAt(cluster, name))).toEqual([1, 1, 1]);
   });
 
+  it('is skipped by a member that finds the node with ignoreOld', async () => {
+    const cluster = await usedCluster(100);
+    await addAndEmit(cluster, 'x');
+    await cluster.until(cluster.node('a').join(['x'], { ignoreOld: true }));
+    await cluster.run(20_000);
+    expect(cluster.names.map((name) => copiesAt(cluster, name))).toEqual([0, 1, 1]);
+    expect(['a', 'b'].map((name) => heardBy(cluster, name).missed)).toEqual([['network'], []]);
+  });
+
   it('arrives if the node first meets another new node', async () => {
     const cluster = await usedCluster(100);
     await addAndEmit(cluster, 'x');

@@ -3,13 +3,7 @@
 import type { PushPull } from '../../model/message.ts';
 import type { SerfState } from '../../model/serf-message.ts';
 import type { Context } from '../context.ts';
-import {
-  gossipEvent,
-  handleUserEvent,
-  publicEventTime,
-  receiveUserEvent,
-  sendEarlyEvents,
-} from './user-events.ts';
+import { gossipEvent, handleUserEvent, receiveUserEvent, sendEarlyEvents } from './user-events.ts';
 
 /** What happens to the user events in a remote state. With `defer`, the next push/pull decides. */
 export type OldEvents = 'deliver' | 'ignore' | 'defer';
@@ -46,12 +40,13 @@ function receiveAll(ctx: Context, state: SerfState, merge: EventMerge): void {
 }
 
 /**
- * Called before the reply to a push/pull. The early events of a cluster's first node keep their Lamport times, and
- * belong in the reply like any other recent events.
+ * Called before the reply to a push/pull. Early events belong in the reply like any other recent events, so that a join
+ * with `ignoreOld` skips them.
  */
 export function offerEarlyEvents(ctx: Context, { userState }: PushPull): void {
   if (ctx.earlyEvents.unsent === 0) return;
   const remote = ctx.codec.decodeSerf(userState);
   if (!remote.ok || remote.value.kind !== 'serf-state') return;
-  if (remote.value.eventTime <= publicEventTime(ctx)) sendEarlyEvents(ctx);
+  const { eventTime } = remote.value;
+  if (ctx.eventClock.accepts(eventTime)) sendEarlyEvents(ctx, eventTime);
 }
