@@ -178,6 +178,9 @@ function written(service: ServiceRecord): Bytes {
 /** The ellipsis, and the bytes by which the header of a long string exceeds that of an empty one. */
 const cutBytes = 3 + 4;
 
+/** A node's reason is in each of its records, and must not use up the node's share of the catalogue. */
+const cutReasonBytesMax = 512;
+
 /** The two reasons share the room that the rest of the record leaves. A reason that was cut ends with an ellipsis. */
 function withCutReasons(service: ServiceRecord, bytesMax: number): ServiceRecord {
   const { maintenanceReason: own, nodeMaintenanceReason: ofNode } = service;
@@ -190,7 +193,7 @@ function withCutReasons(service: ServiceRecord, bytesMax: number): ServiceRecord
   const share = (bytesMax - written(bare).length) / (own && ofNode ? 2 : 1) - cutBytes;
   if (share < 0) return bare;
   return withReasons((reason) =>
-    textBytes(reason) > share ? `${cutText(reason, share)}…` : reason,
+    textBytes(reason) > share ? `${cutText(reason, Math.min(share, cutReasonBytesMax))}…` : reason,
   );
 }
 

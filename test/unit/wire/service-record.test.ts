@@ -90,6 +90,7 @@ describe('the bytes of a service record', () => {
       ...out,
       nodeMaintenanceReason: expect.stringMatching(/^🙂{100,}…$/u),
     });
+    expect(within(4_000, both)?.nodeMaintenanceReason).toBe(`${'🙂'.repeat(128)}…`);
     expect(within(1, out)).toMatchObject({ mode: 'maintenance', maintenanceReason: '' });
     expect(within(0, out)?.mode).toBe('maintenance');
     expect(within(0, { nodeHealth: 'critical' })?.mode).toBe('maintenance');
