@@ -24,6 +24,10 @@ export async function changeMode(client: RpcClient, change: ModeChange): Promise
   if (mode === 'draining' && short !== undefined) {
     return `Too few other servers of ${short.service} run to take over from ${node}. Start another one first.`;
   }
+  const paused = own.find(({ maintenanceReason }) => maintenanceReason !== undefined);
+  if (mode === 'draining' && paused !== undefined) {
+    return `A drain would end the maintenance of ${paused.id}. End it first, or wait until its partitions have moved.`;
+  }
   for (const { id, mode: before } of own) {
     // `serving` would also end a maintenance.
     if (mode === 'draining' || before === 'draining')

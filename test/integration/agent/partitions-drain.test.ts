@@ -29,9 +29,9 @@ async function startServer(name: string) {
   const registry = await createRegistry(node);
   const partitions = registry.partitions('log', { count: 12, copies: 2 });
   await partitions.own({ acquire: () => copied?.promise, sync() {}, release() {} });
-  await registry.register('log', { port: 80 });
+  const log = await registry.register('log', { port: 80 });
   const rpc = formatAddress((await serveRpc(node, { listen: '127.0.0.1:0' })).address);
-  return { node, registry, partitions, rpc };
+  return { node, registry, partitions, log, rpc };
 }
 
 function run(flags: string): Child {
@@ -70,6 +70,13 @@ describe('folkmoot partitions', () => {
     ['-can-stop=a,b', 1, 'b must not stop: too few other servers'],
     ['-drain=b', 1, 'This RPC port belongs to a.'],
   ])('%s exits with %i', (flags, code, text) => expectEnd(run(flags), code, text));
+
+  it('-drain leaves a maintenance alone', async () => {
+    await a.log.maintenance(true, 'new disk');
+    await expectEnd(run('-drain=a'), 1, 'A drain would end the maintenance');
+    await a.log.maintenance(false);
+    await allInPlace();
+  });
 
   it('-drain shows its progress and ends when the server can stop, and -undrain brings it back', async () => {
     copied = new Deferred();
