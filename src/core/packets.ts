@@ -263,8 +263,7 @@ export function answerGone(ctx: Context, ping: Ping, from: Address): void {
  */
 function answerStale(ctx: Context, accusation: Suspect | Dead, from: Address): void {
   const member = ctx.members.get(accusation.node);
-  if (member === undefined || !isLive(member)) return;
-  if (accusation.incarnation >= member.incarnation) return;
+  if (member?.nodeState !== 'alive' || accusation.incarnation >= member.incarnation) return;
   if (ctx.isSelf(member.name) && ctx.flapDamping.isHolding) return;
   // Rate limit: one reply per gossip interval for each accused member. If the accused member is this node, the limit
   // applies to each sender separately.

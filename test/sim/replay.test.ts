@@ -44,9 +44,9 @@ describe('a run', () => {
     });
     expect(hashes).toMatchInlineSnapshot(`
       [
-        "seed 1: 6732bcc4efd999b5",
-        "seed 20260801: d3cb8f85d4b40d48",
-        "seed 4294967295: 03b8c640583e6a29",
+        "seed 1: 9f40fcbd17ea9490",
+        "seed 20260801: fc2d27799754c6d3",
+        "seed 4294967295: 39ae15f1e615f984",
       ]
     `);
   });

@@ -16,7 +16,7 @@ import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import type { ExchangeFailure } from '../input.ts';
-import { applyDead, expireSuspicion } from '../membership/nodes.ts';
+import { applyDead, broadcastMessage, expireSuspicion } from '../membership/nodes.ts';
 import { addressOf, pingFor } from './prober.ts';
 import type { Suspicion } from './suspicions.ts';
 import type { Timer } from '../timer.ts';
@@ -103,7 +103,12 @@ export class Verifications {
 
   /** Called halfway through the shortest timeout of a suspicion. */
   #suspected(ctx: Context, name: string, incarnation: number): void {
-    if (ctx.suspicions.get(name)?.incarnation !== incarnation) return;
+    const suspicion = ctx.suspicions.get(name);
+    if (suspicion?.incarnation !== incarnation) return;
+    // An accuser may be unable to hear the refutation. If it repeats the accusation, those who have heard it answer.
+    const from = ctx.options.name;
+    if (suspicion.accusers.includes(from))
+      broadcastMessage(ctx, { kind: 'suspect', incarnation, node: name, from });
     this.#of(ctx, ctx.members.get(name) as Member, incarnation);
     this.#startWaiting(ctx);
   }

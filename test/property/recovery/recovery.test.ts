@@ -43,3 +43,30 @@ it(
   { tags: 'long' },
   () => expectRecovery(stories, 300),
 );
+
+it('members agree on owners although an accuser misses the refutation of a half-connected member', async () => {
+  const step = {
+    back: 'never',
+    first: 10,
+    share: 0.3,
+    forMs: 8_000,
+    apartMs: 0,
+    thenMs: 0,
+  } as const;
+  const { hadFirewall } = await tellStory({
+    seed: 1_182_858_282,
+    nodes: 5,
+    profile: 'local',
+    seeds: 'all',
+    hasSnapshot: false,
+    firewall: 'half-connected',
+    steps: [
+      { ...step, kind: 'power', first: 15 },
+      { ...step, kind: 'call', first: 26, share: 0.99, forMs: 1_000, thenMs: 70_000 },
+      { ...step, kind: 'suspend', back: 'moved', share: 1, forMs: 600_000, thenMs: 15_000 },
+      { ...step, kind: 'call', first: 12, share: 0, forMs: 100 },
+      { ...step, kind: 'power', back: 'moved', apartMs: 5_000 },
+    ],
+  });
+  expect(hadFirewall).toBe(true);
+});

@@ -309,10 +309,10 @@ it('the answers to the outdated accusations of one packet share packets, within 
   );
 });
 
-it('an outdated accusation gets the refutation, also while the member is suspected anew', () => {
+it('an outdated accusation gets no answer while the member is suspected anew, because it may be dead', () => {
   const node = new Harness({ gossipAtOnce: false });
   node.hear('b', alive('b'), alive('m', 2), suspect('m', 2));
   node.clear();
   node.hear('b', dead('m', 1));
-  expect(node.sentOf('alive')).toMatchObject([{ node: 'm', incarnation: 2 }]);
+  expect(node.sentOf('alive')).toEqual([]);
 });
