@@ -69,9 +69,6 @@ export class LeastLoaded {
     this.#comparedAt = now;
     this.#choicesLeft = all.length;
     const isKnown = (one: InstanceRecord): boolean => this.#isRecent(one, one.load.lastSent, now);
-    const timed = all.filter((one) => one.load.hasLatency && isKnown(one));
-    this.#usualLatency = usual(timed, ({ load }) => load.latency);
-    this.#longMs = longFactor * Math.exp(this.#usualLatency);
     // If the latest requests of all have failed, the fault is shared, although the averages may not show that yet.
     const errorsOf = (one: InstanceRecord): number =>
       isKnown(one) ? Math.max(one.load.errorRate, Number(one.load.last === 'error')) : 0;
@@ -79,6 +76,10 @@ export class LeastLoaded {
     this.#errorRateMax =
       errorMargin + 2 * (errorRates[Math.floor(errorQuantile * (all.length - 1))] ?? 0);
     const sound = all.filter((one) => !isKnown(one) || one.load.errorRate <= this.#errorRateMax);
+    // The latency of a failing instance is out of date.
+    const timed = sound.filter((one) => one.load.hasLatency && isKnown(one));
+    this.#usualLatency = usual(timed, ({ load }) => load.latency);
+    this.#longMs = longFactor * Math.exp(this.#usualLatency);
     const isFull = (one: InstanceRecord): boolean =>
       isKnown(one) && (one.load.hasBacklog || !one.load.hasRoom(now));
     this.#hasRoom = usual(sound, (one) => Number(isFull(one))) === 0;
