@@ -10,7 +10,7 @@ import type { TrialResult } from '../../../src/clients/trial.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeNode } from '../registry/fake-node.ts';
-import { offer } from './fleet.ts';
+import { offer, play, shareOf, since } from './fleet.ts';
 
 /** The registry's own zone is the empty one. */
 async function clientOf(options: ClientOptions = {}, zones = ['', '', '', '']) {
@@ -177,4 +177,17 @@ it('an instance of weight 0 serves under its own tag, and is a spare of the whol
     expect(canary.first()?.port).toBe(1);
     expect(send(30)).toEqual([0, 10, 10, 10]);
   }
+});
+
+it('an instance that has failed while the others were slow is not flooded afterwards', async () => {
+  const isBad = (now: number) => now > 5_000 && now < 13_000;
+  const calls = await play({
+    seconds: 19,
+    perSecond: 25,
+    instances: [{}, {}, {}],
+    refuses: (instance, now) => (instance === 0 && isBad(now) ? 500 : undefined),
+    takes: (_, cost, now) => (isBad(now) ? 300 : cost),
+  });
+  const later = since(calls, 13_000);
+  for (const instance of [0, 1, 2]) expect(shareOf(later, instance)).toBeLessThan(55);
 });

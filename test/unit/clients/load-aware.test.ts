@@ -191,19 +191,6 @@ describe('an instance that has recovered', () => {
     ],
   ];
 
-  it('from failures is not flooded if the others were slow at the same time', async () => {
-    const isBad = (now: number) => now > 5_000 && now < 13_000;
-    const calls = await play({
-      seconds: 19,
-      perSecond: 25,
-      instances: [{}, {}, {}],
-      refuses: (instance, now) => (instance === 0 && isBad(now) ? 500 : undefined),
-      takes: (_, cost, now) => (isBad(now) ? 300 : cost),
-    });
-    const shares = [0, 1, 2].map((instance) => shareOf(since(calls, 13_000), instance));
-    expect(Math.max(...shares)).toBeLessThan(55);
-  });
-
   it.each(troubles(9_500))('from %s has its share within 10 s', async (_, scene) => {
     expectEqualShares(since(await play({ seconds: 23, ...scene }), 19_500));
   });
