@@ -56,7 +56,7 @@ function sectionOf(documented: Documented, setting: string): string {
   const { scenario, result, environment } = documented;
   const otherwise = settingOf(documented) === setting ? '' : `, with ${environment}`;
   return [
-    `${headOf(scenario)}${scenario.about} (\`${scenario.name}\`, ${result.repeats} runs${otherwise})`,
+    `${headOf(scenario)}${scenario.about} (\`${scenario.name}\`, ${result.repeats} run${result.repeats === 1 ? '' : 's'}${otherwise})`,
     pageTableOf(scenario, result),
     ...result.failures.map((text) => `This run broke off, and is not counted: \`${text}\`.`),
   ].join('\n\n');
