@@ -258,3 +258,37 @@ describe('a dispatcher', () => {
     }
   });
 });
+
+describe('a request that cannot begin', () => {
+  const options = { origin: new URL(url).origin, path: '/', method: 'GET' };
+
+  it('is refused while the dispatcher closes, and after it is destroyed', async () => {
+    const registry = registryOf(await start('one'));
+    const [closing, destroyed] = [dispatcherOf(registry), dispatcherOf(registry)];
+    const ended = Promise.all([closing.close(), destroyed.destroy()]);
+    await expect(closing.request(options)).rejects.toBeInstanceOf(errors.ClientClosedError);
+    await expect(destroyed.request(options)).rejects.toBeInstanceOf(errors.ClientDestroyedError);
+    await ended;
+  });
+
+  it('is refused if it has no handler', () => {
+    const dispatcher = dispatcherOf(new FakeRegistry());
+    expect(() => dispatcher.dispatch(options, null as never)).toThrow(errors.InvalidArgumentError);
+  });
+
+  it('reports the error of a callback to either kind of handler', () => {
+    const error = new Error('no key');
+    const rendezvousKey = () => {
+      throw error;
+    };
+    const dispatcher = dispatcherOf(new FakeRegistry(), { rendezvousKey });
+    const seen: unknown[] = [];
+    dispatcher.dispatch(options, { onError: (one) => seen.push(one) });
+    dispatcher.dispatch(options, {
+      onRequestStart: () => {},
+      onResponseError: (_, one) => seen.push(one),
+    });
+    expect(seen).toEqual([error, error]);
+    expect(() => dispatcher.dispatch(options, {})).toThrow(error);
+  });
+});
