@@ -73,7 +73,8 @@ export interface EventHandlersOptions {
 export interface Metrics {
   /** Whether metrics are sent to a server. If not, they are only kept in memory for {@link Metrics.dump}. */
   readonly isSent: boolean;
-  count(name: string, value?: number): void;
+  /** `times` has the same effect as that many calls. */
+  count(name: string, value?: number, times?: number): void;
   sample(name: string, value: number): void;
   gauge(name: string, value: number): void;
   /** Returns the metrics of all completed time intervals, as human-readable text. */

@@ -27,8 +27,8 @@ type Fed = Pick<FolkmootNode, 'members' | 'member$' | 'event$' | 'query$' | 'sta
 export function feedMetrics(node: Fed, metrics: Metrics): Subscription {
   const feeding = new Subscription();
   feeding.add(feedMembers(node, metrics));
-  feeding.add(node.event$.subscribe(({ name }) => countNamed(metrics, 'serf.events', name)));
-  feeding.add(node.query$.subscribe(({ name }) => countNamed(metrics, 'serf.queries', name)));
+  feeding.add(node.event$.subscribe(namedCounter(metrics, 'serf.events')));
+  feeding.add(node.query$.subscribe(namedCounter(metrics, 'serf.queries')));
   feeding.add(feedPauses(metrics));
   const pollMs = metrics.isSent ? feedTimes.pollMs : feedTimes.restfulPollMs;
   feeding.add(pollStats(node, metrics, pollMs));
@@ -37,9 +37,20 @@ export function feedMetrics(node: Fed, metrics: Metrics): Subscription {
   return feeding;
 }
 
-function countNamed(metrics: Metrics, what: string, name: string): void {
-  metrics.count(what);
-  metrics.count(`${what}.${name}`);
+/** Messages arrive in batches, so each name is reported once, at the end of its batch. */
+function namedCounter(metrics: Metrics, what: string): (message: { name: string }) => void {
+  const counts = new Map<string, number>();
+  const report = (): void => {
+    counts.forEach((times, name) => {
+      metrics.count(what, 1, times);
+      metrics.count(`${what}.${name}`, 1, times);
+    });
+    counts.clear();
+  };
+  return ({ name }) => {
+    if (counts.size === 0) process.nextTick(report);
+    counts.set(name, (counts.get(name) ?? 0) + 1);
+  };
 }
 
 function feedMembers(node: Fed, metrics: Metrics): Subscription {

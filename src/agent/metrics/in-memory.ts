@@ -32,18 +32,18 @@ export class InMemory {
     this.#fullName = fullName;
   }
 
-  add(kind: MetricKind, name: string, value: number): void {
+  add(kind: MetricKind, name: string, value: number, times = 1): void {
     const now = this.#now();
     const values = this.#current(now).values[kind];
     const known = values.get(name);
     if (known === undefined) {
       if (values.size >= metricLimits.metricNamesMax) return;
-      values.set(name, aggregateOf(value, now));
+      values.set(name, aggregateOf(value, times, now));
       return;
     }
-    known.count += 1;
-    known.sum += value;
-    known.sumOfSquares += value * value;
+    known.count += times;
+    known.sum += times * value;
+    known.sumOfSquares += times * value * value;
     known.min = Math.min(known.min, value);
     known.max = Math.max(known.max, value);
     known.last = value;
@@ -72,11 +72,11 @@ export class InMemory {
   }
 }
 
-function aggregateOf(value: number, now: number): Aggregate {
+function aggregateOf(value: number, times: number, now: number): Aggregate {
   return {
-    count: 1,
-    sum: value,
-    sumOfSquares: value * value,
+    count: times,
+    sum: times * value,
+    sumOfSquares: times * value * value,
     min: value,
     max: value,
     last: value,

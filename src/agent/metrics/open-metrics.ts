@@ -48,8 +48,8 @@ class RunningMetrics implements Metrics {
     this.#gaugePrefix = this.isSent ? `${prefix}.${hostName}` : prefix;
   }
 
-  count(name: string, value = 1): void {
-    this.#add('count', name, value);
+  count(name: string, value = 1, times = 1): void {
+    this.#add('count', name, value, times);
   }
 
   sample(name: string, value: number): void {
@@ -68,12 +68,12 @@ class RunningMetrics implements Metrics {
     await Promise.all(this.#sinks.map((sink) => sink.close()));
   }
 
-  #add(kind: MetricKind, name: string, value: number): void {
+  #add(kind: MetricKind, name: string, value: number, times = 1): void {
     if (!Number.isFinite(value)) return;
-    this.#memory.add(kind, name, value);
+    this.#memory.add(kind, name, value, times);
     if (!this.isSent) return;
     const line = metricLine(kind, this.#fullName(kind, name), value);
-    for (const sink of this.#sinks) sink.push(line);
+    for (let left = times; left > 0; left -= 1) for (const sink of this.#sinks) sink.push(line);
   }
 
   #fullName(kind: MetricKind, name: string): string {

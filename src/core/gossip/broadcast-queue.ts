@@ -163,11 +163,14 @@ export class BroadcastQueue {
     let free = space.bytesFree;
     if (this.#unsent === 0) return free;
     const taken: Broadcast[] = [];
+    const tier = this.#tiers[0] as Tier;
     while (parts.length < space.partsMax) {
       const extra = taken.length === 0 ? (space.extraForFirst ?? 0) : 0;
-      const broadcast = oldestOf(this.#tiers[0] as Tier, free + extra - space.overhead);
-      if (broadcast === undefined) break;
-      this.#remove(broadcast);
+      const shelf = shelfOfOldest(tier, free + extra - space.overhead);
+      if (shelf === undefined) break;
+      const broadcast = shelf.broadcasts.shift() as Broadcast;
+      if (shelf.broadcasts.length === 0) tier.splice(tier.indexOf(shelf), 1);
+      this.#count(broadcast, -1);
       taken.push(broadcast);
       parts.push(broadcast.message);
       free -= broadcast.bytes + space.overhead;
@@ -243,12 +246,17 @@ export class BroadcastQueue {
   }
 }
 
-/** Returns the oldest message that fits into `bytesFree`. */
-function oldestOf(tier: Tier, bytesFree: number): Broadcast | undefined {
-  let oldest: Broadcast | undefined;
-  for (const { bytes, broadcasts } of tier) {
-    const first = broadcasts[0] as Broadcast;
-    if (bytes <= bytesFree && (oldest === undefined || first.order < oldest.order)) oldest = first;
+/** Returns the group that begins with the oldest message that fits into `bytesFree`. */
+function shelfOfOldest(tier: Tier, bytesFree: number): Shelf | undefined {
+  let oldest: Shelf | undefined;
+  let orderMin = Infinity;
+  for (let index = tier.length - 1; index >= 0; index -= 1) {
+    const shelf = tier[index] as Shelf;
+    if (shelf.bytes > bytesFree) break;
+    const { order } = shelf.broadcasts[0] as Broadcast;
+    if (order > orderMin) continue;
+    oldest = shelf;
+    orderMin = order;
   }
   return oldest;
 }

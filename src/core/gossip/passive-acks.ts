@@ -38,8 +38,7 @@ export function retransmitUnacknowledged(ctx: Context, isSteady: boolean): numbe
   const due = ctx.sentEvents.takeSentBy(ctx.now - ctx.options.gossipIntervalMs);
   if (due.length === 0) return 0;
   const predecessors = predecessorsOf(ctx);
-  const isMissed = (event: SentEvent): boolean => predecessors.some((one) => lacks(one, event));
-  const kept = isSteady && predecessors.length > 0 ? due.filter(isMissed) : due;
+  const kept = isSteady && predecessors.length > 0 ? missedOf(due, predecessors) : due;
   if (kept.length === 0) return 0;
   const packets = sendToLacking(ctx, kept, predecessors);
   for (const event of kept) requeue(ctx, event, predecessors);
@@ -79,6 +78,20 @@ function predecessorsOf(ctx: Context): readonly Member[] {
   return predecessorIndexes(index, ring.length, options.gossipNodes).map(
     (other) => members.get(ring[other] as string) as Member,
   );
+}
+
+/** The events of one packet have the same senders, so one look at them serves the whole packet. */
+function missedOf(events: readonly SentEvent[], members: readonly Member[]): SentEvent[] {
+  let seen: readonly Address[] | undefined;
+  let isMissed = false;
+  return events.filter((event) => {
+    const { senders } = event;
+    if (senders.length !== seen?.length || senders.some((one, at) => one !== seen?.[at])) {
+      isMissed = members.some((one) => lacks(one, event));
+      seen = senders;
+    }
+    return isMissed;
+  });
 }
 
 function lacks(member: Member, { senders }: SentEvent): boolean {

@@ -16,6 +16,13 @@ export function encodeValue<T>(shape: Pick<ValueShape<T>, 'write'>, value: T): U
   return writer.finish();
 }
 
+/** Like {@link encodeValue}, but the result shares its memory with others. Copy it, if it has to wait for long. */
+export function encodePooled<T>(shape: Pick<ValueShape<T>, 'write'>, value: T): Uint8Array {
+  writer.reset();
+  shape.write(writer, value);
+  return writer.finishMessage();
+}
+
 /** Encodes values one after another. Throws a RangeError for a value that cannot be sent. */
 export function encodeValues(...values: readonly EncodedValue[]): Uint8Array {
   writer.reset();

@@ -6,41 +6,50 @@
 import type { Clocks } from '../../core/options.ts';
 import type { Batch, CommandAnswer, PositionedMessage, ToHost } from './port-protocol.ts';
 
-type EventRow = [time: number, name: string, coalesce: boolean, at: number, payloadEnd: number];
+/** The cells of one event: `time`, `name`, `coalesce`, `at`, and the end of its payload. One flat array clones fastest. */
+const cellsPerEvent = 5;
+type Cell = number | string | boolean;
 
 export type PackedEvents = [
   number: number,
   clocks: Clocks,
   answers: readonly CommandAnswer[],
-  rows: readonly EventRow[],
+  cells: readonly Cell[],
   payloads: Uint8Array,
 ];
 
 /** Packs a batch that holds only user events and command results. Returns `undefined` for any other message. */
 export function packEvents(batch: ToHost): PackedEvents | undefined {
   if (batch.kind !== 'batch' || !hasOnlyMessages(batch)) return undefined;
-  const rows: EventRow[] = [];
+  const cells: Cell[] = [];
   const parts: Uint8Array[] = [];
   let end = 0;
-  for (const { message } of batch.messages) {
-    if (message.kind !== 'user-event') return undefined;
+  const hasOnlyEvents = batch.messages.every(({ message }) => {
+    if (message.kind !== 'user-event') return false;
     const { time, name, payload, coalesce, at } = message.event;
     end += payload.length;
-    rows.push([time, name, coalesce, at, end]);
+    cells.push(time, name, coalesce, at, end);
     parts.push(payload);
-  }
-  return [batch.number, batch.clocks, batch.answers, rows, joined(parts, end)];
+    return true;
+  });
+  if (!hasOnlyEvents) return undefined;
+  return [batch.number, batch.clocks, batch.answers, cells, joined(parts, end)];
 }
 
 /** Each event gets its own copy of its payload, so that it neither exposes nor retains the other payloads. */
-export function unpackEvents([number, clocks, answers, rows, payloads]: PackedEvents): Batch {
-  let start = 0;
-  const messages = rows.map((row): PositionedMessage => {
-    const payload = payloads.slice(start, row[4]);
-    start += payload.length;
-    const event = { time: row[0], name: row[1], payload, coalesce: row[2], at: row[3] };
-    return { facts: 0, message: { kind: 'user-event', event } };
-  });
+export function unpackEvents([number, clocks, answers, cells, payloads]: PackedEvents): Batch {
+  const messages: PositionedMessage[] = [];
+  for (let cell = 0, start = 0; cell < cells.length; cell += cellsPerEvent) {
+    const event = {
+      time: cells[cell] as number,
+      name: cells[cell + 1] as string,
+      payload: payloads.slice(start, cells[cell + 4] as number),
+      coalesce: cells[cell + 2] as boolean,
+      at: cells[cell + 3] as number,
+    };
+    start += event.payload.length;
+    messages.push({ facts: 0, message: { kind: 'user-event', event } });
+  }
   return {
     kind: 'batch',
     number,

@@ -25,12 +25,12 @@ it('statsd gets Serf’s lines, several in a packet of at most 1,400 bytes', asy
   const server = await statsd();
   const { logger } = new KeptLog();
   const metrics = await openMetrics({ ...none, statsdAddr: `127.0.0.1:${server.port}`, logger });
-  metrics.count('agent.ipc.accept');
+  metrics.count('agent.ipc.accept', 1, 2);
   metrics.gauge('memberlist.health.score', 2);
   metrics.sample('agent.invoke.handle me', 12.5);
   await waitFor(() => server.packets.length, { describe: 'a packet', everyMs: 10 });
   expect(server.packets).toEqual([
-    'serf-agent.agent.ipc.accept:1.000000|c\n' +
+    'serf-agent.agent.ipc.accept:1.000000|c\n'.repeat(2) +
       'serf-agent.web1.memberlist.health.score:2.000000|g\n' +
       'serf-agent.agent.invoke.handle_me:12.500000|ms\n',
   ]);

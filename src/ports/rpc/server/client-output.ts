@@ -59,7 +59,12 @@ export class ClientOutput {
     }
     socket.cork();
     for (const [index, part] of parts.entries()) {
-      socket.write(part, index === parts.length - 1 ? this.#onSent : undefined);
+      // A small view would keep its whole block in memory for as long as a slow client takes.
+      const isView = part.length <= joinedPartBytesMax && part.length < part.buffer.byteLength;
+      socket.write(
+        isView ? new Uint8Array(part) : part,
+        index === parts.length - 1 ? this.#onSent : undefined,
+      );
     }
     socket.uncork();
   }

@@ -3,7 +3,7 @@
 import { encodeKey } from '../../../wire/fields.ts';
 import type { MsgpackWriter } from '../../../wire/msgpack-writer.ts';
 import type { AgentEvent } from '../backend.ts';
-import { encodeValue } from '../messages.ts';
+import { encodePooled, encodeValue } from '../messages.ts';
 import { memberEventRecord } from '../protocol.ts';
 import { rpcMember } from './members-cache.ts';
 
@@ -49,7 +49,7 @@ const userEvent = {
 };
 
 function encodeEvent(event: SharedEvent): Uint8Array {
-  if (event.kind === 'user') return encodeValue(userEvent, event);
+  if (event.kind === 'user') return encodePooled(userEvent, event);
   const Members = event.members.map(rpcMember);
   return encodeValue(memberEventRecord, { Event: event.kind, Members });
 }

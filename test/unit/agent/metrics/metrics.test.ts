@@ -59,6 +59,17 @@ describe('a dump', () => {
     );
   });
 
+  it('is the same for a batch as for single values', () => {
+    let now = start;
+    const [single, batched] = [new InMemory(() => now), new InMemory(() => now)];
+    for (const value of [2, 2, 2, 5, 5]) single.add('count', 'c', value);
+    batched.add('count', 'c', 2, 3);
+    batched.add('count', 'c', 5, 2);
+    now += 10_000;
+    expect(batched.dump()).toContain('Count: 5');
+    expect(batched.dump()).toBe(single.dump());
+  });
+
   it('is of the last minute', () => {
     let now = start;
     const memory = new InMemory(() => now);
@@ -137,7 +148,8 @@ function fed(stats: Partial<NodeStats>[] = [], isSent = true) {
   const told: string[] = [];
   const metrics: Metrics = {
     isSent,
-    count: (name, value = 1) => told.push(`count ${name} ${value}`),
+    count: (name, value = 1, times = 1) =>
+      told.push(...Array<string>(times).fill(`count ${name} ${value}`)),
     sample: (name, value) => told.push(`sample ${name} ${value}`),
     gauge: (name, value) => told.push(`gauge ${name} ${value}`),
     dump: () => '',
@@ -209,17 +221,32 @@ describe('a node', () => {
     expect(told()).toEqual([]);
   });
 
-  it('counts events and queries, in all and by name', () => {
+  it('counts events and queries, in all and by name', async () => {
     const { told, event$, query$ } = fed();
     told();
     event$.next({ name: 'deploy' } as UserEvent); // The rest is not read.
     query$.next({ name: 'uptime' } as IncomingQuery); // The same.
+    await new Promise((resolve) => process.nextTick(resolve));
     expect(told()).toEqual([
       'count serf.events 1',
       'count serf.events.deploy 1',
       'count serf.queries 1',
       'count serf.queries.uptime 1',
     ]);
+  });
+
+  it('counts each event of a batch once', async () => {
+    const { told, event$ } = fed();
+    for (const batch of [['a', 'b', 'a'], ['a']]) {
+      told();
+      for (const name of batch) event$.next({ name } as UserEvent);
+      await new Promise((resolve) => process.nextTick(resolve));
+      const expected = batch.flatMap((name) => [
+        'count serf.events 1',
+        `count serf.events.${name} 1`,
+      ]);
+      expect(told().toSorted()).toEqual(expected.toSorted());
+    }
   });
 
   const instances = ['alive 1', 'suspect 0', 'dead 0', 'left 0'].map(
