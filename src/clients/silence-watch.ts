@@ -41,7 +41,7 @@ export class SilenceWatch {
 
   /** Whether the instance's node is being pinged and does not answer. A late ack alone takes no key from its owner. */
   isAvoided({ node }: ServiceInstance, isKeyed = false): boolean {
-    const reason = this.#pings?.avoided.size ? this.#pings.avoided.get(node) : undefined;
+    const reason = this.#pings?.avoided.get(node);
     return isKeyed ? reason === 'silent' : reason !== undefined;
   }
 

@@ -5,7 +5,6 @@ import type { EventEmitter } from 'node:events';
 import { Agent, Dispatcher, errors, getGlobalDispatcher, Pool } from 'undici';
 
 import type { ServiceReader } from '../client-options.ts';
-import { isObject } from '../../model/is-object.ts';
 import { optionError } from '../../model/option-error.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import { InstancePools } from './instance-pools.ts';
@@ -17,8 +16,6 @@ import type { RegistryInterceptorOptions, ResolvedServiceOptions } from './servi
 import { ServiceRequests } from './service-requests.ts';
 
 type Handler = Dispatcher.DispatchHandler;
-/** A request on its way through `Agent#dispatch`. The agent sees a single origin, and so creates a single dispatcher. */
-type Envelope = Dispatcher.DispatchOptions & { readonly request?: Dispatcher.DispatchOptions };
 type Interceptor = Dispatcher.DispatcherComposeInterceptor;
 
 /** The options of `registryDispatcher`. */
@@ -58,6 +55,11 @@ export function registryDispatcher(
 /** The events of undici's `Pool`, which the dispatcher emits as undici's `Agent` does. */
 const poolEvents = ['connect', 'disconnect', 'connectionError', 'drain'];
 
+/** A request on its way through `Agent#dispatch`. The agent sees a single origin, and so creates a single dispatcher. */
+interface Envelope extends Dispatcher.DispatchOptions {
+  readonly request: Dispatcher.DispatchOptions;
+}
+
 /**
  * The dispatcher that {@link registryDispatcher} returns. It is an undici `Agent`, so it validates handlers, closes,
  * and limits WebSockets as an `Agent` does.
@@ -66,7 +68,6 @@ export class RegistryDispatcher extends Agent {
   readonly #pools: InstancePools;
   readonly #requests: ServiceRequests;
   readonly #others: Dispatcher;
-  readonly #dispatch: Dispatcher['dispatch'];
 
   /** @internal Use {@link registryDispatcher}. */
   constructor(registry: ServiceReader, options: RegistryDispatcherOptions) {
@@ -74,9 +75,7 @@ export class RegistryDispatcher extends Agent {
     const pool = poolOptions(options, resolved);
     const inner = new Dispatcher();
     super({ ...options.pool, factory: () => inner });
-    const global = getGlobalDispatcher();
-    // An earlier registry dispatcher is skipped, because it may be closed soon.
-    const others = options.others ?? (#others in global ? global.#others : global);
+    const others = options.others ?? RegistryDispatcher.#outer(getGlobalDispatcher());
     const drained = (origin: unknown): void =>
       void (this as EventEmitter).emit('drain', origin, [this]);
     const requests = new ServiceRequests(
@@ -89,23 +88,24 @@ export class RegistryDispatcher extends Agent {
     );
     const dispatch = requests.dispatcher(
       (at, attempt, instance) => pools.for(instance, at).dispatch(at, attempt),
-      // `Agent` converts the handler, because `others` may know only the legacy interface.
-      (request, handler) => super.dispatch({ origin: 'registry', request } as Envelope, handler),
+      (request, handler) => sendTracked(requests.open, others, request, handler),
     );
     Object.assign(inner, {
-      dispatch: ({ request }: Envelope, handler: Handler) =>
-        request === undefined || sendTracked(requests.open, others, request, handler),
+      dispatch: ({ request }: Envelope, handler: Handler) => dispatch(request, handler),
       close: () => requests.open.close(new errors.ClientClosedError()),
       destroy: () => Promise.resolve(),
     });
-    // An agent closes only the dispatchers that it has used.
-    super.dispatch({ origin: 'registry' } as Envelope, {});
-    this.#dispatch = markRetries(acceptLegacyHandlers(dispatch));
     [this.#pools, this.#requests, this.#others] = [pools, requests, others];
+    Object.defineProperty(this, 'stats', { get: () => pools.stats });
     inheritSettings(this, others, options.pool);
     // `compose` returns a proxy of this object, and a proxy cannot read private fields. So these methods are bound.
     this.close = this.close.bind(this);
     this.destroy = this.destroy.bind(this);
+  }
+
+  /** If the global dispatcher is an earlier registry dispatcher, skips it, because it may be closed soon. */
+  static #outer(global: Dispatcher): Dispatcher {
+    return #others in global ? global.#others : global;
   }
 
   /** The number of open connection pools. There is one for each instance that was used recently. */
@@ -113,24 +113,15 @@ export class RegistryDispatcher extends Agent {
     return this.#pools.size;
   }
 
-  // @ts-expect-error Undici's types declare a property, but `Agent` has a getter.
-  override get stats(): Agent['stats'] {
-    return this.#pools.stats;
+  override dispatch(request: Dispatcher.DispatchOptions, handler: Handler): boolean {
+    return this.#enter(request, handler);
   }
 
-  /** To save CPU time, a request to a service goes through `Agent` only to be refused. */
-  override dispatch(request: Dispatcher.DispatchOptions, handler: Handler): boolean {
-    if (this.closed || this.destroyed || ![request, handler].every(isObject))
-      return acceptLegacyHandlers(super.dispatch.bind(this))(request, handler);
-    try {
-      return this.#dispatch(request, handler);
-    } catch (error) {
-      if (handler.onRequestStart) handler.onResponseError?.(undefined as never, error as Error);
-      else if (typeof handler.onError === 'function') handler.onError(error as Error);
-      else throw error;
-      return false;
-    }
-  }
+  readonly #enter = markRetries(
+    acceptLegacyHandlers((request, handler) =>
+      super.dispatch({ origin: 'registry', request } as Envelope, handler),
+    ),
+  );
 
   /** Works like undici's `compose`. The result also works with the built-in `fetch` of every Node.js version. */
   override compose(
