@@ -73,7 +73,7 @@ export interface EventHandlersOptions {
 export interface Metrics {
   /** Whether metrics are sent to a server. If not, they are only kept in memory for {@link Metrics.dump}. */
   readonly isSent: boolean;
-  /** `times` has the same effect as that many calls. */
+  /** Adds `value` to a counter, and does so `times` times. Both default to 1. */
   count(name: string, value?: number, times?: number): void;
   sample(name: string, value: number): void;
   gauge(name: string, value: number): void;

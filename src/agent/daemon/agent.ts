@@ -247,7 +247,7 @@ async function openRpc(
   // `event$` emits all buffered events before it completes. The handlers therefore also receive this node's own
   // `member-leave` event.
   backend.event$.subscribe((event) => {
-    log.logger.info({ component: 'agent' }, `Received event: ${eventText(event)}`);
+    own.info({}, `Received event: ${eventText(event)}`);
     handlers.handle(event);
   });
   const ipc = componentLogger(log.logger, 'agent.ipc');

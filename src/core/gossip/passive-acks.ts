@@ -80,7 +80,7 @@ function predecessorsOf(ctx: Context): readonly Member[] {
   );
 }
 
-/** The events of one packet have the same senders, so one look at them serves the whole packet. */
+/** Returns the events that some member lacks. Successive events with the same senders are checked only once. */
 function missedOf(events: readonly SentEvent[], members: readonly Member[]): SentEvent[] {
   let seen: readonly Address[] | undefined;
   let isMissed = false;

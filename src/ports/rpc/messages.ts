@@ -16,7 +16,7 @@ export function encodeValue<T>(shape: Pick<ValueShape<T>, 'write'>, value: T): U
   return writer.finish();
 }
 
-/** Like {@link encodeValue}, but the result shares its memory with others. Copy it, if it has to wait for long. */
+/** Like {@link encodeValue}, but several results share one block of memory. Copy a result before you queue it. */
 export function encodePooled<T>(shape: Pick<ValueShape<T>, 'write'>, value: T): Uint8Array {
   writer.reset();
   shape.write(writer, value);

@@ -6,7 +6,7 @@
 import type { Clocks } from '../../core/options.ts';
 import type { Batch, CommandAnswer, PositionedMessage, ToHost } from './port-protocol.ts';
 
-/** The cells of one event: `time`, `name`, `coalesce`, `at`, and the end of its payload. One flat array clones fastest. */
+/** Each event fills five cells of a flat array: `time`, `name`, `coalesce`, `at`, and the end of its payload. */
 const cellsPerEvent = 5;
 type Cell = number | string | boolean;
 
