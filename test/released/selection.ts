@@ -8,6 +8,7 @@ import {
   readFileSync,
   readdirSync,
   renameSync,
+  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
@@ -57,11 +58,20 @@ export function checkOut(commit: string): string {
     for (const path of ['dist', 'build', 'node_modules', '.cache/peers.json']) {
       symlinkSync(relative(dirname(join(root, path)), join(present, path)), join(draft, path));
     }
-    renameSync(draft, root);
+    try {
+      renameSync(draft, root);
+    } catch (error) {
+      // Two runs start side by side, and the other one may be first.
+      rmSync(draft, { recursive: true });
+      if (!existsSync(root)) throw error;
+    }
   }
-  // Another run may be reading the file.
-  if (read(join(root, 'package.json')) !== manifest)
-    writeFileSync(join(root, 'package.json'), manifest);
+  const file = join(root, 'package.json');
+  if (read(file) !== manifest) {
+    // Another run may be reading the file.
+    writeFileSync(`${file}.${process.pid}`, manifest);
+    renameSync(`${file}.${process.pid}`, file);
+  }
   return root;
 }
 
