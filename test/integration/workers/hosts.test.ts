@@ -2,8 +2,10 @@
 
 import { cpSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import tls from 'node:tls';
 import { describe, expect, it } from 'vitest';
 import manifest from '../../../package.json' with { type: 'json' };
+import { certificates } from '../../support/certificates.ts';
 import { HostProject, repository } from '../support/host-project.ts';
 
 const inThread = (code: string): string => `
@@ -46,6 +48,62 @@ describe('a preload', () => {
     ];
     const NODE_OPTIONS = '--max-old-space-size=900 --require "./my agent.cjs" --use-openssl-ca';
     expect(project.node([...flags, 'app.mjs'], { NODE_OPTIONS })).toBe('alive from a file\n');
+  });
+
+  const ca = JSON.stringify(certificates.ca);
+  const patch = `const { createSecureContext: create } = tls; tls.createSecureContext = (options) => create({ ...options, ca: ${ca} });`;
+  const trusting = {
+    'a patch': patch,
+    ...('setDefaultCACertificates' in tls && {
+      'the defaults': `tls.setDefaultCACertificates([${ca}]);`,
+    }),
+  };
+
+  it.each(Object.entries(trusting))(
+    'gives its certificate to a check through %s, as in 0.5.0',
+    (_, code) => {
+      using project = new HostProject({
+        'trust.cjs': `const tls = require('node:tls'); ${code}`,
+        'app.mjs': `
+        import { once } from 'node:events';
+        import { createServer } from 'node:https';
+        import { createNode } from 'folkmoot';
+        import { createRegistry } from 'folkmoot/registry';
+        const server = createServer(${JSON.stringify(certificates.server)}, (_, response) => response.end());
+        await once(server.listen(0, '127.0.0.1'), 'listening');
+        const { port } = server.address();
+        const registry = await createRegistry(await createNode({ bind: '127.0.0.1:0', logger: false }));
+        await registry.register({ service: 'web', port, checks: [{ http: 'https://localhost:' + port }] });
+        await registry.waitFor('web', { healthy: 'passing', signal: AbortSignal.timeout(30_000) });
+        console.log('passing');
+        process.exit();`,
+      });
+      expect(project.node(['--import', './trust.cjs', 'app.mjs'])).toBe('passing\n');
+    },
+  );
+
+  const wrap = 'const { lookup } = dns; dns.lookup = (...args) => lookup(...args);';
+
+  it.each([
+    { does: 'replaces the resolver', code: wrap, runs: true },
+    { does: 'allows older TLS', code: "tls.DEFAULT_MIN_VERSION = 'TLSv1';", runs: true },
+    { does: 'only traces look-ups', code: `${wrap} dns.lookup.__original = lookup;`, runs: false },
+    { does: 'is kept out by the variable', code: wrap, chosen: 'false', runs: false },
+    {
+      does: 'defeats the comparison',
+      code: 'dns.lookup.toString = () => { throw 1; };',
+      runs: true,
+    },
+  ])('runs in the thread if it $does: $runs', ({ code, chosen = '', runs }) => {
+    const modules = "const tls = require('node:tls'), dns = require('node:dns/promises');";
+    using project = new HostProject({
+      ...files,
+      'own.cjs': modules + code + inThread("say('again');"),
+    });
+    const env = { PRELOADS_IN_FOLKMOOT_THREAD: chosen };
+    expect(project.node(['-r', './own.cjs', 'app.mjs'], env)).toBe(
+      `${runs ? 'again\n' : ''}alive from a file\n`,
+    );
   });
 
   it("leaves the thread its permissions, its TLS flags and Yarn's loader", () => {
