@@ -25,7 +25,7 @@ export function subcommandsTable(): string {
     [
       code('validate [path...]'),
       withoutStop(validateSummary),
-      'those of `agent`',
+      'those of `agent`, `-elsewhere`',
       'the agent would refuse the configuration',
     ],
   );

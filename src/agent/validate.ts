@@ -17,7 +17,6 @@ import { configError } from './config/config-error.ts';
 import type { Warn } from './config/config-error.ts';
 import { inKeys } from './config/in-keys.ts';
 import { systemNetwork, unlessLacking } from './config/resolve-addresses.ts';
-import type { HostNetwork } from './config/resolve-addresses.ts';
 import type { ResolvedAgent } from './config/resolve-config.ts';
 import type { StatePlace } from './config/resolve-registry.ts';
 import { AgentConsole } from './daemon/agent-console.ts';
@@ -41,10 +40,12 @@ export async function validate(
   };
   // People validate on other machines, such as a build server. So what this machine lacks is only a warning.
   const onLack: Warn = (text) => warn(`The agent would not start on this machine: ${text}`);
-  const network = { ...systemNetwork, onLack };
   try {
+    const flags = parseAgentFlags(args, { isValidating: true });
+    // Scripts for 0.5.0 rely on exit code 1 for a mistyped name.
+    const network = { ...systemNetwork, onLack, ...(flags.isElsewhere && { onUnknown: onLack }) };
     const machine = { environment: host.environment, hostName: hostname(), network };
-    const loader = new ConfigLoader(parseAgentFlags(args, { takesPaths: true }), machine);
+    const loader = new ConfigLoader(flags, machine);
     const resolved = await loader.load();
     for (const text of [...resolved.warnings, ...resolved.join.refused]) warn(text);
     refuseFaults(resolved);
@@ -54,7 +55,7 @@ export async function validate(
     const advertise = node.advertise ?? '127.0.0.1';
     const { runtime } = startOptions(resolved, { tags, advertise, logger: false });
     await checkState(resolved.registry?.state, runtime.snapshot?.path, warn);
-    await checkMachine(resolved, runtime.bind, network);
+    await checkMachine(resolved, runtime.bind, onLack);
     const counts = `${loader.fileCount} file(s), ${resolved.registry?.services.length ?? 0} service(s), ${warnings} warning(s)`;
     host.out(`The configuration is valid: ${counts}.\n`);
     return 0;
@@ -68,7 +69,7 @@ export async function validate(
 async function checkMachine(
   { node, discovery, log, registry }: ResolvedAgent,
   bind: Address,
-  network: HostNetwork,
+  onLack: Warn,
 ): Promise<void> {
   for (const step of [
     () => node.advertise === undefined && isWildcard(bind.ip) && privateAddress(bind),
@@ -76,7 +77,7 @@ async function checkMachine(
     () => log.syslogFacility !== undefined && syslogSocket(),
     () => registry?.state && checkDataFolder(registry.state),
   ]) {
-    await unlessLacking<unknown>(network, step);
+    await unlessLacking<unknown>(onLack, step);
   }
 }
 

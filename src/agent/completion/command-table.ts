@@ -33,7 +33,11 @@ export function completedSubcommands(commands: readonly Command[]): readonly Com
     return {
       name,
       summary: command.description().split('\n', 1)[0] ?? '',
-      flags: [...flags, { name: 'help', summary: 'show flags and examples', value: 'none' }],
+      flags: [
+        ...flags,
+        ...(name === 'validate' ? [elsewhere] : []),
+        { name: 'help', summary: 'show flags and examples', value: 'none' },
+      ],
       positionals: name === 'completion' ? shells : [],
     };
   });
@@ -72,3 +76,9 @@ function agentFlags(): CompletedFlag[] {
     { name: 'config-dir', summary: 'a directory of JSON files to read', value: 'file' },
   ];
 }
+
+const elsewhere = {
+  name: 'elsewhere',
+  summary: 'check for another machine',
+  value: 'none',
+} as const;

@@ -23,17 +23,23 @@ export interface AgentFlags {
   readonly help: boolean;
   /** The arguments that were ignored. Parsing stops at the first argument that is not a flag. */
   readonly ignored: readonly string[];
+  /** `validate -elsewhere`: the configuration is for another machine. */
+  readonly isElsewhere?: true;
 }
 
 /**
- * Parses the flags up to the first argument that is not a flag, as Serf does. With `takesPaths`, such an argument names
+ * Parses the flags up to the first argument that is not a flag, as Serf does. With `isValidating`, such an argument names
  * a configuration file or folder instead. Throws `ERR_OPTION`.
  */
-export function parseAgentFlags(args: readonly string[], { takesPaths = false } = {}): AgentFlags {
+export function parseAgentFlags(
+  args: readonly string[],
+  { isValidating = false } = {},
+): AgentFlags {
   const files: string[] = [];
   const flags: ConfigSource[] = [];
+  let isElsewhere = false;
   for (const { at, text, flag, value } of readFlags(args, needsValue)) {
-    if (flag === undefined && !takesPaths) {
+    if (flag === undefined && !isValidating) {
       // The first of them is logged. It is often the second word of a seed without quotes, such as `token=…`.
       return { files, flags, help: false, ignored: [shownAddress(text), ...args.slice(at + 1)] };
     }
@@ -48,13 +54,15 @@ export function parseAgentFlags(args: readonly string[], { takesPaths = false } 
     }
     const name = flagNames.get(flag);
     if (fileFlags.has(flag)) files.push(pathOf(value ?? '', where));
+    else if (isValidating && flag === 'elsewhere')
+      isElsewhere = parseScalar('bool', value ?? 'true', where) === true;
     else if (name === undefined) throw configError(where, unknownFlag(flag));
     else {
       const parsed = parseFlag(name, value ?? 'true', where);
       if (parsed !== undefined) flags.push({ where, config: { [name]: parsed } });
     }
   }
-  return { files, flags, help: false, ignored: [] };
+  return { files, flags, help: false, ignored: [], ...(isElsewhere && { isElsewhere }) };
 }
 
 function needsValue(flag: string): boolean {

@@ -27,6 +27,8 @@ export interface HostNetwork {
   readonly interfaces: () => Interfaces;
   /** Set if the configuration may be meant for another machine. It takes what this machine lacks, in place of an error. */
   readonly onLack?: Warn;
+  /** Like `onLack`, but for an unknown host name or `interface`. */
+  readonly onUnknown?: Warn;
 }
 
 export const systemNetwork: HostNetwork = {
@@ -57,7 +59,9 @@ export async function resolveAddresses(
   };
   const port = merged.config.consulDatacenter === undefined ? gossipPort : consulGossipPort;
   const bound = (await resolve('bind', anyIp, port)) ?? { ip: anyIp, port };
-  const onInterface = await unlessLacking(network, () => bindToInterface(bound, merged, network));
+  const onInterface = await unlessLacking(network.onUnknown, () =>
+    bindToInterface(bound, merged, network),
+  );
   return {
     bind: onInterface ?? bound,
     // If `advertise` has no port, use the default gossip port, as Serf does. The port of `bind` is not used.
@@ -146,7 +150,7 @@ async function addressOf({
     throw configError(where, `${reason} ${remedy}`);
   }
   if (literal !== undefined) return { ip: literal, port };
-  const ips = await unlessLacking(network, () => lookedUp(host, where, network));
+  const ips = await unlessLacking(network.onUnknown, () => lookedUp(host, where, network));
   if (ips === undefined) return standIn;
   // Prefer an address of this machine. `advertise` is exempt, because it can be an external (NAT) address.
   const own = name === 'advertise' ? undefined : ownAddress(ips, interfacesOf(network, where));
@@ -155,7 +159,7 @@ async function addressOf({
 
 /** Runs a step that depends on this machine. With `onLack`, a failure is reported and gives `undefined`. */
 export async function unlessLacking<T>(
-  { onLack }: HostNetwork,
+  onLack: Warn | undefined,
   step: () => T | Promise<T>,
 ): Promise<T | undefined> {
   try {

@@ -75,12 +75,25 @@ describe('validate', () => {
   it.each<[object, string]>([
     [{ bind: '192.0.2.7' }, 'a.json: bind: no network interface has the address 192.0.2.7'],
     [{ dns_addr: '192.0.2.7' }, 'a.json: dns_addr: no network interface has'],
-    [{ interface: 'absent0' }, "a.json: interface: there is no network interface 'absent0'"],
     [{ discover: 'x', mdns: { interface: 'absent0' } }, "There is no network interface 'absent0'"],
   ])('only warns of %j, which may suit another machine', async (file, text) => {
     const err = expect.stringContaining(`would not start on this machine: ${text}`);
     expect(await validate({ 'a.json': file })).toMatchObject({ exitCode: 0, err });
     expect(await validate({ 'b.json': { log_level: 'loud' } })).toMatchObject({ exitCode: 1 });
+  });
+
+  it.each<[object, string]>([
+    [{ interface: 'absent0' }, "a.json: interface: there is no network interface 'absent0'"],
+    // The resolver refuses an empty label without asking a server.
+    [{ bind: 'no..host' }, "a.json: bind: the host 'no..host' is unknown"],
+  ])('refuses %j as 0.5.0 did, and only warns with -elsewhere', async (file, text) => {
+    const refusal = { exitCode: 1, err: expect.stringContaining(text) };
+    expect(await validate({ 'a.json': file })).toMatchObject(refusal);
+    expect(await validate({}, '-elsewhere=false', folder)).toMatchObject(refusal);
+    const err = expect.stringContaining(`would not start on this machine: ${text}`);
+    expect(await validate({}, '-elsewhere', folder)).toMatchObject({ exitCode: 0, err });
+    const other = { 'b.json': { log_level: 'loud' } };
+    expect(await validate(other, '-elsewhere', folder)).toMatchObject({ exitCode: 1 });
   });
 
   it('only warns of a subnet in which this machine has no address', async () => {
