@@ -35,7 +35,7 @@ export const rules: Readonly<Record<string, Rule>> = {
 function folkmoot(given: ClientOptions): Rule {
   return (now, random) => {
     const [registry, options] = [new FakeRegistry().asRegistry(), resolveClientOptions(given)];
-    const silences = new SilenceWatch(registry, options.silenceMs, now);
+    const silences = new SilenceWatch(registry, options, now);
     const context = { registry, options, silences, now, random, records: new InstanceRecords() };
     const balancer = new Balancer({ service: 'web', tag: undefined }, context);
     let known: Instances | undefined;

@@ -1,7 +1,14 @@
 /** The options that the service clients have in common, and their defaults. */
 
 import { optionError } from '../model/option-error.ts';
-import { duration, feature, integer, optional, readOptions } from '../model/option-table.ts';
+import {
+  boolean,
+  duration,
+  feature,
+  integer,
+  optional,
+  readOptions,
+} from '../model/option-table.ts';
 import type { OptionTable, OptionValues } from '../model/option-table.ts';
 import { parseChoice } from '../model/parse-option.ts';
 import type { Registry, ResolveOptions } from '../registry/api.ts';
@@ -64,6 +71,8 @@ export interface ClientOptions extends Pick<
    * 1,000.
    */
   readonly silenceMs?: number;
+  /** Behind a proxy, a failed node's machine counts as vanished if it sends no ICMP reply for 10 s. Default `false`. */
+  readonly trustIcmp?: boolean;
   /**
    * Avoids an instance for some time if it returns errors or is much slower than the others. `true` uses the default
    * settings. Default `false`.
@@ -87,6 +96,7 @@ export interface ClientOptions extends Pick<
 const rankingOptions = {
   suffix: { initial: defaultSuffix, parse: parseSuffix },
   silenceMs: duration(1_000, { min: 1 }),
+  trustIcmp: boolean(false),
   outlierDetection: { parse: parseOutlierDetection },
   slowStart: { parse: feature(slowStartOptions) },
   preferZone: { parse: optional(parseZonePreference) },

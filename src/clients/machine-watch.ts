@@ -23,7 +23,7 @@ const unaskedTicksMax = 2 * ticksPerCheck;
 /** Maximum number of open probes for one machine. The oldest one is closed first. */
 const probesMax = 8;
 
-/** How long hang-ups without proof keep a machine from being gone. Linux refuses only one datagram a second. */
+/** How long to wait for proof while a proxy hangs up. Linux refuses only one datagram a second. */
 const hangUpsMsMax = 10_000;
 
 /** `unknown` means that the first probes are still under way. */
@@ -45,13 +45,15 @@ interface Machine {
 export class MachineWatch {
   readonly #registry: GossipAddresses;
   readonly #tickMs: number;
+  readonly #trustIcmp: boolean;
   readonly #machines = new Map<string, Machine>();
   #timer: NodeJS.Timeout | undefined;
 
   /** A machine that answers nothing is `gone` within `checkMs` of the first question about it. */
-  constructor(registry: GossipAddresses, checkMs: number) {
+  constructor(registry: GossipAddresses, checkMs: number, trustIcmp: boolean) {
     this.#registry = registry;
     this.#tickMs = Math.max(tickMsMin, checkMs / ticksPerCheck);
+    this.#trustIcmp = trustIcmp;
   }
 
   /** Probes the machine of the instance's node, for as long as the calls go on. Without an address, it is `gone`. */
@@ -61,8 +63,10 @@ export class MachineWatch {
     if (machine === undefined) return 'gone';
     machine.ticksSinceAsked = 0;
     const { unanswered, hungUpAt } = machine;
-    if (unanswered - hungUpAt >= unansweredMax || hungUpAt * this.#tickMs >= hangUpsMsMax)
-      return 'gone';
+    const isUnproven = hungUpAt * this.#tickMs >= hangUpsMsMax;
+    if (unanswered - hungUpAt >= unansweredMax || (isUnproven && this.#trustIcmp)) return 'gone';
+    // A firewall may have dropped the proof. In doubt, no connection is cut.
+    machine.hasAnswered ||= isUnproven;
     return machine.hasAnswered ? 'up' : 'unknown';
   }
 

@@ -39,7 +39,7 @@ export class Router {
       ...options.order,
     });
     for (const warning of options.warnings) warnOnce(registry, warning);
-    this.silences = new SilenceWatch(registry, options.silenceMs, now);
+    this.silences = new SilenceWatch(registry, options, now);
     const records = new InstanceRecords();
     this.ejections = new Ejections(records, options.ejectMs, now);
     this.gate = new PollGate(now);

@@ -4,7 +4,7 @@ import { FolkmootError } from '../model/error.ts';
 import type { ServiceInstance } from '../registry/api.ts';
 import type { GossipAddresses } from '../registry/gossip-addresses.ts';
 import { addressOf } from './address-of.ts';
-import type { ServiceReader } from './client-options.ts';
+import type { RankingOptions, ServiceReader } from './client-options.ts';
 import type { InFlight } from './in-flight.ts';
 import { MachineWatch } from './machine-watch.ts';
 import { PingWatch } from './ping-watch.ts';
@@ -13,6 +13,7 @@ import { Roster } from './roster.ts';
 /** Maximum time between two scans. A scan finds the requests in flight whose target node has failed. */
 const checkMsMax = 1_000;
 
+type Settings = Pick<RankingOptions, 'silenceMs' | 'trustIcmp'>;
 type ByNode = ReadonlyMap<string, readonly ServiceInstance[]>;
 
 /**
@@ -30,11 +31,12 @@ export class SilenceWatch {
   readonly #pings: PingWatch | undefined;
   #timers: NodeJS.Timeout[] = [];
 
-  constructor(registry: ServiceReader & GossipAddresses, silenceMs: number, now: () => number) {
+  constructor(registry: ServiceReader & GossipAddresses, options: Settings, now: () => number) {
+    const { silenceMs, trustIcmp } = options;
     this.#registry = registry;
     this.#silenceMs = silenceMs;
     this.#now = now;
-    this.#machines = new MachineWatch(registry, Math.min(silenceMs, checkMsMax));
+    this.#machines = new MachineWatch(registry, Math.min(silenceMs, checkMsMax), trustIcmp);
     this.#pings =
       registry.reachability && new PingWatch(registry.reachability, this.#requests, this.#machines);
   }

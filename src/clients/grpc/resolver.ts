@@ -43,7 +43,7 @@ const readyMsMax = 3_000;
 /** The options of `registerResolver` and `folkmootResolver`. */
 export interface ResolverOptions extends Pick<
   ClientOptions,
-  'silenceMs' | 'outlierDetection' | 'slowStart' | 'preferZone'
+  'silenceMs' | 'trustIcmp' | 'outlierDetection' | 'slowStart' | 'preferZone'
 > {
   /** The scheme of target names, as in `folkmoot:///log`. Default `folkmoot`. Give each cluster its own scheme. */
   readonly scheme?: string;
@@ -81,6 +81,7 @@ const resolverOptions = [
   'strategy',
   'loadBalancer',
   'silenceMs',
+  'trustIcmp',
   'outlierDetection',
   'slowStart',
   'preferZone',
@@ -127,7 +128,7 @@ export function folkmootResolver(
   }
   const strategy = strategyOf(options);
   const now = (): number => performance.now();
-  const silences = new SilenceWatch(registry, shared.silenceMs, now);
+  const silences = new SilenceWatch(registry, shared, now);
   registerBalancer();
   return class extends ServiceResolver {
     static getDefaultAuthority({ path }: Target): string {

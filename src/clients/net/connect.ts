@@ -31,6 +31,7 @@ const sharedOptions = [
   'near',
   'silenceMs',
   'strategy',
+  'trustIcmp',
   'waitMs',
   'zone',
 ] as const;

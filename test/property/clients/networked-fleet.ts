@@ -20,7 +20,10 @@ export interface Scene {
   readonly library: Setting['library'];
 }
 
-export async function startFleet({ seed, network, library }: Scene, silenceMs = 1_000) {
+export async function startFleet(
+  { seed, network, library }: Scene,
+  settings: { silenceMs?: number; trustIcmp?: boolean } = {},
+) {
   const seen = { requests: [] as string[], accusations: [] as string[], events: 0 };
   const nodes = ['caller', 'a', 'b', 'c', 'd'];
   // A push/pull would repair lost events, and so hide their loss.
@@ -40,7 +43,7 @@ export async function startFleet({ seed, network, library }: Scene, silenceMs = 
       setTimeout(() => response.end(node.name), isOwner ? Number(headers['x-ms']) : 0);
     }).listen(80);
     if (node.name !== 'caller') await registry.serve('cart', server);
-    const client = { rendezvousKey: { header: 'x-key' }, silenceMs };
+    const client = { rendezvousKey: { header: 'x-key' }, ...settings };
     return {
       registry,
       dispatcher: registryDispatcher(registry, client),
@@ -59,7 +62,8 @@ export async function startFleet({ seed, network, library }: Scene, silenceMs = 
       return request(url, { dispatcher, method, headers })
         .then(({ body }) => body.text())
         .catch(codeOf);
-    const agent = agents.get(key) ?? new RegistryAgent(registry, { rendezvousKey: key, silenceMs });
+    const agent =
+      agents.get(key) ?? new RegistryAgent(registry, { rendezvousKey: key, ...settings });
     agents.set(key, agent);
     return new Promise<string>((resolve, reject) => {
       httpRequest(url, { agent, method, headers }, (response) => resolve(text(response)))

@@ -80,7 +80,8 @@ it('keys stay with their owners after a short rejection', () =>
 
 it('when a machine vanishes, a read moves, new writes avoid it, and a running write ends', () =>
   onAnyNetwork(async (scene) => {
-    const { cluster, seen, send, ownerOf } = await startFleet(scene);
+    const trustIcmp = scene.network.isProxied;
+    const { cluster, seen, send, ownerOf } = await startFleet(scene, { trustIcmp });
     const owner = ownerOf('key');
     const calls = await cluster.call('caller', () => ({
       read: send('GET', 'key', 500),
@@ -97,7 +98,10 @@ it('when a machine vanishes, a read moves, new writes avoid it, and a running wr
 
 it('when only the node dies, its server finishes the running requests', () =>
   onAnyNetwork(async (scene) => {
-    const { cluster, seen, send, ownerOf } = await startFleet(scene, 250);
+    const { cluster, seen, send, ownerOf } = await startFleet(scene, {
+      silenceMs: 250,
+      trustIcmp: true,
+    });
     const owner = ownerOf('key');
     const calls = await cluster.call('caller', () => [
       send('GET', 'key', 40_000),
@@ -109,6 +113,32 @@ it('when only the node dies, its server finishes the running requests', () =>
     expect(seen.accusations).toContain(`caller: ${owner} failed`);
     expect(seen.requests).toHaveLength(2);
   }));
+
+it.each(libraries)(
+  'by default, a write of %s outlives its node behind a proxy without ICMP',
+  async (library) => {
+    const network = { ...lan, isProxied: true };
+    const { cluster, send, ownerOf } = await startFleet({ seed: 1, network, library });
+    const owner = ownerOf('key');
+    const { write } = await cluster.call('caller', () => ({ write: send('POST', 'key', 40_000) }));
+    await cluster.run(1_000);
+    cluster.faults.partition(['caller'], [owner], { protocol: 'udp' });
+    await cluster.call(owner, (_, node) => node.shutdown());
+    expect(await cluster.until(write)).toBe(owner);
+  },
+);
+
+it.each(libraries)(
+  'by default, a read of %s leaves a vanished machine behind a proxy',
+  async (library) => {
+    const network = { ...lan, isProxied: true };
+    const { cluster, seen, send, ownerOf } = await startFleet({ seed: 1, network, library });
+    const { read } = await cluster.call('caller', () => ({ read: send('GET', 'key', 500) }));
+    await cluster.until(() => seen.requests.length === 1);
+    cluster.crash(ownerOf('key'), { host: true });
+    expect(cluster.names).toContain(await cluster.until(read, { withinMs: 800 }));
+  },
+);
 
 it('a graceful stop loses no write, and is not taken for a failure', () =>
   onAnyNetwork(async (scene) => {

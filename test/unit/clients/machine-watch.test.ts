@@ -32,25 +32,29 @@ it.each([
     serve: replying('HTTP/1.1 400 Bad Request\r\n\r\n'),
     state: 'gone',
   },
+  { who: 'a proxy, and ICMP may be blocked', serve: replying(''), trustIcmp: false, state: 'up' },
   { who: 'an agent with a key', serve: replying('\u000A'), state: 'up' },
-])('the machine is $state if it is $who', async ({ serve, refusesUdp = false, state }) => {
-  const port = await freePort(ip);
-  const server = createServer((socket) =>
-    serve(socket.on('error', () => {}).on('close', () => server.emit('served'))),
-  );
-  const udp = createSocket('udp4');
-  await once(server.listen(port, ip), 'listening');
-  if (!refusesUdp) await once(udp.bind(port, ip), 'listening');
-  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
-  const watch = new MachineWatch({ gossipAddressOf: () => ({ ip, port }) }, 1_000);
-  onTestFinished(() => {
-    for (const one of [watch, server, udp]) one.close();
-    vi.useRealTimers();
-  });
-  const instance = instanceAt({ port: 1 });
-  while (watch.stateOf(instance) === 'unknown') {
-    await once(server, 'served');
-    vi.advanceTimersToNextTimer();
-  }
-  expect(watch.stateOf(instance)).toBe(state);
-});
+])(
+  'the machine is $state if it is $who',
+  async ({ serve, refusesUdp = false, trustIcmp = true, state }) => {
+    const port = await freePort(ip);
+    const server = createServer((socket) =>
+      serve(socket.on('error', () => {}).on('close', () => server.emit('served'))),
+    );
+    const udp = createSocket('udp4');
+    await once(server.listen(port, ip), 'listening');
+    if (!refusesUdp) await once(udp.bind(port, ip), 'listening');
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    const watch = new MachineWatch({ gossipAddressOf: () => ({ ip, port }) }, 1_000, trustIcmp);
+    onTestFinished(() => {
+      for (const one of [watch, server, udp]) one.close();
+      vi.useRealTimers();
+    });
+    const instance = instanceAt({ port: 1 });
+    while (watch.stateOf(instance) === 'unknown') {
+      await once(server, 'served');
+      vi.advanceTimersToNextTimer();
+    }
+    expect(watch.stateOf(instance)).toBe(state);
+  },
+);

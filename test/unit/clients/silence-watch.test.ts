@@ -39,7 +39,9 @@ describe('a request under way', () => {
   beforeEach(() => {
     vi.useFakeTimers();
     registry.set([instance]);
-    watch = new SilenceWatch(registry.asRegistry(), 1_000, () => Date.now());
+    watch = new SilenceWatch(registry.asRegistry(), { silenceMs: 1_000, trustIcmp: false }, () =>
+      Date.now(),
+    );
     asked = new Asked(instance);
     watch.add(asked);
   });
@@ -115,7 +117,9 @@ describe('the node of a silent instance', () => {
         return isGone;
       },
     };
-    watch = new SilenceWatch(registry.asRegistry(), 1_000, () => Date.now());
+    watch = new SilenceWatch(registry.asRegistry(), { silenceMs: 1_000, trustIcmp: false }, () =>
+      Date.now(),
+    );
   });
 
   afterEach(() => {
@@ -223,7 +227,11 @@ it('does not move a request while the machine of a silent node refuses the gossi
   const address = { ip: '127.0.0.1', port: await freePort('127.0.0.1') };
   const registry = { ...fake.asRegistry(), gossipAddressOf: () => address };
   const reachability = { quietMs: 10, isSilent };
-  const watch = new SilenceWatch({ ...registry, reachability }, 1_000, () => Date.now());
+  const watch = new SilenceWatch(
+    { ...registry, reachability },
+    { silenceMs: 1_000, trustIcmp: false },
+    () => Date.now(),
+  );
   const asked = new Asked(instance);
   watch.add(asked);
   await waitFor(() => pings >= 5);
@@ -240,7 +248,9 @@ it('does not end a request while the client has no descriptor for a probe', asyn
   const fake = new FakeRegistry();
   fake.set([failed]);
   const registry = { ...fake.asRegistry(), gossipAddressOf: () => ({ ip: '127.0.0.1', port: 1 }) };
-  const watch = new SilenceWatch(registry, 1_000, () => Date.now());
+  const watch = new SilenceWatch(registry, { silenceMs: 1_000, trustIcmp: false }, () =>
+    Date.now(),
+  );
   onTestFinished(() => {
     watch.close();
     dial.mockRestore();
