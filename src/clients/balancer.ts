@@ -129,9 +129,10 @@ export class Balancer {
     // Two rounds' worth of turns hold at least one whole round.
     for (let turn = 0; turn < 2 * pool.members.length; turn += 1) {
       const due = pool.next();
-      let chosen = this.#isFine(due) ? due : undefined;
+      const isFine = this.#isFine(due);
+      let chosen = isFine ? due : undefined;
       if (chosen && loads) chosen = loads.choose(due, pool.members, this.#isFine, this.#now);
-      if (chosen !== due) (passed ??= []).push(due);
+      if (chosen !== due && (!isFine || this.#isSlow(due))) (passed ??= []).push(due);
       if (chosen === undefined) continue;
       if (passed !== undefined) this.#report(passed, ranks.fine, false);
       return chosen.instance;

@@ -7,31 +7,28 @@ const bucketsMax = 16 * bucketsPerDoubling;
 
 export class Latencies {
   readonly #buckets = new Uint32Array(bucketsMax);
-  #count = 0;
 
   get count(): number {
-    return this.#count;
+    return this.#buckets.reduce((sum, count) => sum + count, 0);
   }
 
   add(ms: number): void {
     const bucket = Math.floor(Math.log2(1 + Math.max(0, ms)) * bucketsPerDoubling);
     const at = Math.min(bucket, bucketsMax - 1);
     this.#buckets[at] = (this.#buckets[at] ?? 0) + 1;
-    this.#count += 1;
   }
 
   /** The median in milliseconds; 0 if nothing was counted. */
   get median(): number {
-    let below = 0;
+    let left = this.count / 2;
     for (const [at, count] of this.#buckets.entries()) {
-      below += count;
-      if (count > 0 && below * 2 >= this.#count) return 2 ** ((at + 0.5) / bucketsPerDoubling) - 1;
+      left -= count;
+      if (count > 0 && left <= 0) return 2 ** ((at + 0.5) / bucketsPerDoubling) - 1;
     }
     return 0;
   }
 
   clear(): void {
     this.#buckets.fill(0);
-    this.#count = 0;
   }
 }

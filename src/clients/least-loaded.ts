@@ -99,9 +99,10 @@ export class LeastLoaded {
     // Nothing costs less than an idle instance. This saves most comparisons in a large fleet.
     if (bestCost === 1 && due.load.lead <= 0) return reserve(due);
     let isLighterCheaper = false;
-    const first = randomInteger(this.#random, pool.length);
-    for (let step = 0; step < Math.min(pool.length, comparedMax); step += 1) {
-      const other = pool[(first + step) % pool.length] as InstanceRecord;
+    let at = randomInteger(this.#random, pool.length);
+    for (let left = Math.min(pool.length, comparedMax); left > 0; left -= 1) {
+      const other = pool[at] as InstanceRecord;
+      at = at + 1 === pool.length ? 0 : at + 1;
       const { load } = other;
       const cost = load.last === 'success' ? this.#costOf(other, due.weight, now) : Infinity;
       // At equal cost, turns go back to those who passed them on, which keeps the shares equal.
@@ -112,11 +113,14 @@ export class LeastLoaded {
       if (!isBetter || (needsRoom && !load.hasRoom(now)) || !isFine(other)) continue;
       // A canary gets no more than its weight.
       if (other.weight < due.weight && load.lead >= 0) isLighterCheaper = true;
-      else [best, bestCost] = [other, cost];
+      else {
+        best = other;
+        bestCost = cost;
+      }
     }
     if (best === due) return isLighterCheaper && this.isSlow(due, now) ? undefined : reserve(due);
     // An instance that is slow or hangs is owed nothing. Otherwise it would be flooded when it recovers.
-    if (!this.isSlow(due, now) && (due.load.open[1]?.at ?? now) >= now - this.#longMs) {
+    if (!this.isSlow(due, now) && !due.load.hasOpen(2, now - this.#longMs)) {
       due.load.lead = Math.max(due.load.lead - 1, -leadMax);
       best.load.lead = Math.min(best.load.lead + 1, leadMax);
     }
@@ -135,7 +139,8 @@ export class LeastLoaded {
   /** Whether the instance answers much later than usual, or has left three requests in a row unanswered for long. */
   isSlow(record: InstanceRecord, now: number): boolean {
     const { load } = record;
-    const isHanging = (this.#openOf(load, now)[2]?.at ?? now) < now - this.#longMs;
+    const longAgo = now - this.#longMs;
+    const isHanging = load.countOpen(longAgo) > 0 && load.hasOpen(3, longAgo);
     const isLate = isHanging || this.#penaltyOf(load) > slowPenalty;
     return isLate && this.#isRecent(record, load.lastSent, now);
   }
@@ -159,12 +164,8 @@ export class LeastLoaded {
     };
   }
 
-  #end(
-    { load, service }: InstanceRecord,
-    sent: Moment,
-    result: TrialResult,
-    isProbe: boolean,
-  ): void {
+  #end(record: InstanceRecord, sent: Moment, result: TrialResult, isProbe: boolean): void {
+    const { load, service } = record;
     const now = this.#now();
     const latency = logOf(now - sent.at);
     const position = load.open.indexOf(sent);
@@ -196,18 +197,10 @@ export class LeastLoaded {
 
   /** The cost of a turn that belongs to an instance of this `weight`. */
   #costOf(record: InstanceRecord, weight: number, now: number): number {
-    const requests = this.#openOf(record.load, now);
-    // One long request may be a long poll. Only a further request can show that.
-    const isLong = requests.length > 0 && (requests[0] as Moment).at < now - this.#longMs;
-    const open = requests.length - Number(isLong) + reservedOf(record);
-    return ((open * weight) / record.weight + 1) * this.#penaltyOf(record.load);
-  }
-
-  /** A long request is no load once the instance has begun to answer it, or a later one. It is a stream or a long poll. */
-  #openOf({ open, answeredUpTo }: Load, now: number): readonly Moment[] {
-    const until = Math.min(answeredUpTo, now - this.#longMs);
-    while (open.length > 0 && (open[0] as Moment).at <= until) open.shift();
-    return open;
+    const { load } = record;
+    const open = load.countOpen(now - this.#longMs) + reservedOf(record);
+    const share = weight === record.weight ? open : (open * weight) / record.weight;
+    return (share + 1) * this.#penaltyOf(load);
   }
 
   #penaltyOf({ hasLatency, latency, samples }: Load): number {

@@ -79,6 +79,22 @@ export class Load {
     return this.#waitMs >= Math.max(backlogFactor * this.#calmMs, backlogMsMin);
   }
 
+  /** Whether `count` open requests were sent before that time. */
+  hasOpen(count: number, before: number): boolean {
+    return this.open.length >= count && (this.open[count - 1] as Moment).at < before;
+  }
+
+  /** A long request is no load once the instance has begun to answer it, or a later one. It is a stream or a long poll. */
+  countOpen(longAgo: number): number {
+    const { open } = this;
+    while (this.hasOpen(1, longAgo)) {
+      // One long request may be a long poll. Only a further request can show that.
+      if (this.mayHang) return open.length - 1;
+      open.shift();
+    }
+    return open.length;
+  }
+
   /** Whether the instance's queue is well below the length at which it has dropped requests. */
   hasRoom(now: number): boolean {
     return (

@@ -145,16 +145,13 @@ export class OutlierDetector {
   }
 
   #eject(host: OutlierStats): void {
-    if (this.#isOut(host) || this.#countEjected() >= this.#ejectedMax) return;
+    const ejected = this.#hosts.filter((one) => this.#isOut(one));
+    if (this.#isOut(host) || ejected.length >= this.#ejectedMax) return;
     const { baseEjectionTimeMs, maxEjectionTimeMs } = this.#options;
     host.ejections += 1;
     host.failuresInARow = 0;
     const time = Math.min(baseEjectionTimeMs * host.ejections, maxEjectionTimeMs);
     host.ejectedUntil = this.#now() + time;
-  }
-
-  #countEjected(): number {
-    return this.#hosts.filter((host) => this.#isOut(host)).length;
   }
 }
 

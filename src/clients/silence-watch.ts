@@ -43,7 +43,7 @@ export class SilenceWatch {
 
   /** Whether the instance's node is being pinged and does not answer. A late ack alone takes no key from its owner. */
   isAvoided({ node }: ServiceInstance, isKeyed = false): boolean {
-    const reason = this.#pings?.avoided.get(node);
+    const reason = this.#pings?.avoided.size ? this.#pings.avoided.get(node) : undefined;
     return isKeyed ? reason === 'silent' : reason !== undefined;
   }
 

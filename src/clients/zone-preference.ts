@@ -57,7 +57,8 @@ export function countInZone(
 export class ZonePreference {
   /** Whether the current request prefers the instances in the zone. Otherwise it prefers those outside. */
   isStaying = true;
-  readonly #options: ResolvedZonePreference;
+  readonly zone: string;
+  readonly #factor: number;
   readonly #countAll: (zone: string) => number;
   /** The candidates in the preferred zone. */
   #records: readonly InstanceRecord[] = [];
@@ -66,28 +67,24 @@ export class ZonePreference {
 
   /** `countAll` returns the number of instances in a zone, healthy or not. */
   constructor(options: ResolvedZonePreference, countAll: (zone: string) => number) {
-    this.#options = options;
+    this.zone = options.zone;
+    this.#factor = options.overprovisioningFactor;
     this.#countAll = countAll;
   }
 
-  get zone(): string {
-    return this.#options.zone;
-  }
-
   set(records: readonly InstanceRecord[]): void {
-    this.#records = records.filter(({ instance }) => instance.zone === this.#options.zone);
+    this.#records = records.filter(({ instance }) => instance.zone === this.zone);
     this.#countedAt = -Infinity;
   }
 
   /** Decides by the zone's health whether the next request stays in it. `drawn` is a number from 0 to 1. */
   draw(now: number, drawn: number, isWell: (record: InstanceRecord) => boolean): void {
-    const { zone, overprovisioningFactor } = this.#options;
     if (now - this.#countedAt >= countedMs) {
       this.#countedAt = now;
-      this.#all = Math.max(this.#records.length, this.#countAll(zone));
+      this.#all = Math.max(this.#records.length, this.#countAll(this.zone));
     }
     const well = this.#records.filter(isWell).length;
-    const share = well === 0 ? 0 : ((well / this.#all) * overprovisioningFactor) / 100;
+    const share = well === 0 ? 0 : ((well / this.#all) * this.#factor) / 100;
     this.isStaying = drawn < share;
   }
 }

@@ -62,6 +62,7 @@ export class Failover implements AttemptOwner, OpenRequest {
   readonly #origin: ServiceOrigin;
   readonly #chooser: Chooser;
   readonly #options: Options;
+  readonly #isSafe: boolean;
   readonly #send: Send;
   /** The key for rendezvous hashing. */
   readonly #key: string | undefined;
@@ -75,7 +76,7 @@ export class Failover implements AttemptOwner, OpenRequest {
   readonly #isRetry: boolean;
   readonly #failures: FailedAttempt[] = [];
   /** The attempts of this request. Attempts run concurrently only while a hedged request waits for its response. */
-  readonly #attempts: Attempt[] = [];
+  #attempts: readonly Attempt[] = [];
   #stopHedging: (() => void) | undefined;
   #deadlineTimer: NodeJS.Timeout | undefined;
   /** Cancels the wait for an instance. Set only if the request had to wait. */
@@ -104,10 +105,8 @@ export class Failover implements AttemptOwner, OpenRequest {
     this.#options = options;
     this.#send = send;
     const { retryNonIdempotent, replayBytesMax } = client.options;
-    this.body = replayable(
-      options.body,
-      retryNonIdempotent || isSafe(this.#options) ? replayBytesMax : 0,
-    );
+    this.#isSafe = isSafe(options);
+    this.body = replayable(options.body, retryNonIdempotent || this.#isSafe ? replayBytesMax : 0);
     this.#key = origin.keyOf(options);
     this.#call = retriedCallOf(options);
     this.#isRetry = this.#call !== undefined && isRetry(this.#call);
@@ -131,9 +130,10 @@ export class Failover implements AttemptOwner, OpenRequest {
       if (this.#call && this.#isRetry && this.#chooser.budget?.retry() === false) {
         throw budgetError(this.#chooser.target.host, this.#call);
       }
-      this.#watchBody();
+      // Undici notices an error of a stream only during an attempt, and would report it as a failure to connect.
+      if (isStream(this.body)) this.body.on('error', (error) => this.#wasSent || this.abort(error));
       const { router, drained } = this.#client;
-      const isRepeatable = (this.body ?? null) === null && isSafe(this.#options);
+      const isRepeatable = (this.body ?? null) === null && this.#isSafe;
       if (router.gate.isOpen(isRepeatable)) return this.#choose();
       router.gate.hold(() => {
         if (this.#isNotified || this.#choose()) drained?.(this.#options.origin);
@@ -209,7 +209,7 @@ export class Failover implements AttemptOwner, OpenRequest {
    */
   unreachable(attempt: Attempt): void {
     if (this.#isPinned) return;
-    if (!canMove(this.body, attempt.isSent) || (attempt.isSent && !isSafe(this.#options))) return;
+    if (!canMove(this.body, attempt.isSent) || (attempt.isSent && !this.#isSafe)) return;
     const { instance } = attempt;
     try {
       const other = this.#chooser.instead(instance, this.#failures, this.#key);
@@ -253,17 +253,7 @@ export class Failover implements AttemptOwner, OpenRequest {
     if (this.#isPinned) return false;
     if (!this.#wasSent) return true;
     const { retryNonIdempotent } = this.#client.options;
-    return (
-      canResend(this.body) && (failure === 'refused' || retryNonIdempotent || isSafe(this.#options))
-    );
-  }
-
-  /** Undici notices an error of a stream only during an attempt, and would report it as a failure to connect. */
-  #watchBody(): void {
-    if (!isStream(this.body)) return;
-    this.body.on('error', (error: Error) => {
-      if (!this.#wasSent) this.abort(error);
-    });
+    return canResend(this.body) && (failure === 'refused' || retryNonIdempotent || this.#isSafe);
   }
 
   #choose(): boolean {
@@ -353,7 +343,7 @@ export class Failover implements AttemptOwner, OpenRequest {
     const attempt = isLegacy(this.handler)
       ? new LegacyAttempt(this, instance, trial)
       : new CurrentAttempt(this, instance, trial);
-    this.#attempts.push(attempt);
+    this.#attempts = this.#attempts.length === 0 ? [attempt] : [...this.#attempts, attempt];
     this.#client.router.silences.add(attempt);
     this.#isDispatching = true;
     try {

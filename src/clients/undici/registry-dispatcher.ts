@@ -75,7 +75,9 @@ export class RegistryDispatcher extends Agent {
     const pool = poolOptions(options, resolved);
     const inner = new Dispatcher();
     super({ ...options.pool, factory: () => inner });
-    const others = options.others ?? RegistryDispatcher.#outer(getGlobalDispatcher());
+    const global = getGlobalDispatcher();
+    // An earlier registry dispatcher is skipped, because it may be closed soon.
+    const others = options.others ?? (#others in global ? global.#others : global);
     const drained = (origin: unknown): void =>
       void (this as EventEmitter).emit('drain', origin, [this]);
     const requests = new ServiceRequests(
@@ -101,11 +103,6 @@ export class RegistryDispatcher extends Agent {
     // `compose` returns a proxy of this object, and a proxy cannot read private fields. So these methods are bound.
     this.close = this.close.bind(this);
     this.destroy = this.destroy.bind(this);
-  }
-
-  /** If the global dispatcher is an earlier registry dispatcher, skips it, because it may be closed soon. */
-  static #outer(global: Dispatcher): Dispatcher {
-    return #others in global ? global.#others : global;
   }
 
   /** The number of open connection pools. There is one for each instance that was used recently. */

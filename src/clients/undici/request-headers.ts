@@ -47,7 +47,7 @@ export function withHeader(headers: Headers, name: string, value: string): strin
 
 function copyOf(headers: NonNullable<Headers>): NonNullable<Headers> {
   if (Array.isArray(headers)) return headers.map(copyOfValue);
-  if (!isIterable(headers)) return copyOfRecord(headers);
+  if (!(Symbol.iterator in headers)) return copyOfRecord(headers);
   const pairs = [...headers];
   // Undici refuses an array of odd length with the same error code as an iterable of anything but pairs.
   if (pairs.some((pair) => !Array.isArray(pair) || pair.length !== 2)) return [''];
@@ -74,10 +74,4 @@ function linesOf(headers: Headers): readonly unknown[] {
 
 function isNamed(key: unknown, name: string): boolean {
   return typeof key === 'string' && key.length === name.length && key.toLowerCase() === name;
-}
-
-function isIterable(
-  headers: NonNullable<Headers>,
-): headers is Iterable<[string, string | string[] | undefined]> {
-  return Symbol.iterator in headers;
 }
