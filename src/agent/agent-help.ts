@@ -29,7 +29,7 @@ export function validateHelp(): string {
 ${validateSummary}
 It takes the flags of folkmoot agent. A path is a configuration file or directory.
 Exit code 1 if the agent would refuse the configuration. Warnings go to standard error.
-With -elsewhere, a host name or interface that this machine does not know is only a warning.
+With -elsewhere, a host name, interface or address that this machine lacks is only a warning.
 
 Flags:
 ${agentFlagsHelp()}

@@ -17,6 +17,7 @@ import { configError } from './config/config-error.ts';
 import type { Warn } from './config/config-error.ts';
 import { inKeys } from './config/in-keys.ts';
 import { systemNetwork, unlessLacking } from './config/resolve-addresses.ts';
+import type { HostNetwork } from './config/resolve-addresses.ts';
 import type { ResolvedAgent } from './config/resolve-config.ts';
 import type { StatePlace } from './config/resolve-registry.ts';
 import { AgentConsole } from './daemon/agent-console.ts';
@@ -42,7 +43,7 @@ export async function validate(
   const onLack: Warn = (text) => warn(`The agent would not start on this machine: ${text}`);
   try {
     const flags = parseAgentFlags(args, { isValidating: true });
-    // Scripts for 0.5.0 rely on exit code 1 for a mistyped name.
+    // Scripts for 0.5.0 rely on exit code 1 if the agent's addresses cannot be found.
     const network = { ...systemNetwork, onLack, ...(flags.isElsewhere && { onUnknown: onLack }) };
     const machine = { environment: host.environment, hostName: hostname(), network };
     const loader = new ConfigLoader(flags, machine);
@@ -55,7 +56,7 @@ export async function validate(
     const advertise = node.advertise ?? '127.0.0.1';
     const { runtime } = startOptions(resolved, { tags, advertise, logger: false });
     await checkState(resolved.registry?.state, runtime.snapshot?.path, warn);
-    await checkMachine(resolved, runtime.bind, onLack);
+    await checkMachine(resolved, runtime.bind, network);
     const counts = `${loader.fileCount} file(s), ${resolved.registry?.services.length ?? 0} service(s), ${warnings} warning(s)`;
     host.out(`The configuration is valid: ${counts}.\n`);
     return 0;
@@ -69,10 +70,11 @@ export async function validate(
 async function checkMachine(
   { node, discovery, log, registry }: ResolvedAgent,
   bind: Address,
-  onLack: Warn,
+  { onLack, onUnknown }: HostNetwork,
 ): Promise<void> {
+  if (node.advertise === undefined && isWildcard(bind.ip))
+    await unlessLacking(onUnknown, () => privateAddress(bind));
   for (const step of [
-    () => node.advertise === undefined && isWildcard(bind.ip) && privateAddress(bind),
     () => checkInterface(discovery?.interface),
     () => log.syslogFacility !== undefined && syslogSocket(),
     () => registry?.state && checkDataFolder(registry.state),

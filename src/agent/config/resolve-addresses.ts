@@ -27,7 +27,7 @@ export interface HostNetwork {
   readonly interfaces: () => Interfaces;
   /** Set if the configuration may be meant for another machine. It takes what this machine lacks, in place of an error. */
   readonly onLack?: Warn;
-  /** Like `onLack`, but for an unknown host name or `interface`. */
+  /** Like `onLack`, but for an unknown host name or `interface`, or no address to advertise. */
   readonly onUnknown?: Warn;
 }
 
@@ -97,8 +97,8 @@ function inSubnet(
     return addressIn(subnet, bind, interfaces);
   } catch (error) {
     const lack = configError(where, errorMessage(error), error);
-    if (network.onLack === undefined) throw lack;
-    network.onLack(lack.message);
+    if (network.onUnknown === undefined) throw lack;
+    network.onUnknown(lack.message);
     return standIn;
   }
 }

@@ -1,10 +1,11 @@
 /** `folkmoot validate`, and with it everything that an agent says about its files. */
 
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { syncBuiltinESMExports } from 'node:module';
+import os, { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import type { ConfigKey } from '../../../src/agent/config/config-key.ts';
 import { configKeys } from '../../../src/agent/config/config-keys.ts';
@@ -96,9 +97,26 @@ describe('validate', () => {
     expect(await validate(other, '-elsewhere', folder)).toMatchObject({ exitCode: 1 });
   });
 
-  it('only warns of a subnet in which this machine has no address', async () => {
+  it('with -elsewhere, only warns of a subnet in which this machine has no address', async () => {
     const err = expect.stringContaining('would not start on this machine: -advertise');
-    expect(await validate({}, '-advertise=203.0.113.0/24')).toMatchObject({ exitCode: 0, err });
+    expect(await validate({}, '-advertise=203.0.113.0/24')).toMatchObject({ exitCode: 1 });
+    expect(await validate({}, '-elsewhere', '-advertise=203.0.113.0/24')).toMatchObject({
+      exitCode: 0,
+      err,
+    });
+  });
+
+  it('refuses a machine without a private address as 0.5.0 did, except with -elsewhere', async () => {
+    const interfaces = vi.spyOn(os, 'networkInterfaces').mockReturnValue({});
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      interfaces.mockRestore();
+      syncBuiltinESMExports();
+    });
+    const host = { ...noHost, out: () => {}, err: vi.fn<(text: string) => void>() };
+    expect(await runProgram(['validate'], host)).toBe(1);
+    expect(host.err).toHaveBeenCalledWith(expect.stringContaining('private IP address'));
+    expect(await runProgram(['validate', '-elsewhere'], host)).toBe(0);
   });
 
   it('names a data folder that is a file', async () => {
