@@ -111,10 +111,7 @@ export class Chooser {
     return this.#withinBudget(instance);
   }
 
-  /**
-   * Chooses the instance for a hedged copy of a request, leaving out the instances in `asked`. The copy counts against
-   * the retry budget.
-   */
+  /** Chooses an instance outside `asked` for a hedged copy of a request. The copy counts against the retry budget. */
   beside(asked: readonly ServiceInstance[], key?: string): ServiceInstance | undefined {
     const addresses = new Set(asked.map(addressOf));
     const isCandidate = (instance: ServiceInstance): boolean =>
@@ -150,6 +147,8 @@ export class Chooser {
   hasBetter(slow: ServiceInstance, failures: readonly FailedAttempt[]): boolean {
     const instances = this.#observed(undefined);
     if (!this.offers(slow)) return instances.length > 0;
+    // If another instance was slow too, the cause is probably shared.
+    if (failures.some(({ error }) => /TIMED?OUT/.test(errorCode(error) ?? ''))) return false;
     const tried = new Set([slow, ...failures.map(({ instance }) => instance)].map(addressOf));
     return instances.some((one) => !tried.has(addressOf(one)) && !this.balancer.isAvoided(one));
   }

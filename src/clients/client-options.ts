@@ -66,10 +66,7 @@ export interface ClientOptions extends Pick<
    * 3,000 ms, and keeps trying the same instance if there is no other.
    */
   readonly connectTimeoutMs?: number;
-  /**
-   * Aborts a request if the instance's node has failed and no data was exchanged for this many milliseconds. Default
-   * 1,000.
-   */
+  /** Aborts a request after this many milliseconds without data, if the instance's node has failed. Default 1,000. */
   readonly silenceMs?: number;
   /** Behind a proxy, a failed node's machine counts as vanished if it sends no ICMP reply for 10 s. Default `false`. */
   readonly trustIcmp?: boolean;

@@ -22,9 +22,8 @@ export class Ejections {
     const [record, now] = [this.#records.of(instance), this.#now()];
     record.refusedUntil = now + this.#ejectMs;
     record.brieflyRefusedUntil = now + briefShare * this.#ejectMs;
-    const usable = [...record.service.records.values()].filter(
-      (one) => one.usableSince !== undefined,
-    );
+    const all = [...record.service.records.values()];
+    const usable = all.filter((one) => one.usableSince !== undefined);
     const refusing = usable.filter(({ refusedUntil }) => now < refusedUntil);
     if (2 * refusing.length <= usable.length) return;
     for (const one of refusing) one.refusedUntil = one.brieflyRefusedUntil;

@@ -32,9 +32,9 @@ export abstract class InFlight implements Listed {
 
   /**
    * Called repeatedly while the instance's node does not answer pings. The node might just be paused, so the request
-   * must not fail. The request either keeps waiting or moves to another instance.
+   * must not fail. The request either keeps waiting or moves to another instance. `isHidden`: a proxy hides its machine.
    */
-  abstract unreachable(): void;
+  abstract unreachable(isHidden: boolean): void;
 
   /** Called once when the node has failed, its machine does not answer, and no data was exchanged for `silenceMs`. The request must end. */
   abstract lost(error: FolkmootError): void;

@@ -66,11 +66,9 @@ export class InstanceRecords {
   }
 
   #serviceOf({ service }: ServiceInstance): ServiceRecords {
-    const known = this.#services.get(nameKey(service));
-    if (known !== undefined) return known;
-    const created = { records: new Map<string, InstanceRecord>(), calls: 0 };
-    this.#services.set(nameKey(service), created);
-    return created;
+    const key = nameKey(service);
+    if (!this.#services.has(key)) this.#services.set(key, { records: new Map(), calls: 0 });
+    return this.#services.get(key) as ServiceRecords;
   }
 }
 

@@ -26,8 +26,8 @@ const probesMax = 8;
 /** How long to wait for proof while a proxy hangs up. Linux refuses only one datagram a second. */
 const hangUpsMsMax = 10_000;
 
-/** `unknown` means that the first probes are still under way. */
-export type MachineState = 'up' | 'unknown' | 'gone';
+/** `unknown` means that the first probes are still under way, and `hidden` that only a proxy has answered them. */
+export type MachineState = 'up' | 'unknown' | 'hidden' | 'gone';
 
 interface Machine {
   readonly address: Address;
@@ -67,7 +67,8 @@ export class MachineWatch {
     if (unanswered - hungUpAt >= unansweredMax || (isUnproven && this.#trustIcmp)) return 'gone';
     // A firewall may have dropped the proof. In doubt, no connection is cut.
     machine.hasAnswered ||= isUnproven;
-    return machine.hasAnswered ? 'up' : 'unknown';
+    if (machine.hasAnswered) return 'up';
+    return hungUpAt > 0 ? 'hidden' : 'unknown';
   }
 
   close(): void {
@@ -81,7 +82,7 @@ export class MachineWatch {
     const machine = { address, probes: [], hasAnswered: false, hungUpAt: 0, ...counts };
     this.#machines.set(key, machine);
     this.#timer ??= setInterval(() => this.#tick(), this.#tickMs).unref();
-    probe(machine);
+    probe(machine, this.#registry);
     return machine;
   }
 
@@ -98,17 +99,18 @@ export class MachineWatch {
       machine.ticksSinceAsked += 1;
       machine.ticksSinceProbe += 1;
       if (machine.ticksSinceAsked > unaskedTicksMax) this.#delete(key);
-      else if (machine.unanswered > 0 || machine.ticksSinceProbe >= ticksPerCheck) probe(machine);
+      else if (machine.unanswered > 0 || machine.ticksSinceProbe >= ticksPerCheck)
+        probe(machine, this.#registry);
     }
   }
 }
 
 /** After one proof, an accepted connection is answer enough, because an agent that starts listens before it replies. */
-function probe(machine: Machine): void {
+function probe(machine: Machine, registry: object): void {
   const { address, probes } = machine;
   // One late ack must leave no warning in an agent's log. A proxy may hold a ping, so other probes go between.
   const wantsReply = machine.hungUpAt > 2 * unaskedTicksMax && machine.unanswered % 4 === 0;
-  const end = probeMachine(address, wantsReply, (event) => {
+  const end = probeMachine(registry, address, wantsReply, (event) => {
     if (event === 'unsent') machine.unanswered = Math.max(0, machine.unanswered - 1);
     else if (event === 'proof' || machine.hasAnswered) {
       Object.assign(machine, { hasAnswered: true, hungUpAt: 0, unanswered: 0 });

@@ -115,8 +115,8 @@ export class PingWatch {
       this.avoided.set(node, 'silent');
       for (const request of this.#requests) {
         const { instance } = request;
-        if (instance.node === node && this.#machines.stateOf(instance) !== 'up')
-          request.unreachable();
+        const state = instance.node === node ? this.#machines.stateOf(instance) : 'up';
+        if (state !== 'up') request.unreachable(state === 'hidden');
       }
     }
     if (isFirst) peer.ackTicks = Math.max(this.#tick - pingedAt, peer.ackTicks - ackTicksDecay);

@@ -7,8 +7,10 @@
  */
 
 import { createSocket } from 'node:dgram';
+import { EventEmitter } from 'node:events';
 import { connect } from 'node:net';
 
+import { formatAddress } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
 import { errorCode } from '../model/error-message.ts';
 
@@ -23,20 +25,28 @@ const messageTypeMax = 13;
 
 export type ProbeEvent = 'proof' | 'accepted' | 'hung-up' | 'unsent';
 
+/** Linux refuses only one datagram a second for each sender. So the probes of one scope share each refusal. */
+const refusalsByScope = new WeakMap<object, EventEmitter>();
+
 /**
  * Starts a probe, and returns the function that ends it. With `wantsReply`, it sends a ping, about which an agent with
  * a key logs a warning.
  */
 export function probeMachine(
+  scope: object,
   address: Address,
   wantsReply: boolean,
   report: (event: ProbeEvent) => void,
 ): () => void {
   const socket = connect({ host: address.ip, port: address.port });
+  const refusals = refusalsByScope.get(scope) ?? new EventEmitter().setMaxListeners(0);
+  const key = formatAddress(address);
+  const refused = (): void => report('proof');
+  refusalsByScope.set(scope, refusals.on(key, refused));
   let closeUdp: (() => void) | undefined;
   const failed = (error: Error): void => {
     const code = errorCode(error);
-    if (code === 'ECONNREFUSED') report('proof');
+    if (code === 'ECONNREFUSED') refusals.emit(key);
     else if (unsentCodes.has(code)) report('unsent');
   };
   const hungUp = (): void => {
@@ -52,6 +62,7 @@ export function probeMachine(
   else socket.end();
   socket.unref();
   return () => {
+    refusals.off(key, refused);
     socket.destroy();
     closeUdp?.();
     // An event that is already queued must not open another socket.

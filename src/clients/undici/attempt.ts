@@ -26,7 +26,7 @@ export interface AttemptOwner {
   /** Called when the response is complete. `forward` is a function that notifies the caller's handler. */
   ended(forward: () => void): void;
   failed(attempt: Attempt, error: Error): void;
-  unreachable(attempt: Attempt): void;
+  unreachable(attempt: Attempt, isHidden: boolean): void;
   /** Runs `forward` with the request's deadline. `forward` notifies the caller's handler. */
   notify<T>(forward: () => T): T;
 }
@@ -72,8 +72,8 @@ export abstract class Attempt extends InFlight {
     return this.#streamed;
   }
 
-  unreachable(): void {
-    if (this.received === 0) this.owner.unreachable(this);
+  unreachable(isHidden: boolean): void {
+    if (this.received === 0) this.owner.unreachable(this, isHidden);
   }
 
   lost(error: FolkmootError): void {

@@ -207,8 +207,14 @@ export class Failover implements AttemptOwner, OpenRequest {
    * Called when the instance's node does not answer pings. Moves the request to another instance, if that is safe. A
    * write is never moved after it was sent, even with `retryNonIdempotent`. The first instance might just be paused.
    */
-  unreachable(attempt: Attempt): void {
+  unreachable(attempt: Attempt, isHidden: boolean): void {
     if (this.#isPinned) return;
+    // Perhaps only the agent has died. So the attempt goes on, and another instance gets a copy.
+    if (isHidden && attempt.isSent) {
+      const isLast = this.#attempts.length >= this.#client.options.attemptsMax;
+      if (!isLast && !this.#hasOther(attempt) && mayHedge(this.#options)) this.#hedge();
+      return;
+    }
     if (!canMove(this.body, attempt.isSent) || (attempt.isSent && !this.#isSafe)) return;
     const { instance } = attempt;
     try {

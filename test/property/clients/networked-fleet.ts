@@ -46,6 +46,7 @@ export async function startFleet(
     const client = { rendezvousKey: { header: 'x-key' }, ...settings };
     return {
       registry,
+      server,
       dispatcher: registryDispatcher(registry, client),
     };
   });

@@ -140,6 +140,37 @@ it.each(libraries)(
   },
 );
 
+it.each(libraries)(
+  'behind a proxy without ICMP, a read of %s outlives its node if its copy fails',
+  async (library) => {
+    const network = { ...lan, isProxied: true };
+    const { cluster, send, ownerOf } = await startFleet({ seed: 1, network, library });
+    const owner = ownerOf('key');
+    const { read } = await cluster.call('caller', () => ({ read: send('GET', 'key', 20_000) }));
+    await cluster.run(500);
+    let copies = 0;
+    for (const { server } of cluster.apps.values()) {
+      server.removeAllListeners('request').on('request', ({ socket }) => {
+        copies += 1;
+        socket.destroy();
+      });
+    }
+    cluster.faults.partition(['caller'], [owner], { protocol: 'udp' });
+    await cluster.call(owner, (_, node) => node.shutdown());
+    expect(await cluster.until(read)).toBe(owner);
+    expect(copies).toBe(library === 'undici' ? 2 : 1);
+  },
+);
+
+it('the last attempt of node:http waits if the others have timed out too', async () => {
+  const { cluster, send } = await startFleet({ seed: 1, network: lan, library: 'node:http' });
+  cluster.faults.partition(['caller'], ['a', 'b', 'c', 'd'], { protocol: 'tcp' });
+  const { write } = await cluster.call('caller', () => ({ write: send('POST', 'key', 0) }));
+  await cluster.run(10_000);
+  cluster.faults.heal();
+  expect(cluster.names).toContain(await cluster.until(write));
+});
+
 it('a graceful stop loses no write, and is not taken for a failure', () =>
   onAnyNetwork(async (scene) => {
     const { cluster, seen, send, ownerOf } = await startFleet(scene);

@@ -8,6 +8,7 @@ import type { Socket } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 import { MachineWatch } from '../../../src/clients/machine-watch.ts';
+import { probeMachine } from '../../../src/system/machine-probe.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 import { freePort } from '../../support/ports.ts';
 
@@ -51,10 +52,36 @@ it.each([
       vi.useRealTimers();
     });
     const instance = instanceAt({ port: 1 });
-    while (watch.stateOf(instance) === 'unknown') {
+    while (['unknown', 'hidden'].includes(watch.stateOf(instance))) {
       await once(server, 'served');
       vi.advanceTimersToNextTimer();
     }
     expect(watch.stateOf(instance)).toBe(state);
   },
 );
+
+it('a refusal is proof for the open probes of the same scope', async () => {
+  const address = { ip, port: await freePort(ip) };
+  const server = createServer({ allowHalfOpen: true }, (socket) =>
+    onTestFinished(() => void socket.destroy()),
+  );
+  await once(server.listen(address.port, ip), 'listening');
+  const [scope, proven] = [{}, [] as string[]];
+  const start = async (name: string, own: object) => {
+    const end = probeMachine(
+      own,
+      address,
+      false,
+      (event) => event === 'proof' && proven.push(name),
+    );
+    onTestFinished(end);
+    await once(server, 'connection');
+    return end;
+  };
+  await start('open', scope);
+  await start('other scope', {});
+  (await start('ended', scope))();
+  server.close();
+  await new Promise((resolve) => onTestFinished(probeMachine(scope, address, false, resolve)));
+  expect(proven).toEqual(['open']);
+});
