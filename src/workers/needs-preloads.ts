@@ -1,58 +1,55 @@
 /**
  * Decides whether the engine's thread needs the host's preloads. The thread makes TLS connections and looks up names,
- * so it needs a preload that installs certificates or a resolver. Such a preload shows in the host: its TLS or DNS
- * differs from that of a thread without preloads.
+ * so it needs a preload that installs certificates or a resolver. Such a preload has changed the host's TLS or DNS.
+ * In doubt, the preloads run, as they do in any other thread.
  */
 
-import { once } from 'node:events';
-import { runInThisContext } from 'node:vm';
-import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
+type Certificates = (kind: 'default' | 'bundled' | 'extra') => readonly string[];
 
-import { hasPreloads, pnpLoader, withThreadFlags } from './thread-flags.ts';
-
-/**
- * An expression that describes a thread's TLS and DNS. It is a string, because a bundler may rewrite a function.
- * OpenTelemetry's wrappers only observe, and keep the wrapped function as `__original`.
- */
-const settings = `(() => {
-  const tls = process.getBuiltinModule('tls');
-  const dns = process.getBuiltinModule('dns').promises;
-  return [
-    tls.connect, tls.createSecureContext, tls.checkServerIdentity, tls.getCACertificates?.(),
-    tls.DEFAULT_CIPHERS, tls.DEFAULT_ECDH_CURVE, tls.DEFAULT_MIN_VERSION, tls.DEFAULT_MAX_VERSION,
-    dns.lookup, dns.Resolver, dns.Resolver.prototype.resolve4, dns.Resolver.prototype.resolve6,
-  ].map((value) => value?.__original ?? value).join();
-})()`;
-
-let withoutPreloads: Promise<unknown> | undefined;
-
-export async function needsPreloads(): Promise<boolean> {
+/** `flags` are those of the process. They reach the thread anyway. */
+export function needsPreloads(flags: readonly string[]): boolean {
   const chosen = process.env['PRELOADS_IN_FOLKMOOT_THREAD'];
   if (chosen === 'true' || chosen === 'false') return chosen === 'true';
-  if (!hasPreloads()) return false;
   try {
-    return (await (withoutPreloads ??= settingsOfNewThread())) !== runInThisContext(settings);
+    return !(hasOwnFunctions() && hasOwnDefaults(flags) && hasOwnCertificates());
   } catch {
-    // In doubt, do as Node.js does. If no thread can start, the engine's own start says why.
-    withoutPreloads = undefined;
     return true;
   }
 }
 
-async function settingsOfNewThread(): Promise<unknown> {
-  // Others post on `parentPort`, such as `node --watch`.
-  const { port1, port2 } = new MessageChannel();
-  const code = `process.getBuiltinModule('worker_threads').workerData.postMessage(${settings})`;
-  const options = { eval: true, workerData: port2, transferList: [port2] };
-  try {
-    const thread = withThreadFlags(false, ({ env, execArgv = [] }) => {
-      // This thread loads no package, and Yarn's loader is slow to start.
-      const flags = execArgv.filter((flag) => !pnpLoader.test(flag));
-      return new Worker(code, { ...options, env, execArgv: flags });
-    });
-    await once(thread, 'exit');
-    return receiveMessageOnPort(port1)?.message;
-  } finally {
-    port1.close();
-  }
+/** Each of Node's functions mentions an internal name, which a replacement cannot use. */
+function hasOwnFunctions(): boolean {
+  const tls = process.getBuiltinModule('node:tls');
+  const dns = process.getBuiltinModule('node:dns/promises');
+  return Object.entries<object>({
+    normalizeConnectArgs: tls.connect,
+    configSecureContext: tls.createSecureContext,
+    splitEscapedAltNames: tls.checkServerIdentity,
+    createLookupPromise: dns.lookup,
+    ResolverBase: dns.Resolver,
+    createResolverPromise: Reflect.get(dns.Resolver.prototype, 'resolve4'),
+    // OpenTelemetry's wrappers only observe, and keep the wrapped function as `__original`.
+  }).every(([name, code]) => String(Reflect.get(code, '__original') ?? code).includes(name));
+}
+
+function hasOwnDefaults(flags: readonly string[]): boolean {
+  const tls = process.getBuiltinModule('node:tls');
+  const isByFlag = (end: string, version: string): boolean =>
+    flags.includes(`--tls-${end}-v${version === 'TLSv1' ? '1.0' : version.slice('TLSv'.length)}`);
+  return (
+    (tls.DEFAULT_MIN_VERSION === 'TLSv1.2' || isByFlag('min', tls.DEFAULT_MIN_VERSION)) &&
+    (tls.DEFAULT_MAX_VERSION === 'TLSv1.3' || isByFlag('max', tls.DEFAULT_MAX_VERSION)) &&
+    tls.DEFAULT_ECDH_CURVE === 'auto' &&
+    tls.DEFAULT_CIPHERS === process.getBuiltinModule('node:crypto').constants.defaultCipherList
+  );
+}
+
+function hasOwnCertificates(): boolean {
+  // Node.js 20 can neither list nor set them.
+  const { getCACertificates: list } = process.getBuiltinModule('node:tls') as {
+    readonly getCACertificates?: Certificates;
+  };
+  if (list === undefined) return true;
+  const own = new Set([...list('bundled'), ...list('extra')]);
+  return list('default').every((certificate) => own.has(certificate));
 }

@@ -18,13 +18,11 @@ export interface TextThreadData {
 export class TextPool extends EventEmitter<{ error: [unknown] }> {
   readonly threads: Worker[] = [];
   readonly #text: string;
-  readonly #keepsPreloads: boolean;
   readonly #limits: ResourceLimits;
 
-  constructor(text: string, keepsPreloads: boolean, limits: ResourceLimits) {
+  constructor(text: string, limits: ResourceLimits) {
     super();
     this.#text = text;
-    this.#keepsPreloads = keepsPreloads;
     this.#limits = limits;
   }
 
@@ -40,7 +38,6 @@ export class TextPool extends EventEmitter<{ error: [unknown] }> {
       transferList: [...transferList, reply],
     };
     const worker = withThreadFlags(
-      this.#keepsPreloads,
       (flags) => new Worker(this.#text, { ...how, ...flags, eval: true }),
     );
     this.threads.push(worker);

@@ -4,6 +4,7 @@
  */
 
 import { errorCode, errorMessage } from '../model/error-message.ts';
+import { needsPreloads } from './needs-preloads.ts';
 
 /** The options of a `Worker`. If both are absent, the thread inherits everything. */
 export interface ThreadFlags {
@@ -14,7 +15,7 @@ export interface ThreadFlags {
 const preload = /^(?:-r|--require|--import|--(?:experimental[-_])?loader)=/;
 
 /** Without these, a thread finds no package under Yarn's Plug'n'Play. */
-export const pnpLoader = /\.pnp\.(?:c?js|loader\.mjs)$/;
+const pnpLoader = /\.pnp\.(?:c?js|loader\.mjs)$/;
 
 /** Flags about the host's main script. Node.js refuses `--input-type` in a thread that runs a file. */
 const aboutMain = /^(?:-(?:e|p|pe)|--(?:eval|print|input-type))(?:=|$)/;
@@ -22,21 +23,13 @@ const aboutMain = /^(?:-(?:e|p|pe)|--(?:eval|print|input-type))(?:=|$)/;
 /** Carries `NODE_OPTIONS` into the thread without any effect on the thread. */
 const carrier = 'FOLKMOOT_HOST_NODE_OPTIONS';
 
-const isPreload = (flag: string): boolean => preload.test(flag) && !pnpLoader.test(flag);
-
-function hostFlags(): readonly string[] {
-  return flagsOf([...wordsOf(process.env['NODE_OPTIONS'] ?? ''), ...process.execArgv]);
-}
-
-export function hasPreloads(): boolean {
-  return hostFlags().some(isPreload);
-}
-
 /** Calls `start`, which creates a thread, with the flags for that thread. */
-export function withThreadFlags<T>(keepsPreloads: boolean, start: (flags: ThreadFlags) => T): T {
+export function withThreadFlags<T>(start: (flags: ThreadFlags) => T): T {
   const { NODE_OPTIONS: variable = '', ...others } = process.env;
-  const isUnwanted = (flag: string): boolean => !keepsPreloads && isPreload(flag);
-  const flags = hostFlags();
+  const flags = flagsOf([...wordsOf(variable), ...process.execArgv]);
+  const isPreload = (flag: string): boolean => preload.test(flag) && !pnpLoader.test(flag);
+  const dropsPreloads = flags.some(isPreload) && !needsPreloads(flags);
+  const isUnwanted = (flag: string): boolean => dropsPreloads && isPreload(flag);
   if (!flags.some((flag) => isUnwanted(flag) || flag.startsWith('--input-type'))) return start({});
   const env = { ...others, ...(variable !== '' && { [carrier]: variable }) };
   let execArgv = flags.filter((flag) => !isUnwanted(flag) && !aboutMain.test(flag));

@@ -27,18 +27,14 @@ export const workerYoungMbMax = 3;
 /** A pool of one thread. */
 export type ThreadPool = PiscinaPackage.Piscina<StartTask, StartResult> | TextPool;
 
-export function createPool(
-  code: ThreadCode,
-  keepsPreloads: boolean,
-  limits?: ResourceLimits,
-): ThreadPool {
+export function createPool(code: ThreadCode, limits?: ResourceLimits): ThreadPool {
   const resourceLimits = {
     maxOldGenerationSizeMb: workerHeapMbMax,
     maxYoungGenerationSizeMb: workerYoungMbMax,
     ...limits,
   };
-  if (typeof code === 'string') return new TextPool(code, keepsPreloads, resourceLimits);
-  return withThreadFlags(keepsPreloads, (flags) => filePool(code, flags, resourceLimits));
+  if (typeof code === 'string') return new TextPool(code, resourceLimits);
+  return withThreadFlags((flags) => filePool(code, flags, resourceLimits));
 }
 
 function filePool(file: URL, flags: ThreadFlags, resourceLimits: ResourceLimits): ThreadPool {

@@ -18,7 +18,6 @@ import { Receipts } from './channel/receipts.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from './runtime.ts';
 import { PortPlaceholder } from './network/port-placeholder.ts';
 import { startSupervised } from './supervision/supervised-runtime.ts';
-import { needsPreloads } from './needs-preloads.ts';
 import { threadCode } from './thread-code.ts';
 import { createPool } from './thread-pool.ts';
 import type { ThreadPool } from './thread-pool.ts';
@@ -62,9 +61,7 @@ export async function startWorker(
   listener: RuntimeListener,
   { resourceLimits, supervision, entry, pool }: WorkerOptions = {},
 ): Promise<Runtime> {
-  const thread = new Thread(
-    pool ?? createPool(entry ?? (await threadCode()), await needsPreloads(), resourceLimits),
-  );
+  const thread = new Thread(pool ?? createPool(entry ?? (await threadCode()), resourceLimits));
   const placeholder = new PortPlaceholder(placeholderTransport, placeholderHoldMs);
   const runtime = await startSupervised({
     runtime: options,

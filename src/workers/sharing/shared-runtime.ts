@@ -16,7 +16,6 @@ import type {
   Sharing,
 } from '../runtime.ts';
 import { SupervisedRuntime } from '../supervision/supervised-runtime.ts';
-import { needsPreloads } from '../needs-preloads.ts';
 import { threadCode } from '../thread-code.ts';
 import { createPool } from '../thread-pool.ts';
 import { Thread } from '../worker-host.ts';
@@ -42,7 +41,6 @@ export async function startShared(
   warn: (text: string) => void,
 ): Promise<Runtime> {
   const code = await threadCode();
-  const keepsPreloads = await needsPreloads();
   let known = sharing;
   const remember = (change: Partial<Sharing>): void => {
     known = { ...known, ...change };
@@ -64,7 +62,7 @@ export async function startShared(
         runtime: resumed,
         sharing: known,
         listener: { ...instanceListener, message, remember },
-        createThread: () => new Thread(createPool(code, keepsPreloads)),
+        createThread: () => new Thread(createPool(code)),
       });
       return instance;
     },

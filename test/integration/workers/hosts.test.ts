@@ -87,6 +87,9 @@ describe('a preload', () => {
   it.each([
     { does: 'replaces the resolver', code: wrap, runs: true },
     { does: 'allows older TLS', code: "tls.DEFAULT_MIN_VERSION = 'TLSv1';", runs: true },
+    { does: 'forbids newer TLS', code: "tls.DEFAULT_MAX_VERSION = 'TLSv1.2';", runs: true },
+    { does: 'sets ciphers', code: "tls.DEFAULT_CIPHERS += ':@SECLEVEL=0';", runs: true },
+    { does: 'sets a curve', code: "tls.DEFAULT_ECDH_CURVE = 'X25519';", runs: true },
     { does: 'only traces look-ups', code: `${wrap} dns.lookup.__original = lookup;`, runs: false },
     { does: 'is kept out by the variable', code: wrap, chosen: 'false', runs: false },
     {
