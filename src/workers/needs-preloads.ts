@@ -17,7 +17,10 @@ export function needsPreloads(flags: readonly string[]): boolean {
   }
 }
 
-/** Each of Node's functions mentions an internal name, which a replacement cannot use. */
+/**
+ * Whether these functions are still those of Node.js. The source of each mentions an internal name, which a replacement
+ * cannot use. OpenTelemetry's wrappers only observe, so the function that they keep as `__original` counts.
+ */
 function hasOwnFunctions(): boolean {
   const tls = process.getBuiltinModule('node:tls');
   const dns = process.getBuiltinModule('node:dns/promises');
@@ -28,7 +31,6 @@ function hasOwnFunctions(): boolean {
     createLookupPromise: dns.lookup,
     ResolverBase: dns.Resolver,
     createResolverPromise: Reflect.get(dns.Resolver.prototype, 'resolve4'),
-    // OpenTelemetry's wrappers only observe, and keep the wrapped function as `__original`.
   }).every(([name, code]) => String(Reflect.get(code, '__original') ?? code).includes(name));
 }
 
@@ -45,7 +47,7 @@ function hasOwnDefaults(flags: readonly string[]): boolean {
 }
 
 function hasOwnCertificates(): boolean {
-  // Node.js 20 can neither list nor set them.
+  // Node.js 20 can neither list nor set the default certificates.
   const { getCACertificates: list } = process.getBuiltinModule('node:tls') as {
     readonly getCACertificates?: Certificates;
   };
