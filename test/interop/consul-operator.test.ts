@@ -4,7 +4,7 @@
 import { connectConsul } from 'folkmoot/consul';
 import { expect, it } from 'vitest';
 
-import { consulPeer, ConsulServer } from '../support/consul-server.ts';
+import { consulPeer, ConsulServer, consulToken } from '../support/consul-server.ts';
 import { keptWarnings } from '../support/kept-log.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -38,5 +38,30 @@ it.skipIf(consulPeer?.status !== 'ready')(
     await waitFor(async () => (await notes()).get(maintenance) === 'maintenance');
     await web.maintenance(false);
     expect((await notes()).has(maintenance)).toBe(false);
+  },
+);
+
+it.skipIf(consulPeer?.status !== 'ready')(
+  'an owner deletes a deregistered instance that the agent has left in the catalog',
+  async () => {
+    await using consul = await ConsulServer.start();
+    const options = { url: consul.url, token: consulToken, ttlMs: 3_000, logger: false } as const;
+    await using owner = await connectConsul({ ...options, name: 'a' });
+    const web = await owner.register('web', { port: 80 });
+    await owner.register('web', { id: 'kept', port: 81 });
+    const { Meta } = (await consul.get('agent/service/a/web')) as { Meta: object };
+    // No agent cleans up this node, like one whose agent has lost the token in a crash.
+    for (const service of [{ ID: 'a/web', Meta }, { ID: 'a/foreign' }]) {
+      const Service = { ...service, Service: 'web' };
+      const entry = { Node: 'crashed', Address: '127.0.0.1', Service };
+      expect(await consul.put('catalog/register', entry)).toBe(200);
+    }
+    const ids = async () => {
+      const listed = (await consul.get('catalog/service/web')) as { ServiceID: string }[];
+      return listed.map(({ ServiceID }) => ServiceID).sort();
+    };
+    await web.deregister();
+    await waitFor(async () => !(await ids()).includes('a/web'));
+    expect(await ids()).toEqual(['a/foreign', 'a/kept']);
   },
 );

@@ -11,6 +11,7 @@ import { objectOf } from '../entry-json.ts';
 import { requestTimeoutMs } from '../http-servers.ts';
 import { requestTimeoutMsOf } from '../server-options.ts';
 import { isLoopback } from '../../model/address.ts';
+import { errorCode } from '../../model/error-message.ts';
 import { agentAddress } from './agent-address.ts';
 import { checksToWrite, isWrittenCheck, straysOf, wrongEntries } from './consul-audit.ts';
 import type { Found, ServiceCheck } from './consul-audit.ts';
@@ -18,7 +19,7 @@ import { demandRoutable } from './consul-client.ts';
 import type { ConsulClient } from './consul-client.ts';
 import { aliveCheckId, serviceId } from './consul-ids.ts';
 import { isSameButForResults, toConsul } from './consul-layout.ts';
-import type { ConsulRegistration } from './consul-layout.ts';
+import type { ConsulInstance, ConsulRegistration } from './consul-layout.ts';
 import { ServiceWatches } from './service-watches.ts';
 
 /** What each renewal adds to the timeout of all, because they queue for a few connections. */
@@ -44,6 +45,8 @@ export class ConsulBackend implements Backend {
   readonly #options: ConsulBackendOptions;
   /** The registrations that the Consul agent is known to have, keyed by each service's id in Consul. */
   readonly #registered = new Map<string, Registered>();
+  /** The names of the services that have lost an instance since the catalog was last searched for leftovers. */
+  readonly #shrunk = new Set<string>();
   /** Whether this backend has written anything yet. Before the first write, there is nothing to audit. */
   #hasWritten = false;
   /**
@@ -138,9 +141,7 @@ export class ConsulBackend implements Backend {
     prefix: string,
     signal: AbortSignal,
   ): Promise<unknown> {
-    // To shrink the response, ask only for ids that contain `part`, which escaping never changes.
-    const part = /[\w-]+\/?[\w-]*$/.exec(prefix)?.[0];
-    const query = { filter: part && `"${part}" in ${list === 'services' ? 'ID' : 'ServiceID'}` };
+    const query = { filter: idFilter(list === 'services' ? 'ID' : 'ServiceID', prefix) };
     return Object.values(
       objectOf(await this.#client.read({ path: ['agent', list], query }, signal)),
     );
@@ -153,7 +154,11 @@ export class ConsulBackend implements Backend {
     // With a revoked token, the agent could never delete the service from the catalog.
     if (registered && registered.token !== this.#client.token)
       await this.#register(registered, signal);
-    await this.#deregister(id, signal);
+    try {
+      await this.#deregister(id, signal);
+    } finally {
+      this.#shrunk.add(entry.record.service);
+    }
   }
 
   async #deregister(id: string, signal: AbortSignal): Promise<void> {
@@ -186,7 +191,7 @@ export class ConsulBackend implements Backend {
     return gone.flat();
   }
 
-  /** Compares `wanted` with the services in the local Consul agent. Syncing the catalog is the Consul agent's job. */
+  /** Compares `wanted` with the services in the local Consul agent. */
   async audit(wanted: Wanted, signal: AbortSignal): Promise<readonly Entry[]> {
     if (!this.#hasWritten) return [];
     const services = await this.#readOwn('services', `${wanted.node}/`, signal);
@@ -200,7 +205,39 @@ export class ConsulBackend implements Backend {
     await Promise.all(sweep);
     const wrong = wrongEntries(found, wanted, (entry) => toConsul(entry, this.#options.ttlMs));
     for (const entry of wrong) this.#registered.delete(serviceId(entry));
+    if (wrong.length === 0) await this.#removeLeftovers(wanted, signal);
     return wrong;
+  }
+
+  /**
+   * Deletes deregistered instances that are still in the catalog. Normally the agent does that. But if it crashes
+   * first, it loses the instance's token, and ACLs refuse its later attempts.
+   */
+  async #removeLeftovers(wanted: Wanted, signal: AbortSignal): Promise<void> {
+    const query = { filter: idFilter('Service.ID', `${wanted.node}/`) };
+    for (const name of Array.from(this.#shrunk)) {
+      this.#shrunk.delete(name);
+      try {
+        const listed = await this.#client.read(
+          { path: ['health', 'service', name], query },
+          signal,
+        );
+        const sweep = (listed as readonly ConsulInstance[]).flatMap(({ Node: { Node }, Service }) =>
+          straysOf({ services: [Service], checks: [] }, wanted, 0).map((ServiceID) =>
+            this.#client.askIfKnown(
+              { method: 'PUT', path: ['catalog', 'deregister'], body: { Node, ServiceID } },
+              signal,
+            ),
+          ),
+        );
+        this.#sweep = Promise.allSettled(sweep);
+        await Promise.all(sweep);
+      } catch (error) {
+        // A refusal is final. After any other failure, the next audit tries again.
+        if (errorCode(error) !== 'ERR_BACKEND') this.#shrunk.add(name);
+        throw error;
+      }
+    }
   }
 
   close(): Promise<void> {
@@ -224,4 +261,10 @@ export class ConsulBackend implements Backend {
     );
     return answers.every(({ status }) => status < 300);
   }
+}
+
+/** Shrinks a response to the ids that contain the end of `prefix`, which escaping never changes. */
+function idFilter(field: string, prefix: string): string | undefined {
+  const part = /[\w-]+\/?[\w-]*$/.exec(prefix)?.[0];
+  return part && `"${part}" in ${field}`;
 }
