@@ -143,14 +143,13 @@ export class Chooser {
     return listed.map(processOf).includes(processOf(instance));
   }
 
-  /** Whether a new request would find a better instance than `slow`, which has not accepted a connection in time. */
-  hasBetter(slow: ServiceInstance, failures: readonly FailedAttempt[]): boolean {
-    const instances = this.#observed(undefined);
-    if (!this.offers(slow)) return instances.length > 0;
-    // If another instance was slow too, the cause is probably shared.
-    if (failures.some(({ error }) => /TIMED?OUT/.test(errorCode(error) ?? ''))) return false;
-    const tried = new Set([slow, ...failures.map(({ instance }) => instance)].map(addressOf));
-    return instances.some((one) => !tried.has(addressOf(one)) && !this.balancer.isAvoided(one));
+  /** Returns a test of whether the registry has, from now on, replaced `slow` or added an instance beside it. */
+  watchForBetter(slow: ServiceInstance): () => boolean {
+    const before = this.#instances;
+    return () => {
+      const known = new Set(this.offers(slow) ? before.map(addressOf) : []);
+      return this.#observed(undefined).some((one) => !known.has(addressOf(one)));
+    };
   }
 
   /**

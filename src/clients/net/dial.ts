@@ -134,21 +134,20 @@ export class Dial {
     const attempt = new Attempt(instance, this);
     this.#attempt = attempt;
     this.#route.router.silences.add(attempt);
+    const hasBetter = this.#route.chooser.watchForBetter(instance);
     this.#stopTimer = startConnectTimer(this.#route.options.connectTimeoutMs, () =>
-      this.#step(() => this.#timedOut(attempt)),
+      this.#step(() => this.#timedOut(attempt, hasBetter)),
     );
     this.#caller.attempt(instance);
   }
 
-  #timedOut(attempt: Attempt): void {
-    const { options, chooser } = this.#route;
-    const { connectTimeoutMs, isConnectTimeoutSet } = options;
+  #timedOut(attempt: Attempt, hasBetter: () => boolean): void {
+    const { connectTimeoutMs, isConnectTimeoutSet } = this.#route.options;
     const error = new FolkmootError('ERR_TIMEOUT', `No connection within ${connectTimeoutMs} ms.`);
     // A plain socket has no such timeout. So by default, the attempt keeps waiting while there is no other instance.
     if (isConnectTimeoutSet) return this.failed(error);
     this.move(error);
-    if (attempt === this.#attempt && chooser.hasBetter(attempt.instance, this.#failures))
-      this.failed(error);
+    if (attempt === this.#attempt && hasBetter()) this.failed(error);
   }
 
   #giveUp(error: Error): void {

@@ -61,6 +61,22 @@ describe.skipIf(process.platform !== 'linux').concurrent('an instance that accep
     30_000,
   );
 
+  it('keeps its last attempt while the registry does not change, as in 0.5.0', async () => {
+    await using one = await slowAcceptor();
+    await using other = await slowAcceptor();
+    const fake = new FakeRegistry();
+    fake.set([one, other].map(({ port }) => instanceAt({ id: `${port}`, port })));
+    const registry = fake.asRegistry();
+    const errors: Error[] = [];
+    const waiting = [
+      connect(registry, 'log', { attemptsMax: 1 }),
+      get(url, { agent: new RegistryAgent(registry, { attemptsMax: 1 }) }),
+    ].map((attempt) => attempt.on('error', (error) => errors.push(error)));
+    await once(connect(registry, 'log', { attemptsMax: 1, connectTimeoutMs: 3_700 }), 'error');
+    expect(errors).toEqual([]);
+    for (const attempt of waiting) attempt.destroy();
+  }, 30_000);
+
   it('is not tried again after it was deregistered', async () => {
     await using hung = await slowAcceptor();
     const fake = new FakeRegistry();
