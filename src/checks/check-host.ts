@@ -40,6 +40,7 @@ export interface CheckHostOptions {
   /** Asks the main thread to run a user's check function. The result arrives at {@link CheckHost.answered}. */
   readonly runCheck: (run: CheckRun) => void;
   readonly runProbe: RunProbe;
+  readonly lacksPreloads: boolean;
   readonly now: () => number;
   readonly monotonicNs: () => bigint;
   readonly random: Random;
@@ -143,11 +144,21 @@ export class CheckHost {
   }
 
   #runner(id: string, { name, probe, timeoutMs }: CheckSpec): Runner {
-    if (isFrom(probe, 'network', 'process')) {
-      const limits = isFrom(probe, 'process')
-        ? { slots: this.#scriptSlots, descriptors: this.#pipes }
-        : { slots: this.#slots, descriptors: this.#sockets };
-      return { run: (signal) => this.#options.runProbe(probe, signal), ...limits };
+    const { runProbe, lacksPreloads } = this.#options;
+    if (isFrom(probe, 'process')) {
+      const limits = { slots: this.#scriptSlots, descriptors: this.#pipes };
+      return { run: (signal) => runProbe(probe, signal), ...limits };
+    }
+    if (isFrom(probe, 'network')) {
+      const here: Runner['run'] = (signal) => runProbe(probe, signal);
+      // A preload may have given the main thread a certificate or a resolver that this thread lacks.
+      const hereOrOnMain: Runner['run'] = async (signal) => {
+        const outcome = await runProbe(probe, signal);
+        if (outcome.isTargetUnknown !== true) return outcome;
+        return this.#mainRuns.run({ id, check: name, timeoutMs, probe }, signal);
+      };
+      const run = lacksPreloads ? hereOrOnMain : here;
+      return { run, slots: this.#slots, descriptors: this.#sockets };
     }
     if (isFrom(probe, 'main')) {
       return {

@@ -1,10 +1,10 @@
 /** Runs a check of any kind that needs no access to the main thread. */
 
-import type { CheckOutcome } from '../machines/check-machine.ts';
 import type { KindFrom } from '../model/check-kinds.ts';
 import type { CheckProbe } from './check-spec.ts';
 import { runGrpcProbe } from './grpc-probe.ts';
 import { runHttpProbe } from './http-probe.ts';
+import type { ProbeOutcome } from './outcome.ts';
 import { runScriptProbe } from './script-probe.ts';
 import { runTcpProbe } from './tcp-probe.ts';
 
@@ -12,7 +12,7 @@ import { runTcpProbe } from './tcp-probe.ts';
 export type FreeProbe = Extract<CheckProbe, { kind: KindFrom<'network' | 'process'> }>;
 
 /** Runs a check once. Never rejects. If `signal` aborts, the promise resolves only after the run has stopped. */
-export type RunProbe = (probe: FreeProbe, signal: AbortSignal) => Promise<CheckOutcome>;
+export type RunProbe = (probe: FreeProbe, signal: AbortSignal) => Promise<ProbeOutcome>;
 
 export const runProbe: RunProbe = (probe, signal) => {
   switch (probe.kind) {

@@ -1,9 +1,10 @@
 /** The messages between the main thread and the registrar, which manages services and checks in the worker thread. */
 
+import type { KindFrom } from '../model/check-kinds.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import type { HeldResult } from '../model/held-result.ts';
 import type { CheckOutput, CheckStatus } from '../model/service.ts';
-import type { ModeState, RegistrationSpec } from './check-spec.ts';
+import type { CheckProbe, ModeState, RegistrationSpec } from './check-spec.ts';
 
 export type RegistrarRequest =
   /**
@@ -55,6 +56,8 @@ export interface CheckRun {
   readonly id: string;
   readonly check: string;
   readonly timeoutMs: number;
+  /** A network check to run instead of a function, because it may need a preload. */
+  readonly probe?: Extract<CheckProbe, { kind: KindFrom<'network'> }>;
 }
 
 /** The result of a check function that ran on the main thread. A result that arrives after the timeout is ignored. */

@@ -17,6 +17,7 @@ import { errorMessage } from '../model/error-message.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { FolkmootError } from '../model/error.ts';
 import type { RegistryOutbox } from './channel/registry-outbox.ts';
+import { lacksPreloads } from './thread-flags.ts';
 import { within } from '../system/within.ts';
 
 export interface RegistrarHostOptions {
@@ -144,7 +145,7 @@ export class RegistrarHost {
 
 async function createRegistrar(options: RegistrarOptions): Promise<DrivenRegistrar> {
   const { Registrar: Loaded } = await import('../checks/registrar.ts');
-  return new Loaded(options);
+  return new Loaded({ ...options, lacksPreloads: lacksPreloads() });
 }
 
 function closedResult(): { readonly ok: false; readonly error: ErrorRecord } {

@@ -23,6 +23,16 @@ const aboutMain = /^(?:-(?:e|p|pe)|--(?:eval|print|input-type))(?:=|$)/;
 /** Carries `NODE_OPTIONS` into the thread without any effect on the thread. */
 const carrier = 'FOLKMOOT_HOST_NODE_OPTIONS';
 
+/** Tells the thread that it was started without the host's preloads. */
+const droppedMark = 'FOLKMOOT_HOST_HAS_PRELOADS';
+
+let wereDropped = false;
+
+/** Whether the current thread was started without the host's preloads. */
+export function lacksPreloads(): boolean {
+  return wereDropped;
+}
+
 /** Calls `start`, which creates a thread, with the flags for that thread. */
 export function withThreadFlags<T>(start: (flags: ThreadFlags) => T): T {
   const { NODE_OPTIONS: variable = '', ...others } = process.env;
@@ -31,7 +41,11 @@ export function withThreadFlags<T>(start: (flags: ThreadFlags) => T): T {
   const dropsPreloads = flags.some(isPreload) && !needsPreloads(flags);
   const isUnwanted = (flag: string): boolean => dropsPreloads && isPreload(flag);
   if (!flags.some((flag) => isUnwanted(flag) || flag.startsWith('--input-type'))) return start({});
-  const env = { ...others, ...(variable !== '' && { [carrier]: variable }) };
+  const env = {
+    ...others,
+    ...(variable !== '' && { [carrier]: variable }),
+    ...(dropsPreloads && { [droppedMark]: 'true' }),
+  };
   let execArgv = flags.filter((flag) => !isUnwanted(flag) && !aboutMain.test(flag));
   for (;;) {
     try {
@@ -49,6 +63,8 @@ export function withThreadFlags<T>(start: (flags: ThreadFlags) => T): T {
 
 /** Called in the thread, so that the scripts of health checks get the host's environment. */
 export function restoreNodeOptions(): void {
+  wereDropped ||= droppedMark in process.env;
+  Reflect.deleteProperty(process.env, droppedMark);
   const variable = process.env[carrier];
   if (variable === undefined) return;
   process.env['NODE_OPTIONS'] = variable;

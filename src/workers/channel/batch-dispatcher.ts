@@ -172,6 +172,12 @@ export class BatchDispatcher {
 /** Runs a health check function. Never rejects. If the function throws or is missing, the status is `critical`. */
 async function checkResult(run: CheckRun, listener: RuntimeListener): Promise<CheckRunResult> {
   try {
+    if (run.probe !== undefined) {
+      const { runProbe } = await import('../../checks/probe.ts');
+      const timeout = AbortSignal.timeout(Math.ceil(run.timeoutMs));
+      const { status, output } = await runProbe(run.probe, timeout);
+      return { run: run.run, status, output };
+    }
     const result = await listener.runCheck?.(run);
     if (result !== undefined) return result;
   } catch (error) {

@@ -54,6 +54,8 @@ describe('a preload', () => {
   const patch = `const { createSecureContext: create } = tls; tls.createSecureContext = (options) => create({ ...options, ca: ${ca} });`;
   const trusting = {
     'a patch': patch,
+    'a patch after the start': `process.once('started', () => { ${patch} });`,
+    'the native context': `Object.getPrototypeOf(tls.createSecureContext().context).addRootCerts = function () { this.addCACert(${ca}); };`,
     ...('setDefaultCACertificates' in tls && {
       'the defaults': `tls.setDefaultCACertificates([${ca}]);`,
     }),
@@ -73,6 +75,7 @@ describe('a preload', () => {
         await once(server.listen(0, '127.0.0.1'), 'listening');
         const { port } = server.address();
         const registry = await createRegistry(await createNode({ bind: '127.0.0.1:0', logger: false }));
+        process.emit('started');
         await registry.register({ service: 'web', port, checks: [{ http: 'https://localhost:' + port }] });
         await registry.waitFor('web', { healthy: 'passing', signal: AbortSignal.timeout(30_000) });
         console.log('passing');
