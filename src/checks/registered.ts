@@ -1,7 +1,10 @@
 /** Holds one service instance of this node, with its running checks. */
 
+import { asKeptCheck } from '../model/kept-check.ts';
 import { nodeRecordService } from '../model/service.ts';
 import type { CheckOutput, ServiceRecord } from '../model/service.ts';
+import { limits } from '../wire/limits.ts';
+import { serviceRecordBytes } from '../wire/service-record.ts';
 import type { ModeState, RegistrationSpec } from './check-spec.ts';
 import type { RunningCheck } from './running-check.ts';
 
@@ -36,8 +39,13 @@ export class Registered {
 
   /** The current service record of this instance, as it is written to the catalogue. */
   get record(): ServiceRecord {
-    const checks = [...this.#checks.values()].map(({ summary }) => summary);
-    return { ...this.#record, ...this.state, checks };
+    const all = [...this.#checks.values()];
+    const plain = { ...this.#record, ...this.state, checks: all.map(({ summary }) => summary) };
+    if (!all.some(({ isKept }) => isKept)) return plain;
+    const checks = all.map(({ summary, isKept }) => (isKept ? asKeptCheck(summary) : summary));
+    const marked = { ...plain, checks };
+    const bytesMax = this.recordBytesMax ?? limits.catalogueBodyBytesMax;
+    return serviceRecordBytes(marked) <= bytesMax ? marked : plain;
   }
 
   get outputs(): readonly CheckOutput[] {

@@ -132,6 +132,10 @@ export class RunningCheck {
     return { status: this.#status, output: this.output.output };
   }
 
+  get isKept(): boolean {
+    return this.#isKept && this.#shown === 'warning';
+  }
+
   get isExpired(): boolean {
     return this.#actor.getSnapshot().value === 'expired';
   }
@@ -244,7 +248,7 @@ export class RunningCheck {
     const status = this.#isKept ? 'warning' : verdict;
     if (verdict === 'critical' && this.#isKept !== wasKept)
       this.#options.judged({ ...this.latest, status });
-    if (status === this.#status) return;
+    if (status === this.#status && this.#isKept === wasKept) return;
     this.#status = status;
     this.#options.changed(this);
   }

@@ -6,17 +6,17 @@ import { describe, expect, it } from 'vitest';
 import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 
-type State = 'well' | 'late' | 'sick';
+type State = 'well' | 'late' | 'sick' | 'warns';
 const names = ['a', 'b', 'c'];
 
 describe.each(['route', 'function'])('a service that is checked by a %s', (kind) => {
   async function start(states: State[] = ['well', 'well', 'well'], check = {}) {
     const cluster = await startCluster({ nodes: ['caller', ...names] }, async (node) => {
       const registry = await createRegistry(node);
-      const health = async (): Promise<boolean> => {
+      const health = async () => {
         const state = states[names.indexOf(node.name)];
         if (state === 'late') await new Promise((resolve) => setTimeout(resolve, 25_000));
-        return state !== 'sick';
+        return state === 'warns' ? ({ status: 'warning' } as const) : state !== 'sick';
       };
       if (node.name === 'caller') return registry;
       if (kind === 'route')
@@ -54,8 +54,26 @@ describe.each(['route', 'function'])('a service that is checked by a %s', (kind)
   it('drops an instance that hangs, but only while the others are well', async () => {
     const { after } = await start();
     expect(await after('late')).toBe('b passing, c passing');
-    expect(await after('late', 'late')).toBe('a warning, b warning, c passing');
-    expect(await after('well', 'well')).toBe('a passing, b passing, c passing');
+    expect(await after('late', 'late')).toBe('c passing');
+    expect(await after('late', 'late', 'warns')).toBe('c warning');
+    expect(await after('late', 'late', 'late')).toBe('a warning, b warning, c warning');
+    expect(await after('well', 'well', 'well')).toBe('a passing, b passing, c passing');
+  });
+
+  it('leaves the first instance that recovers alone only when it has stayed well', async () => {
+    const { after } = await start();
+    await after('late', 'late', 'late');
+    expect(await after('well')).toBe('a passing, b warning, c warning');
+    expect(await after()).toBe('a passing');
+  });
+
+  it('does not leave an added instance alone at once', async () => {
+    const { cluster, caller, after } = await start();
+    await after('late', 'late', 'late');
+    await cluster.call('caller', () => caller.register('web', { port: 80 }));
+    await cluster.run(50_000);
+    expect(caller.resolve('web')).toHaveLength(4);
+    expect(await after()).toBe('caller passing');
   });
 
   it('keeps no instance that has said that it is critical, or is in maintenance', async () => {
