@@ -7,7 +7,6 @@ import type { Random } from '../model/random.ts';
 import { rendezvousHash } from '../model/rendezvous-hash.ts';
 import { weightOf } from '../model/service.ts';
 import type { ServiceInstance } from '../registry/api.ts';
-import type { AvoidanceReason } from '../registry/lookup/avoidances.ts';
 import type { Distribution, RankingOptions, ServiceReader } from './client-options.ts';
 import type { InstanceRecord, InstanceRecords } from './instance-records.ts';
 import { LeastLoaded } from './least-loaded.ts';
@@ -48,12 +47,7 @@ export const ranks = {
   unconnected: 10,
 } as const;
 
-const reasons: ReadonlyMap<number, AvoidanceReason> = new Map(
-  (['slow', 'failing', 'outlier', 'refusing', 'silent'] as const).map((name) => [
-    ranks[name],
-    name,
-  ]),
-);
+const reasons = ['slow', 'failing', 'outlier', 'refusing', 'silent'] as const;
 
 /** The instances among which a client may choose. */
 export interface Candidates {
@@ -264,7 +258,7 @@ export class Balancer {
   #report(passed: readonly InstanceRecord[], chosenRank: number, isKeyed: boolean): void {
     for (const record of passed) {
       const rank = this.#rank(record, isKeyed);
-      const reason = rank > chosenRank && reasons.get(rank);
+      const reason = rank > chosenRank && reasons.find((name) => ranks[name] === rank);
       if (reason) this.#context.registry.avoidances?.add(record.instance, reason);
     }
   }

@@ -72,7 +72,7 @@ export class LeastLoaded {
     // If the latest requests of all have failed, the fault is shared, although the averages may not show that yet.
     const errorsOf = (one: InstanceRecord): number =>
       isKnown(one) ? Math.max(one.load.errorRate, Number(one.load.last === 'error')) : 0;
-    const errorRates = all.map(errorsOf).sort((a, b) => a - b);
+    const errorRates = new Float64Array(all.map(errorsOf)).sort();
     this.#errorRateMax =
       errorMargin + 2 * (errorRates[Math.floor(errorQuantile * (all.length - 1))] ?? 0);
     const sound = all.filter((one) => !isKnown(one) || one.load.errorRate <= this.#errorRateMax);
@@ -104,9 +104,10 @@ export class LeastLoaded {
       const other = pool[at] as InstanceRecord;
       at = at + 1 === pool.length ? 0 : at + 1;
       const { load } = other;
-      const cost = load.last === 'success' ? this.#costOf(other, due.weight, now) : Infinity;
       // At equal cost, turns go back to those who passed them on, which keeps the shares equal.
       const owed = best.load.lead - load.lead;
+      if (load.last !== 'success' || (bestCost === 1 && owed <= 1)) continue;
+      const cost = this.#costOf(other, due.weight, now);
       const isOverdue = Math.abs(owed) > leadSlack && !(owed > 0 ? load : best.load).mayHang;
       const isTie = cost === bestCost || (isOverdue && Math.abs(cost - bestCost) === 1);
       const isBetter = isTie ? owed > 1 : cost < bestCost;
@@ -147,30 +148,28 @@ export class LeastLoaded {
 
   begin(record: InstanceRecord): Trial {
     const { load, service } = record;
-    const sent = { at: this.#now(), call: (service.calls += 1) };
-    const isProbe = this.#needsProbe(record, sent.at);
+    const sentAt = this.#now();
+    service.calls += 1;
+    const isProbe = this.#needsProbe(record, sentAt);
     let isOver = false;
-    load.lastSent = sent;
     load.usualThen = this.#usualLatency;
-    load.open.push(sent);
+    load.opened(sentAt, service.calls);
     return {
       answered: () => {
-        load.answeredUpTo = Math.max(load.answeredUpTo, sent.at);
+        load.answeredUpTo = Math.max(load.answeredUpTo, sentAt);
       },
       end: (result) => {
-        if (!isOver) this.#end(record, sent, result, isProbe);
+        if (!isOver) this.#end(record, sentAt, result, isProbe);
         isOver = true;
       },
     };
   }
 
-  #end(record: InstanceRecord, sent: Moment, result: TrialResult, isProbe: boolean): void {
+  #end(record: InstanceRecord, sentAt: number, result: TrialResult, isProbe: boolean): void {
     const { load, service } = record;
     const now = this.#now();
-    const latency = logOf(now - sent.at);
-    const position = load.open.indexOf(sent);
-    if (position === 0) load.open.shift();
-    else if (position > 0) load.open.splice(position, 1);
+    const latency = logOf(now - sentAt);
+    load.closed(sentAt);
     // A quick error must not make the instance look fast.
     if (result === 'success' || latency > (load.samples > 0 ? load.latency : this.#usualLatency)) {
       if (load.samples > 0)
@@ -180,10 +179,10 @@ export class LeastLoaded {
     // Many callers cancel a request with a timer of their own, so only the wait shows that it is a timeout.
     const isTimeout =
       (result === 'unanswered' || result === 'unknown') &&
-      load.answeredUpTo < sent.at &&
+      load.answeredUpTo < sentAt &&
       latency > this.#usualLatency - tolerance;
-    if (result === 'success' || result === 'rejected') load.completed(sent, now);
-    else if (isTimeout) load.timedOut(sent, now);
+    if (result === 'success' || result === 'rejected') load.completed(sentAt, now);
+    else if (isTimeout) load.timedOut(sentAt, now);
     else if (result === 'shed' || result === 'unavailable')
       load.dropped(now, result === 'unavailable');
     const isError = isTimeout || isFailure(result) || result === 'shed';
@@ -241,6 +240,11 @@ function usual(
   records: readonly InstanceRecord[],
   valueOf: (record: InstanceRecord) => number,
 ): number {
+  // With equal weights, the much faster sort of a typed array is enough.
+  if (records.every(({ weight }) => weight === records[0]?.weight)) {
+    const sorted = new Float64Array(records.map(valueOf)).sort();
+    return sorted[Math.ceil(usualQuantile * records.length) - 1] ?? Infinity;
+  }
   let left = usualQuantile * records.reduce((sum, { weight }) => sum + weight, 0);
   const values = records.map((record) => ({ value: valueOf(record), weight: record.weight }));
   values.sort((a, b) => a.value - b.value);

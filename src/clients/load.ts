@@ -36,9 +36,10 @@ export function logOf(ms: number): number {
 }
 
 export class Load {
-  /** The requests that count as load, oldest first. */
-  readonly open: Moment[] = [];
-  lastSent = never;
+  /** When the requests that count as load were sent, oldest first. The array never shrinks, which saves allocations. */
+  readonly #open: number[] = [];
+  #openCount = 0;
+  readonly lastSent = { at: never.at, call: never.call };
   /** The usual latency of the service at that time. */
   usualThen = Infinity;
   /** The latest error. It is forgotten when the error rate is near the usual. */
@@ -72,7 +73,7 @@ export class Load {
 
   /** Whether the instance has answered nothing that was sent since its oldest open request. */
   get mayHang(): boolean {
-    return this.answeredUpTo < (this.open[0] ?? never).at;
+    return this.#openCount > 0 && this.answeredUpTo < (this.#open[0] as number);
   }
 
   get hasBacklog(): boolean {
@@ -81,18 +82,32 @@ export class Load {
 
   /** Whether `count` open requests were sent before that time. */
   hasOpen(count: number, before: number): boolean {
-    return this.open.length >= count && (this.open[count - 1] as Moment).at < before;
+    return this.#openCount >= count && (this.#open[count - 1] as number) < before;
   }
 
   /** A long request is no load once the instance has begun to answer it, or a later one. It is a stream or a long poll. */
   countOpen(longAgo: number): number {
-    const { open } = this;
     while (this.hasOpen(1, longAgo)) {
       // One long request may be a long poll. Only a further request can show that.
-      if (this.mayHang) return open.length - 1;
-      open.shift();
+      if (this.mayHang) return this.#openCount - 1;
+      this.closed(this.#open[0] as number);
     }
-    return open.length;
+    return this.#openCount;
+  }
+
+  opened(at: number, call: number): void {
+    this.#open[this.#openCount++] = at;
+    this.lastSent.at = at;
+    this.lastSent.call = call;
+  }
+
+  closed(at: number): void {
+    const open = this.#open;
+    let position = 0;
+    while (position < this.#openCount && open[position] !== at) position += 1;
+    if (position === this.#openCount) return;
+    this.#openCount -= 1;
+    for (; position < this.#openCount; position += 1) open[position] = open[position + 1] as number;
   }
 
   /** Whether the instance's queue is well below the length at which it has dropped requests. */
@@ -112,7 +127,7 @@ export class Load {
     this.latest = sample;
   }
 
-  completed({ at }: Moment, now: number): void {
+  completed(at: number, now: number): void {
     // A request that a later one has overtaken was slow in itself, and shows no queue.
     const waitMs = this.answeredUpTo > at ? Math.min(now - at, this.#calmMs) : now - at;
     this.#waitMs = (this.#waitMs + waitMs) / 2;
@@ -123,7 +138,7 @@ export class Load {
     if (this.hasLatency) this.#calmMs = Math.min(this.#calmMs, Math.exp(this.latency));
   }
 
-  timedOut({ at }: Moment, now: number): void {
+  timedOut(at: number, now: number): void {
     this.#waitMs = (this.#waitMs + now - at) / 2;
     this.dropped(now, false);
   }

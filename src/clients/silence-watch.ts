@@ -97,12 +97,8 @@ export class SilenceWatch {
     if (silence?.progress !== progress) request.silence = { progress, since: this.#now() };
     else if (isMachineGone && this.#now() - silence.since >= this.#silenceMs) {
       this.#requests.delete(request);
-      request.lost(
-        lostError(
-          request.instance,
-          `has failed, and nothing came from it for ${this.#silenceMs} ms`,
-        ),
-      );
+      const reason = `has failed, and nothing came from it for ${this.#silenceMs} ms`;
+      request.lost(lostError(request.instance, reason));
     }
   }
 

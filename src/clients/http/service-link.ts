@@ -170,20 +170,16 @@ export class ServiceLink implements ConnectionOwner {
     const connection = new Connection(socket, instance, this);
     this.#connection = connection;
     const hasBetter = this.chooser.watchForBetter(instance);
-    this.#stopTimer = startConnectTimer(this.#context.options.connectTimeoutMs, () =>
-      this.#failOver(() => this.#timedOut(connection, hasBetter)),
-    );
-    this.#watch(connection);
-  }
-
-  #timedOut(connection: Connection, hasBetter: () => boolean): void {
     const { connectTimeoutMs, isConnectTimeoutSet } = this.#context.options;
-    const message = `No connection within ${connectTimeoutMs} ms.`;
-    const error = Object.assign(new Error(message), { code: 'ETIMEDOUT' });
-    // Node's own agent has no such timeout. So by default, the attempt keeps waiting while there is no other instance.
-    if (isConnectTimeoutSet) return this.failed(connection, error);
-    this.#move(connection, 'refused', error);
-    if (connection === this.#connection && hasBetter()) this.failed(connection, error);
+    const timedOut = (): void => {
+      const message = `No connection within ${connectTimeoutMs} ms.`;
+      const error = Object.assign(new Error(message), { code: 'ETIMEDOUT' });
+      // Node's own agent has no such timeout. So by default, the attempt keeps waiting while there is no other instance.
+      if (!isConnectTimeoutSet) this.#move(connection, 'refused', error);
+      if (isConnectTimeoutSet || hasBetter()) this.failed(connection, error);
+    };
+    this.#stopTimer = startConnectTimer(connectTimeoutMs, () => this.#failOver(timedOut));
+    this.#watch(connection);
   }
 
   /** Gives up a connection attempt, but only if another instance can be tried instead. */

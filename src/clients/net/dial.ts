@@ -135,19 +135,15 @@ export class Dial {
     this.#attempt = attempt;
     this.#route.router.silences.add(attempt);
     const hasBetter = this.#route.chooser.watchForBetter(instance);
-    this.#stopTimer = startConnectTimer(this.#route.options.connectTimeoutMs, () =>
-      this.#step(() => this.#timedOut(attempt, hasBetter)),
-    );
+    const { connectTimeoutMs: ms, isConnectTimeoutSet } = this.#route.options;
+    const timedOut = (): void => {
+      const error = new FolkmootError('ERR_TIMEOUT', `No connection within ${ms} ms.`);
+      // A plain socket has no such timeout. So by default, the attempt keeps waiting while there is no other instance.
+      if (!isConnectTimeoutSet) this.move(error);
+      if (attempt === this.#attempt && (isConnectTimeoutSet || hasBetter())) this.failed(error);
+    };
+    this.#stopTimer = startConnectTimer(ms, () => this.#step(timedOut));
     this.#caller.attempt(instance);
-  }
-
-  #timedOut(attempt: Attempt, hasBetter: () => boolean): void {
-    const { connectTimeoutMs, isConnectTimeoutSet } = this.#route.options;
-    const error = new FolkmootError('ERR_TIMEOUT', `No connection within ${connectTimeoutMs} ms.`);
-    // A plain socket has no such timeout. So by default, the attempt keeps waiting while there is no other instance.
-    if (isConnectTimeoutSet) return this.failed(error);
-    this.move(error);
-    if (attempt === this.#attempt && hasBetter()) this.failed(error);
   }
 
   #giveUp(error: Error): void {

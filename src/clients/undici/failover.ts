@@ -304,7 +304,7 @@ export class Failover implements AttemptOwner, OpenRequest {
     if (hedging !== undefined && mayHedge(this.#options) && !this.#isPinned) {
       this.#stopHedging = scheduleHedges(hedging, () => this.#hedge());
     }
-    return this.#sendTo(instance);
+    return this.#dispatch(instance);
   }
 
   #retry(): void {
@@ -337,9 +337,8 @@ export class Failover implements AttemptOwner, OpenRequest {
     }
   }
 
-  #sendTo(instance: ServiceInstance): boolean {
-    if (this.#attempts.length === 0) return this.#dispatch(instance);
-    return this.#scope.runInAsyncScope(() => this.#dispatch(instance));
+  #sendTo(instance: ServiceInstance): void {
+    this.#scope.runInAsyncScope(() => this.#dispatch(instance));
   }
 
   #dispatch(instance: ServiceInstance): boolean {
