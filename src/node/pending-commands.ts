@@ -50,11 +50,12 @@ export class PendingCommands {
 
   /** Runs `work`, and keeps the process alive until `work` has settled. Rejects if the node ends first. */
   async during<T>(work: () => Promise<T>): Promise<T> {
-    const { promise: ended, reject } = new Deferred<never>();
+    const { promise, resolve, reject } = new Deferred<T>();
     this.#rejects.add(reject);
     this.#runtime.ref();
     try {
-      return await Promise.race([work(), ended]);
+      work().then(resolve, reject);
+      return await promise;
     } finally {
       this.#rejects.delete(reject);
       this.#settle();
