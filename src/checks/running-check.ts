@@ -20,6 +20,9 @@ export type { TimerFunctions };
 
 const keptRemark = ' (the instance stays in service, because too few others pass)';
 
+/** An instance that has had no requests for this long, and still times out, is not overloaded. */
+const hungAfterMs = 60_000;
+
 /** The outputs of a run that has not ended in time, or that could not begin because the one before has not. */
 const timeoutOutput =
   /^(?:timed out: not done within|no answer within|its last run has not ended|the previous run was aborted)/;
@@ -71,6 +74,7 @@ export class RunningCheck {
   #status: CheckStatus;
   /** The status that is published. It lags behind `#status` while the new status is being stored. */
   #shown: CheckStatus;
+  #statusSince = 0;
   #isNeeded = false;
   /** Whether the check has been in service, and all its critical results since then were timeouts. */
   #isOnlyLate: boolean;
@@ -242,6 +246,8 @@ export class RunningCheck {
     const { last } = snapshot.context;
     if (last?.status === 'critical') this.#isOnlyLate &&= timeoutOutput.test(last.output);
     else if (verdict !== 'critical') this.#isOnlyLate = true;
+    if (verdict === 'critical' && now - this.#statusSince >= this.#lateMsMax)
+      this.#isOnlyLate = false;
     const wasKept = this.#isKept;
     this.#isKept = verdict === 'critical' && this.#isOnlyLate && this.#isNeeded;
     this.#criticalSince = verdict === 'critical' ? (this.#criticalSince ?? now) : undefined;
@@ -250,7 +256,17 @@ export class RunningCheck {
       this.#options.judged({ ...this.latest, status });
     if (status === this.#status && this.#isKept === wasKept) return;
     this.#status = status;
+    this.#statusSince = now;
     this.#options.changed(this);
+  }
+
+  /**
+   * How long the current status can last before the instance counts as hung. An instance that is to be deregistered is
+   * taken out first, because it may recover without requests.
+   */
+  get #lateMsMax(): number {
+    if (this.#isKept) return this.spec.deregisterCriticalAfterMs ?? Infinity;
+    return this.#status === 'critical' ? hungAfterMs : Infinity;
   }
 
   #completed(): void {

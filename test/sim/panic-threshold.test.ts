@@ -39,24 +39,40 @@ describe.each(['route', 'function'])('a service that is checked by a %s', (kind)
     return { cluster, caller, after };
   }
 
-  it('keeps all instances while all are late, also beyond their time to deregister', async () => {
-    const { caller, after } = await start(undefined, { deregisterCriticalAfterMs: 30_000 });
+  it('keeps all instances while all are late', async () => {
+    const { caller, after } = await start();
     const sizes: number[] = [];
     caller.watch('web').subscribe(({ instances }) => sizes.push(instances.length));
     await after('late', 'late', 'late');
     expect(await after()).toBe('a warning, b warning, c warning');
     expect(await after('well', 'well')).toBe('a passing, b passing');
     expect(Math.min(...sizes)).toBeGreaterThan(0);
+  });
+
+  it('keeps instances for their time to deregister, and then treats them as 0.5.0 does', async () => {
+    const { caller, after } = await start(undefined, { deregisterCriticalAfterMs: 110_000 });
+    await after('late', 'late', 'late');
+    expect(await after()).toBe('a warning, b warning, c warning');
+    expect(await after()).toBe('');
+    expect(await after('well', 'well')).toBe('a passing, b passing');
     await after();
     expect(caller.resolve('web', { healthy: false })).toHaveLength(2);
   });
 
-  it('drops an instance that hangs, but only while the others are well', async () => {
+  it('brings back an instance that has just gone out, when the others are late too', async () => {
+    const states: State[] = ['well', 'well', 'well'];
+    const { cluster, after } = await start(states);
+    states[0] = 'late';
+    await cluster.run(30_000);
+    expect(await after('late', 'late', 'late')).toBe('a warning, b warning, c warning');
+  });
+
+  it('leaves out instances that hang while another serves, also when that one is late afterwards', async () => {
     const { after } = await start();
     expect(await after('late')).toBe('b passing, c passing');
     expect(await after('late', 'late')).toBe('c passing');
     expect(await after('late', 'late', 'warns')).toBe('c warning');
-    expect(await after('late', 'late', 'late')).toBe('a warning, b warning, c warning');
+    expect(await after('late', 'late', 'late')).toBe('c warning');
     expect(await after('well', 'well', 'well')).toBe('a passing, b passing, c passing');
   });
 
