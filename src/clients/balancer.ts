@@ -7,6 +7,7 @@ import type { Random } from '../model/random.ts';
 import { rendezvousHash } from '../model/rendezvous-hash.ts';
 import { weightOf } from '../model/service.ts';
 import type { ServiceInstance } from '../registry/api.ts';
+import { ZoneSize } from '../registry/lookup/zone-size.ts';
 import type { Distribution, RankingOptions, ServiceReader } from './client-options.ts';
 import type { InstanceRecord, InstanceRecords } from './instance-records.ts';
 import { LeastLoaded } from './least-loaded.ts';
@@ -18,7 +19,7 @@ import { isHeldBack } from './slow-start.ts';
 import { bothTrials } from './trial.ts';
 import type { Trial } from './trial.ts';
 import { Turns } from './turns.ts';
-import { countInZone, ZonePreference } from './zone-preference.ts';
+import { ZonePreference } from './zone-preference.ts';
 
 export interface BalancerContext {
   readonly registry: ServiceReader;
@@ -76,8 +77,12 @@ export class Balancer {
   constructor(name: ServiceName, context: BalancerContext, firstZone?: string) {
     const { registry, options, now, random } = context;
     const { outlierDetection, preferZone, isLoadAware, rotation } = options;
-    const countAll = (zone: string): number =>
-      countInZone(registry, meaningOf(name, registry), zone);
+    const size = new ZoneSize();
+    const countAll = (zone: string): number => {
+      const { service, tag } = meaningOf(name, registry);
+      const all = { healthy: false, hasPort: true, zone, ...(tag !== undefined && { tag }) };
+      return size.count(registry.resolve(service, all));
+    };
     this.#context = context;
     this.#inZone = new Turns(rotation, random);
     this.#others = new Turns(rotation, random);

@@ -7,9 +7,7 @@ import { isObject } from '../model/is-object.ts';
 import { optionError } from '../model/option-error.ts';
 import { checked, integer, parseOptions } from '../model/option-table.ts';
 import type { OptionTable } from '../model/option-table.ts';
-import type { Registry } from '../registry/api.ts';
 import type { InstanceRecord } from './instance-records.ts';
-import type { ServiceName } from './service-host.ts';
 
 /** How long the number of instances in the zone is cached. */
 const countedMs = 1_000;
@@ -42,16 +40,6 @@ export function parseZonePreference(option: string, given: unknown): ResolvedZon
   const options = isObject(given) ? given : { zone: given };
   if (!isZone(options['zone'])) throw optionError(option, given, remedy);
   return parseOptions(zonePreferenceOptions, options, option);
-}
-
-/** Counts a service's instances in a zone, healthy or not. Those that are long gone have probably been replaced. */
-export function countInZone(
-  registry: Pick<Registry, 'resolve'>,
-  { service, tag }: ServiceName,
-  zone: string,
-): number {
-  const options = { healthy: false, hasPort: true, zone, ...(tag !== undefined && { tag }) };
-  return registry.resolve(service, options).filter(({ isLongGone }) => isLongGone !== true).length;
 }
 
 export class ZonePreference {

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 
-import { countInZone } from '../../src/clients/zone-preference.ts';
+import { ZoneSize } from '../../src/registry/lookup/zone-size.ts';
 import { Disputes } from '../../src/diagnostics/doctor/disputes.ts';
 import { examine } from '../../src/diagnostics/doctor/examine.ts';
 import { metricsText } from '../../src/diagnostics/metrics/index.ts';
@@ -26,7 +26,7 @@ it('they stay listed, count no more, and are as before when the member returns',
       listed,
       fallBacks: registry.resolve('web', { minHealthy: 3 }).length,
       lastResort: registry.pick('n3', { minHealthy: 1 })?.node,
-      inZone: countInZone(registry, { service: 'web', tag: undefined }, 'a'),
+      inZone: new ZoneSize().count(registry.resolve('web', { healthy: false, zone: 'a' })),
       level: conditionOf('web', listed, registry.resolve('web').length).level,
       critical: metrics.get('folkmoot_service_instances{service="web",status="critical"}'),
       longGone: metrics.get('folkmoot_service_instances_long_gone{service="web"}'),

@@ -25,7 +25,7 @@ export interface OwnCheck {
   readonly name: string;
 }
 
-type Parts = Pick<RegistryParts, 'registrations' | 'view' | 'tools' | 'clock'> &
+type Parts = Pick<RegistryParts, 'registrations' | 'view' | 'tools'> &
   ServiceParser & { readonly host?: { readonly node?: Pick<FolkmootNode, 'members' | 'member$'> } };
 
 export class OwnRegistrations {
@@ -35,9 +35,9 @@ export class OwnRegistrations {
 
   constructor(parts: Parts) {
     this.#parts = parts;
-    const { registrations, view, tools, host, clock } = parts;
+    const { registrations, view, tools, host } = parts;
     const { index } = view;
-    followPanicThreshold(tools.node, view, registrations, clock);
+    followPanicThreshold(tools.node, view, registrations);
     followAliases(registrations.aliased, registrations.aliased$, {
       self: tools.node,
       isAlive: (node) => {
