@@ -143,11 +143,12 @@ export class Chooser {
     return listed.map(processOf).includes(processOf(instance));
   }
 
-  /** Returns a test of whether the registry has, from now on, replaced `slow` or added an instance beside it. */
-  watchForBetter(slow: ServiceInstance): () => boolean {
+  /** Returns a test of whether the registry has, from now on, replaced `slow` or added an instance beside a first attempt. */
+  watchForBetter(slow: ServiceInstance, isFirst: boolean): () => boolean {
     const before = this.#instances;
     return () => {
       const known = new Set(this.offers(slow) ? before.map(addressOf) : []);
+      if (known.size > 0 && !isFirst) return false;
       return this.#observed(undefined).some((one) => !known.has(addressOf(one)));
     };
   }

@@ -152,7 +152,7 @@ export class ServiceLink implements ConnectionOwner {
 
   unreachable(connection: Connection): void {
     if (connection.isEstablished) this.#failOver(() => this.#resend(connection));
-    else this.#move(connection, 'broken', unreachableError(connection.instance));
+    else this.#move(connection, unreachableError(connection.instance));
   }
 
   async #connectLater(): Promise<void> {
@@ -169,25 +169,26 @@ export class ServiceLink implements ConnectionOwner {
     this.socket.follow(socket);
     const connection = new Connection(socket, instance, this);
     this.#connection = connection;
-    const hasBetter = this.chooser.watchForBetter(instance);
-    const { connectTimeoutMs, isConnectTimeoutSet } = this.#context.options;
+    const hasBetter = this.chooser.watchForBetter(instance, this.#failures.length === 0);
+    const { connectTimeoutMs: ms, isConnectTimeoutSet } = this.#context.options;
     const timedOut = (): void => {
-      const message = `No connection within ${connectTimeoutMs} ms.`;
-      const error = Object.assign(new Error(message), { code: 'ETIMEDOUT' });
+      const error = Object.assign(new Error(`No connection within ${ms} ms.`), {
+        code: 'ETIMEDOUT',
+      });
       // Node's own agent has no such timeout. So by default, the attempt keeps waiting while there is no other instance.
-      if (!isConnectTimeoutSet) this.#move(connection, 'refused', error);
+      if (!isConnectTimeoutSet) this.#move(connection, error);
       if (isConnectTimeoutSet || hasBetter()) this.failed(connection, error);
     };
-    this.#stopTimer = startConnectTimer(connectTimeoutMs, () => this.#failOver(timedOut));
+    this.#stopTimer = startConnectTimer(ms, () => this.#failOver(timedOut));
     this.#watch(connection);
   }
 
-  /** Gives up a connection attempt, but only if another instance can be tried instead. */
-  #move(connection: Connection, failure: Failure, error: Error): void {
+  /** Gives up a connection attempt, but only if another instance can be tried instead. A retry may return to it. */
+  #move(connection: Connection, error: Error): void {
     this.#failOver(() => {
       const other = this.chooser.instead(connection.instance, this.#failures, this.#context.key);
       if (other === undefined) return;
-      this.#abandon(connection, failure, error);
+      this.#abandon(connection, 'broken', error);
       this.#connect(other);
     });
   }
@@ -198,7 +199,8 @@ export class ServiceLink implements ConnectionOwner {
     this.#stopTimer?.();
     silences.delete(connection);
     connection.socket.destroy();
-    if (failure === 'refused') ejections.add(instance);
+    if (failure === 'refused' || Reflect.get(error, 'code') === 'ETIMEDOUT')
+      ejections.add(instance);
     (this.#trial ?? this.chooser.balancer.begin(instance))?.end('failure');
     this.#failures.push({ instance, failure, error });
   }

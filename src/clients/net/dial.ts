@@ -134,7 +134,7 @@ export class Dial {
     const attempt = new Attempt(instance, this);
     this.#attempt = attempt;
     this.#route.router.silences.add(attempt);
-    const hasBetter = this.#route.chooser.watchForBetter(instance);
+    const hasBetter = this.#route.chooser.watchForBetter(instance, this.#failures.length === 0);
     const { connectTimeoutMs: ms, isConnectTimeoutSet } = this.#route.options;
     const timedOut = (): void => {
       const error = new FolkmootError('ERR_TIMEOUT', `No connection within ${ms} ms.`);

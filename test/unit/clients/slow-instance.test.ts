@@ -77,6 +77,28 @@ describe.skipIf(process.platform !== 'linux').concurrent('an instance that accep
     for (const attempt of waiting) attempt.destroy();
   }, 30_000);
 
+  it('is tried again if a new instance refuses, and that last attempt keeps waiting', async () => {
+    await using hung = await slowAcceptor();
+    await using added = await testServer('added');
+    const dead = await deadInstance();
+    const fake = new FakeRegistry();
+    fake.set([instanceAt({ port: hung.port })]);
+    const clock = new FakeRegistry();
+    clock.set([instanceAt({ port: hung.port })]);
+    const timeout = (connectTimeoutMs: number) =>
+      once(connect(clock.asRegistry(), 'log', { connectTimeoutMs }), 'error');
+    const errors: Error[] = [];
+    const waiting = get(url, { agent: new RegistryAgent(fake.asRegistry()) });
+    waiting.on('error', (error) => errors.push(error));
+    await once(waiting, 'socket');
+    fake.add(dead);
+    await timeout(5_000);
+    fake.add(added.instance);
+    await timeout(2_000);
+    expect(errors).toEqual([]);
+    waiting.destroy();
+  }, 30_000);
+
   it('is not tried again after it was deregistered', async () => {
     await using hung = await slowAcceptor();
     const fake = new FakeRegistry();
