@@ -118,7 +118,7 @@ export interface RegistrationSpec {
   readonly resumed?: readonly CheckSummary[];
   /** The checks that must restart even if their definition is unchanged, for example to reset a TTL timer. */
   readonly starts?: readonly CheckStart[];
-  /** Whether the service has too few passing instances to lose this one to a timeout. */
+  /** Whether the service has no other healthy instance, and so must not lose this one to a timeout. */
   readonly isNeeded?: boolean;
 }
 

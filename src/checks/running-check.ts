@@ -18,7 +18,7 @@ import type { Semaphore } from '../system/semaphore.ts';
 
 export type { TimerFunctions };
 
-const keptRemark = ' (the instance stays in service, because too few others pass)';
+const keptRemark = ' (the instance stays in service, because no other is healthy)';
 
 /** An instance that has had no requests for this long, and still times out, is not overloaded. */
 const hungAfterMs = 60_000;

@@ -3,7 +3,7 @@
  * because every release and every backend passes the notes on.
  */
 
-import type { CheckSummary } from './service.ts';
+import type { CheckStatus, CheckSummary } from './service.ts';
 
 const remark = '(timed out)';
 
@@ -11,6 +11,14 @@ export function asKeptCheck(check: CheckSummary): CheckSummary {
   return { ...check, notes: check.notes === undefined ? remark : `${check.notes} ${remark}` };
 }
 
-export function isKeptCheck({ status, notes = '' }: CheckSummary): boolean {
+/** Whether the instance is critical, or would be if it were not kept. */
+export function isCriticalOrKept(instance: {
+  readonly status: CheckStatus;
+  readonly checks: readonly CheckSummary[];
+}): boolean {
+  return instance.status === 'critical' || instance.checks.some(isKeptCheck);
+}
+
+function isKeptCheck({ status, notes = '' }: CheckSummary): boolean {
   return status === 'warning' && notes.endsWith(remark);
 }

@@ -1,8 +1,9 @@
-/** Checks that merely time out never leave a service with too few instances. */
+/** Checks that merely time out do not empty a service. */
 
 import { createServer } from 'node:http';
 import { describe, expect, it } from 'vitest';
 
+import { metricsText } from '../../src/diagnostics/metrics/index.ts';
 import { createRegistry } from '../../src/registry/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 
@@ -76,20 +77,17 @@ describe.each(['route', 'function'])('a service that is checked by a %s', (kind)
     expect(await after('well', 'well', 'well')).toBe('a passing, b passing, c passing');
   });
 
-  it('leaves the first instance that recovers alone only when it has stayed well', async () => {
+  it('takes no requests from an instance that has recovered, as in 0.5.0', async () => {
     const { after } = await start();
     await after('late', 'late', 'late');
-    expect(await after('well')).toBe('a passing, b warning, c warning');
-    expect(await after()).toBe('a passing');
+    expect(await after('well')).toBe('a passing');
   });
 
-  it('does not leave an added instance alone at once', async () => {
-    const { cluster, caller, after } = await start();
+  it('counts kept instances as critical in the metrics, so that alerts fire', async () => {
+    const { cluster, after } = await start();
     await after('late', 'late', 'late');
-    await cluster.call('caller', () => caller.register('web', { port: 80 }));
-    await cluster.run(50_000);
-    expect(caller.resolve('web')).toHaveLength(4);
-    expect(await after()).toBe('caller passing');
+    const { text } = await cluster.call('caller', () => metricsText(cluster.node('caller')));
+    expect(text).toContain('folkmoot_service_instances{service="web",status="critical"} 3');
   });
 
   it('keeps no instance that has said that it is critical, or is in maintenance', async () => {

@@ -4,6 +4,7 @@
  */
 
 import type { HistogramCounts } from '../../model/histogram.ts';
+import { isCriticalOrKept } from '../../model/kept-check.ts';
 import { isLongGone } from '../../model/long-gone.ts';
 import type { NodeStats, SeedStats } from '../../node/api.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -353,13 +354,10 @@ function instancesByStatus({ instances }: Services): readonly Sample[] {
 }
 
 /** The status label of an instance. The modes `draining` and `maintenance` both give the label `maintenance`. */
-function statusOf({
-  mode,
-  nodeStatus,
-  status,
-}: ServiceInstance): 'passing' | 'warning' | 'critical' | 'maintenance' {
+function statusOf(instance: ServiceInstance): 'passing' | 'warning' | 'critical' | 'maintenance' {
+  const { mode, nodeStatus, status } = instance;
   if (mode !== 'serving') return 'maintenance';
-  return nodeStatus === 'failed' ? 'critical' : status;
+  return nodeStatus === 'failed' || isCriticalOrKept(instance) ? 'critical' : status;
 }
 
 function checksByStatus({ instances }: Services): readonly Sample[] {

@@ -1,0 +1,22 @@
+import { expect, it } from 'vitest';
+
+import { Registered } from '../../../src/checks/registered.ts';
+import { serviceRecordBytes } from '../../../src/wire/service-record.ts';
+import { instanceAt } from '../../support/fake-registry.ts';
+
+it('adds the remark to the notes of a kept check only if the record has room', () => {
+  const summary = { name: 'db', status: 'warning', notes: 'Pings.' } as const;
+  const record = {
+    ...instanceAt({ port: 80 }),
+    meta: new Map(),
+    taggedAddresses: new Map(),
+    checks: [summary],
+  };
+  const check = { spec: summary, summary, isKept: true };
+  const notesWith = (room: number) => {
+    const recordBytesMax = serviceRecordBytes(record) + room;
+    return new Registered({ record, checks: [], recordBytesMax }, [check as never]).record.checks[0]
+      ?.notes;
+  };
+  expect([notesWith(0), notesWith(12)]).toEqual(['Pings.', 'Pings. (timed out)']);
+});
