@@ -7,7 +7,7 @@ import type { Random } from '../model/random.ts';
 import { rendezvousHash } from '../model/rendezvous-hash.ts';
 import { weightOf } from '../model/service.ts';
 import type { ServiceInstance } from '../registry/api.ts';
-import { ZoneSize } from '../registry/lookup/zone-size.ts';
+import { ZoneSize } from '../model/zone-size.ts';
 import type { Distribution, RankingOptions, ServiceReader } from './client-options.ts';
 import type { InstanceRecord, InstanceRecords } from './instance-records.ts';
 import { LeastLoaded } from './least-loaded.ts';

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 
-import { ZoneSize } from '../../src/registry/lookup/zone-size.ts';
+import { ZoneSize } from '../../src/model/zone-size.ts';
 import { Disputes } from '../../src/diagnostics/doctor/disputes.ts';
 import { examine } from '../../src/diagnostics/doctor/examine.ts';
 import { metricsText } from '../../src/diagnostics/metrics/index.ts';

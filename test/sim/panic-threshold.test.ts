@@ -98,6 +98,12 @@ describe.each(['route', 'function'])('a service that is checked by a %s', (kind)
     expect(await after('late', 'late', 'sick')).toBe('');
   });
 
+  it('keeps all instances that had a warning before they were late', async () => {
+    const { after } = await start();
+    await after('warns', 'warns', 'warns');
+    expect(await after('late', 'late', 'late')).toBe('a warning, b warning, c warning');
+  });
+
   it('keeps the last survivor', async () => {
     const { cluster, after } = await start();
     for (const name of ['b', 'c']) cluster.crash(name);

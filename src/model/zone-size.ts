@@ -3,14 +3,17 @@
  * they are replaced, so that a zone that has lost machines does not seem complete.
  */
 
-import type { ServiceInstance } from '../api.ts';
+interface Instance {
+  readonly nodeStatus: string;
+  readonly isLongGone?: boolean | undefined;
+}
 
 export class ZoneSize {
   #beforeFailure = 0;
   #isShort = false;
 
   /** `listed` holds all instances of the zone. Call this regularly, because it notes the size before a failure. */
-  count(listed: readonly ServiceInstance[]): number {
+  count(listed: readonly Instance[]): number {
     const recent = listed.filter(({ isLongGone }) => isLongGone !== true).length;
     const running = listed.filter(({ nodeStatus }) => nodeStatus !== 'failed').length;
     const expected = Math.min(this.#beforeFailure, listed.length);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { ZoneSize } from '../../../src/registry/lookup/zone-size.ts';
+import { ZoneSize } from '../../../src/model/zone-size.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 
 /** Each letter is an instance: running, failed, or long gone. */
