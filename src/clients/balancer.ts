@@ -155,10 +155,11 @@ export class Balancer {
     return this.#rankNow(instance) >= ranks.slow;
   }
 
-  /** Starts to measure a request. Returns `undefined` if no option needs the measurement. */
-  begin(instance: ServiceInstance): Trial | undefined {
+  /** Starts to measure a request, if an option needs that. `isJustChosen` saves reading the clock again. */
+  begin(instance: ServiceInstance, isJustChosen = false): Trial | undefined {
     const record = this.#context.records.of(instance);
-    return bothTrials(this.#loads?.begin(record), this.#detector?.begin(record));
+    const load = this.#loads?.begin(record, isJustChosen ? this.#now : undefined);
+    return bothTrials(load, this.#detector?.begin(record));
   }
 
   #prepare(key: string | undefined): void {

@@ -146,9 +146,8 @@ export class LeastLoaded {
     return isLate && this.#isRecent(record, load.lastSent, now);
   }
 
-  begin(record: InstanceRecord): Trial {
+  begin(record: InstanceRecord, sentAt = this.#now()): Trial {
     const { load, service } = record;
-    const sentAt = this.#now();
     service.calls += 1;
     const isProbe = this.#needsProbe(record, sentAt);
     let isOver = false;
@@ -202,10 +201,10 @@ export class LeastLoaded {
     return (share + 1) * this.#penaltyOf(load);
   }
 
-  #penaltyOf({ hasLatency, latency, samples }: Load): number {
-    const excess = latency - this.#usualLatency - tolerance;
-    if (!hasLatency || excess <= 0) return 1;
-    const error = Math.sqrt(this.#variance / Math.min(samples, 2 / latencyGain));
+  #penaltyOf(load: Load): number {
+    const excess = load.latency - this.#usualLatency - tolerance;
+    if (excess <= 0 || !load.hasLatency) return 1;
+    const error = Math.sqrt(this.#variance / Math.min(load.samples, 2 / latencyGain));
     return Math.max(1, Math.exp(penaltyPower * (excess - standardErrors * error)));
   }
 

@@ -62,7 +62,8 @@ export class Load {
   drops = 0;
   /** How long the last few requests have taken. */
   #waitMs = 0;
-  #calmMs = Infinity;
+  /** The lowest average latency, as a logarithm. */
+  #calm = Infinity;
   #calmAt = 0;
   #limitMs = Infinity;
   #limitedAt = 0;
@@ -77,7 +78,7 @@ export class Load {
   }
 
   get hasBacklog(): boolean {
-    return this.#waitMs >= Math.max(backlogFactor * this.#calmMs, backlogMsMin);
+    return this.#waitMs >= backlogMsMin && this.#waitMs >= backlogFactor * Math.exp(this.#calm);
   }
 
   /** Whether `count` open requests were sent before that time. */
@@ -129,13 +130,13 @@ export class Load {
 
   completed(at: number, now: number): void {
     // A request that a later one has overtaken was slow in itself, and shows no queue.
-    const waitMs = this.answeredUpTo > at ? Math.min(now - at, this.#calmMs) : now - at;
+    const waitMs = this.answeredUpTo > at ? Math.min(now - at, Math.exp(this.#calm)) : now - at;
     this.#waitMs = (this.#waitMs + waitMs) / 2;
     this.answeredUpTo = Math.max(this.answeredUpTo, at);
     this.drops = 0;
     if (!this.hasBacklog) this.#calmAt = now;
-    if (now - this.#calmAt > relaxMs / 2) this.#calmMs = Infinity;
-    if (this.hasLatency) this.#calmMs = Math.min(this.#calmMs, Math.exp(this.latency));
+    if (now - this.#calmAt > relaxMs / 2) this.#calm = Infinity;
+    if (this.hasLatency) this.#calm = Math.min(this.#calm, this.latency);
   }
 
   timedOut(at: number, now: number): void {
@@ -146,7 +147,7 @@ export class Load {
   /** `isFull` says that the instance has reported overload. Otherwise one drop may be a slow route, or a tenant's quota. */
   dropped(now: number, isFull: boolean): void {
     this.drops += 1;
-    if ((!isFull && this.drops < 2) || this.#waitMs <= queuedFactor * this.#calmMs) return;
+    if ((!isFull && this.drops < 2) || this.#waitMs <= queuedFactor * Math.exp(this.#calm)) return;
     this.#limitMs = (isFull ? dropShares.reported : dropShares.inferred) * this.#waitMs;
     this.#limitedAt = now;
   }

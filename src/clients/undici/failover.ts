@@ -343,7 +343,7 @@ export class Failover implements AttemptOwner, OpenRequest {
 
   #dispatch(instance: ServiceInstance): boolean {
     const options = this.#origin.optionsFor(instance, this.#options, this.body, this.#deadline);
-    const trial = this.#chooser.balancer.begin(instance);
+    const trial = this.#chooser.balancer.begin(instance, this.#call === undefined);
     this.#call?.asked.push(instance);
     const attempt = isLegacy(this.handler)
       ? new LegacyAttempt(this, instance, trial)
@@ -405,7 +405,7 @@ export class Failover implements AttemptOwner, OpenRequest {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#stopHedging?.();
-    clearTimeout(this.#deadlineTimer);
+    if (this.#deadlineTimer !== undefined) clearTimeout(this.#deadlineTimer);
     this.#client.requests -= 1;
     this.#client.open.delete(this);
     if (!this.#isRetry) this.#chooser.budget?.end();
