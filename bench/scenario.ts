@@ -25,8 +25,6 @@ export interface Case {
   readonly profile: Profile;
   readonly perSecond?: number;
   readonly seconds?: number;
-  /** How long the cluster rests before the measurement, if that differs from the scenario's usual time. */
-  readonly restMs?: number;
   /** Of the payload of a user event. */
   readonly bytes?: number;
 }

@@ -17,7 +17,7 @@ export const eventLoad: Scenario = {
   name: 'event-load',
   title: 'User events: the cost of a steady stream',
   about:
-    'One member emits events of 64 bytes, and an RPC client at every agent receives them. "CPU" is that of all agents together, in percent of one core. "Delay" is the median time until every member has an event. The run ends 15 s after the last event, and an event that is still missing counts with that time. The stream begins 5 s after the joins, while V8 still collects the garbage from start-up, or after 30 s ("rested").',
+    'One member emits events of 64 bytes, and an RPC client at every agent receives them. "CPU" is that of all agents together, in percent of one core. "Delay" is the median time until every member has an event. The run ends 15 s after the last event, and an event that is still missing counts with that time.',
   published: { cases: /100 a second/, figures: /CPU|del/, repeats: 3 },
   kinds: ['go', 'ours'],
   figures: {
@@ -26,18 +26,13 @@ export const eventLoad: Scenario = {
     delivered: { unit: '%', better: 'higher' },
     datagrams: { unit: '1/s', better: 'lower' },
   },
-  cases: [
-    streamOf(10, 100, 40),
-    streamOf(30, 20, 40),
-    streamOf(30, 100, 8),
-    rested(streamOf(30, 100, 8)),
-  ],
+  cases: [streamOf(10, 100, 40), streamOf(30, 20, 40), streamOf(30, 100, 8)],
   quickCases: [streamOf(3, 50, 1)],
   run: (context) =>
     withCluster({ ...context, ...context.case }, async (cluster) => {
       await cluster.knit();
       const hearers = new EventHearers(cluster.watchers);
-      await pause(context.isQuick ? 200 : (context.case.restMs ?? settleMs));
+      await pause(context.isQuick ? 200 : settleMs);
       const samples = await measure(cluster, hearers, context.case);
       hearers.close();
       return samples;
@@ -47,10 +42,6 @@ export const eventLoad: Scenario = {
 function streamOf(nodes: number, perSecond: number, seconds: number): Case {
   const label = `N = ${nodes}, ${perSecond} a second for ${seconds} s`;
   return { label, profile: 'lan', nodes, perSecond, seconds };
-}
-
-function rested(stream: Case): Case {
-  return { ...stream, label: `${stream.label}, rested`, restMs: 30_000 };
 }
 
 async function measure(
