@@ -143,7 +143,7 @@ export class Chooser {
     return listed.map(processOf).includes(processOf(instance));
   }
 
-  /** Returns a test of whether the registry has, from now on, replaced `slow` or added an instance beside a first attempt. */
+  /** Returns a test of whether `slow` has since been replaced. For a first attempt, an added instance counts too. */
   watchForBetter(slow: ServiceInstance, isFirst: boolean): () => boolean {
     const before = this.#instances;
     return () => {
