@@ -50,12 +50,11 @@ export class PendingCommands {
 
   /** Runs `work`, and keeps the process alive until `work` has settled. Rejects if the node ends first. */
   async during<T>(work: () => Promise<T>): Promise<T> {
-    const { promise, resolve, reject } = new Deferred<T>();
+    const { promise: ended, reject } = new Deferred<never>();
     this.#rejects.add(reject);
     this.#runtime.ref();
     try {
-      work().then(resolve, reject);
-      return await promise;
+      return await Promise.race([work(), ended]);
     } finally {
       this.#rejects.delete(reject);
       this.#settle();
