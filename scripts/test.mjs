@@ -212,6 +212,7 @@ function finish(results) {
     passed: sum('passed'),
     failed: sum('failed'),
     skipped: sum('skipped'),
+    failures: all('failures'),
   };
   mkdirSync(reports, { recursive: true });
   writeFileSync(join(reports, 'summary.json'), `${JSON.stringify(total)}\n`);
@@ -219,7 +220,7 @@ function finish(results) {
   for (const name of all('skips')) console.log(`Skipped: ${name}`);
   for (const result of results)
     console.log(`${line(result)}  (${result.name}, ${result.seconds} s)`);
-  for (const { name, why } of all('failures')) console.log(`Failed: ${name}\n${why}`);
+  for (const { name, why } of total.failures) console.log(`Failed: ${name}\n${why}`);
   console.log(line(total));
   process.exitCode = total.failed === 0 ? 0 : 1;
 }
