@@ -65,12 +65,13 @@ export function receivePacket(
 ): void {
   const origin: Origin = { kind: 'gossip', from };
   // Handles dead messages after all leave intents. A leaving node is then marked as left instead of failed.
-  for (const message of messages) {
-    if (message.kind !== 'dead') receive(ctx, receivers, message, origin);
+  const deaths: Dead[] = [];
+  for (let index = 0; index < messages.length; index += 1) {
+    const message = messages[index] as PacketMessage;
+    if (message.kind === 'dead') deaths.push(message);
+    else receive(ctx, receivers, message, origin);
   }
-  for (const message of messages) {
-    if (message.kind === 'dead') receive(ctx, receivers, message, origin);
-  }
+  deaths.forEach((dead) => receive(ctx, receivers, dead, origin));
   if (ctx.staleAnswers.length > 0) sendInPackets(ctx, from, ctx.staleAnswers.splice(0));
 }
 

@@ -58,7 +58,6 @@ export class MsgpackWriter {
 
   /** Writes one byte without a header. */
   byte(value: number): void {
-    this.#reserve(1);
     this.#put(value);
   }
 
@@ -83,10 +82,9 @@ export class MsgpackWriter {
   /** Writes a byte string as the msgpack type `raw`, or as `bin` in the `rpc` dialect. `null` becomes nil. */
   bytes(value: Uint8Array | null): void {
     if (value === null) {
-      this.byte(0xc0);
+      this.#put(0xc0);
       return;
     }
-    this.#reserve(rawHeaderBytesMax);
     if (this.#isRpc) this.#binHeader(value.length);
     else this.#rawHeader(value.length);
     this.plain(value);
@@ -95,13 +93,11 @@ export class MsgpackWriter {
   /** Writes an unsigned integer of at most 32 bits. */
   uint(value: number, max: number): void {
     if (value >>> 0 !== value || value > max) assertSendable(false, `${value} as 0…${max}`);
-    this.#reserve(numberBytesMax);
     this.#unsigned(value);
   }
 
   /** Writes an unsigned 64-bit integer. Never uses a float encoding, because Go would reject it. */
   uint64(value: Uint64): void {
-    this.#reserve(numberBytesMax);
     if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) {
       this.#unsigned(value);
       return;
@@ -116,7 +112,6 @@ export class MsgpackWriter {
 
   /** Writes a signed 64-bit integer. */
   int64(value: Uint64): void {
-    this.#reserve(numberBytesMax);
     const number = Number(value);
     if (number >= 0 && (this.#isOld || number < 0x80)) {
       this.uint64(value);
@@ -124,9 +119,9 @@ export class MsgpackWriter {
     }
     if (typeof value === 'number') assertSendable(Number.isSafeInteger(value), 'no safe integer');
     if (number >= -32 && number < 0) this.#put(number & 0xff);
-    else if (number >= -0x80 && number < 0) this.#putTagged(0xd0, number, 1);
-    else if (number >= -0x8000 && number < 0x8000) this.#putTagged(0xd1, number, 2);
-    else if (number >= -0x80000000 && number < 0x80000000) this.#putTagged(0xd2, number, 4);
+    else if (number >= -0x80 && number < 0) this.#put(0xd0, number, 1);
+    else if (number >= -0x8000 && number < 0x8000) this.#put(0xd1, number, 2);
+    else if (number >= -0x80000000 && number < 0x80000000) this.#put(0xd2, number, 4);
     else {
       const long = BigInt(value);
       assertSendable(BigInt.asIntN(64, long) === long, `${value} as signed 64-bit integer`);
@@ -135,7 +130,7 @@ export class MsgpackWriter {
   }
 
   bool(value: boolean): void {
-    this.byte(value ? 0xc3 : 0xc2);
+    this.#put(value ? 0xc3 : 0xc2);
   }
 
   /** Writes a number as a 64-bit float, even if the number is an integer. */
@@ -145,7 +140,7 @@ export class MsgpackWriter {
   }
 
   nil(): void {
-    this.byte(0xc0);
+    this.#put(0xc0);
   }
 
   nils(count: number): void {
@@ -172,10 +167,9 @@ export class MsgpackWriter {
   }
 
   #containerHeader(fixTag: number, tag16: number, length: number): void {
-    this.#reserve(numberBytesMax);
     if (length < 16) this.#put(fixTag | length);
-    else if (length < 0x10000) this.#putTagged(tag16, length, 2);
-    else this.#putTagged(tag16 + 1, length, 4);
+    else if (length < 0x10000) this.#put(tag16, length, 2);
+    else this.#put(tag16 + 1, length, 4);
   }
 
   #wideText(text: string): void {
@@ -191,54 +185,49 @@ export class MsgpackWriter {
     return length < 0x10000 ? 3 : 5;
   }
 
-  /** Writes the header of a msgpack `bin` value. The caller must call `#reserve` first. */
+  /** Writes the header of a msgpack `bin` value. */
   #binHeader(length: number): void {
-    if (length < 0x100) this.#putTagged(0xc4, length, 1);
-    else if (length < 0x10000) this.#putTagged(0xc5, length, 2);
-    else this.#putTagged(0xc6, length, 4);
+    if (length < 0x100) this.#put(0xc4, length, 1);
+    else if (length < 0x10000) this.#put(0xc5, length, 2);
+    else this.#put(0xc6, length, 4);
   }
 
-  /** Writes the header of a msgpack `raw` value. The caller must call `#reserve` first. */
+  /** Writes the header of a msgpack `raw` value. */
   #rawHeader(length: number): void {
     if (length < 32) this.#put(0xa0 | length);
-    else if (this.#isRpc && length < 0x100) this.#putTagged(0xd9, length, 1);
-    else if (length < 0x10000) this.#putTagged(0xda, length, 2);
-    else this.#putTagged(0xdb, length, 4);
+    else if (this.#isRpc && length < 0x100) this.#put(0xd9, length, 1);
+    else if (length < 0x10000) this.#put(0xda, length, 2);
+    else this.#put(0xdb, length, 4);
   }
 
   #unsigned(value: number): void {
     if (value < 0x80) this.#put(value);
-    else if (value < 0x100) this.#putTagged(0xcc, value, 1);
-    else if (value < 0x10000) this.#putTagged(0xcd, value, 2);
-    else if (value < uint32Size) this.#putTagged(0xce, value, 4);
+    else if (value < 0x100) this.#put(0xcc, value, 1);
+    else if (value < 0x10000) this.#put(0xcd, value, 2);
+    else if (value < uint32Size) this.#put(0xce, value, 4);
     else this.#long(0xcf, Math.floor(value / uint32Size), value % uint32Size);
   }
 
   #long(tag: number, high: number, low: number): void {
-    this.#putTagged(tag, high, 4);
-    this.#put(low >>> 24);
-    this.#put(low >>> 16);
-    this.#put(low >>> 8);
-    this.#put(low);
+    this.#put(tag, high, 4);
+    this.#put(low >>> 24, low, 3);
   }
 
-  #putTagged(tag: number, value: number, size: 1 | 2 | 4): void {
-    this.#put(tag);
-    if (size === 4) {
-      this.#put(value >>> 24);
-      this.#put(value >>> 16);
-    }
-    if (size !== 1) this.#put(value >>> 8);
-    this.#put(value);
-  }
-
-  #put(value: number): void {
-    this.#bytes[this.#position++] = value;
+  /** Writes the byte `first`, and then the lowest `size` bytes of `value` in big-endian order. */
+  #put(first: number, value = 0, size = 0): void {
+    const at = this.#position;
+    if (at + size >= this.#bytes.length) this.#grow(at + size + 1);
+    const bytes = this.#bytes;
+    bytes[at] = first;
+    for (let index = 0; index < size; index += 1) bytes[at + size - index] = value >> (8 * index);
+    this.#position = at + size + 1;
   }
 
   #reserve(length: number): void {
-    const needed = this.#position + length;
-    if (needed <= this.#bytes.length) return;
+    if (this.#position + length > this.#bytes.length) this.#grow(this.#position + length);
+  }
+
+  #grow(needed: number): void {
     const grown = new Uint8Array(Math.max(2 * this.#bytes.length, needed));
     grown.set(this.#bytes.subarray(0, this.#position));
     this.#bytes = grown;

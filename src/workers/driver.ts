@@ -276,7 +276,7 @@ export class Driver {
     if (this.#engine === undefined) return;
     try {
       const { messages, drops } = this.#packets.open(bytes);
-      for (const reason of drops) this.#drops.count(reason, from);
+      drops.forEach((reason) => this.#drops.count(reason, from));
       if (messages.length > 0) this.#step({ kind: 'packet', from, messages });
     } catch (error) {
       this.#crash(error);
@@ -345,17 +345,17 @@ export class Driver {
   /** Passes an input to the engine, and acts on the engine's outputs. Any input that arrives meanwhile is queued. */
   #step(input: Input): void {
     if (this.#engine === undefined) return;
-    this.#inputs.push(input);
-    if (this.#isStepping) return;
+    if (this.#isStepping) return void this.#inputs.push(input);
     this.#isStepping = true;
     try {
-      for (let next = this.#inputs.shift(); next !== undefined; next = this.#inputs.shift()) {
+      for (let next: Input | undefined = input; next !== undefined; next = this.#inputs.shift()) {
         const { gossipRounds } = this.#engine;
         const outputs = this.#engine.step(next, this.#tick());
         const startedAt = this.#now;
         this.#clocks = this.#engine.clocks;
         const hasGossiped = this.#engine.gossipRounds > gossipRounds;
-        for (const output of outputs) this.#carryOut(output);
+        // An index is faster than `for…of` until V8 has optimised the code.
+        for (let at = 0; at < outputs.length; at += 1) this.#carryOut(outputs[at] as Output);
         this.#packets.forgetSealed();
         if (hasGossiped) this.#tally.gossipMs.add(this.#tick() - startedAt);
         this.#options.snapshot?.expire(this.#now);

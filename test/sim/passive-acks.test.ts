@@ -55,7 +55,7 @@ function cutOff(sim: Simulation, id: string): void {
   sim.at(300, () => sim.faults.heal());
 }
 
-it.each<[string, (sim: Simulation) => void]>([
+const faults: [string, (sim: Simulation) => void][] = [
   ['a tenth of all packets is lost', (sim) => sim.faults.network({ lossRate: 0.1 })],
   ['a receiver is cut off for 300 ms', (sim) => cutOff(sim, 'n5')],
   ['the sender is cut off for 300 ms', (sim) => cutOff(sim, 'n1')],
@@ -65,7 +65,19 @@ it.each<[string, (sim: Simulation) => void]>([
       for (const id of ['n5', 'n8', 'n10']) sim.crash(id, { host: true });
     },
   ],
-])('no event is missed if %s', (_, fault) => {
+];
+
+it.each(faults)('no event is missed if a stream begins while %s', (_, fault) => {
+  const missed = [1, 2, 3].map((seed) => {
+    const sim = createSimulation({ seed, checks: 'sampled', trace: 'off' });
+    sim.startSettled(10);
+    fault(sim);
+    return missedIn(sim);
+  });
+  expect(missed).toEqual([0, 0, 0]);
+});
+
+it.each(faults)('no event is missed if %s', (_, fault) => {
   const missed = [1, 2, 3].map((seed) => {
     const sim = streaming(10, seed);
     fault(sim);

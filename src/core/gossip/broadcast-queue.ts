@@ -42,6 +42,8 @@ type Tier = Shelf[];
 
 export class BroadcastQueue {
   readonly #tiers: Tier[] = [];
+  /** The newest unsent messages. They usually all leave in the next packet, so they enter the tiers only on demand. */
+  readonly #newest: Broadcast[] = [];
   readonly #byKey = new Map<string, Broadcast>();
   readonly #sizeMax: number;
   readonly #wrap: ((message: Uint8Array) => Uint8Array) | undefined;
@@ -134,6 +136,7 @@ export class BroadcastQueue {
     let free = space.bytesFree;
     let extra = space.extraForFirst ?? 0;
     if (this.#size === 0 || free + extra < this.#bytesMin + space.overhead) return free;
+    if (space.isForSent !== true) this.#shelveNewest();
     const taken: Broadcast[] = [];
     for (let tier = space.isForSent === true ? 1 : 0; tier < this.#tiers.length; tier += 1) {
       for (const { bytes, broadcasts } of this.#tiers[tier] as Tier) {
@@ -161,22 +164,39 @@ export class BroadcastQueue {
    */
   takeUnsent(parts: Uint8Array[], space: PacketSpace, copies: number): number {
     let free = space.bytesFree;
-    if (this.#unsent === 0) return free;
-    const taken: Broadcast[] = [];
-    const tier = this.#tiers[0] as Tier;
-    while (parts.length < space.partsMax) {
-      const extra = taken.length === 0 ? (space.extraForFirst ?? 0) : 0;
-      const shelf = shelfOfOldest(tier, free + extra - space.overhead);
-      if (shelf === undefined) break;
-      const broadcast = shelf.broadcasts.shift() as Broadcast;
-      if (shelf.broadcasts.length === 0) tier.splice(tier.indexOf(shelf), 1);
+    const unsent = this.#unsent;
+    if (unsent === 0) return free;
+    const countMax = space.partsMax - parts.length;
+    const allFit = unsent <= countMax && this.#unsentBytes + unsent * space.overhead <= free;
+    const taken =
+      allFit && this.#newest.length === unsent
+        ? this.#newest.splice(0)
+        : this.#unshelveOldest(space, countMax);
+    for (let index = 0; index < taken.length; index += 1) {
+      const broadcast = taken[index] as Broadcast;
       this.#count(broadcast, -1);
-      taken.push(broadcast);
       parts.push(broadcast.message);
       free -= broadcast.bytes + space.overhead;
     }
     this.#sent(taken, space.transmitsMax ?? Infinity, copies);
     return free;
+  }
+
+  /** Removes the oldest unsent messages that fit into `space` from their tier. */
+  #unshelveOldest(space: PacketSpace, countMax: number): Broadcast[] {
+    this.#shelveNewest();
+    const tier = this.#tiers[0] as Tier;
+    const taken: Broadcast[] = [];
+    let free = space.bytesFree;
+    while (taken.length < countMax) {
+      const extra = taken.length === 0 ? (space.extraForFirst ?? 0) : 0;
+      const shelf = shelfOfOldest(tier, free + extra - space.overhead);
+      if (shelf === undefined) break;
+      taken.push(shelf.broadcasts.shift() as Broadcast);
+      if (shelf.broadcasts.length === 0) tier.splice(tier.indexOf(shelf), 1);
+      free -= shelf.bytes + space.overhead;
+    }
+    return taken;
   }
 
   /**
@@ -186,7 +206,8 @@ export class BroadcastQueue {
   #sent(taken: readonly Broadcast[], transmitsMax: number, copies: number): void {
     const finished: Broadcast[] = [];
     // The messages come oldest first. The lists are sorted by age, so each insertion is a cheap append.
-    for (const broadcast of taken) {
+    for (let index = 0; index < taken.length; index += 1) {
+      const broadcast = taken[index] as Broadcast;
       broadcast.transmits += copies;
       if (broadcast.onSent !== undefined) broadcast.onSent(broadcast.message, broadcast.transmits);
       else if (broadcast.transmits < transmitsMax) this.#insert(broadcast);
@@ -199,16 +220,26 @@ export class BroadcastQueue {
   }
 
   #insert(broadcast: Broadcast): void {
+    if (broadcast.transmits === 0) this.#newest.push(broadcast);
+    else this.#shelve(broadcast);
+    this.#count(broadcast, 1);
+  }
+
+  #shelveNewest(): void {
+    for (const broadcast of this.#newest.splice(0)) this.#shelve(broadcast);
+  }
+
+  #shelve(broadcast: Broadcast): void {
     while (this.#tiers.length <= broadcast.transmits) this.#tiers.push([]);
     const tier = this.#tiers[broadcast.transmits] as Tier;
     const { broadcasts } = shelfFor(tier, broadcast.bytes);
     const last = broadcasts.at(-1);
     if (last === undefined || last.order < broadcast.order) broadcasts.push(broadcast);
     else broadcasts.splice(position(broadcasts, broadcast.order), 0, broadcast);
-    this.#count(broadcast, 1);
   }
 
   #remove(broadcast: Broadcast): void {
+    if (broadcast.transmits === 0) this.#shelveNewest();
     const tier = this.#tiers[broadcast.transmits] as Tier;
     const index = shelfIndex(tier, broadcast.bytes);
     const { broadcasts } = tier[index] as Shelf;
@@ -232,6 +263,7 @@ export class BroadcastQueue {
   }
 
   #dropMostSent(): void {
+    this.#shelveNewest();
     for (let transmits = this.#tiers.length - 1; transmits >= 0; transmits -= 1) {
       const tier = this.#tiers[transmits] as Tier;
       const shelf = tier.at(-1);

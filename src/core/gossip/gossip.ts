@@ -84,6 +84,7 @@ export function sendUnsentBroadcasts(ctx: Context, targets: readonly Member[]): 
     if (parts.length === 0) return packet > 0;
     const joined = [joinParts(ctx, parts)];
     for (const member of targets) sendMessages(ctx, member, joined);
+    if (unsentBroadcasts(ctx) === 0) break;
   }
   return true;
 }

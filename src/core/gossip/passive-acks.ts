@@ -86,7 +86,9 @@ function missedOf(events: readonly SentEvent[], members: readonly Member[]): Sen
   let isMissed = false;
   return events.filter((event) => {
     const { senders } = event;
-    if (senders.length !== seen?.length || senders.some((one, at) => one !== seen?.[at])) {
+    let same = 0;
+    while (same < senders.length && senders[same] === seen?.[same]) same += 1;
+    if (same < senders.length || same !== seen?.length) {
       isMissed = members.some((one) => lacks(one, event));
       seen = senders;
     }

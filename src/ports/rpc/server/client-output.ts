@@ -32,7 +32,8 @@ export class ClientOutput {
     if (this.#kind === undefined) nextTick(this.flush);
     else if (this.#kind !== kind) this.#send();
     this.#kind = kind;
-    for (const part of parts) {
+    for (let index = 0; index < parts.length; index += 1) {
+      const part = parts[index] as Uint8Array;
       this.#parts.push(part);
       this.#partBytes += part.length;
     }
