@@ -1,12 +1,15 @@
 /** Limits on the size of data that this node receives and stores. */
 
-import { userEventBytesHardMax } from '../model/message-bounds.ts';
-import type { Context } from './context.ts';
-import { gossipBytesMax } from './gossip/gossip.ts';
+import type { EngineOptions } from './options.ts';
 
 export const nodeNameLengthMax = 1024;
 
-/** Maximum size of a user event or a query. It is the larger of Serf's limit and a gossip packet's capacity. */
-export function broadcastBytesMax(ctx: Context): number {
-  return Math.max(userEventBytesHardMax, gossipBytesMax(ctx));
+/** The size of a compound message's header, and the extra bytes for each part. */
+export const compoundHeaderBytes = 2;
+export const compoundPartBytes = 2;
+
+/** Maximum size of a Serf message in a gossip packet. */
+export function gossipBytesMax(options: EngineOptions): number {
+  const headerBytes = options.packetOverheadBytes + compoundHeaderBytes + compoundPartBytes + 1;
+  return options.packetBytesMax - headerBytes;
 }

@@ -30,6 +30,8 @@ import type { Output } from './output.ts';
 import { EarlySync } from './joining/early-sync.ts';
 import { EarlyEvents } from './messaging/early-events.ts';
 import { EventGaps } from './messaging/event-gaps.ts';
+import { userEventBytesHardMax } from '../model/message-bounds.ts';
+import { gossipBytesMax } from './bounds.ts';
 import { EventCopies } from './messaging/event-copies.ts';
 import { EventWindow } from './messaging/event-window.ts';
 import { RecentIntents } from './membership/recent-intents.ts';
@@ -64,6 +66,9 @@ export class Context implements StepScope {
   readonly options: EngineOptions;
   readonly codec: Codec;
   readonly random: Random;
+  readonly gossipBytesMax: number;
+  /** Maximum size of a user event or a query. It is the larger of Serf's limit and a gossip packet's capacity. */
+  readonly broadcastBytesMax: number;
 
   /** The time at which the engine handles the current input. */
   now: number;
@@ -163,6 +168,8 @@ export class Context implements StepScope {
     this.codec = dependencies.codec;
     this.random = dependencies.random;
     this.keyring = dependencies.keyring;
+    this.gossipBytesMax = gossipBytesMax(options);
+    this.broadcastBytesMax = Math.max(userEventBytesHardMax, this.gossipBytesMax);
     this.now = now;
     this.tags = options.tags;
     this.meta = this.codec.encodeTags(options.tags);
@@ -180,7 +187,7 @@ export class Context implements StepScope {
       ? new Coordinates({ ownName: name, peersMax: membersMax, random: this.random })
       : undefined;
     this.nodeBroadcasts = new BroadcastQueue(options.broadcastQueueMax);
-    const wrap = (payload: Uint8Array): Uint8Array => this.codec.encode({ kind: 'user', payload });
+    const wrap = this.codec.userMessage;
     this.intentBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);
     this.queryBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);
     this.eventBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);

@@ -122,7 +122,8 @@ export class Engine {
     const { liveChanges } = ctx;
     const eventTime = ctx.eventClock.time;
     const { unsent } = ctx.earlyEvents;
-    this.#take(input);
+    if (input.kind !== 'packet') this.#take(input);
+    else if (!receivePacket(ctx, this.#receivers, input.messages, input.from)) return ctx.outputs;
     considerEvents(ctx, eventTime, unsent);
     this.#conflict.consider(ctx, this.#queries);
     this.#nameContests.consider(ctx);
@@ -205,15 +206,13 @@ export class Engine {
     return engineStats(this.#ctx, this.#tethers, this.#catalogue);
   }
 
-  #take(input: Input): void {
+  #take(input: Exclude<Input, { kind: 'packet' }>): void {
     const ctx = this.#ctx;
     switch (input.kind) {
       case 'start':
         return this.#start();
       case 'timer':
         return this.#timers();
-      case 'packet':
-        return receivePacket(ctx, this.#receivers, input.messages, input.from);
       case 'stream-request':
         return this.#streamRequest(input);
       case 'exchange-replied':

@@ -4,20 +4,13 @@ import type { Address } from '../model/address.ts';
 import { formatAddress, ipFromBytes, isIpAllowed } from '../model/address.ts';
 import type { Dead, PacketMessage, Ping, Suspect } from '../model/message.ts';
 import type { Relay, SerfMessage } from '../model/serf-message.ts';
-import { broadcastBytesMax } from './bounds.ts';
 import type { BroadcastQueue } from './gossip/broadcast-queue.ts';
 import type { CatalogueSync } from './catalogue/sync.ts';
 import type { Context } from './context.ts';
 import type { Origin } from './membership/held-alive.ts';
 import { causeOf, isLive } from './context.ts';
 import type { DeathChecks } from './detection/death-checks.ts';
-import {
-  gossipBytesMax,
-  sendInPackets,
-  sendParts,
-  sendWithBroadcasts,
-  wrapUserMessage,
-} from './gossip/gossip.ts';
+import { sendInPackets, sendParts, sendWithBroadcasts } from './gossip/gossip.ts';
 import { broadcastEvent } from './gossip/passive-acks.ts';
 import type { AddressChecks } from './detection/address-checks.ts';
 import type { DemandProbes } from './detection/demand-probes.ts';
@@ -57,25 +50,37 @@ export interface Receivers {
   readonly catalogue: CatalogueSync;
 }
 
+/** Returns false if the packet held only copies of known events, which leave the engine nothing to do. */
 export function receivePacket(
   ctx: Context,
   receivers: Receivers,
   messages: readonly PacketMessage[],
   from: Address,
-): void {
+): boolean {
+  let copies = 0;
   const origin: Origin = { kind: 'gossip', from };
   // Handles dead messages after all leave intents. A leaving node is then marked as left instead of failed.
   const deaths: Dead[] = [];
   for (let index = 0; index < messages.length; index += 1) {
     const message = messages[index] as PacketMessage;
     if (message.kind === 'dead') deaths.push(message);
-    else receive(ctx, receivers, message, origin);
+    else if (message.kind === 'user') {
+      ctx.tally.messageBytesReceived.add(message.payload.length);
+      if (ctx.eventCopies.recognise(message.payload, from)) copies += 1;
+      else receiveSerf(ctx, receivers, message.payload, origin);
+    } else receive(ctx, receivers, message, origin);
   }
   deaths.forEach((dead) => receive(ctx, receivers, dead, origin));
   if (ctx.staleAnswers.length > 0) sendInPackets(ctx, from, ctx.staleAnswers.splice(0));
+  return copies < messages.length;
 }
 
-function receive(ctx: Context, receivers: Receivers, message: PacketMessage, origin: Origin): void {
+function receive(
+  ctx: Context,
+  receivers: Receivers,
+  message: Exclude<PacketMessage, { kind: 'user' }>,
+  origin: Origin,
+): void {
   const { from } = origin;
   switch (message.kind) {
     case 'ping':
@@ -105,10 +110,6 @@ function receive(ctx: Context, receivers: Receivers, message: PacketMessage, ori
     case 'suspect':
     case 'dead':
       return receiveAccusation(ctx, receivers, message, origin);
-    case 'user':
-      ctx.tally.messageBytesReceived.add(message.payload.length);
-      if (ctx.eventCopies.recognise(message.payload, from)) return;
-      return receiveSerf(ctx, receivers, message.payload, origin);
     default:
       return message satisfies never;
   }
@@ -163,7 +164,7 @@ export function receiveSerfStream(
   }
   // Copies the payload for a rebroadcast, because the stream reuses its buffer. An oversized payload is never
   // rebroadcast, so it is not copied.
-  const copied = payload.length > broadcastBytesMax(ctx) ? payload : payload.slice();
+  const copied = payload.length > ctx.broadcastBytesMax ? payload : payload.slice();
   takeSerf(ctx, receivers, { message, payload: copied, origin: { kind: 'gossip', from } });
   return false;
 }
@@ -171,7 +172,7 @@ export function receiveSerfStream(
 /** Rebroadcasts a message byte for byte, as Serf does. */
 function rebroadcast(ctx: Context, queue: BroadcastQueue, payload: Uint8Array, key?: string): void {
   // A message that is too large for a packet would stay in the queue forever.
-  if (payload.length > gossipBytesMax(ctx)) ctx.drop('too-large');
+  if (payload.length > ctx.gossipBytesMax) ctx.drop('too-large');
   else queue.add(payload, key);
 }
 
@@ -195,16 +196,16 @@ function takeSerf(
       if (handleLeaveIntent(ctx, message, origin)) rebroadcast(ctx, ctx.intentBroadcasts, payload);
       return;
     case 'user-event':
-      if (payload.length > broadcastBytesMax(ctx)) return ctx.drop('too-large');
+      if (payload.length > ctx.broadcastBytesMax) return ctx.drop('too-large');
       return receiveUserEvent(ctx, message, (isNew) => {
         if (!isNew) return;
         const senders = ctx.eventCopies.remember(payload, origin.from);
         ctx.hasEventsToForward = true;
-        if (payload.length > gossipBytesMax(ctx)) ctx.drop('too-large');
+        if (payload.length > ctx.gossipBytesMax) ctx.drop('too-large');
         else broadcastEvent(ctx, payload, senders);
       });
     case 'query':
-      if (payload.length > broadcastBytesMax(ctx)) return ctx.drop('too-large');
+      if (payload.length > ctx.broadcastBytesMax) return ctx.drop('too-large');
       if (receivers.queries.handle(ctx, message)) rebroadcast(ctx, ctx.queryBroadcasts, payload);
       return;
     case 'query-response':
@@ -280,5 +281,10 @@ function forwardRelayed(ctx: Context, relay: Relay): void {
   const ip = relay.destinationAddress === null ? undefined : ipFromBytes(relay.destinationAddress);
   if (ip === undefined || relay.destinationPort === 0) return ctx.drop('bad-address');
   if (relay.message.length === 0) return ctx.drop('empty');
-  sendParts(ctx, { ip, port: relay.destinationPort }, [wrapUserMessage(relay.message)], false);
+  sendParts(
+    ctx,
+    { ip, port: relay.destinationPort },
+    [ctx.codec.userMessage(relay.message)],
+    false,
+  );
 }

@@ -1,6 +1,6 @@
 /**
  * Under overload, a check that has timed out shows `warning`. A remark in its notes tells it from other warnings,
- * because every release and every backend passes the notes on.
+ * because every backend and every release since 0.3.0 passes the notes on.
  */
 
 import type { CheckStatus, CheckSummary } from './service.ts';

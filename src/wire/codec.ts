@@ -7,12 +7,13 @@ import { encodeCompound } from './compound.ts';
 import { decodeCoordinate, encodeCoordinate } from './coordinates.ts';
 import { FilterMatcher, encodeFilter } from './filters.ts';
 import { IpCache } from './ip-cache.ts';
-import { encodeMessage } from './memberlist-writer.ts';
+import { encodeMessage, userMessage } from './memberlist-writer.ts';
 import { readSerfMessage } from './serf-reader.ts';
 import { encodeSerfMessage } from './serf-writer.ts';
 import { MetaCache } from './meta-cache.ts';
 import { encodeTags } from './tags.ts';
 import { decodeText, encodeText } from './text.ts';
+import { readUsualEvent } from './usual-event.ts';
 import { dropReasonOf } from './wire-error.ts';
 
 // Caches of compiled regular expressions, tags and addresses. They do not affect results, so all engines share them.
@@ -24,6 +25,7 @@ export const codec: Codec = {
   encode: (message) => encodeMessage(message),
   encodeSerf: (message) => encodeSerfMessage(message),
   decodeSerf,
+  userMessage,
   deltaBytes,
   headBytes,
   catalogueFrameBytes,
@@ -42,7 +44,7 @@ export const codec: Codec = {
 
 function decodeSerf(bytes: Uint8Array): Decoded<SerfMessage> {
   try {
-    return { ok: true, value: readSerfMessage(bytes) };
+    return { ok: true, value: readUsualEvent(bytes) ?? readSerfMessage(bytes) };
   } catch (error) {
     return { ok: false, reason: dropReasonOf(error) };
   }

@@ -215,8 +215,8 @@ export class MsgpackWriter {
 
   /** Writes the byte `first`, and then the lowest `size` bytes of `value` in big-endian order. */
   #put(first: number, value = 0, size = 0): void {
+    this.#reserve(size + 1);
     const at = this.#position;
-    if (at + size >= this.#bytes.length) this.#grow(at + size + 1);
     const bytes = this.#bytes;
     bytes[at] = first;
     for (let index = 0; index < size; index += 1) bytes[at + size - index] = value >> (8 * index);
@@ -224,10 +224,8 @@ export class MsgpackWriter {
   }
 
   #reserve(length: number): void {
-    if (this.#position + length > this.#bytes.length) this.#grow(this.#position + length);
-  }
-
-  #grow(needed: number): void {
+    const needed = this.#position + length;
+    if (needed <= this.#bytes.length) return;
     const grown = new Uint8Array(Math.max(2 * this.#bytes.length, needed));
     grown.set(this.#bytes.subarray(0, this.#position));
     this.#bytes = grown;

@@ -198,7 +198,7 @@ export class EngineSession {
   #listener(crashed: SessionDependencies['crashed']): DriverListener {
     return {
       fact: (fact) => this.#audience.fact(fact),
-      message: (message) => this.#message(message),
+      message: this.#message.bind(this),
       answered: (id, result) => {
         if (id === ownLeave) this.#left.resolve();
         else if (id !== ownCommand) this.#audience.answered(id, result);

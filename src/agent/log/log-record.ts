@@ -26,8 +26,8 @@ export function logRecord(
 ): LogRecord {
   const { component } = fields;
   let line = text;
-  for (const key of Object.keys(fields)) {
-    if (key !== 'component' && fields[key] !== undefined)
+  for (const key in fields) {
+    if (key !== 'component' && Object.hasOwn(fields, key) && fields[key] !== undefined)
       line += ` ${key}=${fieldText(fields[key])}`;
   }
   return {

@@ -8,7 +8,8 @@ import type { Address } from '../../model/address.ts';
 import type { CatalogueMessage } from '../../model/catalogue-message.ts';
 import { CataloguePeers } from './peers.ts';
 import type { Context } from '../context.ts';
-import { compoundPartBytes, packetBudget, sendParts } from '../gossip/gossip.ts';
+import { compoundPartBytes } from '../bounds.ts';
+import { packetBudget, sendParts } from '../gossip/gossip.ts';
 import { retransmitLimit } from '../scaling.ts';
 import type { CatalogueTask } from '../timer.ts';
 

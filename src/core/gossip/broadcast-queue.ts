@@ -216,7 +216,7 @@ export class BroadcastQueue {
         if (broadcast.onFinished !== undefined) finished.push(broadcast);
       }
     }
-    for (const broadcast of finished) broadcast.onFinished?.();
+    finished.forEach((broadcast) => broadcast.onFinished?.());
   }
 
   #insert(broadcast: Broadcast): void {

@@ -5,28 +5,14 @@ import type { Member } from '../../model/member.ts';
 import { sample } from '../../model/random.ts';
 import { batchBytesMax } from '../../model/batch-size.ts';
 import type { BroadcastQueue, PacketSpace } from './broadcast-queue.ts';
+import { compoundHeaderBytes, compoundPartBytes } from '../bounds.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import { retransmitLimit } from '../scaling.ts';
 import { compoundPartsMax } from '../../model/message-bounds.ts';
 
-/** Type byte of memberlist's user message, which wraps every Serf message. */
-const userMessageType = 8;
-
-/** The size of a compound message's header, and the extra bytes for each part. */
-const compoundHeaderBytes = 2;
-export const compoundPartBytes = 2;
-
 /** Maximum number of packets that one member gets in one gossip round. Further broadcasts wait for the next round. */
 const packetsPerRoundMax = 4;
-
-/** Wraps a Serf message in a memberlist user message, by putting one type byte in front. */
-export function wrapUserMessage(message: Uint8Array): Uint8Array {
-  const wrapped = new Uint8Array(message.length + 1);
-  wrapped[0] = userMessageType;
-  wrapped.set(message, 1);
-  return wrapped;
-}
 
 /**
  * Sends one round of gossip to random members. For a recently failed member, calls `greet` to send a ping instead.
@@ -133,12 +119,6 @@ export function intoPackets(ctx: Context, messages: readonly Uint8Array[]): Uint
     free -= bytes;
   }
   return packets;
-}
-
-/** Maximum size of a Serf message in a gossip packet. */
-export function gossipBytesMax({ options }: Context): number {
-  const headerBytes = options.packetOverheadBytes + compoundHeaderBytes + compoundPartBytes + 1;
-  return options.packetBytesMax - headerBytes;
 }
 
 /** By how much a packet with a single broadcast may exceed {@link packetBudget}. */

@@ -45,6 +45,8 @@ export class SentEvents {
 
   /** Removes and returns the events that were sent at `time` or earlier. */
   takeSentBy(time: number): readonly SentEvent[] {
-    return this.#events.splice(0, this.#events.findLastIndex(({ sentAt }) => sentAt <= time) + 1);
+    let due = 0;
+    while ((this.#events[due]?.sentAt ?? Infinity) <= time) due += 1;
+    return this.#events.splice(0, due);
   }
 }

@@ -10,7 +10,6 @@ import { ReceivedQueries, acknowledge } from './received-queries.ts';
 import { OwnQueries, prepareQuery } from './own-queries.ts';
 import type { QueryHandlers, QueryRequest } from './own-queries.ts';
 import type { Context } from '../context.ts';
-import { gossipBytesMax } from '../gossip/gossip.ts';
 import { answerInternal } from './internal-queries.ts';
 import { isInternalQuery } from './internal-query-names.ts';
 import { LamportWindow } from './lamport-window.ts';
@@ -50,7 +49,7 @@ export class Queries {
     const prepared = prepareQuery(ctx, request);
     const { query } = prepared;
     const encoded = ctx.codec.encodeSerf(query);
-    const bytesMax = Math.min(ctx.options.queryBytesMax, gossipBytesMax(ctx));
+    const bytesMax = Math.min(ctx.options.queryBytesMax, ctx.gossipBytesMax);
     if (encoded.length > bytesMax) return queryTooLarge(ctx, encoded.length, bytesMax);
     this.#own.register(ctx, prepared, handlers);
     if (this.handle(ctx, query)) ctx.queryBroadcasts.add(encoded);
@@ -109,7 +108,7 @@ export class Queries {
 }
 
 function queryTooLarge(ctx: Context, bytes: number, bytesMax: number): ErrorRecord {
-  const limit = bytesMax < gossipBytesMax(ctx) ? 'queryBytesMax' : 'packetBytesMax';
+  const limit = bytesMax < ctx.gossipBytesMax ? 'queryBytesMax' : 'packetBytesMax';
   return {
     code: 'ERR_QUERY_SIZE',
     message: `the query takes ${bytes} bytes encoded, and at most ${bytesMax} can be asked: shorten name, payload or filters, or raise ${limit}`,

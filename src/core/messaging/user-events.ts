@@ -3,9 +3,7 @@
 import type { ErrorRecord } from '../../model/error.ts';
 import type { UserEventMessage } from '../../model/serf-message.ts';
 import { userEventBytesHardMax } from '../../model/message-bounds.ts';
-import { broadcastBytesMax } from '../bounds.ts';
 import type { Context } from '../context.ts';
-import { gossipBytesMax } from '../gossip/gossip.ts';
 import { broadcastEvent } from '../gossip/passive-acks.ts';
 
 /**
@@ -14,7 +12,7 @@ import { broadcastEvent } from '../gossip/passive-acks.ts';
  */
 export function handleUserEvent(ctx: Context, event: UserEventMessage): boolean {
   const { time, name, payload } = event;
-  if (name.length + (payload?.length ?? 0) > broadcastBytesMax(ctx)) {
+  if (name.length + (payload?.length ?? 0) > ctx.broadcastBytesMax) {
     ctx.drop('too-large');
     return false;
   }
@@ -79,7 +77,7 @@ export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRec
   const bytesMax = Math.min(
     ctx.options.userEventBytesMax,
     userEventBytesHardMax,
-    gossipBytesMax(ctx),
+    ctx.gossipBytesMax,
   );
   // Refuse an event that is too large for a packet, because it would stay in the gossip queue forever.
   if (encoded.length > bytesMax) return eventTooLarge(ctx, encoded.length, bytesMax);
@@ -142,12 +140,12 @@ function publish(ctx: Context, events: readonly UserEventMessage[]): void {
 /** Gossips a stored event. One that does not fit into a packet is left to push/pulls. */
 export function gossipEvent(ctx: Context, event: UserEventMessage): void {
   const encoded = ctx.codec.encodeSerf(event);
-  if (encoded.length > gossipBytesMax(ctx)) return;
+  if (encoded.length > ctx.gossipBytesMax) return;
   broadcastEvent(ctx, encoded, ctx.eventCopies.remember(encoded));
 }
 
 function eventTooLarge(ctx: Context, bytes: number, bytesMax: number): ErrorRecord {
-  const limit = bytesMax < gossipBytesMax(ctx) ? 'userEventBytesMax' : 'packetBytesMax';
+  const limit = bytesMax < ctx.gossipBytesMax ? 'userEventBytesMax' : 'packetBytesMax';
   const raise = bytesMax < userEventBytesHardMax ? `, or raise ${limit}` : '';
   return {
     code: 'ERR_EVENT_SIZE',

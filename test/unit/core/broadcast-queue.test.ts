@@ -32,6 +32,25 @@ describe('the broadcast queue', () => {
     expect(take(queue, 66)).toEqual([50, 12]);
   });
 
+  it.each([
+    ['bytes', { bytesFree: 35, partsMax: 255 }],
+    ['parts', { bytesFree: 100, partsMax: 2 }],
+  ])('sends new messages oldest first, also after a packet had too few %s', (_, limits) => {
+    const queue = new BroadcastQueue(100);
+    const packetAfter = (...marks: number[]) => {
+      for (const mark of marks) queue.add(bytes(10, mark));
+      const parts: Uint8Array[] = [];
+      queue.takeUnsent(parts, { ...limits, overhead: 2, transmitsMax: 8 }, 3);
+      return parts.map(([mark]) => mark).join();
+    };
+    expect([packetAfter(1, 2, 3), packetAfter(4), packetAfter(5, 6)]).toEqual([
+      '1,2',
+      '3,4',
+      '5,6',
+    ]);
+    expect(queue).toMatchObject({ size: 6, unsent: 0, bytes: 60, unsentBytes: 0 });
+  });
+
   // Go: TestBroadcastFinished
   it('lets a message go after its last transmission, and says so once', () => {
     const queue = new BroadcastQueue(100);

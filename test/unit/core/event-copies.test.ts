@@ -3,7 +3,7 @@
 import { expect, it, vi } from 'vitest';
 
 import { codec } from '../../../src/wire/codec.ts';
-import { Harness } from './harness.ts';
+import { Harness, alive } from './harness.ts';
 
 function eventAt(time: number, lastByte = 0) {
   const payload = new Uint8Array(64).fill(lastByte, 63);
@@ -34,4 +34,14 @@ it('recognises a copy with another encoding', () => {
   node.hearSerf('b', eventAt(5));
   node.hearSerf('c', { ...eventAt(5), coalesce: true });
   expect(delivered(node)).toHaveLength(1);
+});
+
+it('forwards a new event at once if it shares a packet with a copy', () => {
+  const node = new Harness({ probeIntervalMs: 1e9 });
+  node.hear('b', alive('b'));
+  node.hearSerf('b', eventAt(1));
+  node.advance(2_000);
+  node.clear();
+  node.hearSerf('b', eventAt(1), eventAt(2));
+  expect(node.sentSerf('user-event').map(({ time }) => time)).toEqual([2]);
 });

@@ -57,7 +57,10 @@ export class ClientConnection implements Holder {
     this.#session = new Session({
       ...options,
       send: (parts) => this.#write('answers', parts),
-      sendRecord: (parts, isRequired) => this.#sendRecord(parts, isRequired),
+      sendRecord: (parts, isRequired) => {
+        if (!isRequired && this.#isBehind) options.dropped();
+        else this.#write('records', parts);
+      },
       caughtUp$: this.#sent.pipe(first(() => !this.#isBehind)),
     });
     this.#handshake = setTimeout(() => {
@@ -174,11 +177,6 @@ export class ClientConnection implements Holder {
       socket.on('drain', done);
       socket.on('close', done);
     });
-  }
-
-  #sendRecord(parts: readonly Uint8Array[], isRequired: boolean): void {
-    if (!isRequired && this.#isBehind) this.#options.dropped();
-    else this.#write('records', parts);
   }
 
   #write(kind: OutputKind, parts: readonly Uint8Array[]): void {

@@ -74,9 +74,11 @@ export class ClientStreams {
   }
 
   startEvents(seq: Uint64, filters: readonly EventFilter[]): void {
-    const subscription = this.#options.event$.subscribe({
+    const { event$, events, send } = this.#options;
+    const subscription = event$.subscribe({
       next: (event) => {
-        if (matchesEvent(filters, event)) this.#send(seq, this.#eventRecord(event));
+        if (!matchesEvent(filters, event)) return;
+        send(seq, event.kind === 'query' ? this.#queryRecord(event) : events.record(event), false);
       },
       // An error means that the node has ended. The connection ends with the node, so there is nothing to do.
       error: () => undefined,
@@ -181,8 +183,7 @@ export class ClientStreams {
     return timer(pauseMs).pipe(concatMap(() => caughtUp$));
   }
 
-  #eventRecord(event: AgentEvent): Uint8Array {
-    if (event.kind !== 'query') return this.#options.events.record(event);
+  #queryRecord(event: QueryEvent): Uint8Array {
     const { time: LTime, name: Name } = event;
     const Payload = payloadOf(event);
     const ID = this.#remember(event);
