@@ -25,7 +25,7 @@ const ip = '127.0.0.1';
 async function listen(server: Server, given: Partial<ServiceInstance> = {}) {
   const sockets: Socket[] = [];
   server.on('connection', (socket) => sockets.push(socket.on('error', () => undefined)));
-  await once(server.listen(0, ip), 'listening');
+  await once(server.listen(await freePort(ip), ip), 'listening');
   const kill = (): void => {
     server.close();
     for (const socket of sockets) socket.destroy();

@@ -17,7 +17,7 @@ import {
   withoutDeadline,
 } from '../../../src/clients/http/index.ts';
 import { FakeRegistry } from '../../support/fake-registry.ts';
-import { dispatcherOf, open, start, url } from './dispatchers.ts';
+import { closeAfterTest, dispatcherOf, start, url } from './dispatchers.ts';
 
 const header = 'x-envoy-expected-rq-timeout-ms';
 const minute = 60_000;
@@ -33,7 +33,7 @@ const clients = {
   },
   'node:http': (registry: FakeRegistry) => {
     const agent = new RegistryAgent(registry.asRegistry());
-    open.push({ [Symbol.asyncDispose]: async () => agent.destroy() });
+    closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
     return (headers = {}) =>
       new Promise<string>((resolve, reject) => {
         const read = (response: IncomingMessage) => void text(response).then(resolve, reject);

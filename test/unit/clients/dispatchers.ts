@@ -1,7 +1,7 @@
 /** A dispatcher per test, and everything that is closed after it. */
 
 import { fetch as undiciFetch } from 'undici';
-import { afterEach, expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 
 import type { FolkmootError } from '../../../src/model/error.ts';
 import { registryDispatcher } from '../../../src/clients/undici/index.ts';
@@ -14,15 +14,15 @@ import { testServer } from './servers.ts';
 import type { TestServer } from './servers.ts';
 
 export const url = 'http://log.service.folkmoot/';
-export const open: AsyncDisposable[] = [];
 
-afterEach(async () => {
-  for (const one of open.splice(0).toReversed()) await one[Symbol.asyncDispose]();
-});
+/** Test files share this module, so an `afterEach` here would run only for the first of them. */
+export function closeAfterTest(...things: AsyncDisposable[]): void {
+  for (const one of things) onTestFinished(async () => one[Symbol.asyncDispose]());
+}
 
 export async function start(...given: Parameters<typeof testServer>): Promise<TestServer> {
   const server = await testServer(...given);
-  open.push(server);
+  closeAfterTest(server);
   return server;
 }
 
@@ -31,7 +31,7 @@ export function dispatcherOf(
   options: RegistryDispatcherOptions = {},
 ): RegistryDispatcher {
   const dispatcher = registryDispatcher(registry.asRegistry(), options);
-  open.push({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
+  closeAfterTest({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
   return dispatcher;
 }
 

@@ -8,6 +8,7 @@ import type { ResolverOptions } from '../../../src/clients/grpc/index.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 import type { FakeRegistry } from '../../support/fake-registry.ts';
+import { freePort } from '../../support/ports.ts';
 
 const toBytes = (text: string): Buffer => Buffer.from(text);
 const toText = (bytes: Buffer): string => bytes.toString();
@@ -60,8 +61,9 @@ export async function start(
       else if (!isSilent) answer(null, `${name}: ${call.request}`);
     },
   });
+  const address = `127.0.0.1:${await freePort('127.0.0.1')}`;
   const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) => {
+    server.bindAsync(address, ServerCredentials.createInsecure(), (error, bound) => {
       if (error === null) resolve(bound);
       else reject(error);
     });

@@ -10,7 +10,7 @@ import { hedgedGet, RegistryAgent } from '../../../src/clients/http/index.ts';
 import type { ClientOptions, HedgingOptions } from '../../../src/clients/http/index.ts';
 import { FakeRegistry } from '../../support/fake-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { dispatcherOf, open, start, url } from './dispatchers.ts';
+import { closeAfterTest, dispatcherOf, start, url } from './dispatchers.ts';
 import type { TestServer } from './servers.ts';
 
 type Options = ClientOptions & { readonly hedging: HedgingOptions };
@@ -25,7 +25,7 @@ const clients = {
   },
   'node:http': (registry: FakeRegistry, { hedging: given, ...options }: Options) => {
     const agent = new RegistryAgent(registry.asRegistry(), options);
-    open.push({ [Symbol.asyncDispose]: async () => agent.destroy() });
+    closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
     return async (signal?: AbortSignal) =>
       text(await hedgedGet(url, { agent, hedging: given, signal }));
   },

@@ -19,7 +19,7 @@ import type { RegistryHttpsAgentOptions } from '../../../src/clients/http/index.
 import { FakeRegistry } from '../../support/fake-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { testCertificate, testKey } from './certificate.ts';
-import { open, start, url } from './dispatchers.ts';
+import { closeAfterTest, start, url } from './dispatchers.ts';
 import { deadInstance, registryOf, served } from './servers.ts';
 
 const secureUrl = url.replace('http', 'https');
@@ -27,13 +27,13 @@ const forEver = { waitMs: 600_000, connectTimeoutMs: 600_000 };
 
 function secureAgentOf(registry: FakeRegistry, options?: RegistryHttpsAgentOptions) {
   const agent = new RegistryHttpsAgent(registry.asRegistry(), { ca: testCertificate, ...options });
-  open.push({ [Symbol.asyncDispose]: async () => agent.destroy() });
+  closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
   return agent;
 }
 
 async function started(name: string, server: Server) {
   const running = await served(name, server);
-  open.push(running);
+  closeAfterTest(running);
   return running;
 }
 
@@ -194,7 +194,7 @@ describe.skipIf(!hasProxyEnv)('with proxyEnv (Node.js 22.21, 24.5 or later)', ()
       const at = `http://user:word@127.0.0.1:${proxy.port}`;
       const options = { proxyEnv: { HTTP_PROXY: at, HTTPS_PROXY: at, ...exempt } } as object;
       const agent = new RegistryAgent(registryOf(plain).asRegistry(), options);
-      open.push({ [Symbol.asyncDispose]: async () => agent.destroy() });
+      closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
       const secureAgent = secureAgentOf(registryOf(safe), options);
       expect(await answerOf(http.get(url, { agent }))).toBe('plain');
       expect(await answerOf(https.get(secureUrl, { agent: secureAgent }))).toBe('safe');

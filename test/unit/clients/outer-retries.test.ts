@@ -8,7 +8,7 @@ import { registryInterceptor } from '../../../src/clients/undici/index.ts';
 import type { RegistryInterceptorOptions } from '../../../src/clients/undici/index.ts';
 import { errorCode } from '../../../src/model/error-message.ts';
 import type { FakeRegistry } from '../../support/fake-registry.ts';
-import { dispatcherOf, open, start, url } from './dispatchers.ts';
+import { closeAfterTest, dispatcherOf, start, url } from './dispatchers.ts';
 import { registryOf } from './servers.ts';
 
 const retry = { minTimeout: 1, maxTimeout: 1 };
@@ -46,7 +46,7 @@ describe.each<[string, Compose]>([
     'the interceptor of a plain agent',
     (registry, options) => {
       const agent = new Agent();
-      open.push({ [Symbol.asyncDispose]: () => agent.destroy() });
+      closeAfterTest({ [Symbol.asyncDispose]: () => agent.destroy() });
       const byName = registryInterceptor(registry.asRegistry(), options);
       return agent.compose(byName, interceptors.retry(retry));
     },

@@ -2,10 +2,10 @@
 
 import { createServer } from 'node:http';
 import type { IncomingMessage, RequestListener, Server } from 'node:http';
-import { createServer as createTcpServer } from 'node:net';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
+import { freePort } from '../../support/ports.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 
 export interface TestServer extends AsyncDisposable {
@@ -61,10 +61,11 @@ export async function served(
     connections.open.add(socket);
     socket.once('close', () => connections.open.delete(socket));
   });
+  // After `kill`, the kernel could give an ephemeral port to another test's server.
+  const port = await freePort('127.0.0.1');
   await new Promise<void>((resolve) => {
-    server.listen(0, '127.0.0.1', resolve);
+    server.listen(port, '127.0.0.1', resolve);
   });
-  const { port } = server.address() as AddressInfo;
   const kill = (): Promise<void> =>
     new Promise((resolve) => {
       server.close(() => {
@@ -94,15 +95,5 @@ export function registryOf(...servers: readonly TestServer[]): FakeRegistry {
 
 /** An instance at a port where nobody listens: whoever connects is refused. */
 export async function deadInstance(name = 'dead'): Promise<ServiceInstance> {
-  const server = createTcpServer();
-  await new Promise<void>((resolve) => {
-    server.listen(0, '127.0.0.1', resolve);
-  });
-  const { port } = server.address() as AddressInfo;
-  await new Promise<void>((resolve) => {
-    server.close(() => {
-      resolve();
-    });
-  });
-  return instanceAt({ port, id: name, node: name });
+  return instanceAt({ port: await freePort('127.0.0.1'), id: name, node: name });
 }

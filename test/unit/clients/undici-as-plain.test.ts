@@ -20,7 +20,7 @@ import { registryInterceptor } from '../../../src/clients/undici/index.ts';
 import { FakeRegistry } from '../../support/fake-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { testCertificate, testKey } from './certificate.ts';
-import { dispatcherOf, get, open, start, url } from './dispatchers.ts';
+import { closeAfterTest, dispatcherOf, get, start, url } from './dispatchers.ts';
 import { deadInstance, registryOf, served } from './servers.ts';
 
 const breaking = () =>
@@ -88,7 +88,7 @@ describe('a request to a service', () => {
       },
       registryInterceptor(registryOf(broken, one).asRegistry()),
     );
-    open.push({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
+    closeAfterTest({ [Symbol.asyncDispose]: () => dispatcher.destroy() });
     // The connection to the first instance is made in another context.
     const connected = new Promise((resolve) => dispatcher.once('connect', resolve));
     const aborted = { dispatcher, signal: AbortSignal.abort() };
@@ -117,7 +117,7 @@ describe('a request to a service', () => {
       answer.end('secret'),
     );
     const one = await served('one', tls, { given: { service: 'other' } });
-    open.push(one);
+    closeAfterTest(one);
     const connect = { ca: testCertificate, servername: 'log.service.folkmoot' };
     const dispatcher = dispatcherOf(registryOf(one), { pool: { connect } });
     expect(await get(dispatcher, 'https://other.service.folkmoot/')).toBe('secret');
@@ -171,7 +171,7 @@ describe('a request to another host', () => {
     const [proxy, one] = [await start('proxy'), await start('one')];
     const origin = `http://127.0.0.1:${proxy.port}`;
     const agent = new Agent();
-    open.push({ [Symbol.asyncDispose]: () => agent.destroy() });
+    closeAfterTest({ [Symbol.asyncDispose]: () => agent.destroy() });
     useGlobally(agent.compose((next) => (options, to) => next({ ...options, origin }, to)));
     const earlier = dispatcherOf(registryOf(one));
     setGlobalDispatcher(earlier);

@@ -14,7 +14,7 @@ import {
 import { describe, expect, it } from 'vitest';
 
 import { registryDispatcher, registryInterceptor } from '../../../src/clients/undici/index.ts';
-import { causeOf, dispatcherOf, get, open, start, url } from './dispatchers.ts';
+import { closeAfterTest, causeOf, dispatcherOf, get, start, url } from './dispatchers.ts';
 import { testCertificate, testKey } from './certificate.ts';
 import { deadInstance, served } from './servers.ts';
 import { FakeRegistry } from '../../support/fake-registry.ts';
@@ -70,7 +70,7 @@ describe('a request to a service', () => {
     const registry = new FakeRegistry();
     registry.set([await deadInstance(), one.instance]);
     const agent = new Agent();
-    open.push({ [Symbol.asyncDispose]: () => agent.destroy() });
+    closeAfterTest({ [Symbol.asyncDispose]: () => agent.destroy() });
     const dispatcher = agent.compose(registryInterceptor(registry.asRegistry()));
     expect(await (await undiciFetch(url, { dispatcher })).text()).toBe('one');
   });
@@ -216,7 +216,7 @@ describe('a request by https', () => {
       'one',
       createTlsServer({ key: testKey, cert: testCertificate }, listener),
     );
-    open.push(one);
+    closeAfterTest(one);
     const registry = new FakeRegistry();
     registry.set([await deadInstance(), one.instance]);
     const pool = { connect: { ca: testCertificate } };

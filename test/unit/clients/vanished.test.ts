@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 
 import { fetch } from 'undici';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 
 import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
 import type { RegistryAgentOptions } from '../../../src/clients/http/index.ts';
@@ -18,7 +18,7 @@ import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeRegistry } from '../../support/fake-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { testCertificate, testKey } from './certificate.ts';
-import { dispatcherOf, get, open, start, url } from './dispatchers.ts';
+import { closeAfterTest, dispatcherOf, get, start, url } from './dispatchers.ts';
 import { clientOf, closeAll, namesSaid, say, start as startGrpc } from './grpc-echo.ts';
 import { served } from './servers.ts';
 
@@ -33,7 +33,7 @@ class Cluster extends FakeRegistry implements AsyncDisposable {
     super();
     this.set(instances);
     this.reachability = { quietMs: 10, isSilent: (node) => this.#ping(node) };
-    open.push(this);
+    closeAfterTest(this);
   }
 
   /** Resolves when the client has reacted to a ping that times out from now on. */
@@ -79,7 +79,7 @@ async function twoTlsInstances() {
     request.pipe(response),
   );
   const well = await served('well', server);
-  open.push(gone, well);
+  closeAfterTest(gone, well);
   return new Cluster(gone.instance, well.instance);
 }
 
@@ -175,7 +175,7 @@ describe('node:http', () => {
     const { gone, held, wake, cluster } = await twoInstances();
     cluster.isGone = false;
     const agent = new RegistryAgent(cluster.asRegistry());
-    open.push({ [Symbol.asyncDispose]: async () => agent.destroy() });
+    closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
     const first = send(agent);
     await waitFor(() => held.length === 1);
     cluster.isGone = true;
@@ -187,7 +187,7 @@ describe('node:http', () => {
 
   function read(cluster: Cluster, options?: RegistryAgentOptions): Promise<IncomingMessage> {
     const agent = new RegistryAgent(cluster.asRegistry(), options);
-    open.push({ [Symbol.asyncDispose]: async () => agent.destroy() });
+    closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
     return new Promise((resolve, reject) => {
       httpRequest(url, { agent, headers: { 'x-tenant': 'ä' } }, resolve)
         .on('error', reject)
@@ -276,11 +276,11 @@ describe('node:http', () => {
       'well',
       createTlsServer(tls, (_request, response) => response.end('well')),
     );
-    open.push(gone, well);
+    closeAfterTest(gone, well);
     const cluster = new Cluster(gone.instance);
     gone.server.on('request', () => cluster.add(well.instance));
     const agent = new RegistryHttpsAgent(cluster.asRegistry(), { ca: testCertificate });
-    open.push({ [Symbol.asyncDispose]: async () => agent.destroy() });
+    closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
     const [response] = await once(
       httpsRequest(url.replace('http', 'https'), { agent }).end(),
       'response',
@@ -294,7 +294,7 @@ describe('node:http', () => {
       ca: testCertificate,
       connectTimeoutMs: 600_000,
     });
-    open.push({ [Symbol.asyncDispose]: async () => agent.destroy() });
+    closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
     expect(await send(agent, 'record')).toBe('record');
   });
 });
@@ -355,6 +355,9 @@ describe('gRPC', () => {
   });
 
   it('avoids an instance whose node another member suspects, until the node refutes that', async () => {
+    // With a running clock, a pause of the process would make the one instance that has calls look slow.
+    using clock = vi.spyOn(performance, 'now');
+    clock.mockReturnValue(performance.now());
     const [one, two] = [await startGrpc('one'), await startGrpc('two')];
     const cluster = new Cluster(one.instance, two.instance);
     const client = clientOf(cluster);

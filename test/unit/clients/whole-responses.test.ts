@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest';
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { RegistryAgent } from '../../../src/clients/http/index.ts';
 import type { FakeRegistry } from '../../support/fake-registry.ts';
-import { dispatcherOf, open, start, url } from './dispatchers.ts';
+import { closeAfterTest, dispatcherOf, start, url } from './dispatchers.ts';
 import { registryOf } from './servers.ts';
 
 type Client = (registry: FakeRegistry, options: ClientOptions) => () => Promise<Readable>;
@@ -27,7 +27,7 @@ describe.each<[string, Client]>([
     'node:http',
     (registry, options) => {
       const agent = new RegistryAgent(registry.asRegistry(), options);
-      open.push({ [Symbol.asyncDispose]: async () => agent.destroy() });
+      closeAfterTest({ [Symbol.asyncDispose]: async () => agent.destroy() });
       return async () =>
         (
           await once(

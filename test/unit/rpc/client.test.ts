@@ -1,8 +1,6 @@
 /** Our client with agents that behave badly: late, in halves, not at all, or not for long. */
 
-import { createServer } from 'node:net';
 import type { Socket } from 'node:net';
-import { once } from 'node:events';
 
 import { lastValueFrom, toArray } from 'rxjs';
 import { describe, expect, it } from 'vitest';
@@ -12,6 +10,7 @@ import type { RpcClientOptions } from '../../../src/ports/rpc/client/rpc-options
 import { rpcLimits } from '../../../src/ports/rpc/limits.ts';
 import { encodeHeader, encodeValues, valueOf } from '../../../src/ports/rpc/messages.ts';
 import { commands, queryRecord, userEventRecord } from '../../../src/ports/rpc/protocol.ts';
+import { freePort } from '../../support/ports.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { FakeAgent } from './fake-agent.ts';
 import { readClient } from './transcript.ts';
@@ -162,12 +161,7 @@ describe('connecting', () => {
   });
 
   it('says which port was refused, and which option is wrong', async () => {
-    const server = createServer();
-    server.listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const { port } = server.address() as { port: number };
-    server.close();
-    await once(server, 'close');
+    const port = await freePort('127.0.0.1');
     await expect(connectRpc({ address: `localhost:${port}` })).rejects.toMatchObject({
       code: 'ERR_RPC_CONNECTION',
       message: expect.stringContaining(`localhost:${port}: connect ECONNREFUSED`) as string,
