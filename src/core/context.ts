@@ -187,7 +187,7 @@ export class Context implements StepScope {
       ? new Coordinates({ ownName: name, peersMax: membersMax, random: this.random })
       : undefined;
     this.nodeBroadcasts = new BroadcastQueue(options.broadcastQueueMax);
-    const wrap = this.codec.userMessage;
+    const wrap = (payload: Uint8Array): Uint8Array => this.codec.encode({ kind: 'user', payload });
     this.intentBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);
     this.queryBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);
     this.eventBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);

@@ -10,7 +10,7 @@ import type { Context } from './context.ts';
 import type { Origin } from './membership/held-alive.ts';
 import { causeOf, isLive } from './context.ts';
 import type { DeathChecks } from './detection/death-checks.ts';
-import { sendInPackets, sendParts, sendWithBroadcasts } from './gossip/gossip.ts';
+import { sendInPackets, sendParts, sendWithBroadcasts, wrapUserMessage } from './gossip/gossip.ts';
 import { broadcastEvent } from './gossip/passive-acks.ts';
 import type { AddressChecks } from './detection/address-checks.ts';
 import type { DemandProbes } from './detection/demand-probes.ts';
@@ -281,10 +281,5 @@ function forwardRelayed(ctx: Context, relay: Relay): void {
   const ip = relay.destinationAddress === null ? undefined : ipFromBytes(relay.destinationAddress);
   if (ip === undefined || relay.destinationPort === 0) return ctx.drop('bad-address');
   if (relay.message.length === 0) return ctx.drop('empty');
-  sendParts(
-    ctx,
-    { ip, port: relay.destinationPort },
-    [ctx.codec.userMessage(relay.message)],
-    false,
-  );
+  sendParts(ctx, { ip, port: relay.destinationPort }, [wrapUserMessage(relay.message)], false);
 }

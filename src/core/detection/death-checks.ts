@@ -12,7 +12,7 @@ import type { RefusalReport } from '../../model/refusal-report.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import type { ExchangeFailure } from '../input.ts';
-import { sendParts } from '../gossip/gossip.ts';
+import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';
 import { applyDead, applySuspect } from '../membership/nodes.ts';
 import { addressOf, pingFor } from './prober.ts';
 import type { Tethers } from './tethers.ts';
@@ -203,7 +203,7 @@ export class DeathChecks {
     const { refusals, name: node } = check;
     if (refusals >= refusalsWanted) check.reportsSent += 1;
     const report = { kind: 'refusal-report', from: ctx.options.name, node, refusals } as const;
-    const message = ctx.codec.userMessage(ctx.codec.encodeSerf(report));
+    const message = wrapUserMessage(ctx.codec.encodeSerf(report));
     for (const name of this.#others(check)) {
       const member = ctx.members.get(name);
       if (member !== undefined) sendParts(ctx, addressOf(member), [message], false);

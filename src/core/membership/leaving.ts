@@ -7,7 +7,7 @@ import type { Cause } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
-import { sendMessages } from '../gossip/gossip.ts';
+import { sendMessages, wrapUserMessage } from '../gossip/gossip.ts';
 import { handleLeaveIntent, nodeGone } from './members.ts';
 import { broadcastMessage } from './nodes.ts';
 import { pingFor } from '../detection/prober.ts';
@@ -63,7 +63,7 @@ export class Leaving {
     const intentAndPing = (member: Member): readonly Uint8Array[] => {
       const sequence = ctx.nextSequence();
       this.#pings.add(sequence);
-      return [ctx.codec.userMessage(encoded), ctx.codec.encode(pingFor(ctx, member, sequence))];
+      return [wrapUserMessage(encoded), ctx.codec.encode(pingFor(ctx, member, sequence))];
     };
     const acksMs = isQuick ? quickAcksMs : ctx.options.gossipIntervalMs;
     if (sendToEach(ctx, intentAndPing)) this.#enter(ctx, 'intent-acks', acksMs);
@@ -127,7 +127,7 @@ export class Leaving {
     nodeGone(ctx, name);
     if (!hasPeers) return this.#enter(ctx, 'propagate', 0);
     if (this.#intent !== undefined) {
-      this.#farewell = [ctx.codec.userMessage(this.#intent), ctx.codec.encode(dead)];
+      this.#farewell = [wrapUserMessage(this.#intent), ctx.codec.encode(dead)];
     }
     const hasToldAll = this.#farewell.length > 0 && sendToEach(ctx, () => this.#farewell);
     if (hasToldAll && this.#isQuick) this.#enter(ctx, 'farewell', farewellMs);

@@ -3,7 +3,7 @@
 import type { Member } from '../../model/member.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
-import { sendParts } from '../gossip/gossip.ts';
+import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';
 import { reapMember } from './members.ts';
 
 /** Removes old intents, and the records of members that failed or left long ago. */
@@ -34,5 +34,5 @@ function askWhetherLeaving(ctx: Context, member: Member): void {
   const { name: node, statusTime: time } = member;
   if (ctx.isSelf(node)) return;
   const intent = { kind: 'leave-intent', node, time, prune: false } as const;
-  sendParts(ctx, member, [ctx.codec.userMessage(ctx.codec.encodeSerf(intent))], false);
+  sendParts(ctx, member, [wrapUserMessage(ctx.codec.encodeSerf(intent))], false);
 }

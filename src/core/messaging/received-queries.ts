@@ -7,7 +7,7 @@ import { sample } from '../../model/random.ts';
 import { queryFlags } from '../../model/serf-message.ts';
 import type { Query, QueryResponse } from '../../model/serf-message.ts';
 import type { Context } from '../context.ts';
-import { sendParts } from '../gossip/gossip.ts';
+import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';
 
 /** Maximum number of queries that wait for the user's response. Above this limit, the oldest query is closed. */
 export const openQueriesMax = 4096;
@@ -108,7 +108,7 @@ export function sendResponse(
     const details = { bytes: message.length, bytesMax };
     return { code: 'ERR_RESPONSE_SIZE', message: text, details };
   }
-  sendParts(ctx, to, [ctx.codec.userMessage(message)], false);
+  sendParts(ctx, to, [wrapUserMessage(message)], false);
   relay(ctx, query, message);
   return undefined;
 }
@@ -133,6 +133,6 @@ function relay(ctx: Context, query: Query, message: Uint8Array): void {
   });
   for (const name of through) {
     const member = ctx.members.get(name);
-    if (member !== undefined) sendParts(ctx, member, [ctx.codec.userMessage(wrapped)], false);
+    if (member !== undefined) sendParts(ctx, member, [wrapUserMessage(wrapped)], false);
   }
 }
