@@ -35,4 +35,10 @@ export const releases: readonly TestedRelease[] = [
       'converges after 300 registrations and deregistrations a second',
     ],
   },
+  {
+    version: '0.6.0',
+    commit: 'a5246d59',
+    assertsWrongResult: [],
+    measuresMachine: [],
+  },
 ];

@@ -25,13 +25,14 @@ export type Server =
   | 'coredns'
   | 'docker-compose';
 
-/** The builds of 0.1.0 to 0.5.0. */
+/** The builds of 0.1.0 to 0.6.0. */
 export const releases = [
   'released',
   'released-917c1fb',
   'released-52b66def',
   'released-28549116',
   'released-8377dd1a',
+  'released-a5246d59',
 ] as const;
 
 export type Release = (typeof releases)[number];
