@@ -1,7 +1,5 @@
 /** The option `consul`, which makes this node a client agent in the LAN gossip pool of a Consul cluster. */
 
-import { createHash } from 'node:crypto';
-
 import type { ConsulPool } from '../../core/joining/consul-pool.ts';
 import type { Tags } from '../../model/member.ts';
 import { optionError } from '../../model/option-error.ts';
@@ -92,6 +90,7 @@ function parseNodeId(option: string, input: unknown): string | undefined {
  * The UUIDs must differ, because Consul agents refuse to join a gossip pool in which two members have the same id.
  */
 function nodeIdOf(datacenter: string, nodeName: string): string {
+  const { createHash } = process.getBuiltinModule('node:crypto');
   const digest = createHash('sha256').update(`${datacenter}\0${nodeName}`).digest();
   digest[6] = (digest.readUInt8(6) & 0x0f) | 0x80;
   digest[8] = (digest.readUInt8(8) & 0x3f) | 0x80;

@@ -3,8 +3,6 @@
  * invalid `ca`, and trust the system's certificates instead.
  */
 
-import { createPrivateKey, X509Certificate } from 'node:crypto';
-
 import { isBytes } from '../../model/realms.ts';
 import type { CheckTls } from '../../checks/check-spec.ts';
 import { parseBoolean } from '../../model/parse-option.ts';
@@ -54,6 +52,7 @@ function parseOwn(option: string, certInput: unknown, keyInput: unknown): Own | 
 
 function isPair(option: string, { cert, key }: Own): boolean {
   try {
+    const { createPrivateKey, X509Certificate } = process.getBuiltinModule('node:crypto');
     return new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
   } catch {
     const remedy = 'Give a private key in PEM that no passphrase protects.';
@@ -66,6 +65,7 @@ function parseCertificates(option: string, input: unknown): string {
   const blocks = text.match(/-----BEGIN [^-]*CERTIFICATE-----[^-]*(?:-----END [^-]*-----)?/g) ?? [];
   for (const [index, block] of blocks.entries()) {
     try {
+      const { X509Certificate } = process.getBuiltinModule('node:crypto');
       new X509Certificate(block).toString();
     } catch {
       const remedy = `Its certificate ${index + 1} of ${blocks.length} is cut off or damaged.`;
