@@ -72,7 +72,7 @@ export class Tally {
     for (let index = first; index < parts.length; index += 1) {
       // Serf does not count memberlist's type byte in the size of a message.
       const bytes = (parts[index] as Uint8Array).length - 1;
-      for (let copy = 0; copy < copies; copy += 1) this.messageBytesSent.add(bytes);
+      this.messageBytesSent.add(bytes, copies);
     }
   }
 

@@ -16,9 +16,10 @@ export class Sampler {
   readonly #values: number[] = [];
   #count = 0;
 
-  add(value: number): void {
-    this.#values[this.#count % samplesKeptMax] = value;
-    this.#count += 1;
+  add(value: number, times = 1): void {
+    const end = this.#count + times;
+    for (let at = this.#count; at < end; at += 1) this.#values[at % samplesKeptMax] = value;
+    this.#count = end;
   }
 
   get samples(): Samples {

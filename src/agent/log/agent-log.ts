@@ -1,6 +1,6 @@
 /** The log of an agent. It goes to the console, to syslog, and to a ring buffer that `folkmoot monitor` reads. */
 
-import pino from 'pino';
+import type Pino from 'pino';
 import type { Observable } from 'rxjs';
 
 import { distinctFields } from '../../node/logger.ts';
@@ -21,7 +21,9 @@ export async function openAgentLog(
   options: AgentLogOptions,
   system?: SyslogSystem,
 ): Promise<AgentLog> {
-  const log = new RunningLog(options);
+  // Only the JSON format needs pino, which takes time to load and stays in memory.
+  const pino = options.format === 'json' ? (await import('pino')).default : undefined;
+  const log = new RunningLog(options, pino);
   if (options.syslogFacility !== undefined) await log.openSyslog(options.syslogFacility, system);
   return log;
 }
@@ -38,22 +40,34 @@ const levels = {
 /** The indent of log lines on the console. As in Serf, only the `==>` status messages start in the first column. */
 const indent = '    ';
 
+interface Formatted {
+  readonly fields: object;
+  readonly text: string;
+  readonly second: number;
+  readonly record: LogRecord;
+  readonly line: string;
+  /** Set when the line is first shown. */
+  consoleLine: string | undefined;
+}
+
 class RunningLog implements AgentLog {
   readonly logger: NodeLogger;
   readonly #options: AgentLogOptions;
   readonly #gate: LogGate;
-  readonly #json: NodeLogger;
+  readonly #json: NodeLogger | undefined;
   readonly #ring = new LogRing();
   #level: LogLevel;
   #syslog: Syslog | undefined;
+  /** The last entry whose fields cannot change. */
+  #last: Formatted | undefined;
 
-  constructor(options: AgentLogOptions) {
+  constructor(options: AgentLogOptions, pino: typeof Pino | undefined) {
     this.#options = options;
     this.#level = options.level;
     this.#gate = new LogGate(options.out);
     const timestamp = (): string => `,"time":${options.now()}`;
     const destination = { write: (line: string) => this.#gate.write(line) };
-    this.#json = distinctFields(pino({ level: 'trace', timestamp }, destination));
+    this.#json = pino && distinctFields(pino({ level: 'trace', timestamp }, destination));
     const of =
       (level: NodeLevel) =>
       (fields: object, text: string): void =>
@@ -95,14 +109,33 @@ class RunningLog implements AgentLog {
 
   #write(nodeLevel: NodeLevel, fields: object, text: string): void {
     const level = levels[nodeLevel];
-    const record = logRecord(level, this.#options.now(), fields as Record<string, unknown>, text);
+    const formatted = this.#format(level, fields, text);
+    const { record, line } = formatted;
     // The ring buffer stores lines of every level, because each `monitor` client chooses its own level.
-    const line = serfLine(record, { colour: false });
     this.#ring.push(level, line);
     if (!isShown(level, this.#level)) return;
-    if (this.#options.format === 'json') this.#json[nodeLevel](fields, text);
-    else this.#gate.write(`${this.#consoleLine(record, line)}\n`);
+    if (this.#json !== undefined) this.#json[nodeLevel](fields, text);
+    else this.#gate.write((formatted.consoleLine ??= `${this.#consoleLine(record, line)}\n`));
     this.#syslog?.write(syslogPriorities[level], messageOf(record));
+  }
+
+  /** A stream of events logs the same line many times in a second, so that line is formatted only once. */
+  #format(level: LogLevel, fields: object, text: string): Formatted {
+    const at = this.#options.now();
+    const second = Math.floor(at / 1_000);
+    const last = this.#last;
+    if (
+      last?.fields === fields &&
+      last.second === second &&
+      last.text === text &&
+      last.record.level === level
+    )
+      return last;
+    const record = logRecord(level, at, fields as Record<string, unknown>, text);
+    const line = serfLine(record, { colour: false });
+    const formatted = { fields, text, second, record, line, consoleLine: undefined };
+    if (Object.isFrozen(fields)) this.#last = formatted;
+    return formatted;
   }
 
   #consoleLine(record: LogRecord, plain: string): string {

@@ -6,7 +6,6 @@
 
 import type { Member } from '../../model/member.ts';
 import { sample } from '../../model/random.ts';
-import { indexOnRing, relayIndexes } from './ring.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import { retransmitLimit } from '../scaling.ts';
@@ -131,11 +130,9 @@ function targets(ctx: Context): readonly Member[] {
   const { ring, options } = ctx;
   const { gossipNodes, retransmitMult, name } = options;
   const degree = Math.min(gossipNodes, retransmitLimit(retransmitMult, ctx.liveNodes));
-  const index = ring === undefined ? -1 : indexOnRing(ring, name);
   const names =
-    ring === undefined || index < 0
-      ? sample(ctx.roster.names, degree, ctx.random, (other) => isTarget(ctx, other))
-      : relayIndexes(index, ring.length, degree).map((other) => ring[other] as string);
+    ctx.neighbours.of(name, ring, degree)?.successors ??
+    sample(ctx.roster.names, degree, ctx.random, (other) => isTarget(ctx, other));
   return names
     .filter((other) => isTarget(ctx, other))
     .map((other) => ctx.members.get(other) as Member);

@@ -13,7 +13,7 @@ import { shuffle } from '../../model/random.ts';
 import type { Context } from '../context.ts';
 import { retransmitLimit } from '../scaling.ts';
 import { intoPackets, sendMessages } from './gossip.ts';
-import { indexOnRing, predecessorIndexes, rebuiltAtOnceMax } from './ring.ts';
+import { rebuiltAtOnceMax } from './ring.ts';
 import type { SentEvent } from './sent-events.ts';
 
 /** Queues a new event. In a stream, the event waits for acknowledgements after its first round. */
@@ -72,12 +72,10 @@ function transmitsMax(ctx: Context): number {
 
 /** Returns no members if the membership has changed so much that acknowledgements prove nothing. */
 function predecessorsOf(ctx: Context): readonly Member[] {
-  const { ring = [], options, members } = ctx;
-  const index = indexOnRing(ring, options.name);
-  if (index < 0 || !isApplicable(ctx)) return [];
-  return predecessorIndexes(index, ring.length, options.gossipNodes).map(
-    (other) => members.get(ring[other] as string) as Member,
-  );
+  const { name, gossipNodes } = ctx.options;
+  const neighbours = ctx.neighbours.of(name, ctx.ring, gossipNodes);
+  if (neighbours === undefined || !isApplicable(ctx)) return [];
+  return neighbours.predecessors.map((other) => ctx.members.get(other) as Member);
 }
 
 /** Returns the events that some member lacks. Successive events with the same senders are checked only once. */

@@ -45,6 +45,31 @@ export class Ring {
   }
 }
 
+/** The names of the nodes that get a node's first rounds, and of those that send theirs to it. */
+export interface Neighbours {
+  readonly successors: readonly string[];
+  readonly predecessors: readonly string[];
+}
+
+/** Finds the neighbours of one node. Each gossip round needs them, so they are kept until the ring is rebuilt. */
+export class NeighbourCache {
+  #last: (Neighbours & { readonly ring: readonly string[]; readonly degree: number }) | undefined;
+
+  /** Returns `undefined` if the node is not in the ring. `name` must be the same in all calls. */
+  of(name: string, ring: readonly string[] | undefined, degree: number): Neighbours | undefined {
+    if (ring === undefined) return undefined;
+    if (this.#last?.ring === ring && this.#last.degree === degree) return this.#last;
+    const index = indexOnRing(ring, name);
+    if (index < 0) return undefined;
+    const successors = relayIndexes(index, ring.length, degree).map((at) => ring[at] as string);
+    const predecessors = predecessorIndexes(index, ring.length, degree).map(
+      (at) => ring[at] as string,
+    );
+    this.#last = { ring, degree, successors, predecessors };
+    return this.#last;
+  }
+}
+
 /** Returns the index of `name` in a sorted list of names, or −1 if the list does not contain `name`. */
 export function indexOnRing(ring: readonly string[], name: string): number {
   const index = indexAfter(ring, name) - 1;

@@ -6,15 +6,11 @@
 import type { Address } from '../../model/address.ts';
 import { sameBytes } from '../../model/bytes.ts';
 
-/** Maximum number of remembered events. It is a prime, so that consecutive Lamport times get different slots. */
-const eventsMax = 127;
+/** Maximum number of remembered events. */
+const eventsMax = 256;
 
-/** The hash covers the bytes in which Serf and Folkmoot write the Lamport time. */
+/** The index at which Serf and Folkmoot write the Lamport time, as a msgpack integer. */
 const timeStart = 12;
-const timeEnd = 21;
-
-/** Each slot has many hashes, so that a new event is rarely compared byte by byte with the one that it replaces. */
-const hashes = eventsMax * 8_191;
 
 /** Maximum number of copies of one event whose senders are remembered. */
 const sendersMax = 32;
@@ -46,10 +42,10 @@ export class EventCopies {
   }
 }
 
+/** The last two bytes of the Lamport time. Consecutive times get consecutive slots, also where the integer widens. */
 function hashOf(encoded: Uint8Array): number {
-  const end = Math.min(encoded.length, timeEnd);
-  let hash = 0;
-  for (let at = timeStart; at < end; at += 1)
-    hash = (hash * 256 + (encoded[at] as number)) % hashes;
-  return hash;
+  const tag = encoded[timeStart] ?? 0;
+  // A tag below 0x80 is the value itself. The tags 0xcc to 0xcf announce 1, 2, 4 and 8 bytes.
+  const last = timeStart + ((tag >> 7) << (tag & 3));
+  return (encoded[last - 1] ?? 0) * 256 + (encoded[last] ?? 0);
 }

@@ -16,13 +16,6 @@ export function encodeValue<T>(shape: Pick<ValueShape<T>, 'write'>, value: T): U
   return writer.finish();
 }
 
-/** Like {@link encodeValue}, but several results share one block of memory. Copy a result before you queue it. */
-export function encodePooled<T>(shape: Pick<ValueShape<T>, 'write'>, value: T): Uint8Array {
-  writer.reset();
-  shape.write(writer, value);
-  return writer.finishMessage();
-}
-
 /** Encodes values one after another. Throws a RangeError for a value that cannot be sent. */
 export function encodeValues(...values: readonly EncodedValue[]): Uint8Array {
   writer.reset();

@@ -3,46 +3,60 @@
  * batch itself would repeat each property name, and allocate an array buffer for each payload.
  */
 
-import type { Clocks } from '../../core/options.ts';
+import { joinInto, noBytes } from '../../model/bytes.ts';
 import type { Batch, CommandAnswer, PositionedMessage, ToHost } from './port-protocol.ts';
 
-/** Each event fills five cells of a flat array: `time`, `name`, `coalesce`, `at`, and the end of its payload. */
+/**
+ * Each event fills five cells: `time`, `name`, `coalesce`, `at`, and the end of its payload. The name is `null` if it is
+ * that of the event before, so that the receiver need not create and hash the same string again.
+ */
 const cellsPerEvent = 5;
-type Cell = number | string | boolean;
+const firstCell = 6;
+type Cell = number | string | boolean | null;
 
 export type PackedEvents = [
-  number: number,
-  clocks: Clocks,
-  answers: readonly CommandAnswer[],
-  cells: readonly Cell[],
   payloads: Uint8Array,
+  number: number,
+  memberTime: number,
+  eventTime: number,
+  queryTime: number,
+  answers: readonly CommandAnswer[],
+  ...cells: Cell[],
 ];
 
 /** Packs a batch that holds only user events and command results. Returns `undefined` for any other message. */
 export function packEvents(batch: ToHost): PackedEvents | undefined {
   if (batch.kind !== 'batch' || !hasOnlyMessages(batch)) return undefined;
-  const cells: Cell[] = [];
-  const parts: Uint8Array[] = [];
+  const { number, clocks, answers, messages } = batch;
+  const { memberTime, eventTime, queryTime } = clocks;
+  const packed: PackedEvents = [noBytes, number, memberTime, eventTime, queryTime, answers];
+  const payloads: Uint8Array[] = [];
   let end = 0;
-  const hasOnlyEvents = batch.messages.every(({ message }) => {
-    if (message.kind !== 'user-event') return false;
+  let lastName: string | undefined;
+  for (let index = 0; index < messages.length; index += 1) {
+    const { message } = messages[index] as PositionedMessage;
+    if (message.kind !== 'user-event') return undefined;
     const { time, name, payload, coalesce, at } = message.event;
     end += payload.length;
-    cells.push(time, name, coalesce, at, end);
-    parts.push(payload);
-    return true;
-  });
-  if (!hasOnlyEvents) return undefined;
-  return [batch.number, batch.clocks, batch.answers, cells, joined(parts, end)];
+    packed.push(time, name === lastName ? null : name, coalesce, at, end);
+    payloads.push(payload);
+    lastName = name;
+  }
+  // `Buffer.concat` can return a view of Node's shared pool, and a clone would copy that whole pool.
+  packed[0] = joinInto(new Uint8Array(end), payloads);
+  return packed;
 }
 
 /** Each event gets its own copy of its payload, so that it neither exposes nor retains the other payloads. */
-export function unpackEvents([number, clocks, answers, cells, payloads]: PackedEvents): Batch {
+export function unpackEvents(cells: PackedEvents): Batch {
+  const [payloads, number, memberTime, eventTime, queryTime, answers] = cells;
   const messages: PositionedMessage[] = [];
-  for (let cell = 0, start = 0; cell < cells.length; cell += cellsPerEvent) {
+  let name = '';
+  for (let cell = firstCell, start = 0; cell < cells.length; cell += cellsPerEvent) {
+    name = (cells[cell + 1] as string | null) ?? name;
     const event = {
       time: cells[cell] as number,
-      name: cells[cell + 1] as string,
+      name,
       payload: payloads.slice(start, cells[cell + 4] as number),
       coalesce: cells[cell + 2] as boolean,
       at: cells[cell + 3] as number,
@@ -56,7 +70,7 @@ export function unpackEvents([number, clocks, answers, cells, payloads]: PackedE
     checkpoint: undefined,
     facts: [],
     messages,
-    clocks,
+    clocks: { memberTime, eventTime, queryTime },
     registry: undefined,
     answers,
     notes: [],
@@ -70,15 +84,4 @@ function hasOnlyMessages(batch: Batch): boolean {
     batch.facts.length + batch.notes.length === 0 &&
     (batch.checkpoint ?? batch.registry ?? batch.nameLost) === undefined
   );
-}
-
-/** `Buffer.concat` can return a view of Node's shared pool, and a clone would copy that whole pool. */
-function joined(parts: readonly Uint8Array[], length: number): Uint8Array {
-  const bytes = new Uint8Array(length);
-  let at = 0;
-  for (const part of parts) {
-    bytes.set(part, at);
-    at += part.length;
-  }
-  return bytes;
 }

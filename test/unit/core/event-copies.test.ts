@@ -2,6 +2,7 @@
 
 import { expect, it, vi } from 'vitest';
 
+import { EventCopies } from '../../../src/core/messaging/event-copies.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Harness, alive } from './harness.ts';
 
@@ -45,3 +46,18 @@ it('forwards a new event at once if it shares a packet with a copy', () => {
   node.hearSerf('b', eventAt(1), eventAt(2));
   expect(node.sentSerf('user-event').map(({ time }) => time)).toEqual([2]);
 });
+
+// A forgotten event looks unacknowledged, and is retransmitted in vain.
+it.each([128, 256, 2 ** 16, 2 ** 32])(
+  'no recent event is forgotten at the time %d, where its integer widens',
+  (edge) => {
+    const from = { ip: '10.0.0.1', port: 7946 };
+    const bytesAt = (time: number, name = 'deploy'): Uint8Array =>
+      codec.encodeSerf({ kind: 'user-event', time, name, payload: null, coalesce: false });
+    const copies = new EventCopies();
+    const times = Array.from({ length: 120 }, (_, index) => edge - 60 + index);
+    for (const time of times) copies.remember(bytesAt(time));
+    expect(times.filter((time) => !copies.recognise(bytesAt(time), from))).toEqual([]);
+    expect(copies.recognise(bytesAt(edge, 'reboot'), from)).toBe(false);
+  },
+);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
+  NeighbourCache,
   Ring,
   rebuiltAtOnceMax,
   indexOnRing,
@@ -115,4 +116,17 @@ describe('the nodes that forward a broadcast', () => {
       expect(tellers, `of ${size}`).toEqual(Array.from({ length: size }, () => steps.length));
     }
   });
+});
+
+it('the neighbours of a node follow the ring and the fan-out', () => {
+  const cache = new NeighbourCache();
+  const ring = ['a', 'b', 'c', 'd', 'e'];
+  expect(cache.of('a', ring, 2)).toMatchObject({
+    successors: ['e', 'd'],
+    predecessors: ['c', 'e'],
+  });
+  expect(cache.of('a', ring, 1)).toMatchObject({ successors: ['e'], predecessors: ['e'] });
+  expect(cache.of('a', ['a', 'b'], 1)).toMatchObject({ successors: ['b'], predecessors: ['b'] });
+  expect(cache.of('a', ['b', 'c'], 1)).toBeUndefined();
+  expect(cache.of('a', undefined, 1)).toBeUndefined();
 });

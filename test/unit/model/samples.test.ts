@@ -5,6 +5,14 @@ import { describe, expect, it } from 'vitest';
 import { noSamples, Sampler, samplesKeptMax, samplesSince } from '../../../src/model/samples.ts';
 
 describe('a sampler', () => {
+  it('takes a value several times at once', () => {
+    const sampler = new Sampler();
+    sampler.add(1, samplesKeptMax - 1);
+    sampler.add(2, 3);
+    const { count, latest } = sampler.samples;
+    expect([count, latest.slice(-4)]).toEqual([samplesKeptMax + 2, [1, 2, 2, 2]]);
+  });
+
   it('has the latest values, oldest first, and how many there were in all', () => {
     const sampler = new Sampler();
     expect(sampler.samples).toEqual(noSamples);

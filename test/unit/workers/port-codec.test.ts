@@ -128,6 +128,15 @@ describe('a batch of user events', () => {
     }),
   };
 
+  it('keeps names that repeat or are empty', () => {
+    const messages = ['', 'a', 'a', '', '', 'b', 'a'].map((name, time) => {
+      const event = { time, name, payload: Uint8Array.of(time), coalesce: false, at: 1 };
+      return { facts: 0, message: { kind: 'user-event', event } } as const;
+    });
+    const sent = { ...events, messages };
+    expect(unpackEvents(structuredClone(packEvents(sent)) as PackedEvents)).toEqual(sent);
+  });
+
   it('arrives unchanged, and each payload has its own memory', () => {
     const carried = unpackEvents(structuredClone(packEvents(events)) as PackedEvents);
     expect(carried).toEqual(events);

@@ -2,6 +2,7 @@
 
 import type { Socket } from 'node:net';
 
+import { joinInto } from '../../../model/bytes.ts';
 import { nextTick } from '../../../system/next-turn.ts';
 
 /** The kind of output: responses or stream records. Some clients fail if one socket write contains both kinds. */
@@ -55,7 +56,7 @@ export class ClientOutput {
     // Joining copies the chunks, which all connections share. So join only if the socket's queue is empty.
     // Otherwise each slow connection would hold its own copy in memory.
     if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
-      socket.write(Buffer.concat(parts, bytes), this.#onSent);
+      socket.write(joinInto(Buffer.allocUnsafe(bytes), parts), this.#onSent);
       return;
     }
     socket.cork();

@@ -193,3 +193,29 @@ describe('monitoring', () => {
     expect(told).toBe(2);
   });
 });
+
+it('a repeated entry shows its own time, level, fields and text', async () => {
+  let at = now;
+  const { log, shown } = await opened({ now: () => at, level: 'DEBUG' });
+  log.release();
+  const fields = Object.freeze({ component: 'agent' });
+  log.logger.info(fields, 'a');
+  log.logger.info(fields, 'a');
+  at += 1_000;
+  log.logger.info(fields, 'a');
+  log.logger.info(fields, 'b');
+  log.logger.debug(fields, 'b');
+  const changing = { count: 1 };
+  log.logger.debug(changing, 'b');
+  changing.count = 2;
+  log.logger.debug(changing, 'b');
+  expect(shown.map((line) => line.replace('2024/05/01 09:08:', '').trim())).toEqual([
+    '07 [INFO] agent: a',
+    '07 [INFO] agent: a',
+    '08 [INFO] agent: a',
+    '08 [INFO] agent: b',
+    '08 [DEBUG] agent: b',
+    '08 [DEBUG] serf: b count=1',
+    '08 [DEBUG] serf: b count=2',
+  ]);
+});
