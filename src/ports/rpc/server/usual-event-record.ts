@@ -19,7 +19,7 @@ export function usualEventRecord(event: AgentEvent): Uint8Array | undefined {
   if (event.kind !== 'user') return undefined;
   const { time, name, payload } = event;
   const { length } = payload;
-  if (time >>> 0 !== time || length > 0xffff) return undefined;
+  if (time >>> 0 !== time) return undefined;
   if (named?.name !== name) named = { name, bytes: nameBytes(name) };
   const head = event.coalesce ? coalescedHead : plainHead;
   const timeBytes = time < 0x80 ? 0 : widthOf(time);
