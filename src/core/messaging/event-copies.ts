@@ -6,8 +6,11 @@
 import type { Address } from '../../model/address.ts';
 import { sameBytes } from '../../model/bytes.ts';
 
-/** Maximum number of remembered events. */
-const eventsMax = 256;
+/** Maximum number of Lamport times whose events are remembered. */
+const timesMax = 256;
+
+/** Maximum number of remembered events for each time. Nodes that emit at the same moment use the same time. */
+const concurrentMax = 16;
 
 /** The index at which Serf and Folkmoot write the Lamport time, as a msgpack integer. */
 const timeStart = 12;
@@ -16,29 +19,40 @@ const timeStart = 12;
 const sendersMax = 32;
 
 interface KnownEvent {
-  readonly hash: number;
   readonly encoded: Uint8Array;
   readonly senders: Address[];
 }
 
+interface Slot {
+  readonly hash: number;
+  readonly events: KnownEvent[];
+}
+
 export class EventCopies {
-  readonly #slots = Array<KnownEvent | undefined>(eventsMax).fill(undefined);
+  readonly #slots = Array<Slot | undefined>(timesMax).fill(undefined);
 
   /** Remembers the encoding of an event that has been delivered. Returns its senders, which further copies add to. */
   remember(encoded: Uint8Array, from?: Address): readonly Address[] {
-    const senders = from === undefined ? [] : [from];
+    const event = { encoded, senders: from === undefined ? [] : [from] };
     const hash = hashOf(encoded);
-    this.#slots[hash % eventsMax] = { hash, encoded, senders };
-    return senders;
+    const slot = this.#slots[hash % timesMax];
+    if (slot?.hash !== hash) this.#slots[hash % timesMax] = { hash, events: [event] };
+    else if (slot.events.push(event) > concurrentMax) slot.events.shift();
+    return event.senders;
   }
 
   /** Returns whether a message is a copy of a remembered event. If so, notes its sender. */
   recognise(encoded: Uint8Array, from: Address): boolean {
     const hash = hashOf(encoded);
-    const known = this.#slots[hash % eventsMax];
-    if (known?.hash !== hash || !sameBytes(known.encoded, encoded)) return false;
-    if (known.senders.length < sendersMax) known.senders.push(from);
-    return true;
+    const slot = this.#slots[hash % timesMax];
+    if (slot?.hash !== hash) return false;
+    for (let index = slot.events.length - 1; index >= 0; index -= 1) {
+      const known = slot.events[index] as KnownEvent;
+      if (!sameBytes(known.encoded, encoded)) continue;
+      if (known.senders.length < sendersMax) known.senders.push(from);
+      return true;
+    }
+    return false;
   }
 }
 

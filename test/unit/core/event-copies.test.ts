@@ -61,3 +61,13 @@ it.each([128, 256, 2 ** 16, 2 ** 32])(
     expect(copies.recognise(bytesAt(edge, 'reboot'), from)).toBe(false);
   },
 );
+
+it('notes the senders of the latest 16 events that share a Lamport time', () => {
+  const copies = new EventCopies();
+  const events = Array.from({ length: 17 }, (_, index) => codec.encodeSerf(eventAt(70_000, index)));
+  const senders = events.map((event) => copies.remember(event));
+  for (const [port, event] of events.entries())
+    copies.recognise(event.slice(), { ip: '10.0.0.1', port });
+  const ports = senders.map((list) => list.map(({ port }) => port));
+  expect(ports).toEqual(events.map((_, port) => (port === 0 ? [] : [port])));
+});
