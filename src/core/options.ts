@@ -21,7 +21,10 @@ export interface ProtocolTiming {
   readonly gossipNodes: number;
   /** How long a failed member still receives gossip, so that it can refute its failure. */
   readonly gossipToTheDeadMs: number;
-  /** A broadcast is sent `retransmitMult × ceil(log10(n + 1))` times. */
+  /**
+   * A broadcast is sent `retransmitMult × ceil(log10(n + 1))` times. The first round of a membership message still goes
+   * to three nodes, if `gossipNodes` allows.
+   */
   readonly retransmitMult: number;
   /** A suspicion lasts at least `suspicionMult × max(1, log10 n) × probeIntervalMs`. */
   readonly suspicionMult: number;

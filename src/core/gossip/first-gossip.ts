@@ -6,6 +6,7 @@
 
 import type { Member } from '../../model/member.ts';
 import { sample } from '../../model/random.ts';
+import { robustDegree, withSpares } from './ring.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import { retransmitLimit } from '../scaling.ts';
@@ -133,7 +134,10 @@ function targets(ctx: Context): readonly Member[] {
   const names =
     ctx.neighbours.of(name, ring, degree)?.successors ??
     sample(ctx.roster.names, degree, ctx.random, (other) => isTarget(ctx, other));
-  return names
+  // A low limit leaves no retransmissions to random nodes. A node that misses a refutation reports a false failure.
+  const needsSpares =
+    degree < robustDegree && gossipNodes >= robustDegree && ctx.nodeBroadcasts.unsent > 0;
+  return (needsSpares ? withSpares(names, ring ?? [], name) : names)
     .filter((other) => isTarget(ctx, other))
     .map((other) => ctx.members.get(other) as Member);
 }

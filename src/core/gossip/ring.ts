@@ -115,6 +115,26 @@ export function relayIndex(
   return (size - ((degree * index + step) % size)) % size;
 }
 
+/** With fewer receivers than this, some nodes depend on a single other node for all first rounds. */
+export const robustDegree = 3;
+
+/**
+ * Adds the nodes after `name` to its successors, until there are {@link robustDegree}. A higher degree would be simpler,
+ * but it gives another graph than the one that earlier releases use in the same cluster.
+ */
+export function withSpares(
+  successors: readonly string[],
+  ring: readonly string[],
+  name: string,
+): readonly string[] {
+  const names = new Set(successors);
+  const index = indexOnRing(ring, name);
+  for (let step = 1; step < ring.length && names.size < robustDegree; step += 1) {
+    names.add(ring[(index + step) % ring.length] as string);
+  }
+  return [...names];
+}
+
 /** The ring indices that forward their broadcasts to the node at `index`: the inverse of {@link relayIndexes}. */
 export function predecessorIndexes(index: number, size: number, degree: number): number[] {
   const indexes = new Set<number>();

@@ -70,3 +70,31 @@ it('members agree on owners although an accuser misses the refutation of a half-
   });
   expect(hadFirewall).toBe(true);
 });
+
+it.each([
+  [5, 18],
+  [5, 30],
+  [8, 11],
+  [8, 13],
+])(
+  '%d members of the profile local hear refutations although their ring needs the half-connected one (seed %d)',
+  async (nodes, seed) => {
+    // The half-connected server is the last replacement. Its name decides its place in the ring.
+    const step = {
+      kind: 'kill',
+      back: 'replaced',
+      first: 0,
+      share: 1,
+      forMs: 100,
+      apartMs: 300,
+      thenMs: 50,
+    } as const;
+    const setUp = { seed, nodes, profile: 'local', seeds: 'all', hasSnapshot: false } as const;
+    const { hadFirewall } = await tellStory({
+      ...setUp,
+      firewall: 'half-connected',
+      steps: [step],
+    });
+    expect(hadFirewall).toBe(true);
+  },
+);

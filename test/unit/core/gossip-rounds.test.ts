@@ -47,3 +47,21 @@ it('retransmits a membership change at the usual pace', () => {
   node.advance(400);
   expect(node.sentOf('alive')).toHaveLength(8);
 });
+
+it.each([
+  { gossipNodes: 3, alives: 3 },
+  { gossipNodes: 2, alives: 2 },
+])(
+  'with a limit of two and a fan-out of $gossipNodes, only membership messages go to $alives nodes',
+  ({ gossipNodes, alives }) => {
+    const node = new Harness({ probeIntervalMs: 1e9, retransmitMult: 2, gossipNodes });
+    node.hear('b', ...Array.from('bcde', (name) => alive(name)));
+    node.advance(2_000);
+    node.hear('b', alive('f'));
+    node.advance(2_000);
+    node.hearSerf('b', { kind: 'user-event', time: 1, name: 'e', payload: null, coalesce: false });
+    node.advance(2_000);
+    expect(node.sentOf('alive').filter((one) => one.node === 'f')).toHaveLength(alives);
+    expect(node.sentSerf('user-event')).toHaveLength(2);
+  },
+);

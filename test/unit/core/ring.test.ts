@@ -7,6 +7,7 @@ import {
   predecessorIndexes,
   relayIndex,
   relayIndexes,
+  withSpares,
 } from '../../../src/core/gossip/ring.ts';
 
 describe('the ring of live nodes', () => {
@@ -129,4 +130,25 @@ it('the neighbours of a node follow the ring and the fan-out', () => {
   expect(cache.of('a', ['a', 'b'], 1)).toMatchObject({ successors: ['b'], predecessors: ['b'] });
   expect(cache.of('a', ['b', 'c'], 1)).toBeUndefined();
   expect(cache.of('a', undefined, 1)).toBeUndefined();
+});
+
+it('with spares, a fan-out of two keeps its receivers, and reaches all although any one node is silent', () => {
+  for (let size = 2; size <= 30; size += 1) {
+    const ring = Array.from({ length: size }, (_, at) => `n${100 + at}`);
+    const receivers = new Map<string, readonly string[]>();
+    for (const name of ring) {
+      const { successors } = new NeighbourCache().of(name, ring, 2)!;
+      receivers.set(name, withSpares(successors, ring, name));
+      expect(receivers.get(name)).toEqual(expect.arrayContaining([...successors]));
+      expect(receivers.get(name)).toHaveLength(Math.min(3, size - 1));
+    }
+    for (const silent of ring) {
+      for (const origin of ring.filter((name) => name !== silent)) {
+        const reached = new Set([origin]);
+        for (const name of reached)
+          if (name !== silent) receivers.get(name)!.forEach((next) => reached.add(next));
+        expect(reached.size).toBe(size);
+      }
+    }
+  }
 });
