@@ -145,7 +145,8 @@ export class ServiceView {
       if (proof === 'none') held = this.guard.memberFailed(name, at, presentBefore);
       else this.#grace.processEnded(name);
       if (proof === 'hearsay') held = this.guard.holdIfFrozen(name);
-    } else if (before === 'suspect' && status !== 'suspect') {
+    } else if (before === 'suspect' && status !== 'suspect' && member?.nodeState !== 'failed') {
+      // A failure is two facts. Between them the status reads `alive`, which is no refutation.
       held = this.guard.memberRefuted();
     }
     this.#commit([name, ...this.#slice(held)]);
