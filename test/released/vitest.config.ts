@@ -27,6 +27,16 @@ function currentExports(root: string): Plugin {
   };
 }
 
+/** `npm pack` leaves out links, such as `dist` in a release's folder. So its tests pack the current package itself. */
+const currentArchive: Plugin = {
+  name: 'current-archive',
+  enforce: 'pre',
+  transform: (code, id) =>
+    id.endsWith('/host-project.ts')
+      ? code.replace('...flags, repository]', () => `...flags, ${JSON.stringify(present)}]`)
+      : undefined,
+};
+
 function testsOf(release: TestedRelease, root: string, kind: Kind): string[] {
   const tests = publicTests(root, kind);
   const next = releases[releases.indexOf(release) + 1];
@@ -38,7 +48,7 @@ function project(release: TestedRelease, kind: Kind) {
   const root = checkOut(release.commit);
   return {
     root,
-    plugins: kind === 'sim' ? [currentExports(root)] : [],
+    plugins: kind === 'sim' ? [currentExports(root)] : [currentArchive],
     test: {
       name: `${kind}-${release.version}`,
       include: testsOf(release, root, kind),
