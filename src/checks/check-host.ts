@@ -57,6 +57,7 @@ export interface CheckContext {
   readonly port: number;
   readonly resumed: CheckStatus | undefined;
   readonly start: CheckStart | undefined;
+  readonly answeredAt: number | undefined;
   readonly changed: (check: RunningCheck) => void;
   readonly judged: (check: string, outcome: CheckOutcome) => void;
   readonly expired: (check: string, criticalForMs: number) => void;
@@ -104,13 +105,14 @@ export class CheckHost {
 
   /** Creates a check without starting it. */
   create(spec: CheckSpec, context: CheckContext): RunningCheck {
-    const { id, port, resumed, start, changed, judged, expired } = context;
+    const { id, port, resumed, start, answeredAt, changed, judged, expired } = context;
     const { now, clock, random } = this.#options;
     const { run, slots, descriptors, stopped } = this.#runner(id, spec);
     return new RunningCheck({
       spec,
       resumed,
       start,
+      answeredAt,
       // Script checks get no quick retries, because each run starts a process and may have side effects.
       startRuns: isFrom(spec.probe, 'process') ? 0 : checkStartRunsMax,
       retryMs: () => this.#retryMs(spec),

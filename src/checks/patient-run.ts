@@ -11,8 +11,16 @@ import type { Workload } from '../system/heartbeat.ts';
 import type { CheckProbe } from './check-spec.ts';
 import type { TimerFunctions } from './host-clock.ts';
 
+/**
+ * For how long overload can explain that a check gets no answer. The remainder of five minutes is for the runs that
+ * `fall` still needs, and for the news to spread.
+ */
+export const overloadMsMax = 240_000;
+
 export interface Patience {
   readonly timeoutMs: number;
+  /** The timeout is not extended beyond this time. */
+  readonly extendedMsMax: number;
   readonly clock: TimerFunctions;
   /** The main thread's work so far. */
   workload(this: void): Workload;
@@ -30,16 +38,17 @@ export function needsMainThread(probe: CheckProbe, port: number): boolean {
 
 /** Calls `onLate` after the first `timeoutMs` in which the main thread was not saturated. Returns how to cancel. */
 export function afterIdleTimeout(patience: Patience, onLate: () => void): () => void {
-  const { timeoutMs, clock, workload } = patience;
+  const { timeoutMs, extendedMsMax, clock, workload } = patience;
   let timer: unknown;
-  const wait = (before: Workload): void => {
+  const wait = (before: Workload, totalMs: number): void => {
     timer = clock.setTimeout(() => {
       const now = workload();
-      if (isSaturated(before, now, timeoutMs)) wait(now);
+      const extendedMs = totalMs + timeoutMs;
+      if (extendedMs <= extendedMsMax && isSaturated(before, now, timeoutMs)) wait(now, extendedMs);
       else onLate();
     }, timeoutMs);
   };
-  wait(workload());
+  wait(workload(), timeoutMs);
   return () => clock.clearTimeout(timer);
 }
 

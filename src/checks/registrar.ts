@@ -201,6 +201,7 @@ export class Registrar {
       return this.#create(record, spec, {
         resumed: start?.status === undefined ? resumed?.find(isIts)?.status : undefined,
         start: start?.status === undefined ? earlier?.output : start,
+        answeredAt: earlier?.answeredAt,
       });
     });
     return new Registered(registration, running);
@@ -209,7 +210,7 @@ export class Registrar {
   #create(
     { service, id, port }: RegistrationSpec['record'],
     spec: CheckSpec,
-    from: Pick<CheckContext, 'resumed' | 'start'>,
+    from: Pick<CheckContext, 'resumed' | 'start' | 'answeredAt'>,
   ): RunningCheck {
     return this.#host.create(spec, {
       id,

@@ -11,7 +11,7 @@ import { checkTimeMsMax, summaryOf } from './check-spec.ts';
 import type { CheckSpec, CheckStart } from './check-spec.ts';
 import { clipped } from './clipped.ts';
 import type { TimerFunctions } from './host-clock.ts';
-import { patientRun } from './patient-run.ts';
+import { overloadMsMax, patientRun } from './patient-run.ts';
 import { checkSlotMsMax } from './semaphore.ts';
 import type { Workload } from '../system/heartbeat.ts';
 import type { Semaphore } from '../system/semaphore.ts';
@@ -31,6 +31,8 @@ export interface RunningCheckOptions {
   readonly spec: CheckSpec;
   readonly resumed: CheckStatus | undefined;
   readonly start: CheckStart | undefined;
+  /** The {@link RunningCheck.answeredAt} of the check that this one replaces. */
+  readonly answeredAt: number | undefined;
   /** Maximum number of quick retries for a check that has never passed. Quick retries ignore `intervalMs`. */
   readonly startRuns: number;
   /** Returns the delay before the next retry of a check that has never passed. */
@@ -81,6 +83,7 @@ export class RunningCheck {
   /** Whether the check is critical but shows `warning`, because it is only late and its instance is needed. */
   #isKept = false;
   #criticalSince: number | undefined;
+  #answeredAt: number;
   #results = 0;
   #ranAt: number | undefined;
   #tookMs = 0;
@@ -96,6 +99,7 @@ export class RunningCheck {
     const { spec, clock } = options;
     this.spec = spec;
     this.#options = options;
+    this.#answeredAt = options.answeredAt ?? options.now();
     const input = { ...inputOf(options), subject: this };
     this.#actor = createActor(RunningCheck.#machine, { clock, input });
     this.#status = statusOfCheck(this.#actor.getSnapshot());
@@ -105,7 +109,11 @@ export class RunningCheck {
     this.#actor.on('verdict', ({ status: verdict, output }) => {
       // A check that is kept in service reports that instead.
       const isKept =
-        verdict === 'critical' && this.#isNeeded && this.#isOnlyLate && timeoutOutput.test(output);
+        verdict === 'critical' &&
+        this.#isNeeded &&
+        this.#isOnlyLate &&
+        timeoutOutput.test(output) &&
+        this.#overloadLeftMs > 0;
       if (!isKept) options.judged({ status: verdict, output });
     });
     this.#actor.subscribe({
@@ -134,6 +142,11 @@ export class RunningCheck {
   /** The current status, even if it is not published yet. */
   get latest(): CheckOutcome {
     return { status: this.#status, output: this.output.output };
+  }
+
+  /** When the check last had a result other than a timeout. */
+  get answeredAt(): number {
+    return this.#answeredAt;
   }
 
   get isKept(): boolean {
@@ -217,7 +230,12 @@ export class RunningCheck {
   #run(signal: AbortSignal): Promise<CheckOutcome> {
     const { workload, clock, spec } = this.#options;
     if (workload === undefined) return this.#runOnce(signal);
-    const patience = { timeoutMs: spec.timeoutMs, clock, workload };
+    const patience = {
+      timeoutMs: spec.timeoutMs,
+      extendedMsMax: this.#overloadLeftMs,
+      clock,
+      workload,
+    };
     return patientRun((late) => this.#runOnce(late), signal, patience);
   }
 
@@ -237,17 +255,19 @@ export class RunningCheck {
 
   #saw(snapshot: SnapshotFrom<typeof checkMachine>): void {
     const now = this.#options.now();
+    const { last } = snapshot.context;
+    const isTimeout = last?.status === 'critical' && timeoutOutput.test(last.output);
     if (snapshot.context.results !== this.#results) {
       this.#results = snapshot.context.results;
       if (snapshot.context.ttlMs !== undefined) this.#ranAt = now;
       this.#tookMs = now - (this.#ranAt ?? now);
+      if (!isTimeout) this.#answeredAt = now;
     }
     const verdict = statusOfCheck(snapshot);
-    const { last } = snapshot.context;
-    if (last?.status === 'critical') this.#isOnlyLate &&= timeoutOutput.test(last.output);
+    if (last?.status === 'critical') this.#isOnlyLate &&= isTimeout;
     else if (verdict !== 'critical') this.#isOnlyLate = true;
-    if (verdict === 'critical' && now - this.#statusSince >= this.#lateMsMax)
-      this.#isOnlyLate = false;
+    const isHung = now - this.#statusSince >= this.#lateMsMax || this.#overloadLeftMs <= 0;
+    if (verdict === 'critical' && isHung) this.#isOnlyLate = false;
     const wasKept = this.#isKept;
     this.#isKept = verdict === 'critical' && this.#isOnlyLate && this.#isNeeded;
     this.#criticalSince = verdict === 'critical' ? (this.#criticalSince ?? now) : undefined;
@@ -267,6 +287,12 @@ export class RunningCheck {
   get #lateMsMax(): number {
     if (this.#isKept) return this.spec.deregisterCriticalAfterMs ?? Infinity;
     return this.#status === 'critical' ? hungAfterMs : Infinity;
+  }
+
+  /** For how much longer overload can explain timeouts. It ends one run early, because only a run changes the status. */
+  get #overloadLeftMs(): number {
+    const runMs = Math.max(this.spec.intervalMs, this.spec.timeoutMs);
+    return this.#answeredAt + overloadMsMax - runMs - this.#options.now();
   }
 
   #completed(): void {

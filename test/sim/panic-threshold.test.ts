@@ -110,8 +110,43 @@ describe.each(['route', 'function'])('a service that is checked by a %s', (kind)
     expect(await after('late')).toBe('a warning');
   });
 
+  it('takes out instances that only time out within five minutes, until they recover', async () => {
+    const { cluster, after } = await start();
+    await after('late', 'late', 'late');
+    await cluster.run(180_000);
+    expect(await after()).toBe('');
+    await after('well', 'well', 'well');
+    expect(await after('late', 'late', 'late')).toBe('a warning, b warning, c warning');
+  });
+
   it('admits no instance that has never passed', async () => {
     const { after } = await start(['late', 'late', 'late']);
     expect(await after()).toBe('');
   });
 });
+
+it.each(['maintenance', 'draining'] as const)(
+  'a hung primary leaves the list beside a standby whose mode is %s',
+  async (mode) => {
+    let isHung = false;
+    const run = () => !isHung || new Promise<boolean>(() => undefined);
+    const cluster = await startCluster({ nodes: ['primary', 'standby'] }, async (node) => {
+      const registry = await createRegistry(node);
+      await registry.register('db', {
+        port: 5432,
+        ...(node.name === 'primary' ? { checks: [{ run }] } : { mode }),
+      });
+      return registry;
+    });
+    const listed = () =>
+      cluster.apps
+        .get('standby')!
+        .resolve('db')
+        .map(({ node }) => node);
+    await cluster.run(20_000);
+    expect(listed()).toEqual(['primary']);
+    isHung = true;
+    await cluster.run(40_000);
+    expect(listed()).toEqual([]);
+  },
+);

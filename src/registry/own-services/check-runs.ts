@@ -1,7 +1,7 @@
 /** Runs check functions on the main thread. The registrar requests each run. */
 
 import { hostClock } from '../../checks/host-clock.ts';
-import { afterIdleTimeout } from '../../checks/patient-run.ts';
+import { afterIdleTimeout, overloadMsMax } from '../../checks/patient-run.ts';
 import type { CheckRun, CheckRunResult } from '../../checks/registrar-protocol.ts';
 import { judgeCall } from '../../model/check-result.ts';
 import type { CheckJudgement } from '../../model/check-result.ts';
@@ -33,7 +33,8 @@ export class CheckRuns {
     const timeout = new AbortController();
     let cancel: (() => void) | undefined;
     const late = new Promise<CheckJudgement>((resolve) => {
-      cancel = afterIdleTimeout({ timeoutMs, clock: hostClock, workload }, () => {
+      const limits = { timeoutMs, extendedMsMax: overloadMsMax };
+      cancel = afterIdleTimeout({ ...limits, clock: hostClock, workload }, () => {
         resolve(critical(`no answer within ${timeoutMs} ms`));
         timeout.abort(new DOMException(`no answer within ${timeoutMs} ms`, 'TimeoutError'));
       });

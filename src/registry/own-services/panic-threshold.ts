@@ -29,13 +29,14 @@ export function followPanicThreshold(
         followed.add(service);
       if (!followed.has(service)) continue;
       const instances = withoutLongGone(view.index.instancesOf(service));
+      const serving = instances.filter(({ mode }) => mode === 'serving').length;
       const healthy = instances.filter(isWell).length;
       const own = instances.filter(isOwn);
       if (own.length === 0) followed.delete(service);
       for (const instance of own) {
         const others = healthy - Number(isWell(instance));
-        // Without a second instance, nothing tells overload from a hang.
-        registrations.setNeeded(instance.id, instances.length > 1 && others === 0);
+        // Without a second instance that takes requests, nothing tells overload from a hang.
+        registrations.setNeeded(instance.id, serving > 1 && others === 0);
       }
     }
   });

@@ -1,0 +1,55 @@
+/** The registrar alone ends the listing of a hung instance, so the limit holds on a blocked host and on every backend. */
+
+import { expect, it } from 'vitest';
+
+import type { CheckSpec } from '../../../src/checks/check-spec.ts';
+import { BeatWriter } from '../../../src/checks/main-beat.ts';
+import { hanging, registration, Stage, tcp } from './stage.ts';
+
+/** Lets a check hang while no other instance is healthy. Returns its status after each of five minutes. */
+async function statusesOf(spec: CheckSpec, each?: (stage: Stage, ms: number) => unknown) {
+  const stage = new Stage();
+  await register(stage, spec);
+  await stage.clock.advance(1_000);
+  stage.does = hanging(stage.clock);
+  const statuses = [];
+  for (let ms = 5_000; ms <= 300_000; ms += 5_000) {
+    await each?.(stage, ms);
+    await stage.clock.advance(5_000);
+    if (ms % 60_000 === 0) statuses.push(stage.texts.at(-1)?.split('=')[1]);
+  }
+  expect(stage.notes.at(-1)?.text).toContain('critical');
+  return statuses.join(' ');
+}
+
+function register({ registrar }: Stage, spec: CheckSpec) {
+  const needed = { ...registration([spec], { port: 80 }), isNeeded: true };
+  return registrar.request({ kind: 'register', registration: needed });
+}
+
+it('a hung instance turns critical without a word from the main thread', async () => {
+  expect(await statusesOf(tcp)).toBe('warning warning warning critical critical');
+});
+
+it('a long interval does not put that off', async () => {
+  const rare = { ...tcp, intervalMs: 200_000, fall: 1 };
+  expect(await statusesOf(rare)).toBe('passing passing passing critical critical');
+});
+
+it('a check that is replaced again and again does not put that off', async () => {
+  const replace = (stage: Stage, ms: number) =>
+    ms % 50_000 === 0 && register(stage, { ...tcp, notes: `at ${ms}` });
+  expect(await statusesOf(tcp, replace)).toBe('warning warning warning critical critical');
+});
+
+it('a saturated main thread does not extend a timeout for ever', async () => {
+  const probe = { kind: 'http', url: 'http://127.0.0.1/', headers: {} } as CheckSpec['probe'];
+  const writer = new BeatWriter(100);
+  const work = ({ registrar }: Stage, ms: number) => {
+    writer.beat({ activeMs: 100 * ms, steps: ms });
+    return registrar.request({ kind: 'watch-main', beat: writer.buffer, beatIntervalMs: 100 });
+  };
+  expect(await statusesOf({ ...tcp, probe }, work)).toBe(
+    'passing passing passing passing critical',
+  );
+});
