@@ -87,8 +87,8 @@ export class BatchDispatcher {
   }
 
   /**
-   * Delivers facts in small steps. Consecutive facts about the same member are delivered in one step, so that the
-   * listener never sees a half-updated member.
+   * Delivers facts in small steps. Consecutive facts about the same member are delivered in one step, so that
+   * new tags and their `member-update` event arrive in the same tick.
    */
   *#dispatchFacts(facts: readonly Fact[]): SlicedJob {
     for (let from = 0; from < facts.length;) {

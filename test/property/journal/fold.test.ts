@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Journal, replay } from '../../../src/journal/journal.ts';
+import { isReachable } from '../../../src/machines/member-product.ts';
 import { evolve } from '../../../src/model/evolve.ts';
 import type { Members } from '../../../src/model/evolve.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
@@ -23,6 +24,9 @@ describe('replaying the journal', () => {
           expect(view.known).toEqual(folded);
           expect(journal.replay()).toEqual(folded);
           expect(journal.entries.length).toBeLessThanOrEqual(journalEntriesMax);
+          const { nodeState = 'unknown', memberState: member = 'none' } =
+            folded.get(fact.name) ?? {};
+          if (!isReachable({ node: nodeState, member })) continue; // The view waits for Serf's fact.
           const listed = [...folded].filter(([, { memberState }]) => memberState !== 'none');
           expect(new Map(view.members)).toEqual(new Map(listed));
         }
