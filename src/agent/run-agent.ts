@@ -20,7 +20,6 @@ import { reload } from './daemon/reload.ts';
 import type { Reloaded } from './daemon/reload.ts';
 import type { AgentHost } from './agent-host.ts';
 import type { AgentFlags } from './config/agent-flags.ts';
-import { inKeys } from './config/in-keys.ts';
 import type { ResolvedAgent } from './config/resolve-config.ts';
 import type { AgentSignal } from './process-signals.ts';
 
@@ -60,7 +59,7 @@ export async function runAgent(flags: AgentCommandLine, host: AgentHost): Promis
   } catch (error) {
     if (starting.wasStopped) return 1;
     if (!FolkmootError.is(error)) throw error;
-    console.complain(inKeys(error.message));
+    console.complain(error.message);
     return 1;
   } finally {
     running.reject(new Error('The agent has not started.'));

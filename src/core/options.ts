@@ -4,6 +4,7 @@ import type { CatalogueStart } from '../catalogue/settings.ts';
 import type { Address, Cidr } from '../model/address.ts';
 import type { Member, Tags } from '../model/member.ts';
 import type { LamportTime } from '../model/lamport.ts';
+import type { OptionNaming } from '../model/option-name.ts';
 import type { ConsulPool } from './joining/consul-pool.ts';
 import type { DelegateSettings } from './membership/delegate-request.ts';
 
@@ -118,7 +119,7 @@ export interface Checkpoint extends Clocks {
   readonly isCurrent?: boolean;
 }
 
-export interface EngineOptions extends ProtocolTiming, ProtocolLimits {
+export interface EngineOptions extends ProtocolTiming, ProtocolLimits, OptionNaming {
   readonly name: string;
   /** The address at which other nodes reach this node. */
   readonly advertise: Address;

@@ -37,7 +37,7 @@ function remarks({ name, status, gaps, refutedBefore, journalSince, chain }: Rea
   if (journalSince === undefined || (status !== 'unknown' && !gaps.includes('dropped')))
     return lines;
   const begin = `the journal goes back to ${timeText(journalSince)} only`;
-  const remedy = 'a larger journalEntriesMax reaches further';
+  const remedy = 'a larger journalEntriesMax (journal_entries_max on an agent) reaches further';
   if (status === 'unknown') lines.push(`If there was one: ${begin}; ${remedy}.`);
   else if (chain.length === 0) lines.push(`Why is not known any more: ${begin}; ${remedy}.`);
   else lines.push(`What was before is not known any more: ${begin}; ${remedy}.`);

@@ -216,7 +216,10 @@ function forcedText(cause: Cause, time: LamportTime, setting: Setting): string {
 function reapedText(cause: Cause, reason: string, { before, observer }: Setting): string {
   if (reason === 'prune') return 'Its record was removed on request (force-leave with prune).';
   const state = reason === 'failed-timeout' ? 'failed' : 'left';
-  const option = reason === 'failed-timeout' ? 'reconnectTimeoutMs' : 'tombstoneTimeoutMs';
+  const option =
+    reason === 'failed-timeout'
+      ? 'reconnectTimeoutMs, or reconnect_timeout on an agent'
+      : 'tombstoneTimeoutMs, or tombstone_timeout on an agent';
   const kept = cause.kind === 'expiry' ? ` for longer than ${durationText(cause.afterMs)}` : '';
   const member = before?.memberState === 'none' ? '' : `, so ${observer} reaped its record`;
   return `It had been ${state}${kept} (${option}, unless it had a time of its own)${member}.`;

@@ -6,6 +6,7 @@ import type { CheckRun, CheckRunResult, Expiry } from '../checks/registrar-proto
 import type { ProtocolLimits, ProtocolTiming } from '../core/options.ts';
 import type { OwnerDelta } from '../model/catalogue-message.ts';
 import type { Cause } from '../model/fact.ts';
+import type { OptionNaming } from '../model/option-name.ts';
 import type { SeedSource } from '../seeds/source.ts';
 import type { SeedStats } from './joining/join-reports.ts';
 import { optionError } from './options/option-values.ts';
@@ -74,7 +75,7 @@ export interface NodeInternals {
   readonly feed: RegistryFeed;
   readonly missedEvents$: Observable<MissedEvents>;
   readonly timing: ProtocolTiming;
-  readonly limits: Omit<ProtocolLimits, 'packetOverheadBytes'>;
+  readonly limits: Omit<ProtocolLimits, 'packetOverheadBytes'> & OptionNaming;
   readonly readiness: Readiness;
   readonly shortages: Shortages;
   readonly seeder: NodeSeeder;

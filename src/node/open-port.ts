@@ -2,6 +2,7 @@
 
 import { formatAddress, isLoopback } from '../model/address.ts';
 import type { Address } from '../model/address.ts';
+import { optionName } from '../model/option-name.ts';
 import type { ResolvedOptions } from './options/options.ts';
 
 export function isReachable(bound: Address): boolean {
@@ -14,5 +15,6 @@ export function openPortText(bound: Address): string {
 
 export function warnOfOpenPort({ runtime, logger }: ResolvedOptions, bound: Address): void {
   if (runtime.keys.length > 0 || !isReachable(bound)) return;
-  logger.warn({}, `${openPortText(bound)}: set encryptKey on all members, or bind to 127.0.0.1`);
+  const key = optionName('encryptKey', runtime.engine);
+  logger.warn({}, `${openPortText(bound)}: set ${key} on all members, or bind to 127.0.0.1`);
 }

@@ -128,13 +128,16 @@ function viewOf({
 function partsOf(base: Base, giveBack: () => void): RegistryParts {
   const { node, internals, catalogue, clock, resolved: options, coordinates, view } = base;
   const { feed, log, idSuffix = '' } = internals;
-  const { zone, limits } = options;
+  const { zone } = options;
+  const { optionNames } = internals.limits;
+  const limits = { ...options.limits, optionNames };
   const { store } = catalogue;
   const ask = registrarClient(internals);
   const setting: ServiceSetting = { zone, limits, idSuffix, nodeAddress: unmapIp(node.address.ip) };
   const registrations = new Registrations({
     ask,
     log,
+    optionNames,
     servicesMax: limits.servicesPerNodeMax,
     recordBytesMax: limits.recordBytesMax,
     nodeAddress: setting.nodeAddress,

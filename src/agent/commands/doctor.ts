@@ -3,7 +3,6 @@
 import { styleText } from 'node:util';
 
 import type { Examination, Finding } from '../../diagnostics/doctor/examination.ts';
-import { inKeys } from '../config/in-keys.ts';
 import type { CommandContext } from './command-context.ts';
 import { demandFormat, formatOption, optionWithDefault, wholeNumber } from './flags.ts';
 import { askOwn, json } from './own.ts';
@@ -57,6 +56,6 @@ function lines({ terminal }: CommandContext, { check, verdict, text, remedy }: F
   const word = verdict.padEnd(4);
   const shown =
     terminal?.colour === true ? styleText(styles[verdict], word, { validateStream: false }) : word;
-  const advice = remedy === undefined ? '' : `      -> ${printable(inKeys(remedy))}\n`;
+  const advice = remedy === undefined ? '' : `      -> ${printable(remedy)}\n`;
   return `${shown}  ${check.padEnd(checkWidth)}  ${printable(text)}\n${advice}`;
 }

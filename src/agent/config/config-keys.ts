@@ -4,6 +4,7 @@
  */
 
 import { rpcPort } from '../../model/default-ports.ts';
+import type { OptionNaming } from '../../model/option-name.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import { consulOptions } from '../../node/options/consul-option.ts';
 import { limitOptions } from '../../node/options/limits.ts';
@@ -334,6 +335,16 @@ export const configKeys = {
 };
 
 export type ConfigName = keyof typeof configKeys;
+
+/** Makes the messages of an agent's node and registry name configuration keys instead of the API's options. */
+export const keyNaming: OptionNaming = {
+  optionNames: Object.fromEntries(
+    Object.values<ConfigKey>(configKeys)
+      .flatMap(({ option, name }) => (option === undefined ? [] : [[option, name] as const]))
+      // If two tables have an option of the same name, messages mean the node's, which comes first.
+      .toReversed(),
+  ),
+};
 
 /** Finds a key by the name that it has in configuration files, ignoring case. */
 export function configNameOf(text: string): ConfigName | undefined {

@@ -10,11 +10,10 @@ import {
 } from '../../registry/options/service-options.ts';
 import type { ResolvedService, ServiceSetting } from '../../registry/options/service-options.ts';
 import { CheckIds } from '../../registry/options/check-ids.ts';
-import { limitError } from '../../registry/options/service-values.ts';
+import { demandWithin } from '../../registry/options/service-values.ts';
 import { configError } from './config-error.ts';
-import { configKeys } from './config-keys.ts';
+import { configKeys, keyNaming } from './config-keys.ts';
 import type { MergedConfig } from './config-source.ts';
-import { inKeys } from './in-keys.ts';
 
 /** The services and the node-level health checks that the configuration declares. */
 export interface Declarations {
@@ -40,8 +39,7 @@ export function judgeDeclarations(
   const checksById = new Map<string, NamedCheck[]>(checks.map(({ serviceId }) => [serviceId, []]));
   for (const { serviceId, check } of checks) checksById.get(serviceId)?.push(check);
   const checksOf = (id: string): readonly NamedCheck[] => checksById.get(id) ?? [];
-  // Use a dummy node address, because the address does not affect the validation.
-  const setting = { zone, limits, nodeAddress: '127.0.0.1' };
+  const setting = settingOf(zone, limits);
   // Judge each check by itself first, because its service and the other checks may be in other files.
   for (const one of checks) {
     const where = `${originOf(one)}: checks: ${one.check.name}`;
@@ -77,7 +75,7 @@ export function conflictAmong(
   { config, origin, originOf }: MergedConfig,
   { zone, limits }: Pick<ServiceSetting, 'zone' | 'limits'>,
 ): Error | undefined {
-  const setting = { zone, limits, nodeAddress: '127.0.0.1' };
+  const setting = settingOf(zone, limits);
   const ids = new CheckIds();
   let bytes = 0;
   const add = (resolved: ResolvedService, checks: ServiceInput['checks']): void => {
@@ -86,8 +84,7 @@ export function conflictAmong(
     bytes += recordBytesOf(service);
     for (const limit of ['nodeBytesMax', 'catalogueBytesMax'] as const) {
       const remedy = 'Declare less, or raise the limit on every node.';
-      if (bytes > limits[limit])
-        throw limitError(limit, { value: bytes, max: limits[limit] }, remedy);
+      demandWithin(setting.limits, limit, bytes, remedy);
     }
   };
   try {
@@ -106,11 +103,16 @@ export function conflictAmong(
   }
 }
 
+function settingOf(zone: string, limits: ServiceSetting['limits']): ServiceSetting {
+  // Use a dummy node address, because the address does not affect the validation.
+  return { zone, limits: { ...limits, ...keyNaming }, nodeAddress: '127.0.0.1' };
+}
+
 function judged<T>(where: string, judge: () => T): T {
   try {
     return judge();
   } catch (cause) {
-    throw configError(where, inKeys(errorMessage(cause)), cause);
+    throw configError(where, errorMessage(cause), cause);
   }
 }
 

@@ -21,7 +21,6 @@ import type { Mdns } from '../../seeds/mdns/mdns.ts';
 import type { AgentHost } from '../agent-host.ts';
 import type { AgentLog, EventHandlers, Metrics } from '../agent-parts.ts';
 import { configError } from '../config/config-error.ts';
-import { inKeys } from '../config/in-keys.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
 import { eventText } from '../handlers/script-input.ts';
 import { logMembers } from '../log/serf-lines.ts';
@@ -259,12 +258,11 @@ async function openRpc(
     rpcStats,
     discovery,
     withoutRegistry,
-    reword: inKeys,
     register: services && ((input) => services.register(input)),
   });
   const server: RpcServer = new RpcServer(
     backend,
-    { ...resolved.rpc, extensions, reword: inKeys },
+    { ...resolved.rpc, extensions },
     {
       accepted: (from) => {
         metrics.count('agent.ipc.accept');
@@ -310,7 +308,6 @@ async function openHttp(
     },
     reload,
     end: () => leaving.finish(),
-    reword: inKeys,
   };
   const { openConsulHttp } = await import('../../ports/consul-http/open-consul-http.ts');
   const server = await openConsulHttp(node, plan, plan.consul, actions);

@@ -8,7 +8,6 @@ import type { NamedCheck } from '../../registry/own-services/local-registration.
 import { serviceDefaults } from '../../registry/options/service-options.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { configError } from '../config/config-error.ts';
-import { inKeys } from '../config/in-keys.ts';
 import { byId } from '../config/judge-services.ts';
 import type { Declarations } from '../config/judge-services.ts';
 import { withAddedChecks } from './kept-services.ts';
@@ -96,7 +95,7 @@ export class DeclaredServices {
         const what = await follow();
         if (what !== undefined) changes[what].push(id);
       } catch (cause) {
-        refusals.push(configError(`${where}: ${id}`, inKeys(errorMessage(cause)), cause));
+        refusals.push(configError(`${where}: ${id}`, errorMessage(cause), cause));
       }
     };
     for (const check of nodeChecks) {

@@ -7,6 +7,7 @@ import { resolveOptions } from '../../node/options/options.ts';
 import type { ResolvedOptions } from '../../node/options/options.ts';
 import { withRegistryTag } from '../../registry/options/registry-tag.ts';
 import { configError } from '../config/config-error.ts';
+import { keyNaming } from '../config/config-keys.ts';
 import type { ResolvedAgent } from '../config/resolve-config.ts';
 import { withSeeds } from './joining.ts';
 
@@ -25,7 +26,7 @@ export function startOptions(
   { node, join, registry, tagsFile }: ResolvedAgent,
   more: NodeOptions,
 ): ResolvedOptions {
-  const options = withSeeds(resolveOptions({ ...node, ...more }), join);
+  const options = withSeeds(resolveOptions({ ...node, ...more }, undefined, keyNaming), join);
   if (registry === undefined) return options;
   try {
     parseTags(withRegistryTag(options.runtime.engine.tags, Date.now()));

@@ -11,6 +11,7 @@ import type { ErrorRecord } from '../../model/error.ts';
 import type { Fact } from '../../model/fact.ts';
 import { isLongGone } from '../../model/long-gone.ts';
 import type { StreamMessage } from '../../model/message.ts';
+import { optionName } from '../../model/option-name.ts';
 import { CatalogueCatchUp } from './catch-up.ts';
 import { CatalogueDigests } from './digests.ts';
 import { carriedLimits, epochOfMember, openingRefusal } from './bounds.ts';
@@ -231,11 +232,17 @@ export class OpenCatalogue implements CatalogueView {
     const { ctx, catalogue } = this.#state;
     const services = catalogue.logs.get(owner)?.leftOut ?? 0;
     if (services === 0) return;
-    const { recordBytesMax, servicesPerNodeMax, nodeBytesMax, catalogueBytesMax } =
-      catalogue.limits;
+    const names = [
+      'recordBytesMax',
+      'servicesPerNodeMax',
+      'nodeBytesMax',
+      'catalogueBytesMax',
+    ] as const;
     const text =
       'some services of a member are not kept here, because they exceed a limit of the registry: raise it on all nodes';
-    const limits = { recordBytesMax, servicesPerNodeMax, nodeBytesMax, catalogueBytesMax };
+    const limits = Object.fromEntries(
+      names.map((name) => [optionName(name, ctx.options), catalogue.limits[name]]),
+    );
     ctx.noteThrottled('warn', text, { name: owner, services, limits }, owner);
   }
 

@@ -12,6 +12,8 @@ import type { CatalogueVersion } from '../../catalogue/order.ts';
 import type { OwnChange } from '../../catalogue/owner-log.ts';
 import { TokenBucket } from '../../catalogue/token-bucket.ts';
 import type { ErrorRecord } from '../../model/error.ts';
+import { optionName } from '../../model/option-name.ts';
+import type { OptionNaming } from '../../model/option-name.ts';
 import { randomInteger } from '../../model/random.ts';
 import { replaceTags } from '../membership/announcements.ts';
 import { idRefusal } from './bounds.ts';
@@ -129,7 +131,7 @@ export class CatalogueOwner {
     }
     const latest = new Map(changes.map((change) => [change.id, change]));
     const passed = this.#state.catalogue.exceededLimit(latest.values());
-    return passed === undefined ? undefined : limitError(passed);
+    return passed === undefined ? undefined : limitError(passed, this.#state.ctx.options);
   }
 
   /** Applies changes to this node's own services. Returns the new version number of the services. */
@@ -189,10 +191,10 @@ export function announceEpoch(state: CatalogueState): ErrorRecord | undefined {
   return undefined;
 }
 
-function limitError({ limit, value, max }: ExceededLimit): ErrorRecord {
+function limitError({ limit, value, max }: ExceededLimit, naming: OptionNaming): ErrorRecord {
   return {
     code: 'ERR_SERVICE_LIMIT',
-    message: `${limit} would be exceeded: ${value} of at most ${max}; register less, or raise the limit on every node`,
+    message: `${optionName(limit, naming)} would be exceeded: ${value} of at most ${max}; register less, or raise the limit on every node`,
     details: { limit, value, max },
   };
 }

@@ -19,6 +19,7 @@ import type {
 import type { Member, NodeState, Versions } from '../../model/member.ts';
 import type { Alive, Dead, Suspect } from '../../model/message.ts';
 import { metaBytesMax } from '../../model/message-bounds.ts';
+import { optionName } from '../../model/option-name.ts';
 import { ownVersions, versionsFromBytes, versionsToBytes } from '../../model/versions.ts';
 import { nodeNameLengthMax } from '../bounds.ts';
 import type { Context } from '../context.ts';
@@ -58,7 +59,7 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
     return ctx.tombstones.challenge(ctx, alive.node, address);
   }
   if (!isKnown && ctx.roster.size >= ctx.options.membersMax) {
-    const text = 'a new member is ignored, because there are too many: raise membersMax';
+    const text = `a new member is ignored, because there are too many: raise ${optionName('membersMax', ctx.options)}`;
     ctx.noteThrottled('warn', text, { member: alive.node, max: ctx.options.membersMax });
     return ctx.drop('overload');
   }

@@ -4,6 +4,7 @@
  */
 
 import type { ErrorRecord } from '../../model/error.ts';
+import { optionName } from '../../model/option-name.ts';
 import { queryFlags } from '../../model/serf-message.ts';
 import type { Query, QueryResponse } from '../../model/serf-message.ts';
 import { ReceivedQueries, acknowledge } from './received-queries.ts';
@@ -111,7 +112,7 @@ function queryTooLarge(ctx: Context, bytes: number, bytesMax: number): ErrorReco
   const limit = bytesMax < ctx.gossipBytesMax ? 'queryBytesMax' : 'packetBytesMax';
   return {
     code: 'ERR_QUERY_SIZE',
-    message: `the query takes ${bytes} bytes encoded, and at most ${bytesMax} can be asked: shorten name, payload or filters, or raise ${limit}`,
+    message: `the query takes ${bytes} bytes encoded, and at most ${bytesMax} can be asked: shorten name, payload or filters, or raise ${optionName(limit, ctx.options)}`,
     details: { bytes, bytesMax },
   };
 }

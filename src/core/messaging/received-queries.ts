@@ -3,6 +3,7 @@
 import { ipFromBytes } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
 import type { ErrorRecord } from '../../model/error.ts';
+import { optionName } from '../../model/option-name.ts';
 import { sample } from '../../model/random.ts';
 import { queryFlags } from '../../model/serf-message.ts';
 import type { Query, QueryResponse } from '../../model/serf-message.ts';
@@ -104,7 +105,7 @@ export function sendResponse(
   const message = ctx.codec.encodeSerf(response);
   const bytesMax = ctx.options.queryResponseBytesMax;
   if (message.length > bytesMax) {
-    const text = `the response takes ${message.length} bytes encoded, and at most ${bytesMax} may be sent: shorten it, or raise queryResponseBytesMax`;
+    const text = `the response takes ${message.length} bytes encoded, and at most ${bytesMax} may be sent: shorten it, or raise ${optionName('queryResponseBytesMax', ctx.options)}`;
     const details = { bytes: message.length, bytesMax };
     return { code: 'ERR_RESPONSE_SIZE', message: text, details };
   }

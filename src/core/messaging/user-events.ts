@@ -1,6 +1,7 @@
 /** Handles user events. Each new event is passed to the user, stored for replay, and rebroadcast. */
 
 import type { ErrorRecord } from '../../model/error.ts';
+import { optionName } from '../../model/option-name.ts';
 import type { UserEventMessage } from '../../model/serf-message.ts';
 import { userEventBytesHardMax } from '../../model/message-bounds.ts';
 import type { Context } from '../context.ts';
@@ -146,7 +147,8 @@ export function gossipEvent(ctx: Context, event: UserEventMessage): void {
 
 function eventTooLarge(ctx: Context, bytes: number, bytesMax: number): ErrorRecord {
   const limit = bytesMax < ctx.gossipBytesMax ? 'userEventBytesMax' : 'packetBytesMax';
-  const raise = bytesMax < userEventBytesHardMax ? `, or raise ${limit}` : '';
+  const raise =
+    bytesMax < userEventBytesHardMax ? `, or raise ${optionName(limit, ctx.options)}` : '';
   return {
     code: 'ERR_EVENT_SIZE',
     message: `the event takes ${bytes} bytes encoded, and at most ${bytesMax} can be gossiped: shorten name or payload, or send a reference to the data${raise}`,

@@ -6,6 +6,8 @@ import { isIpAllowed } from '../../model/address.ts';
 import { consulGossipPort, gossipPort } from '../../model/default-ports.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
+import { optionName } from '../../model/option-name.ts';
+import type { OptionNaming } from '../../model/option-name.ts';
 import { readOptions } from '../../model/option-table.ts';
 import type { OptionValues } from '../../model/option-table.ts';
 import { openResolver } from '../../seeds/name-resolver.ts';
@@ -49,7 +51,11 @@ export const compressedBytesMinDefault = 64 * 1024;
  *
  * @throws FolkmootError `ERR_OPTION` or `ERR_TAGS_SIZE`.
  */
-export function resolveOptions(options: NodeOptions, interfaces?: Interfaces): ResolvedOptions {
+export function resolveOptions(
+  options: NodeOptions,
+  interfaces?: Interfaces,
+  naming: OptionNaming = {},
+): ResolvedOptions {
   refuseUnknown('', options, Object.keys(nodeOptions));
   const values = readOptions(runtimeOptions, options);
   const mainThread = readOptions(mainThreadOptions, options);
@@ -64,12 +70,12 @@ export function resolveOptions(options: NodeOptions, interfaces?: Interfaces): R
   const { ip } = addresses.advertise ?? addresses.bind;
   if (!isIpAllowed(ip, values.allowedCidrs)) {
     const remedy = `Give blocks that hold this node's own address ${ip} too.`;
-    throw optionError('allowedCidrs', options.allowedCidrs, remedy);
+    throw optionError(optionName('allowedCidrs', naming), options.allowedCidrs, remedy);
   }
   const seeding = parseSeeds(options);
   return {
     ...mainThread,
-    runtime: withSharing({ ...addresses, ...runtimeOf(values, consul, seeding) }, options),
+    runtime: withSharing({ ...addresses, ...runtimeOf(values, consul, seeding, naming) }, options),
     runtimeKind: values.runtime,
     delegates: values.delegates.delegates,
     consul,
@@ -96,6 +102,7 @@ function runtimeOf(
   values: Values,
   consul: ConsulMembership | undefined,
   { ignoreOld }: SeedPlan,
+  naming: OptionNaming,
 ): Omit<RuntimeOptions, 'bind' | 'advertise'> {
   const { label, keyringFile, snapshot, recorder } = values;
   const { encryptVerify: keyStage, labelVerify: labelStage } = values;
@@ -109,6 +116,7 @@ function runtimeOf(
       ...(ignoreOld && snapshot === undefined && { rejoinIgnoresOld: true }),
       ...values.profile,
       ...values.limits,
+      ...naming,
       allowedCidrs: values.allowedCidrs,
       consults: values.delegates.consults,
     },

@@ -11,8 +11,6 @@ export interface AgentActions {
    * @throws Error with a reason for the operator.
    */
   reload(): Promise<void>;
-  /** Replaces option names in an error message with the agent's configuration keys. */
-  reword?(text: string): string;
   /** Ends the agent. Called after the node has left the cluster. */
   end(): void;
 }

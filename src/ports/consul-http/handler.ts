@@ -122,7 +122,7 @@ async function answerTo(
   } catch (error) {
     const message = errorMessage(error);
     const status = error instanceof ConsulError ? error.status : 500;
-    const answer = text(status, cluster.actions?.reword?.(message) ?? message);
+    const answer = text(status, message);
     return status === 503 ? answer.with({ 'Retry-After': '1' }) : answer;
   }
 }

@@ -5,6 +5,7 @@ import type { CheckProbe, CheckSpec, CheckTiming } from '../../checks/check-spec
 import { checkKinds, isFrom } from '../../model/check-kinds.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import type { CheckResult } from '../../model/check-result.ts';
+import type { OptionNaming } from '../../model/option-name.ts';
 import type { CheckStatus } from '../../model/service.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import { parseInteger } from '../../model/parse-option.ts';
@@ -15,7 +16,7 @@ import { checkDefaults, eventLoopDefaults, ttlDefaults } from './check-input.ts'
 import type { CheckInput } from './check-input.ts';
 import { probeOf } from './probe-options.ts';
 import type { OwnAddress } from './probe-options.ts';
-import { isText, limitError, parseText } from './service-values.ts';
+import { demandWithin, isText, parseText } from './service-values.ts';
 
 /** A health check that the user supplies as a function. It runs on the main thread. */
 export type CheckFunction = (signal: AbortSignal) => CheckResult | Promise<CheckResult>;
@@ -59,13 +60,11 @@ const kinds = Object.keys(checkKinds) as readonly CheckKind[];
 export function resolveChecks(
   input: unknown,
   own: OwnAddress,
-  { checksMax }: { readonly checksMax: number },
+  registryLimits: { readonly checksMax: number } & OptionNaming,
 ): ResolvedChecks {
   if (!Array.isArray(input))
     throw optionError('checks', shownValue(input), 'Give a list of checks.');
-  if (input.length > checksMax) {
-    throw limitError('checksMax', { value: input.length, max: checksMax }, 'Give fewer checks.');
-  }
+  demandWithin(registryLimits, 'checksMax', input.length, 'Give fewer checks.');
   const specs = new Map<string, CheckSpec>();
   const functions = new Map<string, CheckFunction>();
   for (const [index, check] of input.entries()) {

@@ -4,6 +4,7 @@ import { isIPv6 } from 'node:net';
 
 import { summaryOf } from '../../checks/check-spec.ts';
 import { definedFields } from '../../model/every-field.ts';
+import type { OptionNaming } from '../../model/option-name.ts';
 import {
   isServiceAddress,
   nodeRecordId,
@@ -33,7 +34,7 @@ import type { ResolvedChecks } from './check-options.ts';
 import { parseZone } from './registry-options.ts';
 import type { RegistryLimits } from './registry-options.ts';
 import type { ServiceMeta } from '../service-definition.ts';
-import { isText, limitError, parseServiceName, parseTexts } from './service-values.ts';
+import { demandWithin, isText, parseServiceName, parseTexts } from './service-values.ts';
 import { portMax } from '../../model/default-ports.ts';
 import { isObject } from '../../model/is-object.ts';
 
@@ -97,7 +98,7 @@ export interface ServiceSetting {
   /** A suffix for each service id. It keeps the ids unique if several processes share the node. */
   readonly idSuffix?: string;
   readonly zone: string;
-  readonly limits: RegistryLimits;
+  readonly limits: RegistryLimits & OptionNaming;
   /** The IP address that the node advertises to other members. */
   readonly nodeAddress: string;
 }
@@ -191,18 +192,17 @@ function resolveRecord(
   });
   const own = { address: address === '' ? nodeAddress : address, port };
   const checks = resolveChecks(given.checks, own, limits);
-  demandSize(recordBytesOf({ record, ...checks }), limits);
+  const remedy = 'Shorten its tags, its metadata, or the names and notes of its checks.';
+  demandWithin(limits, 'recordBytesMax', recordBytesOf({ record, ...checks }), remedy);
   return { record, ...checks };
 }
 
 function parseId(id: unknown, { limits, idSuffix = '' }: ServiceSetting): string {
-  const { serviceIdBytesMax: max } = limits;
   if (!isText(id) || id === '') throw optionError('id', id, 'Give a string that is not empty.');
   if (id.startsWith(reservedIdPrefix)) {
     throw optionError('id', id, `Ids that begin with '${reservedIdPrefix}' are reserved.`);
   }
-  const value = Buffer.byteLength(id + idSuffix);
-  if (value > max) throw limitError('serviceIdBytesMax', { value, max }, 'Give a shorter id.');
+  demandWithin(limits, 'serviceIdBytesMax', Buffer.byteLength(id + idSuffix), 'Give a shorter id.');
   return id + idSuffix;
 }
 
@@ -238,16 +238,13 @@ function parseServiceTags(option: string, tags: unknown): readonly string[] {
 function demandLimits(
   tags: readonly string[],
   meta: ReadonlyMap<string, string>,
-  { tagsMax, metaBytesMax }: RegistryLimits,
+  limits: ServiceSetting['limits'],
 ): void {
-  if (tags.length > tagsMax) {
-    throw limitError('tagsMax', { value: tags.length, max: tagsMax }, 'Give fewer tags.');
-  }
+  demandWithin(limits, 'tagsMax', tags.length, 'Give fewer tags.');
   let value = 0;
   for (const [key, text] of meta) value += Buffer.byteLength(key) + Buffer.byteLength(text);
-  if (value <= metaBytesMax) return;
   const remedy = 'Store larger data elsewhere, and put its location into the metadata.';
-  throw limitError('metaBytesMax', { value, max: metaBytesMax }, remedy);
+  demandWithin(limits, 'metaBytesMax', value, remedy);
 }
 
 /** The size of the record that other nodes get. The status of a check does not affect it. */
@@ -256,10 +253,4 @@ export function recordBytesOf({ record, specs }: ResolvedService): number {
     ...record,
     checks: specs.map((spec) => summaryOf(spec, 'critical')),
   });
-}
-
-function demandSize(value: number, { recordBytesMax: max }: RegistryLimits): void {
-  if (value <= max) return;
-  const remedy = 'Shorten its tags, its metadata, or the names and notes of its checks.';
-  throw limitError('recordBytesMax', { value, max }, remedy);
 }

@@ -2,6 +2,8 @@
 
 import { FolkmootError } from '../../model/error.ts';
 import { isObject } from '../../model/is-object.ts';
+import { optionName } from '../../model/option-name.ts';
+import type { OptionNaming } from '../../model/option-name.ts';
 import { isServiceName, serviceNameLengthMax } from '../../model/service.ts';
 import { optionError } from '../../node/options/option-values.ts';
 import { shownValue } from '../../system/secrets.ts';
@@ -11,15 +13,17 @@ export const zoneBytesMax = 63;
 /** Maximum value of the options `minHealthy` and `min`. */
 export const instancesMax = 1_000_000;
 
-/** Creates an `ERR_SERVICE_LIMIT` error whose message names the limit, the actual value and the remedy. */
-export function limitError(
-  limit: string,
-  numbers: { readonly value: number; readonly max: number },
+/** Throws `ERR_SERVICE_LIMIT` if `value` exceeds one of `limits`. */
+export function demandWithin<Limit extends string>(
+  limits: Readonly<Record<NoInfer<Limit>, number>> & OptionNaming,
+  limit: Limit,
+  value: number,
   remedy: string,
-): FolkmootError {
-  const { value, max } = numbers;
-  const message = `The limit ${limit} is ${max}, and this would be ${value}. ${remedy}`;
-  return new FolkmootError('ERR_SERVICE_LIMIT', message, { limit, value, max });
+): void {
+  const max: number = limits[limit];
+  if (value <= max) return;
+  const message = `The limit ${optionName(limit, limits)} is ${max}, and this would be ${value}. ${remedy}`;
+  throw new FolkmootError('ERR_SERVICE_LIMIT', message, { limit, value, max });
 }
 
 /**

@@ -7,6 +7,7 @@ import { MainBeat } from '../../checks/main-beat.ts';
 import type { Expiry } from '../../checks/registrar-protocol.ts';
 import { isLoopback } from '../../model/address.ts';
 import { FolkmootError } from '../../model/error.ts';
+import type { OptionNaming } from '../../model/option-name.ts';
 import { nodeRecordService } from '../../model/service.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import { ReadOnlyMap } from '../../streams/read-only-map.ts';
@@ -18,10 +19,10 @@ import { LocalRegistration } from './local-registration.ts';
 import type { ResumedState, RegistrationSetting } from './local-registration.ts';
 import { parseMaintenance } from './own-mode.ts';
 import type { AskRegistrar } from './registrar-client.ts';
-import { limitError } from '../options/service-values.ts';
+import { demandWithin } from '../options/service-values.ts';
 import type { ResolvedService } from '../options/service-options.ts';
 
-export interface RegistrationsOptions {
+export interface RegistrationsOptions extends OptionNaming {
   readonly ask: AskRegistrar;
   readonly log: NodeLogger;
   readonly servicesMax: number;
@@ -111,11 +112,12 @@ export class Registrations {
       const message = `This node already has a service ${known.service} with the id '${id}'. Give the new ${service} another id, or update the existing service.`;
       throw new FolkmootError('ERR_STATE', message, { state: 'registered', id });
     }
-    const { servicesMax: max } = this.#options;
+    const { servicesMax: servicesPerNodeMax, optionNames } = this.#options;
     const isOfNode = service === nodeRecordService;
-    if (!isOfNode && this.#byId.size >= max) {
+    if (!isOfNode) {
       const remedy = 'Deregister some, or raise the limit.';
-      throw limitError('servicesPerNodeMax', { value: this.#byId.size + 1, max }, remedy);
+      const limits = { servicesPerNodeMax, optionNames };
+      demandWithin(limits, 'servicesPerNodeMax', this.#byId.size + 1, remedy);
     }
     if (isOfNode) this.#node = registration;
     else this.#byId.set(id, registration);

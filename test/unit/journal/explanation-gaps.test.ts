@@ -17,7 +17,7 @@ describe('a gap in an explanation', () => {
     const journal = new Journal({ journalEntriesMax: 1 });
     for (const each of arrival()) journal.append(each);
     expect(explanationText(reasonsFor(journal, 'nobody', observer), 0)).toBe(
-      'us knows nothing of a member called nobody.\nIf there was one: the journal goes back to 1970-01-01T00:00:00.001Z only; a larger journalEntriesMax reaches further.',
+      'us knows nothing of a member called nobody.\nIf there was one: the journal goes back to 1970-01-01T00:00:00.001Z only; a larger journalEntriesMax (journal_entries_max on an agent) reaches further.',
     );
   });
 

@@ -100,7 +100,7 @@ describe('what the engines tell', () => {
     made.simulation.run(60_000);
     expect(reasons(made, 'n1', 'n5').status).toBe('reaped');
     expect(story(made, 'n1', 'n5')).toMatch(
-      /It had been failed for longer than 20 s \(reconnectTimeoutMs, unless it had a time of its own\), so n1 reaped its record\.$/,
+      /It had been failed for longer than 20 s \(reconnectTimeoutMs, or reconnect_timeout on an agent, unless it had a time of its own\), so n1 reaped its record\.$/,
     );
   });
 

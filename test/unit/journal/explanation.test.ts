@@ -315,7 +315,7 @@ describe('a member whose record is gone', () => {
     const told = reaped({ kind: 'expiry', afterMs: 86_400_000 }, 'failed-timeout');
     expect(told).toMatchObject({ status: 'reaped', since: 86_400_005 });
     expect(texts(told).at(-1)).toBe(
-      'It had been failed for longer than 1 d (reconnectTimeoutMs, unless it had a time of its own), so us reaped its record.',
+      'It had been failed for longer than 1 d (reconnectTimeoutMs, or reconnect_timeout on an agent, unless it had a time of its own), so us reaped its record.',
     );
     expect(texts(reaped({ kind: 'expiry', afterMs: 1 }, 'tombstone-timeout')).at(-1)).toContain(
       'It had been left for longer than 1 ms (tombstoneTimeoutMs',

@@ -23,8 +23,6 @@ export interface ExtensionContext extends RefusalCounters {
   readonly isAgent?: boolean;
   /** Registers a service for an RPC client. Default: the registry's own `register`. */
   readonly register?: Register | undefined;
-  /** Rewrites the text of `folkmoot-why`. The agent uses this hook to turn option names into configuration keys. */
-  readonly reword?: (text: string) => string;
 }
 
 export function nodeExtensions(context: ExtensionContext): RpcExtensions {
@@ -38,7 +36,7 @@ export function nodeExtensions(context: ExtensionContext): RpcExtensions {
   return new Map<ExtensionName, RpcExtension>([
     ...registryCommands(registry, withoutRegistry, context.register),
     ['folkmoot-ready', readyCommand(node, registry)],
-    ['folkmoot-why', whyCommand(node, context.reword)],
+    ['folkmoot-why', whyCommand(node)],
     ['folkmoot-observe', observeCommand(node, registry)],
     ['folkmoot-top', topCommand(node, registry)],
     ['folkmoot-doctor', internals.doctor as RpcExtension], // `internals.doctor` was set above.

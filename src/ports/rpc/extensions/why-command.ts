@@ -26,10 +26,7 @@ export interface WhyStep {
   readonly facts: readonly { readonly kind: string; readonly cause: string }[];
 }
 
-export function whyCommand(
-  node: Pick<FolkmootNode, 'why'>,
-  reword = (text: string): string => text,
-): RpcExtension {
+export function whyCommand(node: Pick<FolkmootNode, 'why'>): RpcExtension {
   return {
     ask: async (body): Promise<WhyAnswer> => {
       const reasons = node.why(textOf(fieldsOf(body), 'name'));
@@ -49,7 +46,7 @@ export function whyCommand(
         ...(journalSince !== undefined && { journalSince }),
         chain,
         // Remove the advice to call `history()`, because an RPC client cannot call that method.
-        text: reword(reasons.explain().replace(`; history({ name: '${name}' }) has them`, '')),
+        text: reasons.explain().replace(`; history({ name: '${name}' }) has them`, ''),
       };
     },
   };

@@ -2,9 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { configKeys } from '../../../../src/agent/config/config-keys.ts';
+import { configKeys, keyNaming } from '../../../../src/agent/config/config-keys.ts';
 import { decodeConfig } from '../../../../src/agent/config/decode-config.ts';
-import { fieldsInKeys, inKeys } from '../../../../src/agent/config/in-keys.ts';
+import { optionName } from '../../../../src/model/option-name.ts';
 import type { OptionTable } from '../../../../src/model/option-table.ts';
 import { limitOptions } from '../../../../src/node/options/limits.ts';
 import { registryLimitOptions } from '../../../../src/registry/options/registry-options.ts';
@@ -25,13 +25,14 @@ function maximums(table: OptionTable): (readonly [string, number])[] {
 describe('the keys for limits', () => {
   it.each(maximums(registryLimitOptions))('set %s of the registry', async (limit, max) => {
     // The node has a limit of this name too, and messages mean that one.
-    const key = limit === 'tombstoneTimeoutMs' ? 'registry_tombstone_timeout' : inKeys(limit);
+    const key =
+      limit === 'tombstoneTimeoutMs' ? 'registry_tombstone_timeout' : optionName(limit, keyNaming);
     const { registry } = await resolveWith(key, limit, max);
     expect(registry?.limits).toMatchObject({ [limit]: max });
   });
 
   it.each(maximums(limitOptions))('set %s of the node', async (limit, max) => {
-    const { node } = await resolveWith(inKeys(limit), limit, max);
+    const { node } = await resolveWith(optionName(limit, keyNaming), limit, max);
     expect(node.limits).toMatchObject({ [limit]: max });
   });
 
@@ -64,23 +65,5 @@ describe('the keys for limits', () => {
     await expect(resolve({ services, registryTagsMax: 1 })).rejects.toThrow(
       'The limit registry_tags_max is 1, and this would be 2.',
     );
-  });
-});
-
-describe('messages of an agent', () => {
-  it('name keys in place of options', () => {
-    expect(inKeys('shorten it, or raise queryResponseBytesMax')).toBe(
-      'shorten it, or raise query_response_size_limit',
-    );
-    expect(inKeys('Option limits.membersMax is not valid')).toBe('Option members_max is not valid');
-    expect(fieldsInKeys({ name: 'tagsMax', limits: { nodeBytesMax: 1 } })).toEqual({
-      name: 'tagsMax',
-      limits: { registry_node_bytes_max: 1 },
-    });
-  });
-
-  it('leave what a user wrote as it is', () => {
-    const text = "no service 'tagsMax' in /etc/membersMax.json";
-    expect(inKeys(text)).toBe(text);
   });
 });
