@@ -15,10 +15,12 @@ import { Walk, histories } from '../machines/walk.ts';
 
 const name = 'a';
 
-const transitions = Object.values(lifecycleMachine.states).flatMap((state) =>
-  [...state.transitions.values()]
-    .flat()
-    .flatMap(({ target = [] }) => target.map(({ key }) => `${state.key} > ${key}`)),
+const transitions = new Set(
+  Object.values(lifecycleMachine.states).flatMap((state) =>
+    [...state.transitions.values()]
+      .flat()
+      .flatMap(({ target = [] }) => target.map(({ key }) => `${state.key} > ${key}`)),
+  ),
 );
 
 // The lifecycle machine has no event for the timer that prunes a running member.
@@ -43,7 +45,7 @@ it('each stream shows the transitions of a member, and nothing between them', as
       }
       const path = distinct(states);
       const steps = path.slice(1).map((to, index) => `${path[index]} > ${to}`);
-      expect(steps.filter((step) => !transitions.includes(step))).toEqual([]);
+      expect(steps.filter((step) => !transitions.has(step))).toEqual([]);
       expect(seen.status).toEqual(steps);
       expect(distinct(seen.members)).toEqual(path);
       expect(distinct(seen.followed)).toEqual(path);
