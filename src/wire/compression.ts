@@ -3,24 +3,24 @@
  * struct `{Algo, Buf}`, where `Buf` holds another message in compressed form.
  */
 
-import type { Bytes } from '../model/message.ts';
-import { encodeHead, encodeKey, fieldCount, StructFields } from './fields.ts';
 import { decodeLzw } from './lzw-decoder.ts';
 import { encodeLzw } from './lzw-encoder.ts';
 import { messageTypes } from './message-types.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
+import { bytesOrNull, uint8 } from './shape.ts';
+import { goStruct, named, writeTyped } from './struct.ts';
 import { assertSendable, wireErrors } from './wire-error.ts';
 
-const fields = new StructFields('Algo', 'Buf');
-const uint8Max = 0xff;
+const compressShape = goStruct({
+  algorithm: named('Algo', uint8),
+  // A view is enough, because the bytes are decompressed at once.
+  packed: named('Buf', { ...bytesOrNull, read: (reader) => reader.bytesView() }),
+});
 /** The id of LZW, memberlist's only algorithm. */
 const lzwAlgorithm = 0;
-const head = Uint8Array.of(
-  ...encodeHead(messageTypes.compress, 2, 'Algo'),
-  lzwAlgorithm,
-  ...encodeKey('Buf'),
-);
+/** The size of a `compress` message without the value of `Buf`. */
+const headBytes = 12;
 const scratch = new MsgpackWriter();
 
 /** Compresses a message for a stream, even if the result is longer than the original. */
@@ -35,7 +35,7 @@ export function compress(message: Uint8Array): Uint8Array {
 
 /** Compresses a message for a packet. Returns `undefined` if compression would not make the message shorter. */
 export function compressIfShorter(message: Uint8Array): Uint8Array | undefined {
-  const packedBytesMax = message.length - head.length;
+  const packedBytesMax = message.length - headBytes;
   if (packedBytesMax <= 0) return undefined;
   const packed = pack(message, packedBytesMax);
   return packed !== undefined && packed.length < message.length ? packed : undefined;
@@ -45,8 +45,7 @@ function pack(message: Uint8Array, packedBytesMax: number): Uint8Array | undefin
   const packed = encodeLzw(message, packedBytesMax);
   if (packed === undefined) return undefined;
   scratch.reset();
-  scratch.plain(head);
-  scratch.bytes(packed);
+  writeTyped(scratch, messageTypes.compress, compressShape, { algorithm: lzwAlgorithm, packed });
   return scratch.finish();
 }
 
@@ -59,22 +58,8 @@ export function decompress(
   range: { readonly start: number; readonly end: number; readonly bytesMax: number },
 ): Uint8Array {
   const reader = new MsgpackReader(bytes, range.start + 1, range.end);
-  let algorithm = 0;
-  let packed: Bytes | undefined;
-  const shape = reader.struct();
-  for (let index = 0; index < fieldCount(shape); index += 1) {
-    switch (reader.field(fields, shape, index)) {
-      case 'Algo':
-        algorithm = reader.uint(uint8Max);
-        break;
-      case 'Buf':
-        packed = reader.bytesView();
-        break;
-      default:
-        reader.skip();
-    }
-  }
-  if (algorithm !== lzwAlgorithm || packed === undefined) throw wireErrors.compression;
+  const { algorithm, packed } = compressShape.read(reader);
+  if (algorithm !== lzwAlgorithm || packed === null) throw wireErrors.compression;
   const message = decodeLzw(packed, { start: 0, end: packed.length, bytesMax: range.bytesMax });
   if (message.length === 0) throw wireErrors.empty;
   return message;

@@ -32,11 +32,6 @@ export function encodeKey(name: string): Uint8Array {
   return Uint8Array.of(0xa0 | name.length, ...encodeText(name));
 }
 
-/** Encodes the start of a message: the type byte, the map header (for at most 15 entries), and the first key. */
-export function encodeHead(type: number, entries: number, firstKey: string): Uint8Array {
-  return Uint8Array.of(type, 0x80 | entries, ...encodeKey(firstKey));
-}
-
 /** The number of fields in a struct. `shape` is the value that `MsgpackReader.struct` returned. */
 export function fieldCount(shape: number): number {
   return shape < 0 ? -1 - shape : shape;

@@ -10,21 +10,18 @@ import type { Tags } from '../model/member.ts';
 import type { QueryFilter } from '../model/serf-message.ts';
 import { compilingSteps } from './compiling-steps.ts';
 import { expressionSize } from './expression-size.ts';
-import { encodeKey } from './fields.ts';
 import { limits } from './limits.ts';
-import { readList, readText } from './msgpack-containers.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
 import { compileRe2 } from './re2.ts';
-import { text } from './shape.ts';
-import { goStruct, named, readOrNothing } from './struct.ts';
+import { goList, text } from './shape.ts';
+import { goStruct, named, readOrNothing, writeTyped } from './struct.ts';
 import { replaceInvalid } from './text.ts';
 import { wireErrors } from './wire-error.ts';
 
 const filterTypes = { nodes: 0, tag: 1 } as const;
 const tagFilterShape = goStruct({ tag: named('Tag', text), expression: named('Expr', text) });
-const expressionKey = encodeKey('Expr');
-const tagKey = encodeKey('Tag');
+const nodesFilterShape = goList(text);
 
 /** The cost of compiling one regex instruction, in steps. Running an instruction on one character costs one step. */
 const stepsPerInstruction = 50;
@@ -40,17 +37,10 @@ export function encodeFilter(filter: QueryFilter): Uint8Array {
   const writer = new MsgpackWriter();
   switch (filter.kind) {
     case 'nodes':
-      writer.byte(filterTypes.nodes);
-      writer.list(filter.names.length);
-      for (const name of filter.names) writer.text(name);
+      writeTyped(writer, filterTypes.nodes, nodesFilterShape, filter.names);
       break;
     case 'tag':
-      writer.byte(filterTypes.tag);
-      writer.map(2);
-      writer.plain(expressionKey);
-      writer.text(filter.expression);
-      writer.plain(tagKey);
-      writer.text(filter.tag);
+      writeTyped(writer, filterTypes.tag, tagFilterShape, filter);
       break;
     default:
       filter satisfies never;
@@ -64,7 +54,7 @@ export function readFilter(bytes: Uint8Array): QueryFilter {
   const reader = new MsgpackReader(bytes, 1);
   switch (bytes[0]) {
     case filterTypes.nodes:
-      return { kind: 'nodes', names: readList(reader, readText) ?? [] };
+      return { kind: 'nodes', names: nodesFilterShape.read(reader) ?? [] };
     case filterTypes.tag:
       return { kind: 'tag', ...tagFilterShape.read(reader) };
     default:

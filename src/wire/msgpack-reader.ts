@@ -227,17 +227,6 @@ export class MsgpackReader {
     return true;
   }
 
-  /** Skips up to `max` nil values in a row, and returns their number. */
-  nils(max: number): number {
-    const bytes = this.#bytes;
-    const start = this.#position;
-    const end = Math.min(start + max, this.#end);
-    let at = start;
-    while (at < end && bytes[at] === nilTag) at += 1;
-    this.#position = at;
-    return at - start;
-  }
-
   #isKey(key: Uint8Array | undefined): boolean {
     if (key === undefined) return false;
     const bytes = this.#bytes;

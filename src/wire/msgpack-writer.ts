@@ -143,12 +143,6 @@ export class MsgpackWriter {
     this.#put(0xc0);
   }
 
-  nils(count: number): void {
-    this.#reserve(count);
-    this.#bytes.fill(0xc0, this.#position, this.#position + count);
-    this.#position += count;
-  }
-
   /** Writes the header of a list. */
   list(length: number): void {
     this.#containerHeader(0x90, 0xdc, length);

@@ -1,7 +1,7 @@
 /** The schemas of msgpack values, for gossip, the catalogue and the RPC port. `struct.ts` combines them into structs. */
 
+import { noBytes } from '../model/bytes.ts';
 import type { Bytes, Uint64 } from '../model/message.ts';
-import { readList, readMap } from './msgpack-containers.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 import type { MsgpackWriter } from './msgpack-writer.ts';
 import { assertSendable } from './wire-error.ts';
@@ -36,6 +36,13 @@ export const bytesOrNull: ValueShape<Bytes | null> = {
   zero: () => null,
   write: (writer, value) => writer.bytes(value),
   read: (reader) => reader.bytesOrNull(),
+};
+
+/** The schema of a byte string. MessagePack's nil is decoded as an empty one. */
+export const byteString: ValueShape<Bytes> = {
+  zero: () => noBytes,
+  write: bytesOrNull.write,
+  read: (reader) => reader.byteString(),
 };
 
 export const bool: ValueShape<boolean> = {
@@ -78,6 +85,10 @@ export function uintUpTo(max: number): ValueShape<number> {
   };
 }
 
+export const uint8 = uintUpTo(0xff);
+export const uint16 = uintUpTo(0xffff);
+export const uint32 = uintUpTo(0xffffffff);
+
 /** Marks a field that may be absent. A field that is missing or nil is decoded as `undefined`. */
 export function optional<T>(
   shape: Shape<T>,
@@ -107,6 +118,15 @@ export function list<T>(item: Shape<T>, max: number, what: string): Shape<readon
   };
 }
 
+/** The schema of a Go pointer. MessagePack's nil is decoded as `null`. */
+export function goPointer<T>(target: Shape<T>): ValueShape<T | null> {
+  return {
+    zero: () => null,
+    write: (writer, value) => (value === null ? writer.nil() : target.write(writer, value)),
+    read: (reader) => (reader.isNil() ? null : target.read(reader)),
+  };
+}
+
 /** The schema of a Go slice. MessagePack's nil is decoded as `null`. */
 export function goList<T>(item: Shape<T>): ValueShape<readonly T[] | null> {
   return {
@@ -117,7 +137,14 @@ export function goList<T>(item: Shape<T>): ValueShape<readonly T[] | null> {
       for (const each of value) item.write(writer, each);
       return undefined;
     },
-    read: (reader) => readList(reader, item.read),
+    read(reader) {
+      const length = reader.list();
+      if (length < 0) return null;
+      // The array grows item by item, so a forged length cannot cause a large allocation.
+      const items: T[] = [];
+      while (items.length < length) items.push(item.read(reader));
+      return items;
+    },
   };
 }
 
@@ -137,6 +164,12 @@ export function goMap<T>(item: Shape<T>): ValueShape<ReadonlyMap<string, T> | nu
       }
       return undefined;
     },
-    read: (reader) => readMap(reader, item.read),
+    read(reader) {
+      const entries = reader.map();
+      if (entries < 0) return null;
+      const map = new Map<string, T>();
+      for (let index = 0; index < entries; index += 1) map.set(reader.text(), item.read(reader));
+      return map;
+    },
   };
 }

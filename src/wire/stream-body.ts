@@ -2,13 +2,14 @@
 
 import type { NodeEntry, StreamMessage } from '../model/message.ts';
 import { limits } from './limits.ts';
-import { readAck, readError, readPing } from './memberlist-reader.ts';
+import * as shapes from './memberlist-messages.ts';
 import { messageTypes } from './message-types.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackScanner } from './msgpack-scanner.ts';
-import { readNodeEntry, readPushPullHeader, readUserHeader } from './push-pull-reader.ts';
-import type { PushPullHeader } from './push-pull-reader.ts';
+import type { ValueOf } from './shape.ts';
 import { wireErrors } from './wire-error.ts';
+
+type PushPullHeader = ValueOf<typeof shapes.pushPullHeader>;
 
 /**
  * Reads one stream message. The message has no length prefix, so the reader scans the bytes to find the end. Whenever
@@ -47,11 +48,11 @@ export class StreamBody {
     if (this.#start >= end) return undefined;
     switch (bytes[this.#start]) {
       case messageTypes.ping:
-        return this.#value(bytes, end, readPing);
+        return this.#value(bytes, end, shapes.ping.read);
       case messageTypes.ack:
-        return this.#value(bytes, end, readAck);
+        return this.#value(bytes, end, shapes.ack.read);
       case messageTypes.error:
-        return this.#value(bytes, end, readError);
+        return this.#value(bytes, end, shapes.error.read);
       case messageTypes.user:
         return this.#userMessage(bytes, end);
       case messageTypes.pushPull:
@@ -94,7 +95,7 @@ export class StreamBody {
     let at = this.#nodesAt;
     while (nodes.length < count) {
       const reader = new MsgpackReader(bytes, at, this.#at);
-      nodes.push(readNodeEntry(reader));
+      nodes.push(shapes.nodeEntry.read(reader));
       at = reader.position;
     }
     return nodes;
@@ -127,4 +128,23 @@ export class StreamBody {
     if (this.#at + length > end) return undefined;
     return new Uint8Array(bytes.buffer, bytes.byteOffset + this.#at, length);
   }
+}
+
+function readPushPullHeader(reader: MsgpackReader): PushPullHeader {
+  const header = shapes.pushPullHeader.read(reader);
+  requireCount(header.nodeCount, limits.streamNodesMax);
+  requireCount(header.userBytes, limits.streamUserBytesMax);
+  return header;
+}
+
+/** Returns the size of the payload that follows the header. */
+function readUserHeader(reader: MsgpackReader): number {
+  const { userBytes } = shapes.userHeader.read(reader);
+  requireCount(userBytes, limits.streamUserBytesMax);
+  return userBytes;
+}
+
+function requireCount(count: number, max: number): void {
+  if (count < 0) throw wireErrors.malformed;
+  if (count > max) throw wireErrors.tooLarge;
 }

@@ -3,6 +3,7 @@
 import { encodeKey, fieldCount, StructFields } from './fields.ts';
 import { limits } from './limits.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
+import type { MsgpackWriter } from './msgpack-writer.ts';
 import type { Shape, ValueShape } from './shape.ts';
 import { WireError, wireErrors } from './wire-error.ts';
 
@@ -65,36 +66,58 @@ export function struct<T extends object>(fields: {
 
 interface GoField<T> extends ValueShape<T> {
   readonly goName?: string;
+  /** Whether the writer leaves the field out if it has this value. */
+  isOmitted?(this: void, value: T): boolean;
 }
+
+type GoFields<T> = { readonly [Key in keyof T]: GoField<T[Key]> };
 
 /** Describes a field of a Go struct whose name in Go differs from its key in JavaScript. */
 export function named<T>(goName: string, shape: ValueShape<T>): GoField<T> {
   return { ...shape, goName };
 }
 
+/** Like {@link named}, for a field with Go's tag `omitempty`. */
+export function omitEmpty<T extends number | string | Uint8Array>(
+  goName: string,
+  shape: ValueShape<T>,
+): GoField<T> {
+  const isOmitted = (value: T): boolean => (typeof value === 'number' ? value : value.length) === 0;
+  return { ...shape, goName, isOmitted };
+}
+
+/** Describes a field that Folkmoot adds to a Go struct, and that Go skips. It is sent only if it has a value. */
+export function extension<T>(
+  goName: string,
+  { read, write }: Pick<Shape<T | undefined>, 'read'> & Pick<Shape<T>, 'write'>,
+): GoField<T | undefined> {
+  return { goName, read, write, zero: () => undefined, isOmitted: (value) => value === undefined };
+}
+
 /**
  * Describes a Go struct: a map with sorted keys, in which a missing field has its zero value. `table` must follow Go's
- * field order, because Go may send the values without names.
- *
- * A table needs less code than a `switch`, but is slower. So the frequent gossip messages have readers of their own.
+ * field order, because Go may send the values without names. Each decoded value also gets the properties of `constants`.
  */
-export function goStruct<T extends object>(table: {
-  readonly [Key in keyof T]: GoField<T[Key]>;
-}): ValueShape<Readonly<T>> {
+export function goStruct<T extends object>(
+  table: GoFields<T>,
+  constants: object = {},
+): ValueShape<Readonly<T>> {
   const rows = Object.entries<GoField<unknown>>(table).map(([key, field]) => {
-    const { goName: name = key, read, write } = field;
-    return { key, name, encodedName: encodeKey(name), read, write, zero: field.zero() };
+    const { goName: name = key, read, write, isOmitted } = field;
+    return { key, name, encodedName: encodeKey(name), read, write, isOmitted, zero: field.zero() };
   });
   const sorted = rows.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   const fields = new StructFields(...rows.map(({ name }) => name));
   const byName = new Map<unknown, (typeof rows)[number]>(rows.map((row) => [row.name, row]));
-  const zeros = Object.fromEntries(rows.map(({ key, zero }) => [key, zero]));
+  const zeros: Record<string, unknown> = { ...constants };
+  for (const { key, zero } of rows) if (zero !== undefined) zeros[key] = zero;
   // The casts are safe, because `table` lists every key of `T`.
   return {
     zero: () => zeros as T,
     write: (writer, value) => {
-      writer.map(sorted.length);
-      for (const { key, encodedName, write } of sorted) {
+      const sent = sorted.filter(({ key, isOmitted }) => !isOmitted?.(value[key as keyof T]));
+      writer.map(sent.length);
+      for (const { key, encodedName, write } of sent) {
         writer.plain(encodedName);
         write(writer, value[key as keyof T]);
       }
@@ -103,13 +126,33 @@ export function goStruct<T extends object>(table: {
       const value = { ...zeros };
       const shape = reader.struct();
       for (let index = 0; index < fieldCount(shape); index += 1) {
-        const field = byName.get(reader.field(fields, shape, index));
-        if (field === undefined) reader.skip();
-        else value[field.key] = field.read(reader);
+        const row = byName.get(reader.field(fields, shape, index));
+        const field = row?.read(reader);
+        if (row === undefined) reader.skip();
+        else if (field !== undefined) value[row.key] = field;
       }
       return value as T;
     },
   };
+}
+
+/** Describes a message that is a Go struct. Its `kind` is no field on the wire, where a type byte stands for it. */
+export function goMessage<T extends { readonly kind: string }>(
+  kind: T['kind'],
+  table: Required<GoFields<Omit<T, 'kind'>>>,
+): Shape<T> {
+  return goStruct(table as GoFields<T>, { kind });
+}
+
+/** Writes a type byte, and then a value. */
+export function writeTyped<T>(
+  writer: MsgpackWriter,
+  type: number,
+  shape: Shape<T>,
+  value: T,
+): void {
+  writer.byte(type);
+  shape.write(writer, value);
 }
 
 /** Returns the result of `read`, or `undefined` if `read` throws a `WireError`. Any other error is rethrown. */

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 
-import { encodeKey, StructFields } from '../../../src/wire/fields.ts';
-import { readBytes, readList, readMap, readText } from '../../../src/wire/msgpack-containers.ts';
+import { encodeKey } from '../../../src/wire/fields.ts';
 import { MsgpackReader } from '../../../src/wire/msgpack-reader.ts';
 import { MsgpackWriter } from '../../../src/wire/msgpack-writer.ts';
+import * as shape from '../../../src/wire/shape.ts';
+import { goStruct } from '../../../src/wire/struct.ts';
 import { WireError } from '../../../src/wire/wire-error.ts';
 import {
   bytesOrNull,
@@ -30,32 +31,12 @@ interface EncodeVector {
   readonly gossipHex: string;
 }
 
-const structFields = new StructFields('Name', 'Num', 'Buf', 'Ok');
-
-function readStruct(reader: MsgpackReader): unknown {
-  const value = { Name: '', Num: 0, Buf: null as Uint8Array | null, Ok: false };
-  const shape = reader.struct();
-  const count = shape < 0 ? -1 - shape : shape;
-  for (let index = 0; index < count; index += 1) {
-    switch (reader.field(structFields, shape, index)) {
-      case 'Name':
-        value.Name = reader.text();
-        break;
-      case 'Num':
-        value.Num = reader.uint(0xffffffff);
-        break;
-      case 'Buf':
-        value.Buf = reader.bytesOrNull();
-        break;
-      case 'Ok':
-        value.Ok = reader.bool();
-        break;
-      case undefined:
-        reader.skip();
-    }
-  }
-  return value;
-}
+const { read: readStruct } = goStruct({
+  Name: shape.text,
+  Num: shape.uint32,
+  Buf: shape.bytesOrNull,
+  Ok: shape.bool,
+});
 
 const readers = new Map<string, (reader: MsgpackReader) => unknown>([
   ['string', (reader) => reader.text()],
@@ -69,9 +50,9 @@ const readers = new Map<string, (reader: MsgpackReader) => unknown>([
   ['int', (reader) => reader.int64()],
   ['float64', (reader) => reader.float()],
   ['bool', (reader) => reader.bool()],
-  ['[]string', (reader) => readList(reader, readText)],
-  ['[][]byte', (reader) => readList(reader, readBytes)],
-  ['map[string]string', (reader) => readMap(reader, readText)],
+  ['[]string', shape.goList(shape.text).read],
+  ['[][]byte', shape.goList(shape.byteString).read],
+  ['map[string]string', shape.goMap(shape.text).read],
 ]);
 
 /** A recorded value in the form in which our readers give it. */
