@@ -9,6 +9,7 @@ import { stopTimeoutOf } from '../../node/stopping.ts';
 import type { Cluster } from '../cluster.ts';
 import { forkRandom } from '../fork-random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
+import { autoJoin } from './auto-join.ts';
 import { resolveServerOptions } from './server-options.ts';
 import type { ServerNodeOptions } from './server-options.ts';
 import { SimulatedDisk } from './simulated-disk.ts';
@@ -16,9 +17,6 @@ import { simulatedRuntime } from './simulated-runtime.ts';
 import type { TcpEnd } from './tcp-end.ts';
 import { currentProcess, VirtualProcess } from './virtual-process.ts';
 import type { ProcessWorld } from './virtual-process.ts';
-
-/** How long a server waits before its next attempt to join the cluster. */
-const joinAgainMs = 5_000;
 
 /** Start-up information for a server. The server's code gets it as the second argument, after the node. */
 export interface ServerStart {
@@ -186,7 +184,10 @@ export class Server<App> {
     internalsOf(running).isSimulated = true;
     const node = nodeInProcess(running, process);
     current.node = node;
-    if (seeds !== undefined) void join(running, seeds, process, this.#isUnexpected); // Never rejects.
+    if (seeds !== undefined) {
+      const { probeTimeoutMs } = resolved.runtime.engine;
+      void autoJoin(running, { seeds, process, probeTimeoutMs, needsAll: this.#isUnexpected });
+    }
     current.app = { value: await code(node, { others: others(), restarts: this.#starts - 1 }) };
   }
 
@@ -210,32 +211,6 @@ export class Server<App> {
       throw stateError(this.name, 'does not run');
     }
     return this.#current;
-  }
-}
-
-/**
- * Joins the cluster. Tries the seeds in turn, and stops at the first successful join. With `needsAll`, goes on until
- * the node knows every seed. Otherwise the node could stay on one side of a cut that has long been mended.
- */
-async function join(
-  node: FolkmootNode,
-  seeds: () => readonly string[],
-  process: VirtualProcess,
-  needsAll: boolean,
-): Promise<void> {
-  for (let tried = 0; node.state === 'alive' || node.state === 'restarting'; tried += 1) {
-    const names = seeds().filter((seed) => !needsAll || !node.members.has(seed));
-    const name = names[tried % names.length];
-    if (name === undefined) return;
-    try {
-      await node.join([name]);
-      if (!needsAll) return;
-    } catch {
-      // The next attempt goes to another seed.
-    }
-    await new Promise<void>((resolve) => {
-      process.setTimer(resolve, joinAgainMs);
-    });
   }
 }
 
