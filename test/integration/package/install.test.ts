@@ -62,7 +62,12 @@ it(
   },
 );
 
+/** The first block from the section "Install" on. */
 function firstBlock(language: string): string {
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
-  return new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'ms').exec(readme)?.[1] ?? '';
+  return (
+    new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'ms').exec(
+      readme.slice(readme.indexOf('## Install')),
+    )?.[1] ?? ''
+  );
 }

@@ -14,7 +14,7 @@ import { waitFor } from '../../support/wait-for.ts';
 import { root } from './packaged-agent.ts';
 
 const text = readFileSync(join(root, 'README.md'), 'utf8');
-const [hello = '', web = '', follow = '', machine = '', ...others] = [
+const [hello = '', web = '', handler = '', follow = '', machine = '', ...others] = [
   ...text.matchAll(/^```js\n(?<code>.*?)^```$/gms),
 ].map((match) => match.groups?.['code'] ?? '');
 
@@ -25,15 +25,41 @@ const folder = join(root, '.cache', 'readme');
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe.concurrent('the README', () => {
+  it('begins with two commands, and shows what they print', async () => {
+    const ports = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
+    const page = text.replaceAll(/:700([12])/g, (_, which) => `:${ports[which - 1]}`);
+    const [first = [], second = []] = [...page.matchAll(/^npm start -- (.*?) +#/gm)].map(
+      ([, flags = '']) => [join(root, 'scripts/start.mjs'), ...flags.split(' ')],
+    );
+    const changesIn = (lines: string) => lines.match(/(?<=^\d\d:\d\d:\d\d {2}).*\S/gm) ?? [];
+    await using one = new Child({ command: process.execPath, args: first });
+    await waitFor(() => changesIn(one.text()).length === 1);
+    await using two = new Child({ command: process.execPath, args: second });
+    await expectLine(two, `joined through 127.0.0.1:${ports[0]}`);
+    two.signal('SIGINT');
+    await waitFor(() => changesIn(one.text()).length === 3);
+    expect(changesIn(one.text())).toEqual(changesIn(page));
+  });
+
+  // pnpm and Yarn let a project import only what it has installed itself.
+  it('installs each package that its programs import', () => {
+    const installs = text.match(/^npm install [^#\n]*/gm)?.join('');
+    const imported = text.match(/(?<=^import .* from ')(?!node:)[^/']+/gm) ?? [];
+    expect(imported).toContain('rxjs');
+    for (const name of imported) expect(installs).toContain(name);
+  });
+
   it('has two servers find each other, and prints who fails, returns and leaves', async () => {
     const [first, second] = [await freePort('127.0.0.1'), await freePort('127.0.0.1')];
-    await using one = paste('hello.mjs', `${hello}\n${follow}`, first);
+    await using one = paste('hello.mjs', `${hello}\n${handler}\n${follow}`, first);
     await expectLine(one, `here are server-${first}`);
     const joining = [second, first] as const;
     await using two = paste('hello.mjs', hello, ...joining);
     await expectLine(two, `here are server-${second} and server-${first}`);
     await expectLine(one, `member-join server-${second}`);
+    await expectLine(one, `replicate from server-${second} at 127.0.0.1`);
     await two.kill();
+    await expectLine(one, `stop replicating from server-${second}`);
     await expectLine(one, `member-failed server-${second}`);
     await expectLine(one, `lost server-${second} at 127.0.0.1:${second}`);
     await using again = paste('hello.mjs', hello, ...joining);
