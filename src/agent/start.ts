@@ -105,7 +105,7 @@ function nodeOptions(flags: StartFlags, bind: Address): NodeOptions {
 function logger(flags: StartFlags): NodeLogger {
   if (flags.logLevel === 'silent') return silentLogger;
   const options = { name: 'folkmoot', level: flags.logLevel };
-  if (flags.json) return pino(options, standardError(pino));
+  if (flags.json) return pino(options, standardError());
   const colorize = process.stderr.isTTY;
   const ignore = 'pid,hostname,name';
   return pino(options, pretty({ destination: 2, sync: true, colorize, ignore }));

@@ -2,6 +2,7 @@
 
 import { createRequire } from 'node:module';
 import { hostname } from 'node:os';
+import type { Writable } from 'node:stream';
 
 import type Pino from 'pino';
 
@@ -14,28 +15,40 @@ export type NodeLogger = {
   readonly [level in Note['level']]: (fields: object, text: string) => void;
 };
 
-/** Maximum number of log bytes to buffer while standard error is not writable. */
-const logHeldBytesMax = 64 * 1024;
+/** Maximum number of characters that wait for standard error. Further lines are dropped. */
+const queuedLengthMax = 1024 * 1024;
+
+const ignore = (): void => undefined;
 
 /**
- * A pino destination that writes to standard error, and ignores write errors such as a full disk. With pino's default
- * destination, a write error would crash the process.
+ * A pino destination that writes as the console does: at once if it can, and later if a pipe is full. pino's own
+ * destination would block the thread until the pipe has space.
  * @internal
  */
-export function standardError({ destination }: typeof Pino): Pino.DestinationStream {
-  const stream = destination({ dest: 2, sync: true, maxLength: logHeldBytesMax });
-  stream.on('error', () => undefined);
-  return stream;
+export function standardError(stream: Writable = process.stderr): Pino.DestinationStream {
+  let queuedLength = 0;
+  return {
+    write(line) {
+      if (queuedLength > queuedLengthMax) return;
+      queuedLength += line.length;
+      stream.write(line, (error) => {
+        queuedLength -= line.length;
+        // The stream emits this error next. A full disk or a closed pipe must not crash the process.
+        if (error) stream.off('error', ignore).once('error', ignore);
+      });
+    },
+  };
 }
 
 /** Writes warnings and errors as JSON lines to standard error. Loads pino lazily, because most nodes never log. */
-export function defaultLogger(): NodeLogger {
+function defaultLogger(): NodeLogger {
   let logger: NodeLogger | undefined;
   const at = (level: 'warn' | 'error') => (fields: object, text: string) => {
     logger ??= pinoLogger();
     (logger ?? consoleLogger)[level](fields, text);
   };
-  return distinctFields({ ...silentLogger, warn: at('warn'), error: at('error') }, ['name']);
+  const quiet = { ...silentLogger, warn: at('warn'), error: at('error') };
+  return withFallback(distinctFields(quiet, ['name']), silentLogger);
 }
 
 /**
@@ -45,7 +58,7 @@ export function defaultLogger(): NodeLogger {
 function pinoLogger(): NodeLogger | undefined {
   try {
     const pino = createRequire(import.meta.url)('pino') as typeof Pino;
-    return pino({ name: 'folkmoot', level: 'warn' }, standardError(pino));
+    return pino({ name: 'folkmoot', level: 'warn' }, standardError());
   } catch {
     return undefined;
   }
@@ -79,7 +92,24 @@ export function resolveLogger(logger: NodeLogger | false | undefined): NodeLogge
       throw optionError('logger', logger, remedy);
     }
   }
-  return isWinston(logger) ? forWinston(logger) : distinctFields(logger);
+  const adapted = isWinston(logger) ? forWinston(logger) : distinctFields(logger);
+  return withFallback(adapted, defaultLogger());
+}
+
+/** Builds a logger from a function that returns the method of each level. */
+function byLevel(at: (level: keyof NodeLogger) => NodeLogger['warn']): NodeLogger {
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
+}
+
+/** Passes a line to `fallback` if `logger` throws, because the caller may be in the middle of a restart or a stop. */
+function withFallback(logger: NodeLogger, fallback: NodeLogger): NodeLogger {
+  return byLevel((level) => (fields, text) => {
+    try {
+      logger[level](fields, text);
+    } catch {
+      fallback[level](fields, text);
+    }
+  });
 }
 
 /** The module `winston` is a logger too. Its `transports` holds classes, and is no array. */
@@ -94,10 +124,7 @@ function forWinston(logger: NodeLogger): NodeLogger {
     const plain = Object.entries(fields).map(([name, value]) => [name, withErrors(name, value)]);
     Reflect.apply(logger[level], logger, [{ ...Object.fromEntries(plain), message }]);
   };
-  return distinctFields(
-    { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') },
-    ['message'],
-  );
+  return distinctFields(byLevel(at), ['message']);
 }
 
 /** The fields that pino itself adds to every line. */
@@ -119,20 +146,7 @@ export function distinctFields(
       entries.map(([name, value]) => [taken.has(name) ? `folkmoot_${name}` : name, value]),
     );
   };
-  return {
-    debug: (fields, text) => {
-      logger.debug(distinct(fields), text);
-    },
-    info: (fields, text) => {
-      logger.info(distinct(fields), text);
-    },
-    warn: (fields, text) => {
-      logger.warn(distinct(fields), text);
-    },
-    error: (fields, text) => {
-      logger.error(distinct(fields), text);
-    },
-  };
+  return byLevel((level) => (fields, text) => logger[level](distinct(fields), text));
 }
 
 /** The fields that a pino logger adds to every line. For any other kind of logger, returns an empty object. */
@@ -143,9 +157,4 @@ function bindingsOf(logger: NodeLogger): object {
 }
 
 /** Discards all log lines. */
-export const silentLogger: NodeLogger = {
-  debug: () => undefined,
-  info: () => undefined,
-  warn: () => undefined,
-  error: () => undefined,
-};
+export const silentLogger: NodeLogger = byLevel(() => ignore);

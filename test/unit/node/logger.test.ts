@@ -1,9 +1,16 @@
 /** The lines of a node's log, as collectors read them. */
 
+import { Writable } from 'node:stream';
+
 import pino from 'pino';
 import { describe, expect, it, vi } from 'vitest';
 
-import { distinctFields, resolveLogger, silentLogger } from '../../../src/node/logger.ts';
+import {
+  distinctFields,
+  resolveLogger,
+  silentLogger,
+  standardError,
+} from '../../../src/node/logger.ts';
 
 /** The keys of a line, in order, each as often as it is there. */
 const keysOf = (line: string): string[] =>
@@ -52,4 +59,17 @@ describe('the option logger', () => {
     const likeNest = { ...silentLogger, info: undefined };
     expect(() => resolveLogger(likeNest as never)).toThrow('It has no method info.');
   });
+});
+
+it('the default destination queues 1 MiB for a stalled stream, and writes again when that has drained', async () => {
+  const stream = new Writable({ write: (_chunk, _encoding, done) => done() });
+  const destination = standardError(stream);
+  stream.cork();
+  for (let line = 0; line < 2_000; line++) destination.write('x'.repeat(1_024));
+  expect(stream.writableLength).toBe(1_025 * 1_024);
+  stream.uncork();
+  await new Promise((resolve) => stream.write('', resolve));
+  stream.cork();
+  destination.write('next');
+  expect(stream.writableLength).toBe(4);
 });
