@@ -29,15 +29,39 @@ export function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise
 }
 
 async function untilAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  // `admitSignal` might throw before `promise` is awaited. Prevent an unhandled rejection in that case.
-  promise.catch(() => undefined);
+  // This comes first, so that a rejection of `promise` is handled even if `admitSignal` throws.
+  const waiters = waitersOf(promise);
   admitSignal(signal);
-  const aborted = new Deferred<never>();
-  const onAbort = (): void => aborted.reject(signal.reason);
+  const waiter = new Deferred<T>();
+  const onAbort = (): void => waiter.reject(signal.reason);
+  waiters.add(waiter);
   signal.addEventListener('abort', onAbort, { once: true });
   try {
-    return await Promise.race([promise, aborted.promise]);
+    return await waiter.promise;
   } finally {
+    waiters.delete(waiter);
     signal.removeEventListener('abort', onAbort);
   }
+}
+
+/**
+ * The waiters of each pending promise. A promise cannot drop a callback, so with `Promise.race` it would retain every
+ * aborted wait. Here it gets one callback for all of them.
+ */
+const pending = new WeakMap<Promise<unknown>, unknown>();
+
+function waitersOf<T>(promise: Promise<T>): Set<Deferred<T>> {
+  const known = pending.get(promise) as Set<Deferred<T>> | undefined;
+  if (known !== undefined) return known;
+  const waiters = new Set<Deferred<T>>();
+  pending.set(promise, waiters);
+  const settle = (each: (waiter: Deferred<T>) => void): void => {
+    pending.delete(promise);
+    for (const waiter of waiters) each(waiter);
+  };
+  promise.then(
+    (value) => settle(({ resolve }) => resolve(value)),
+    (error: unknown) => settle(({ reject }) => reject(error)),
+  );
+  return waiters;
 }

@@ -1,26 +1,29 @@
 /** Tracks whether a node is ready, which means that it has found its cluster. Any component can delay readiness. */
 
-import { BehaviorSubject, filter, firstValueFrom } from 'rxjs';
+import { Deferred } from '../model/deferred.ts';
 
 export class Readiness {
-  readonly #holds = new BehaviorSubject(0);
+  readonly #delays = new Set<() => void>();
+  /** All waits share this promise, so that an aborted one leaves nothing behind. */
+  #ready: Deferred | undefined;
 
   get isReady(): boolean {
-    return this.#holds.value === 0;
+    return this.#delays.size === 0;
   }
 
   /** Delays readiness until the caller calls the returned function. That function is idempotent. */
   hold(): () => void {
-    let isHeld = true;
-    this.#holds.next(this.#holds.value + 1);
-    return () => {
-      if (isHeld) this.#holds.next(this.#holds.value - 1);
-      isHeld = false;
+    if (this.isReady) this.#ready = new Deferred();
+    const release = (): void => {
+      this.#delays.delete(release);
+      if (this.isReady) this.#ready?.resolve();
     };
+    this.#delays.add(release);
+    return release;
   }
 
   /** Resolves when the node is ready, which is when every `hold()` has been released. */
-  async reached(): Promise<void> {
-    await firstValueFrom(this.#holds.pipe(filter((holds) => holds === 0)));
+  reached(): Promise<void> {
+    return this.#ready?.promise ?? Promise.resolve();
   }
 }
