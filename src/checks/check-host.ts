@@ -9,6 +9,7 @@ import { isFrom } from '../model/check-kinds.ts';
 import { randomInteger } from '../model/random.ts';
 import type { Random } from '../model/random.ts';
 import type { CheckStatus } from '../model/service.ts';
+import { timerDelay } from '../model/timer.ts';
 import type { CheckSpec, CheckStart } from './check-spec.ts';
 import { runEventLoopProbe } from './event-loop-probe.ts';
 import { BeatWatch } from './main-beat.ts';
@@ -157,7 +158,10 @@ export class CheckHost {
       const hereOrOnMain: Runner['run'] = async (signal) => {
         const outcome = await runProbe(probe, signal);
         if (outcome.isTargetUnknown !== true) return outcome;
-        return this.#mainRuns.run({ id, check: name, timeoutMs, probe }, signal);
+        return this.#mainRuns.run(
+          { id, check: name, timeoutMs: timerDelay(timeoutMs), probe },
+          signal,
+        );
       };
       const run = lacksPreloads ? hereOrOnMain : here;
       return { run, slots: this.#slots, descriptors: this.#sockets };

@@ -13,6 +13,7 @@ import type { OptionTable, OptionValues } from '../model/option-table.ts';
 import { parseChoice } from '../model/parse-option.ts';
 import type { Registry, ResolveOptions } from '../registry/api.ts';
 import { strategies as registryStrategies } from '../model/strategies.ts';
+import { timerDelay } from '../model/timer.ts';
 import type { Avoidances } from '../registry/lookup/avoidances.ts';
 import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
 import { parseOutlierDetection } from './outlier-options.ts';
@@ -162,8 +163,11 @@ export function resolveClientOptions(
     throw optionError('near', near, "It goes with 'least-rtt' and 'zone-first', not 'load-aware'.");
   }
   const meant = strategy ?? (near === undefined ? 'load-aware' : 'least-rtt');
+  const own = readOptions(ownOptions, options);
   return {
-    ...readOptions(ownOptions, options),
+    ...own,
+    waitMs: timerDelay(own.waitMs),
+    connectTimeoutMs: timerDelay(own.connectTimeoutMs),
     isConnectTimeoutSet: options.connectTimeoutMs !== undefined,
     ...distributions[meant],
     warnings: [...missingKey(options), ...warnings],

@@ -1,5 +1,6 @@
 /** The registry's clock on the main thread. Tests can replace the clock to control the time. */
 
+import { timerDelay } from '../model/timer.ts';
 import { processNow } from '../system/process-now.ts';
 
 export interface Clock {
@@ -12,7 +13,7 @@ export interface Clock {
 export const systemClock: Clock = {
   now: processNow,
   after: (ms, run) => {
-    const timer = setTimeout(run, ms);
+    const timer = setTimeout(run, timerDelay(ms));
     timer.unref();
     return () => {
       clearTimeout(timer);

@@ -4,6 +4,7 @@ import { Observable, asyncScheduler } from 'rxjs';
 import type { MonoTypeOperatorFunction, SchedulerLike, Subscription } from 'rxjs';
 
 import { warnOfNonObject } from '../model/known-options.ts';
+import { timerDelay } from '../model/timer.ts';
 import { MemberCoalescer } from './coalesce-members.ts';
 import { EventCoalescer } from './coalesce-user-events.ts';
 import type { Coalescable } from './coalesce-user-events.ts';
@@ -85,13 +86,13 @@ function coalesce<T>(
           next: (event) => {
             if (!coalescer.hold(event)) return subscriber.next(event);
             if (coalescer.size >= heldEventsMax) return flush();
-            period ??= scheduler.schedule(flush, periodMs);
+            period ??= scheduler.schedule(flush, timerDelay(periodMs));
             // The events of a burst mostly arrive within the same millisecond, and can then share one timer.
             const now = scheduler.now();
             if (quiet !== undefined && now === quietSince) return;
             quietSince = now;
             quiet?.unsubscribe();
-            quiet = scheduler.schedule(flush, quiescentMs);
+            quiet = scheduler.schedule(flush, timerDelay(quiescentMs));
           },
           error: (error: unknown) => subscriber.error(error),
           complete: () => {

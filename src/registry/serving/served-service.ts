@@ -7,6 +7,7 @@ import { Deferred } from '../../model/deferred.ts';
 import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceMode } from '../../model/service.ts';
+import { timerDelay } from '../../model/timer.ts';
 import { abortable } from '../../node/abort.ts';
 import type { StopOptions } from '../../node/api.ts';
 import type { NodeLogger } from '../../node/logger.ts';
@@ -250,7 +251,10 @@ export class ServedService implements Served, RunningServer {
     // Wait for a pending registration. Otherwise the service could be registered after the drain.
     await this.#registering?.catch(() => undefined);
     const { signal } = this.#deadline;
-    await this.#registration?.drain({ ...(graceMs !== undefined && { graceMs }), signal });
+    await this.#registration?.drain({
+      ...(graceMs !== undefined && { graceMs: timerDelay(graceMs) }),
+      signal,
+    });
   }
 
   /**
