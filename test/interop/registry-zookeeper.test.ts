@@ -1,19 +1,23 @@
 /** The registry on a real ZooKeeper: what every registry keeps, and what others read and write there. */
 
+import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 
 import { connectZooKeeper } from 'folkmoot/zookeeper';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 
+import type { Sink } from '../../src/backends/backend.ts';
 import { CredentialSource } from '../../src/backends/credentials.ts';
 import { resolveServerOptions } from '../../src/backends/server-options.ts';
 import { writeAcl } from '../../src/backends/zookeeper/zk-acl.ts';
 import { ZkClient } from '../../src/backends/zookeeper/zk-client.ts';
 import { childrenOf, deleteNode, readNode } from '../../src/backends/zookeeper/zk-nodes.ts';
+import { ZooKeeperBackend } from '../../src/backends/zookeeper/zookeeper-backend.ts';
 import { ZooKeeperShell } from '../checker/subjects/zookeeper-shell.ts';
 import { Child } from '../support/child.ts';
 import { keptWarnings } from '../support/kept-log.ts';
@@ -34,6 +38,7 @@ const jars = [...curator, 'zookeeper', 'guava', 'slf4j-api']
 /** Java compiles the program that uses Curator. */
 const hasCurator = [...jars, '/usr/bin/javac'].every((file) => existsSync(file));
 const prometheus = serverProgram('prometheus');
+const recipeTitle = 'Teams that share ZooKeeper';
 let zooKeeper: ZooKeeperServer;
 
 describeRegistry({
@@ -188,8 +193,72 @@ describeRegistry({
       expect(registry.freeze.isFrozen).toBe(false);
     });
 
-    it('lets a second user add a service, but not touch that of the first', async () => {
-      await using shop = await logIn('teams', 'shop', 'one');
+    it.each([
+      ['nobody', {}],
+      ['mistyped', { user: 'shop', password: 'rihgt' }],
+    ])('closes new base paths to others: %s', async (root, login) => {
+      await using shop = await logIn(root, 'shop', 'right');
+      await using stranger = await connectZooKeeper({ ...below(root), ttlMs: 10_000, ...login });
+      await shop.register('web', { port: 1 });
+      for (const service of ['web', 'Web', 'pay']) {
+        await expect(stranger.register(service, { port: 6 })).rejects.toThrow(recipeTitle);
+      }
+      await shop.register('pay', { port: 2 });
+      expect(shop.resolve('web')).toMatchObject([{ port: 1 }]);
+    });
+
+    it('warns once of base paths that are open, and leaves them open', async () => {
+      await using operator = await byHand();
+      const readAndCreate = [{ permissions: 5, scheme: 'world', id: 'anyone' }];
+      for (const path of ['/open', '/open/services', '/open/curator']) {
+        await operator.connection.ask('create', (body) =>
+          writeAcl(body.text(path).text(''), readAndCreate).int(0),
+        );
+      }
+      const { warnings, logger } = keptWarnings();
+      await using shop = await logIn('open', 'shop', 'one', { logger });
+      await shop.register('web', { port: 1 });
+      await using other = await connectZooKeeper({ ...below('open'), ttlMs: 10_000, logger });
+      await other.register('pay', { port: 2 });
+      await resolved(shop, 'pay', 1);
+      const reason = expect.stringContaining('/open/services and /open/curator');
+      expect(warnings).toMatchObject([{ reason }]);
+
+      // A registry follows anew after each reconnect.
+      await using user = await byHand({ user: 'shop', password: 'one' });
+      const paths = { services: '/open/services', curator: '/open/curator' };
+      const backend = new ZooKeeperBackend(user.client, {
+        paths,
+        services: [],
+        ownAddress: () => '',
+      });
+      const warn = vi.fn<Sink['warn']>();
+      for (const stop of [new AbortController(), new AbortController()]) {
+        const sink = { warn, all: () => undefined, current: () => stop.abort() };
+        await expect(backend.follow(sink as unknown as Sink, stop.signal)).rejects.toThrow(
+          /abort/i,
+        );
+      }
+      expect(warn).toHaveBeenCalledOnce();
+    });
+
+    it("admits two teams and no stranger after the manual's recipe", async () => {
+      await runRecipe('teams', {
+        ADMIN_PASSWORD: 'zero',
+        SHOP_PASSWORD: 'one',
+        BILLING_PASSWORD: 'two',
+      });
+      for (const login of [{}, { user: 'shop', password: 'mistyped' }]) {
+        await using stranger = await connectZooKeeper({
+          ...below('teams'),
+          ttlMs: 10_000,
+          ...login,
+        });
+        await expect(stranger.register('web', { port: 6 })).rejects.toThrow('noAuth');
+      }
+      const { warnings, logger } = keptWarnings();
+      await using shop = await logIn('teams', 'shop', 'one', { logger });
+      expect(warnings).toEqual([]);
       await using billing = await logIn('teams', 'billing', 'two');
       await shop.register('web', { port: 1 });
       await billing.register('invoices', { port: 2 });
@@ -305,13 +374,22 @@ function logIn(root: string, user: string, password: string | (() => string), mo
   return connectZooKeeper({ ...options, ttlMs: 10_000, user, password, ...more });
 }
 
+/** Runs the manual's commands with ZooKeeper's own shell, below a path of their own. */
+async function runRecipe(root: string, passwords: Record<string, string>): Promise<void> {
+  const page = await readFile(new URL('../../docs/reference/BACKENDS.md', import.meta.url), 'utf8');
+  const [, recipe = ''] = new RegExp(`# ${recipeTitle}.*?\`{3}sh(.*?)\`{3}`, 's').exec(page) ?? [];
+  const script = recipe.replace('2181', `${zooKeeper.port}`).replaceAll('/folkmoot', `/${root}`);
+  const env = { ...passwords, PATH: `${process.env['PATH']}:/usr/share/zookeeper/bin` };
+  await promisify(execFile)('sh', ['-ec', script], { env, cwd: zooKeeper.folder });
+}
+
 /** A connection for what somebody else does. */
-async function byHand() {
+async function byHand(login = {}) {
   const servers = [{ host: '127.0.0.1', port: zooKeeper.port }];
-  const credentials = await CredentialSource.open({}, resolveServerOptions({ logger: false }));
+  const credentials = await CredentialSource.open(login, resolveServerOptions({ logger: false }));
   const client = new ZkClient({ servers, credentials, timeoutMs: 10_000 });
   const connection = await client.connect(new AbortController().signal);
-  return { connection, [Symbol.asyncDispose]: () => client.close() };
+  return { client, connection, [Symbol.asyncDispose]: () => client.close() };
 }
 
 async function startWorld(): Promise<World> {

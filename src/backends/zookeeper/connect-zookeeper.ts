@@ -24,7 +24,7 @@ export interface ZooKeeperOptions extends ServerRegistryOptions {
   readonly servers?: string | readonly string[];
   /**
    * The user name for `digest` authentication. Requires `password`. If you set `user`, other users get read-only access
-   * to the services that this registry creates.
+   * to the paths that this registry creates.
    */
   readonly user?: string;
   readonly password?: string;

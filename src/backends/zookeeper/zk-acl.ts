@@ -1,6 +1,6 @@
 /**
- * The access control lists (ACLs) of Folkmoot's znodes. The right to create or delete a znode belongs to its parent. So
- * a service belongs to one user, and other users may only add services beside it.
+ * The access control lists (ACLs) of Folkmoot's znodes. The right to create or delete a znode belongs to its parent. Digest
+ * login accepts any password, so only an ACL that names a user can tell that user from a stranger.
  */
 
 import { createHash } from 'node:crypto';
@@ -11,25 +11,24 @@ import { errors } from './zk-connection.ts';
 import type { ZkConnection } from './zk-connection.ts';
 import { isError } from './zk-nodes.ts';
 
-export type Acl = readonly {
+type Acl = readonly {
   readonly permissions: number;
   readonly scheme: string;
   readonly id: string;
 }[];
 
-const [read, create, all] = [1, 4, 31];
+const [read, all] = [1, 31];
 const anyone = { scheme: 'world', id: 'anyone' };
 const creator = { permissions: all, scheme: 'auth', id: '' };
 
 export const openAcl: Acl = [{ ...anyone, permissions: all }];
 export const ownAcl: Acl = [creator, { ...anyone, permissions: read }];
 
-/** Returns the ACL for a base path in `parent`. If an operator has closed the parent to others, it stays closed. */
-export async function baseAcl(connection: ZkConnection, parent: string): Promise<Acl> {
-  const isOpen = (await readAcl(connection, parent)).some(
-    ({ scheme, permissions }) => scheme === anyone.scheme && (permissions & create) !== 0,
+/** Whether a client without a password may do more than read a znode. */
+export async function isOpenToAll(connection: ZkConnection, path: string): Promise<boolean> {
+  return (await readAcl(connection, path)).some(
+    ({ scheme, permissions }) => scheme === anyone.scheme && (permissions & ~read) !== 0,
   );
-  return isOpen ? [creator, { ...anyone, permissions: read | create }] : ownAcl;
 }
 
 /**

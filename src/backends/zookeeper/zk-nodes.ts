@@ -17,13 +17,15 @@ export interface ZkNode extends Stat {
 
 const checkAccess = 'Check the user, the password, and the access control lists of the paths.';
 
+export const teamsRecipe = '"Teams that share ZooKeeper" in docs/reference/BACKENDS.md';
+
 /** The error codes that a retry cannot fix, each with advice for the user. */
 const remedies: ReadonlyMap<number, string> = new Map([
   [errors.unimplemented, 'The server must be ZooKeeper 3.6 or later.'],
   [errors.badArguments, "Check the paths and the service's name, which cannot be '.' or '..'."],
   [
     errors.noAuth,
-    `${checkAccess} A service belongs to the user that has created it, and so do base paths from before 0.6.0. After a change of password, also give previousPassword.`,
+    `${checkAccess} A service or a base path belongs to the user that has created it. For several users, follow ${teamsRecipe}. After a change of password, also give previousPassword.`,
   ],
   [errors.invalidAcl, checkAccess],
   [errors.authFailed, checkAccess],

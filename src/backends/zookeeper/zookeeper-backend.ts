@@ -5,12 +5,11 @@ import { posix } from 'node:path';
 import type { Backend, Entry, RequestListener, Sink, Wanted } from '../backend.ts';
 import { isOfNewerProcess } from '../entry-json.ts';
 import { isLoopback, unmapIp } from '../../model/address.ts';
-import { baseAcl, handOver, openAcl, ownAcl, writeAcl } from './zk-acl.ts';
-import type { Acl } from './zk-acl.ts';
+import { handOver, isOpenToAll, openAcl, ownAcl, writeAcl } from './zk-acl.ts';
 import type { ZkClient } from './zk-client.ts';
 import { errors } from './zk-connection.ts';
 import type { ZkConnection } from './zk-connection.ts';
-import { deleteNode, isError, readNode, request, statOf } from './zk-nodes.ts';
+import { deleteNode, isError, readNode, request, statOf, teamsRecipe } from './zk-nodes.ts';
 import type { ZkNode } from './zk-nodes.ts';
 import { curatorData, pathOf, serviceData } from './zookeeper-layout.ts';
 import { followServices } from './zookeeper-reader.ts';
@@ -44,6 +43,7 @@ export class ZooKeeperBackend implements Backend {
   readonly #written = new Map<string, Written>();
   /** Whether this backend has written anything yet. Until the first write, `audit` has nothing to verify. */
   #hasWritten = false;
+  #hasWarnedOfOpenPaths = false;
 
   constructor(client: ZkClient, options: ZooKeeperBackendOptions) {
     this.#client = client;
@@ -65,7 +65,9 @@ export class ZooKeeperBackend implements Backend {
   }
 
   async follow(sink: Sink, signal: AbortSignal): Promise<void> {
-    await followServices(await this.#client.connect(signal), this.#options, sink, signal);
+    const connection = await this.#client.connect(signal);
+    await request('getAcl', () => this.#warnOfOpenPaths(connection, sink));
+    await followServices(connection, this.#options, sink, signal);
   }
 
   async put(entry: Entry, signal: AbortSignal): Promise<void> {
@@ -145,6 +147,21 @@ export class ZooKeeperBackend implements Backend {
     return this.#client.close();
   }
 
+  /** Leaves the paths open, because other teams may depend on that. */
+  async #warnOfOpenPaths(connection: ZkConnection, sink: Sink): Promise<void> {
+    if (this.#hasWarnedOfOpenPaths || this.#client.logins.length === 0) return;
+    const { services, curator } = this.#options.paths;
+    const open: string[] = [];
+    for (const path of [services, curator])
+      if (await isOpenToAll(connection, path)) open.push(path);
+    if (open.length === 0) return;
+    this.#hasWarnedOfOpenPaths = true;
+    sink.warn(
+      'clients without a password can add services',
+      `world:anyone may change ${open.join(' and ')}. See ${teamsRecipe}.`,
+    );
+  }
+
   /** Deletes this session's znodes for deregistered services. Skips any znode that is modified during the cleanup. */
   async #deleteStrays(connection: ZkConnection, has: Wanted['has']): Promise<void> {
     const reply = await connection.ask('getEphemerals', (body) => body.text('/'));
@@ -180,7 +197,7 @@ export class ZooKeeperBackend implements Backend {
           return;
         }
         if (stat !== undefined) await deleteNode(connection, path);
-        await this.#create(connection, path, bytes, ephemeral, ownAcl);
+        await this.#create(connection, path, bytes, ephemeral);
         return;
       } catch (error) {
         const isRace = isError(error, errors.noNode) || isError(error, errors.nodeExists);
@@ -193,10 +210,8 @@ export class ZooKeeperBackend implements Backend {
   /** Creates a znode's missing parents. They are container znodes, which ZooKeeper deletes once they are empty. */
   async #createParents(connection: ZkConnection, path: string): Promise<void> {
     for (const parent of parentsOf(path)) {
-      const isService = parent === posix.dirname(path);
-      const acl = isService ? ownAcl : await baseAcl(connection, posix.dirname(parent));
       try {
-        await this.#create(connection, parent, Buffer.alloc(0), container, acl);
+        await this.#create(connection, parent, Buffer.alloc(0), container);
       } catch (error) {
         if (isError(error, errors.nodeExists)) continue;
         // ZooKeeper checks permissions before it checks whether the znode exists.
@@ -211,12 +226,10 @@ export class ZooKeeperBackend implements Backend {
     path: string,
     data: Uint8Array,
     kind: typeof ephemeral | typeof container,
-    acl: Acl,
   ): Promise<void> {
+    const acl = this.#client.logins.length === 0 ? openAcl : ownAcl;
     await connection.ask(kind === container ? 'createContainer' : 'create', (body) => {
-      writeAcl(body.text(path).bytes(data), this.#client.logins.length === 0 ? openAcl : acl).int(
-        kind,
-      );
+      writeAcl(body.text(path).bytes(data), acl).int(kind);
     });
   }
 
