@@ -1,7 +1,9 @@
 /** Reads the responses of Consul and etcd, within a limit on their size. */
 
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { gunzipSync } from 'node:zlib';
 
+import { errorCode } from '../model/error-message.ts';
 import { parseJson } from './entry-json.ts';
 
 /** Maximum size of a response. The largest responses contain all instances of a service, or all service names. */
@@ -22,7 +24,18 @@ export async function readAnswer(response: IncomingMessage): Promise<ServerAnswe
     chunks.push(chunk);
   }
   const { statusCode = 0, headers } = response;
-  return { status: statusCode, headers, text: Buffer.concat(chunks).toString() };
+  const body = Buffer.concat(chunks);
+  const isCompressed = headers['content-encoding'] === 'gzip' && bytes > 0;
+  return { status: statusCode, headers, text: (isCompressed ? gunzip(body) : body).toString() };
+}
+
+/** Does not use libuv's thread pool, in which a renewal would wait behind the application's work. */
+function gunzip(body: Buffer): Buffer {
+  try {
+    return gunzipSync(body, { maxOutputLength: bodyBytesMax });
+  } catch (error) {
+    throw errorCode(error) === 'ERR_BUFFER_TOO_LARGE' ? new TooLargeError() : error;
+  }
 }
 
 export async function* linesOf(response: IncomingMessage): AsyncGenerator<string> {

@@ -71,14 +71,31 @@ describe.skipIf(consulPeer?.status !== 'ready')('a registry on Consul', () => {
     expect([reader.resolve('consul').length, other.answered]).toEqual([1, []]);
   });
 
-  it('does not load the whole catalog for a few services', async () => {
+  it('reads only the named services, and none of them when a check of another changes', async () => {
     await using gate = await startHttpGate(consul.port);
     await using reader = await connect({
       url: gate.url,
-      services: names.slice(-2),
-      connectionsMax: 1,
+      services: names.slice(-12),
+      ttlMs: 600_000,
     });
-    expect([reader.services.size, gate.answered.includes(dump)]).toEqual([2, false]);
+    const reads = () => gate.answered.filter((path) => path.startsWith('/v1/health/service/'));
+    expect([reader.services.size, reads().length]).toEqual([12, 12]);
+    // The named service comes last, so its change shows that the reader has passed the others.
+    for (const id of ['service-10', 'service-11', 'service-29']) {
+      const Check = { CheckID: id, Name: 'up', ServiceID: id, Status: 'critical' };
+      await consul.put('catalog/register', { Node: 'other', Address: '127.0.0.1', Check });
+    }
+    await resolved(reader, 'service-29', 0);
+    expect(reads().slice(12)).toEqual(['/v1/health/service/service-29']);
+    expect(gate.answered).not.toContain(dump);
+  });
+
+  it('gets the whole catalog compressed', async () => {
+    await using gate = await startHttpGate(consul.port);
+    await using reader = await connect({ url: gate.url });
+    const whole = await fetch(consul.url + dump, { headers: { 'X-Consul-Token': consulToken } });
+    expect(reader.services.size).toBe(names.length + 1);
+    expect(gate.bytes).toBeLessThan((await whole.text()).length / 4);
   });
 
   it('warns of a token without node:read, and follows a better one', async () => {

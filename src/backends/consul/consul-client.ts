@@ -119,6 +119,7 @@ export class ConsulClient {
   #headers({ username, password }: URL): Record<string, string> {
     const user = `${decodeURIComponent(username)}:${decodeURIComponent(password)}`;
     return {
+      'Accept-Encoding': 'gzip',
       ...(this.token !== undefined && { 'X-Consul-Token': this.token }),
       ...(user !== ':' && { Authorization: `Basic ${Buffer.from(user).toString('base64')}` }),
     };

@@ -1,7 +1,8 @@
 /**
  * Watches the services of a datacenter. One blocking query watches the list of service names. Each service also gets
  * its own blocking query. If there are more services than connections, one query for the node dump replaces them all.
- * Where that does not pay or does not work, a {@link SharedWatch} does.
+ * A {@link SharedWatch} does so instead if the dump fails, or if the user has named the services: the dump grows with
+ * the datacenter.
  */
 
 import { setMaxListeners } from 'node:events';
@@ -14,9 +15,6 @@ import type { CatalogQueryOptions } from './catalog-queries.ts';
 import { isRoutable } from './consul-ids.ts';
 import { instancesIn, nodeDumpQuery } from './node-dump.ts';
 import { SharedWatch } from './shared-watch.ts';
-
-/** A registry that follows a smaller share of the services reads them one by one, which takes far fewer bytes. */
-const dumpShareMin = 0.1;
 
 /** If the first node dump takes longer, the services are read one by one until it arrives. */
 export const dumpHeadStartMs = 3_000;
@@ -71,8 +69,7 @@ export class ServiceWatches {
     const { signal } = (this.#listing = new AbortController());
     const take = (list: unknown): void => {
       const all = Object.keys(list as object);
-      const { length } = services ?? all;
-      const isMany = length > connectionsMax && length >= dumpShareMin * all.length;
+      const isMany = services === undefined && all.length > connectionsMax;
       if (isMany && !this.#hasTriedDump && this.#shared === undefined)
         this.#followDump().catch(failed);
       else this.#follow(services ?? all);
@@ -116,9 +113,9 @@ export class ServiceWatches {
     dump: unknown,
     before: ReadonlyMap<string, string> | undefined,
   ): ReadonlyMap<string, string> {
-    const { sink, services } = this.#options;
+    const { sink } = this.#options;
     const found = instancesIn(dump);
-    const names = this.#readable(services ?? [...found.keys()]);
+    const names = this.#readable([...found.keys()]);
     const texts = new Map<string, string>();
     sink.services(names);
     for (const name of names) {

@@ -1,0 +1,28 @@
+/** Compressed answers of a server. */
+
+import type { IncomingMessage } from 'node:http';
+import { Readable } from 'node:stream';
+import { gzipSync } from 'node:zlib';
+
+import { expect, it } from 'vitest';
+
+import { readAnswer, TooLargeError } from '../../../src/backends/http-answers.ts';
+
+function read(chunks: readonly Buffer[]) {
+  const response = Object.assign(Readable.from(chunks), {
+    headers: { 'content-encoding': 'gzip' },
+  });
+  return readAnswer(response as IncomingMessage);
+}
+
+it('decompresses an answer, unless it is empty', async () => {
+  expect([await read([gzipSync('ä')]), await read([])]).toMatchObject([
+    { text: 'ä' },
+    { text: '' },
+  ]);
+});
+
+it('limits the size after decompression', async () => {
+  const mebibyte = gzipSync(Buffer.alloc(2 ** 20));
+  await expect(read(Array.from({ length: 65 }, () => mebibyte))).rejects.toThrow(TooLargeError);
+});
