@@ -49,6 +49,10 @@ spec:
             - name: FOLKMOOT_HTTP_WRITE_TOKEN
               valueFrom:
                 secretKeyRef: { name: folkmoot, key: http-write-token }
+            # Without it, anyone who can connect could stream the log and read the payloads of events.
+            - name: FOLKMOOT_HTTP_READ_TOKEN
+              valueFrom:
+                secretKeyRef: { name: folkmoot, key: http-read-token }
             # The label that the program of deployment.yaml gives its node. All members need the same.
             - { name: FOLKMOOT_LABEL, value: log }
             - { name: FOLKMOOT_HTTP_HOSTS, value: folkmoot-agent }

@@ -24,7 +24,10 @@ const agents = () => cluster.podsOf('folkmoot-agent') as [Pod, Pod];
 
 async function read(agent: Pod, path: string) {
   // Pods reach an agent by the name of its Service.
-  const headers = { host: 'folkmoot-agent:8500' };
+  const headers = {
+    host: 'folkmoot-agent:8500',
+    'x-consul-token': cluster.secret['http-read-token'],
+  };
   return JSON.parse((await agent.ask('http', `/v1/${path}`, { headers })).text);
 }
 
@@ -105,6 +108,10 @@ describe.skipIf(lacking !== '')(`the manifests, on Kubernetes${lacking}`, () => 
     const command = object.spec.containers[0].livenessProbe.exec?.command ?? [];
     expect(await container.exec(...command)).toContain('encrypted = true');
     expect(log).not.toMatch(/"level":50|EROFS|EACCES|EPERM|FOLKMOOT_/);
+  });
+
+  it.each(['agent/monitor', 'event/list'])('refuse %s without a token', async (path) => {
+    expect(await agents()[0].ask('http', `/v1/${path}`)).toMatchObject({ status: 401 });
   });
 
   it('give an agent a folder in which it keeps a service through a kill', async () => {

@@ -29,6 +29,7 @@ export class Cluster implements AsyncDisposable {
   readonly secret = {
     'spare-key': randomBytes(32).toString('base64'),
     'gossip-key': randomBytes(32).toString('base64'),
+    'http-read-token': randomBytes(32).toString('base64'),
     'http-write-token': randomBytes(32).toString('base64'),
   };
   readonly #network: Network;
