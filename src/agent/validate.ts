@@ -9,13 +9,13 @@ import { errorMessage } from '../model/error-message.ts';
 import { FolkmootError } from '../model/error.ts';
 import { snapshotFault } from '../node/options/snapshot-fault.ts';
 import { privateAddress } from '../node/joining/advertise.ts';
+import { isReachable, openPortText } from '../node/open-port.ts';
 import { isWildcard } from '../node/options/option-values.ts';
 import { checkInterface } from '../seeds/mdns/mdns.ts';
 import { TextFault } from '../system/read-text.ts';
 import { parseAgentFlags } from './config/agent-flags.ts';
 import { configError } from './config/config-error.ts';
 import type { Warn } from './config/config-error.ts';
-import { inKeys } from './config/in-keys.ts';
 import { systemNetwork, unlessLacking } from './config/resolve-addresses.ts';
 import type { HostNetwork } from './config/resolve-addresses.ts';
 import type { ResolvedAgent } from './config/resolve-config.ts';
@@ -57,12 +57,16 @@ export async function validate(
     const { runtime } = startOptions(resolved, { tags, advertise, logger: false });
     await checkState(resolved.registry?.state, runtime.snapshot?.path, warn);
     await checkMachine(resolved, runtime.bind, network);
+    if (runtime.keys.length === 0 && isReachable(runtime.bind))
+      warn(
+        `The ${openPortText(runtime.bind)}: set encrypt_key on all members, or bind to 127.0.0.1.`,
+      );
     const counts = `${loader.fileCount} file(s), ${resolved.registry?.services.length ?? 0} service(s), ${warnings} warning(s)`;
     host.out(`The configuration is valid: ${counts}.\n`);
     return 0;
   } catch (error) {
     if (!FolkmootError.is(error)) throw error;
-    console.complain(inKeys(error.message));
+    console.complain(error.message);
     return 1;
   }
 }

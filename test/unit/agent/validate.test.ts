@@ -119,6 +119,15 @@ describe('validate', () => {
     expect(await runProgram(['validate', '-elsewhere'], host)).toBe(0);
   });
 
+  it('warns of an open cluster, as a start does', async () => {
+    const err = expect.stringContaining('gossip on 0.0.0.0:7946 has no key');
+    expect(await validate({})).toMatchObject({ exitCode: 0, err });
+    expect(await validate({}, '-bind=127.0.0.1')).toMatchObject({ err: '' });
+    expect(await validate({ ring: [key] }, `-keyring-file=${folder}/ring`)).toMatchObject({
+      err: expect.not.stringContaining('no key'),
+    });
+  });
+
   it('names a data folder that is a file', async () => {
     const { err } = await validate({ other: '' }, '-registry', `-data-dir=${folder}/other/data`);
     expect(err).toContain('-data-dir: other');
@@ -328,14 +337,17 @@ describe('a part of a file that has no effect', () => {
       'a.json: service: a: address is "0.0.0.0"',
     ],
   ])('in %j gets one warning', async (files, text) => {
-    const { out, err } = await validate(files);
+    const { out, err } = await validate(files, '-bind=127.0.0.1');
     expect(err).toContain(text);
     expect(out).toContain(' 1 warning(s)');
   });
 
   it('is not seen in equal keys of different objects, in strings or in comments', async () => {
     const text = '{ "tags": { "zone": "\\"zone\\": {" }, "zone": "a", /* "zone": "b" */ } // End.';
-    expect(await validate({ 'a.json': text })).toMatchObject({ exitCode: 0, err: '' });
+    expect(await validate({ 'a.json': text }, '-bind=127.0.0.1')).toMatchObject({
+      exitCode: 0,
+      err: '',
+    });
   });
 });
 
