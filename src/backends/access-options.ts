@@ -1,6 +1,7 @@
 /** Parses the options for server addresses and credentials. */
 
 import { optionError } from '../node/options/option-values.ts';
+import { shownValue } from '../system/secrets.ts';
 
 /** The credentials for a server. */
 export interface Login {
@@ -13,7 +14,7 @@ export function parseUrls(input: unknown, example: string): readonly URL[] {
   const urls = (Array.isArray(input) ? input : [input]).map((text: unknown) => {
     const url = typeof text === 'string' && URL.canParse(text) ? new URL(text) : undefined;
     if (url !== undefined && /^https?:$/.test(url.protocol)) return url;
-    throw optionError('url', text, `Give URLs such as '${example}'.`);
+    throw optionError('url', shownValue(text), `Give URLs such as '${example}'.`);
   });
   if (urls.length > 0) return urls;
   throw optionError('url', input, 'Give at least one URL.');

@@ -25,6 +25,10 @@ export class Tail {
   #bytes = Buffer.alloc(0);
   #isCut = false;
 
+  get isCut(): boolean {
+    return this.#isCut;
+  }
+
   push(piece: Uint8Array): void {
     const kept = Buffer.concat([this.#bytes, piece.subarray(-checkOutputBytesMax)]);
     this.#isCut ||= this.#bytes.length + piece.length > checkOutputBytesMax;

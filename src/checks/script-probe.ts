@@ -10,7 +10,12 @@ import { resolve as resolvePath } from 'node:path';
 import { errorCode } from '../model/error-message.ts';
 import { killGroup, ownGroup } from '../system/process-group.ts';
 import { scriptFault } from '../system/script-fault.ts';
-import { secretsOfCommand, shownAddress, withoutSecrets } from '../system/secrets.ts';
+import {
+  secretsOfCommand,
+  secretsOfEnvironment,
+  shownAddress,
+  withoutSecrets,
+} from '../system/secrets.ts';
 import type { CheckOutcome } from '../machines/check-machine.ts';
 import { within } from '../system/within.ts';
 import type { CheckProbe } from './check-spec.ts';
@@ -52,7 +57,11 @@ export async function runScriptProbe(
     }
     const { code, killedBy } = await exitOf(child, signal);
     const settings = Object.entries(probe.env ?? {}).map(([name, value]) => `${name}=${value}`);
-    const printed = withoutSecrets(output.toString(), secretsOfCommand([...args, ...settings]));
+    const secrets = [
+      ...secretsOfCommand([...args, ...settings]),
+      ...secretsOfEnvironment(process.env),
+    ];
+    const printed = withoutSecrets(output.toString(), secrets, output.isCut);
     if (killedBy !== null) return critical(`killed by ${killedBy}`, printed);
     return { status: statusOf(code), output: printed };
   } catch (error) {

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 
 import { errorCode } from '../model/error-message.ts';
 import { killGroup, ownGroup } from '../system/process-group.ts';
-import { secretsOfCommand, withoutSecrets } from '../system/secrets.ts';
+import { secretsOfCommand, secretsOfEnvironment, withoutSecrets } from '../system/secrets.ts';
 
 /** Maximum size of the command's output. The limit leaves room for 40,000 addresses. */
 export const execOutputBytesMax = 1024 * 1024;
@@ -23,6 +23,7 @@ export function runForSeeds(command: string, signal: AbortSignal): Promise<reado
     });
     // A child that could not start, for example for lack of file descriptors, might have no pipes.
     if (child.pid === undefined) return;
+    const secrets = [...secretsOfCommand([command]), ...secretsOfEnvironment(process.env)];
     let [output, errors] = ['', ''];
     const fail = (error: Error): void => {
       signal.removeEventListener('abort', aborted);
@@ -39,15 +40,13 @@ export function runForSeeds(command: string, signal: AbortSignal): Promise<reado
       fail(new Error(`the command printed more than ${execOutputBytesMax} bytes`));
     });
     child.stderr.setEncoding('utf8').on('data', (chunk: string) => {
-      // Keep more than is shown, so that a secret is still whole when it is removed.
-      errors = (errors + chunk).slice(-errorCharactersMax - command.length);
+      errors = (errors + chunk).slice(-errorCharactersMax);
     });
     child.on('close', (code, killedBy) => {
       signal.removeEventListener('abort', aborted);
       if (code === 0) return resolve(output.split(/\s+/).filter((word) => word !== ''));
       const how = code === null ? `was ended by ${killedBy}` : `ended with exit code ${code}`;
-      const stderr = withoutSecrets(errors, secretsOfCommand([command]))
-        .slice(-errorCharactersMax)
+      const stderr = withoutSecrets(errors, secrets, errors.length === errorCharactersMax)
         .replaceAll(/[\p{Cc}\s]+/gu, ' ')
         .trim();
       return reject(new Error(`the command ${how}${stderr === '' ? '' : `: ${stderr}`}`));

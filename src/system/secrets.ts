@@ -1,4 +1,4 @@
-/** Keeps the secrets in checks and seeds out of logs, errors and the outputs that other members can read. */
+/** Keeps secrets out of logs, errors and the outputs that other members can read. */
 
 /** Removes the credentials, the query values and the fragment of a URL. The URL does not have to be valid. */
 export function shownUrl(text: string): string {
@@ -8,6 +8,13 @@ export function shownUrl(text: string): string {
   const [, path = '', query = ''] =
     /^([^?#]*)([^#]*)/s.exec(text.replace(/^([a-z][\w+.-]*:\/\/)?.*@/is, '$1')) ?? [];
   return `${path}${shownQuery(query)}`;
+}
+
+/** Removes the login from the URL of a registry, also one that is mistaken for a setting. The real settings stay. */
+export function withoutLogin(url: string): string {
+  return url
+    .replace(/^(\w+:\/\/)?[^?]*@/, '$1')
+    .replaceAll(/([?&]\w*(?:token|password|auth)=|[?&]user=[^&:]*:)[^&]*/gi, '$1…');
 }
 
 const noUrl = { protocol: '', host: '', pathname: '', search: '' };
@@ -46,12 +53,22 @@ export function shownValue(value: unknown): unknown {
 /** Minimum length of a value that {@link withoutSecrets} removes. A shorter value also occurs in ordinary text. */
 const secretLengthMin = 6;
 
-/** Removes secrets from a server's or a program's answer. Error pages and usage messages often repeat the request. */
-export function withoutSecrets(text: string, secrets: readonly string[]): string {
-  return secrets
+/**
+ * Removes secrets from a server's or a program's answer. Error pages and usage messages often repeat the request.
+ * `isTail` says that the start of the text was cut off, perhaps in the middle of a secret.
+ */
+export function withoutSecrets(text: string, secrets: readonly string[], isTail = false): string {
+  return [...secrets, ...(isTail ? secrets.map((secret) => overlap(secret, text)) : [])]
     .filter(({ length }) => length >= secretLengthMin)
     .sort((a, b) => b.length - a.length)
     .reduce((rest, secret) => rest.replaceAll(secret, '…'), text);
+}
+
+/** The longest end of `secret` with which `text` starts. */
+function overlap(secret: string, text: string): string {
+  let end = secret;
+  while (!text.startsWith(end)) end = end.slice(1);
+  return end;
 }
 
 /** The password and the query values of a URL, both as they are sent and as a server decodes them. */
@@ -80,4 +97,24 @@ export function secretsOfCommand(args: readonly string[]): readonly string[] {
       return isSecret ? [word] : [word, value].flatMap(secretsOfUrl);
     }),
   );
+}
+
+/** Only the end of a name counts, because `PWD`, `SSH_AUTH_SOCK` and `TOKEN_FILE` are paths that an output needs. */
+const secretVariable = /(?:pass(?:word|wd)?|_pwd|secret|token|keys?|auth)$/i;
+
+/** The secrets that a script inherits. It may need them, but `env` or `set -x` prints them. */
+export function secretsOfEnvironment(
+  environment: Readonly<Record<string, string | undefined>>,
+  prefix = /^/,
+): readonly string[] {
+  return Object.entries(environment).flatMap(([name, value = '']) => {
+    if (!prefix.test(name)) return [];
+    // An agent's definitions can have secrets inside.
+    const isSecret =
+      secretVariable.test(name) ||
+      /^FOLKMOOT_(?:SERVICES|CHECKS)$/.test(name) ||
+      (/^FOLKMOOT_(?:RETRY_JOIN|EVENT_HANDLERS)$/.test(name) &&
+        secretsOfCommand([value]).length > 0);
+    return isSecret ? [value.trim()] : [];
+  });
 }

@@ -14,6 +14,7 @@ import {
 import type { Observable } from 'rxjs';
 
 import type { Both, Report } from '../../backends/mirror/follow-differences.ts';
+import { withoutLogin } from '../../system/secrets.ts';
 import type { CommandContext } from './command-context.ts';
 import { compareText } from './compare-view.ts';
 import {
@@ -63,9 +64,10 @@ export const compareSubcommand: SubcommandSpec<CompareFlags> = {
   run: async (context, { flags }) => {
     const isJson = demandFormat(flags.format) === 'json';
     const settleMs = durationMs('settle', flags.settle);
-    const names = demandSides(flags);
+    const urls = demandSides(flags);
+    const names = { from: withoutLogin(urls.from), to: withoutLogin(urls.to) };
     try {
-      await using sides = await openSides(context, names, flags.service);
+      await using sides = await openSides(context, urls, flags.service);
       const { followDifferences } = await import('../../backends/mirror/follow-differences.ts');
       const report$ = followDifferences(sides, settleMs, Date.now).pipe(
         takeUntil(aborted(context.signal)),

@@ -6,6 +6,7 @@ import { FolkmootError } from '../../model/error.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { Both } from '../../backends/mirror/follow-differences.ts';
 import type { Side } from '../../backends/mirror/side.ts';
+import { withoutLogin } from '../../system/secrets.ts';
 import type { CommandContext } from './command-context.ts';
 import { badFlag, repeated } from './flags.ts';
 import { printable } from './printable.ts';
@@ -32,7 +33,8 @@ export function demandSides({ from, to }: SideFlags): Both<string> {
   if (from === undefined || to === undefined) {
     throw badFlag('Give both: -from=gossip -to=consul://127.0.0.1:8500', '');
   }
-  if (from === to) throw badFlag(`-from and -to are the same: ${from}`, from);
+  const shown = withoutLogin(from);
+  if (from === to) throw badFlag(`-from and -to are the same: ${shown}`, shown);
   return { from, to };
 }
 
@@ -63,7 +65,7 @@ export async function openOneSide(
     environment: context.environment,
     services,
     connectAgent: () => context.connect({ reconnect: true }),
-    logger: loggerOf(context, name),
+    logger: loggerOf(context, withoutLogin(name)),
   });
 }
 

@@ -1,9 +1,10 @@
 /** Runs scripts on events as Serf's agent does: in order, and by default one at a time. */
 
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
 
 import { errorMessage } from '../../model/error-message.ts';
 import { scriptFault } from '../../system/script-fault.ts';
+import { secretsOfCommand, secretsOfEnvironment, withoutSecrets } from '../../system/secrets.ts';
 import { within } from '../../system/within.ts';
 import type { AgentEvent } from '../../ports/rpc/backend.ts';
 import { matchesEvent } from '../../ports/rpc/event-filter.ts';
@@ -64,7 +65,7 @@ class ScriptHandlers implements EventHandlers {
   }
 
   byEvent(): ReadonlyMap<string, string> {
-    return new Map(this.#scripts.map(({ filter, script }) => [filterText(filter), script]));
+    return new Map(this.#scripts.map(({ filter, script }) => [filterText(filter), shown(script)]));
   }
 
   async close(): Promise<void> {
@@ -82,7 +83,10 @@ class ScriptHandlers implements EventHandlers {
         running.kill();
       } else {
         // As in Serf, let the script keep running. A restart of the agent must not interrupt work such as a deployment.
-        this.#log('warn', `Script '${script}' is still running, and goes on without the agent`);
+        this.#log(
+          'warn',
+          `Script '${shown(script)}' is still running, and goes on without the agent`,
+        );
         running.abandon();
       }
     }
@@ -145,7 +149,10 @@ class ScriptHandlers implements EventHandlers {
       timeoutMs,
       limits: this.#limits,
       slow: () => {
-        this.#log('warn', `Script '${script}' slow, execution exceeding ${handlerSlowMs / 1000}s`);
+        this.#log(
+          'warn',
+          `Script '${shown(script)}' slow, execution exceeding ${handlerSlowMs / 1000}s`,
+        );
       },
     });
     this.#running.set(running, job);
@@ -159,15 +166,23 @@ class ScriptHandlers implements EventHandlers {
 
   #finish({ event, script }: Job, { output, failure, tookMs, isAbandoned }: ScriptResult): void {
     if (isAbandoned) return;
-    this.#options.metrics.sample(`agent.invoke.${script}`, tookMs);
+    this.#options.metrics.sample(`agent.invoke.${shown(script)}`, tookMs);
     const { kept, total } = output;
     if (total > kept.length) {
       const cut = `truncated to ${kept.length}`;
-      this.#log('warn', `Script '${script}' generated ${total} bytes of output, ${cut}`);
+      this.#log('warn', `Script '${shown(script)}' generated ${total} bytes of output, ${cut}`);
     }
-    this.#log('debug', `Event '${event.kind}' script output: ${kept.toString()}`);
+    const secrets = [
+      ...secretsOfCommand([script]),
+      ...secretsOfEnvironment(this.#options.environment),
+    ];
+    const printed = withoutSecrets(kept.toString(), secrets, total > kept.length);
+    this.#log('debug', `Event '${event.kind}' script output: ${printed}`);
     if (failure !== undefined) {
-      this.#log('error', `Error invoking script '${script}': ${failure}${hint(script, failure)}`);
+      this.#log(
+        'error',
+        `Error invoking script '${shown(script)}': ${failure}${hint(script, failure)}`,
+      );
     } else if (event.kind === 'query' && total > 0) {
       // Failures are logged in `#respond`.
       void this.#respond(event, kept);
@@ -175,8 +190,14 @@ class ScriptHandlers implements EventHandlers {
   }
 
   async #respond(query: Extract<AgentEvent, { kind: 'query' }>, output: Buffer): Promise<void> {
+    // A response is the user's data, and may be binary. So it loses only the secrets of the agent itself.
+    const text = output.toString();
+    const cleaned = withoutSecrets(
+      text,
+      secretsOfEnvironment(this.#options.environment, /^(?:FOLKMOOT|SERF)_/),
+    );
     try {
-      await query.respond(output);
+      await query.respond(cleaned === text ? output : Buffer.from(cleaned));
     } catch (error) {
       const reason = errorMessage(error);
       this.#log('warn', `Failed to respond to query '${eventText(query)}': ${reason}`);
@@ -191,6 +212,10 @@ class ScriptHandlers implements EventHandlers {
   #log(level: 'debug' | 'warn' | 'error', text: string): void {
     this.#options.logger[level]({ component: 'agent' }, text);
   }
+}
+
+function shown(script: string): string {
+  return withoutSecrets(script, secretsOfCommand([script]));
 }
 
 /** Returns a hint if the script has a broken `#!` line. In that case the shell misleadingly reports "not found". */

@@ -8,6 +8,7 @@ import { FolkmootError } from '../../model/error.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { CheckTlsInput } from '../../registry/options/check-input.ts';
 import { decodeText, loadBytes } from '../../system/read-text.ts';
+import { withoutLogin } from '../../system/secrets.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -16,10 +17,12 @@ export interface UrlRules {
   readonly port: number;
   /** The query parameters that only this kind of server has. */
   readonly settings: readonly string[];
-  /** Whether the server's own tool uses TLS if it has certificates, and an address without a scheme. */
+  /** Whether certificates in the variables ask for TLS at an address without a scheme. */
   readonly isTlsByFiles?: boolean;
   /** The variable for each setting that the URL lacks. Secrets have only a variable, because `ps` shows URLs. */
   readonly variables: Readonly<Record<string, string>>;
+  /** The variables with which the server's own tool selects other data than its `default`. Folkmoot ignores them. */
+  readonly scopes?: readonly string[];
 }
 
 const commonSettings = [
@@ -36,6 +39,16 @@ const commonSettings = [
 /** The variables for these settings apply to every URL, as they did in 0.5.0. */
 const forAnyCluster = ['ca', 'token', 'user', 'password'];
 
+/** The settings that are sent to the server as secrets, each with the parameter that replaces its variable. */
+const secretSettings = {
+  token: 'tokenFile',
+  tokenFile: 'tokenFile',
+  basicAuth: '',
+  user: 'passwordFile',
+  password: 'passwordFile',
+  previousPassword: '',
+};
+
 /** Maximum size of a file of credentials: about four times an operating system's whole CA bundle. */
 export const secretFileBytesMax = 1024 * 1024;
 
@@ -47,7 +60,7 @@ export class ServerUrl {
   readonly isTls: boolean;
   readonly #query: ReadonlyMap<string, string>;
   readonly #rules: UrlRules;
-  readonly #environment: Variables;
+  #environment: Variables;
   readonly #log: NodeLogger | undefined;
 
   /**
@@ -88,24 +101,53 @@ export class ServerUrl {
     // The variables describe one cluster. A URL that names another, such as a mirror's other side, speaks for itself.
     const isNamed =
       this.get('servers') !== undefined && this.hosts.every((host) => usual.hosts.includes(host));
+    const asksForTls = this.#asksForTls(isNamed);
     if (this.get('servers') !== undefined && !isNamed) {
-      const kept = forAnyCluster.flatMap((name) => rules.variables[name] ?? []);
-      this.#environment = Object.fromEntries(kept.map((name) => [name, environment[name]]));
+      const shared = forAnyCluster.flatMap((name) => rules.variables[name] ?? []);
+      this.#environment = Object.fromEntries(shared.map((name) => [name, environment[name]]));
     }
-    const isImplied =
-      this.has('ca') || this.has('cert') || ((isBare || isNamed) && this.#isUsuallyTls);
+    const followsVariables = isNamed || (isBare && rules.isTlsByFiles !== true);
+    const isImplied = this.has('ca') || this.has('cert') || (followsVariables && asksForTls);
     this.isTls = this.has('tls') ? this.get('tls') === 'true' : isImplied;
-    if (this.has('tls') && !this.isTls && this.#flag('tls') !== false) {
-      log?.warn({ reason: 'only tls=true turns it on' }, 'TLS is off');
+    if (!this.isTls && parseFlag(this.#query.get('tls')) !== false) {
+      if (this.has('tls')) log?.warn({ reason: 'only tls=true turns it on' }, 'TLS is off');
+      if (asksForTls) this.#withholdSecrets();
+    }
+    this.#warnOfDifferences(environment);
+  }
+
+  /** Whether the variables ask for TLS. `isNamed` says that they name the hosts of this URL. */
+  #asksForTls(isNamed: boolean): boolean {
+    const servers = this.#variable('servers') ?? '';
+    if (servers.includes('https://') || parseFlag(this.#variable('tls')) === true) return true;
+    if (this.#rules.isTlsByFiles !== true || (isNamed && servers.includes('://'))) return false;
+    const file = this.#variable('ca') ?? this.#variable('cert');
+    return this.#flag('plain') === false || file !== undefined;
+  }
+
+  /** Neither refuses the URL nor turns TLS on, because it may name a plain server that needs no secret. */
+  #withholdSecrets(): void {
+    for (const [name, parameter] of Object.entries(secretSettings)) {
+      if (this.#variable(name) === undefined || this.has(parameter)) continue;
+      const variable = this.#rules.variables[name] ?? '';
+      this.#environment = { ...this.#environment, [variable]: undefined };
+      const reason =
+        'the environment asks for TLS, but this URL does not. Add tls=true, or tls=false to send it in clear text';
+      this.#log?.warn({ reason }, `$${variable} is not sent`);
     }
   }
 
-  /** Whether the server's own tool would use TLS with these variables. */
-  get #isUsuallyTls(): boolean {
-    const servers = this.get('servers');
-    if (servers?.includes('https://') === true || this.#flag('tls') === true) return true;
-    if (this.#rules.isTlsByFiles !== true || servers?.includes('://') !== false) return false;
-    return this.#flag('plain') === false || (this.get('ca') ?? this.get('cert')) !== undefined;
+  /** Says where the server's own tool would log in as somebody else, or see other services. */
+  #warnOfDifferences(environment: Variables): void {
+    const { scopes = [], variables } = this.#rules;
+    const { token = '', tokenFile = '' } = variables;
+    const ignored = (reason: string): void => this.#log?.warn({ reason }, 'a variable is ignored');
+    if (this.get('token') !== undefined && environment[tokenFile] && !this.has('tokenFile'))
+      ignored(`$${token} overrides $${tokenFile}, although the consul command prefers the file`);
+    for (const name of scopes) {
+      if ((environment[name] || 'default') !== 'default')
+        ignored(`Folkmoot does not support $${name}`);
+    }
   }
 
   /** Whether the URL itself has a setting. */
@@ -115,9 +157,11 @@ export class ServerUrl {
 
   /** Returns a setting from the URL, or else from its variable. An empty variable counts as unset. */
   get(name: string): string | undefined {
-    return (
-      this.#query.get(name) ?? (this.#environment[this.#rules.variables[name] ?? ''] || undefined)
-    );
+    return this.#query.get(name) ?? this.#variable(name);
+  }
+
+  #variable(name: string): string | undefined {
+    return this.#environment[this.#rules.variables[name] ?? ''] || undefined;
   }
 
   number(name: string): number | undefined {
@@ -177,15 +221,18 @@ export class ServerUrl {
       given({ ca: await ca?.(), cert: await cert?.(), key: await key?.(), servername, skipVerify });
   }
 
-  /** Reads a boolean in the spellings of Go's tools. */
   #flag(name: string): boolean | undefined {
-    const text = this.get(name) ?? '';
-    return /^(?:[01tf]|true|false)$/i.test(text) ? /^[1t]/i.test(text) : undefined;
+    return parseFlag(this.get(name));
   }
 
   #nameOf(name: string): string {
     return this.has(name) ? `The setting ${name}` : `$${this.#rules.variables[name]}`;
   }
+}
+
+/** Reads a boolean in the spellings of Go's tools. */
+function parseFlag(text = ''): boolean | undefined {
+  return /^(?:[01tf]|true|false)$/i.test(text) ? /^[1t]/i.test(text) : undefined;
 }
 
 /** Parses a variable such as `ETCDCTL_ENDPOINTS`. A Unix socket stands for this machine. */
@@ -225,5 +272,6 @@ export function given<Options extends object>(options: Options): Given<Options> 
 }
 
 export function urlError(text: string, reason: string): FolkmootError {
-  return new FolkmootError('ERR_OPTION', `'${text}' ${reason}`, { value: text });
+  const value = withoutLogin(text);
+  return new FolkmootError('ERR_OPTION', `'${value}' ${reason}`, { value });
 }

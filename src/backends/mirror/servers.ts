@@ -19,6 +19,7 @@ export const servers: Readonly<Record<string, ServerKind>> = {
   consul: {
     port: 8500,
     settings: ['dc', 'tokenFile', 'connectionsMax'],
+    scopes: ['CONSUL_NAMESPACE', 'CONSUL_PARTITION'],
     variables: {
       servers: 'CONSUL_HTTP_ADDR',
       tls: 'CONSUL_HTTP_SSL',
@@ -71,6 +72,7 @@ export const servers: Readonly<Record<string, ServerKind>> = {
   },
   zookeeper: {
     port: 2181,
+    isTlsByFiles: true,
     settings: ['path', 'curatorPath', 'user', 'passwordFile'],
     // ZooKeeper's own tool has no such variables, so Folkmoot defines them.
     variables: {

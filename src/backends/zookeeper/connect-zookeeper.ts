@@ -10,6 +10,7 @@ import { privateAddress } from '../../node/joining/advertise.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
 import type { FolkmootRegistry } from '../../registry/partitions/api.ts';
+import { withoutLogin } from '../../system/secrets.ts';
 import { ZkClient } from './zk-client.ts';
 import type { ZkServer } from './zk-client.ts';
 import { ZooKeeperBackend } from './zookeeper-backend.ts';
@@ -116,6 +117,8 @@ function parseServers(input: unknown): {
   readonly chroot: string;
 } {
   const text = Array.isArray(input) ? input.join(',') : input;
+  if (typeof text === 'string' && /^[^/]*@/.test(text))
+    throw optionError('servers', withoutLogin(text), 'Give the login as user and password.');
   const { hosts = '', chroot = '' } =
     /^(?<hosts>[^/]+)(?<chroot>\/.*)?$/.exec(typeof text === 'string' ? text : '')?.groups ?? {};
   const servers = hosts.split(',').map((server) => {

@@ -145,14 +145,14 @@ describe('a script', () => {
 
 describe('a query', () => {
   /** Hands a query to the handlers, and says what was answered. */
-  const ask = (on: Stage, name: string, refusal?: Error): string[] => {
+  const ask = (on: Stage, name: string, refusal?: Error, encoding?: BufferEncoding): string[] => {
     const answers: string[] = [];
     on.handlers.handle(
       queryOf({
         name,
         respond: (payload) => {
           if (refusal !== undefined) return Promise.reject(refusal);
-          answers.push(Buffer.from(payload).toString());
+          answers.push(Buffer.from(payload).toString(encoding));
           return Promise.resolve();
         },
       }),
@@ -165,6 +165,27 @@ describe('a query', () => {
     const answers = ask(on, 'q');
     await waitFor(() => answers.length > 0, { describe: 'an answer', everyMs: 10 });
     expect(answers).toEqual(['out\nerr\n']);
+  });
+
+  it("is answered without the agent's secrets, and logged without any", async () => {
+    const environment = {
+      FOLKMOOT_RPC_AUTH: 'of-agent',
+      JOIN_TOKEN: 'of-user',
+      TOKEN_FILE: '/a/path',
+    };
+    await using on = await stage(['query=printf "$FOLKMOOT_RPC_AUTH $JOIN_TOKEN $TOKEN_FILE"'], {
+      environment,
+    });
+    const answers = ask(on, 'q');
+    await expectLogged(on, "debug Event 'query' script output: … … /a/path");
+    expect(answers).toEqual(['… of-user /a/path']);
+  });
+
+  it('is answered by binary output byte for byte', async () => {
+    await using on = await stage([String.raw`query=printf '\377\200'`]);
+    const answers = ask(on, 'q', undefined, 'hex');
+    await waitFor(() => answers.length > 0, { describe: 'an answer', everyMs: 10 });
+    expect(answers).toEqual(['ff80']);
   });
 
   it('is not answered by a script that fails or says nothing', async () => {

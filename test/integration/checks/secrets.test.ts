@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 
 import { runHttpProbe } from '../../../src/checks/http-probe.ts';
 import { runScriptProbe } from '../../../src/checks/script-probe.ts';
+import { limits } from '../../../src/wire/limits.ts';
 import { listening } from './listening.ts';
 
 const { signal } = new AbortController();
@@ -38,4 +39,11 @@ it.each([
   const { output } = await runScriptProbe({ kind: 'script', command, env }, signal);
   expect(output).toContain(shown);
   expect(output).not.toContain('hush');
+});
+
+it('a script check hides the rest of a secret that the limit on its output has cut', async () => {
+  const command = ['sh', '-c', `printf "%s%${limits.checkOutputBytesMax - 9}s" "$API_TOKEN" .`];
+  const env = { API_TOKEN: 'a-long-hush-hush' };
+  const { output } = await runScriptProbe({ kind: 'script', command, env }, signal);
+  expect(output).toMatch(/^… +\.$/);
 });

@@ -34,6 +34,52 @@ it.each<[string, Variables, string, boolean]>([
   expect([url.hosts.join() + url.path, url.isTls]).toEqual([place, isTls]);
 });
 
+const secrets = {
+  CONSUL_HTTP_TOKEN: 'secret',
+  ETCDCTL_PASSWORD: 'secret',
+  ZOOKEEPER_PASSWORD: 'secret',
+};
+
+it.each<[string, Variables, 'withheld' | 'encrypted' | 'plain']>([
+  ['consul://a', { CONSUL_HTTP_SSL: 'true' }, 'withheld'],
+  ['consul://a', { CONSUL_HTTP_ADDR: 'https://b' }, 'withheld'],
+  ['consul://a?tls=yes', { CONSUL_HTTP_SSL: 'true' }, 'withheld'],
+  ['consul://a', { CONSUL_HTTP_ADDR: 'https://b', CONSUL_HTTP_SSL: 'false' }, 'withheld'],
+  ['consul://a?tls=false', { CONSUL_HTTP_SSL: 'true' }, 'plain'],
+  ['consul://a?tls=true', { CONSUL_HTTP_SSL: 'true' }, 'encrypted'],
+  ['consul', { CONSUL_HTTP_SSL: 'true' }, 'encrypted'],
+  ['consul://a', { CONSUL_CACERT: 'ca' }, 'plain'],
+  ['etcd', { ETCDCTL_CACERT: 'ca' }, 'withheld'],
+  ['etcd://a', { ETCDCTL_CERT: 'cert' }, 'withheld'],
+  ['etcd://a', { ETCDCTL_INSECURE_TRANSPORT: 'false' }, 'withheld'],
+  ['etcd://a:1', { ETCDCTL_CACERT: 'ca', ETCDCTL_ENDPOINTS: 'http://b:1' }, 'withheld'],
+  ['etcd://a:1', { ETCDCTL_CACERT: 'ca', ETCDCTL_ENDPOINTS: 'http://a:1' }, 'plain'],
+  ['zookeeper://a', { ZOOKEEPER_CACERT: 'ca' }, 'withheld'],
+  ['zookeeper://a', {}, 'plain'],
+])('for %s with %j, the secret is %s', (text, environment, expected) => {
+  const url = parse(text, { ...secrets, ...environment });
+  const sent = url.isTls ? 'encrypted' : 'plain';
+  expect((url.get('token') ?? url.get('password')) ? sent : 'withheld').toBe(expected);
+});
+
+it("keeps the variable's user for a password that the URL brings", () => {
+  const url = parse('etcd://a?passwordFile=file', { ETCDCTL_CACERT: 'ca', ETCDCTL_USER: 'me' });
+  expect(url.get('user')).toBe('me');
+});
+
+it.each<[Variables, string[]]>([
+  [{ CONSUL_HTTP_TOKEN: 'a', CONSUL_HTTP_TOKEN_FILE: 'b' }, ['prefers the file']],
+  [{ CONSUL_NAMESPACE: 'shop', CONSUL_PARTITION: 'default' }, ['$CONSUL_NAMESPACE']],
+  [{ CONSUL_HTTP_SSL: 'true', CONSUL_HTTP_TOKEN_FILE: 'b' }, ['Add tls=true']],
+  [{ CONSUL_HTTP_SSL: 'true' }, []],
+])('says where it differs from consul with %j', (environment, reasons) => {
+  const { warnings, logger } = keptWarnings();
+  expect(new ServerUrl('consul://a', servers['consul']!, environment, logger).isTls).toBe(false);
+  expect(warnings).toMatchObject(
+    reasons.map((text) => ({ reason: expect.stringContaining(text) })),
+  );
+});
+
 it('gives another cluster only the variables that 0.5.0 gave it', async () => {
   const environment = {
     CONSUL_HTTP_ADDR: 'a:1',
