@@ -13,7 +13,7 @@ import type { Leaving } from './membership/leaving.ts';
 import type { CommandValue } from './output.ts';
 import type { OwnEvents } from './messaging/own-events.ts';
 import type { Queries } from './messaging/queries.ts';
-import type { UserPings } from './detection/user-pings.ts';
+import { startUserPing } from './detection/user-pings.ts';
 
 /** The engine's components that execute commands. */
 export interface CommandParts {
@@ -23,7 +23,6 @@ export interface CommandParts {
   readonly ownEvents: OwnEvents;
   readonly queries: Queries;
   readonly catalogue: CatalogueSync;
-  readonly userPings: UserPings;
   readonly demandProbes: DemandProbes;
 }
 
@@ -63,7 +62,7 @@ export class Commands {
         return finish(ctx, id, error ?? { kind: 'respond' });
       }
       case 'ping': {
-        const error = this.#parts.userPings.start(ctx, id, command);
+        const error = startUserPing(ctx, id, command);
         return error === undefined ? undefined : finish(ctx, id, error);
       }
       case 'probe':

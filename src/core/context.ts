@@ -40,6 +40,7 @@ import { Tombstones } from './membership/tombstones.ts';
 import { ignoredBefore, startTimes } from './start-times.ts';
 import { LogThrottle } from './log-throttle.ts';
 import type { StepScope } from './step-scope.ts';
+import { PendingPings } from './detection/pending-pings.ts';
 import { RoundTrips } from './detection/round-trips.ts';
 import { Suspicions } from './detection/suspicions.ts';
 import { Tally } from './tally.ts';
@@ -75,6 +76,7 @@ export class Context implements StepScope {
   outputs: Output[] = [];
   readonly deadlines = new DeadlineQueue<Timer>();
   readonly exchanges = new Exchanges();
+  readonly pings = new PendingPings();
 
   readonly members: Members = new Map();
   readonly roster = new Roster();
@@ -162,7 +164,6 @@ export class Context implements StepScope {
   probesFailed = 0;
   refutations = 0;
   readonly tally = new Tally();
-  #sequence = 0;
 
   constructor(options: EngineOptions, dependencies: EngineDependencies, now: number) {
     this.options = options;
@@ -220,11 +221,6 @@ export class Context implements StepScope {
           .filter(isLive)
           .map(({ name }) => name),
     });
-  }
-
-  nextSequence(): number {
-    this.#sequence = (this.#sequence + 1) >>> 0;
-    return this.#sequence;
   }
 
   arm(delayMs: number, timer: Timer): void {

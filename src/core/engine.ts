@@ -17,14 +17,13 @@ import { DeathChecks } from './detection/death-checks.ts';
 import { DemandProbes } from './detection/demand-probes.ts';
 import { engineStats, queueSizes } from './engine-stats.ts';
 import type { EngineStats, QueueSizes } from './engine-stats.ts';
-import { FailedMembers } from './membership/failed-members.ts';
+import { challengeReturned, reconnect, reconnectFailed } from './membership/failed-members.ts';
 import { GossipRounds } from './gossip/gossip-rounds.ts';
 import type { ExchangeFailure, Input } from './input.ts';
 import { JoinBatch } from './joining/join-batch.ts';
 import { Joins, unexpectedReply } from './joining/joins.ts';
 import { Leaving } from './membership/leaving.ts';
 import { stay } from './membership/members.ts';
-import { AddressChecks } from './detection/address-checks.ts';
 import { NameContests } from './membership/name-contests.ts';
 import { NameVote } from './membership/name-conflict.ts';
 import { enrolSelf } from './membership/nodes.ts';
@@ -45,13 +44,11 @@ import {
 import { oldEventsOf, rejoin } from './joining/rejoin.ts';
 import { Queries } from './messaging/queries.ts';
 import { reap } from './membership/reaper.ts';
-import { Relays } from './detection/relays.ts';
 import { resume } from './resume.ts';
 import { SelfCheck } from './detection/self-check.ts';
 import { ignoredBefore } from './start-times.ts';
 import { Tethers } from './detection/tethers.ts';
 import type { Timer } from './timer.ts';
-import { UserPings } from './detection/user-pings.ts';
 import { Verifications } from './detection/verifications.ts';
 
 export type { EngineDependencies, LocalState };
@@ -64,18 +61,14 @@ export class Engine {
   readonly #selfCheck = new SelfCheck();
   readonly #prober = new Prober((ctx) => this.#selfCheck.start(ctx));
   readonly #demandProbes = new DemandProbes();
-  readonly #relays = new Relays();
-  readonly #userPings = new UserPings();
   readonly #tethers = new Tethers();
   readonly #deathChecks = new DeathChecks(this.#tethers);
-  readonly #addressChecks = new AddressChecks();
-  readonly #nameContests = new NameContests(this.#addressChecks, this.#deathChecks);
+  readonly #nameContests = new NameContests(this.#deathChecks);
   readonly #queries: Queries;
-  readonly #conflict = new NameVote(this.#addressChecks);
-  readonly #joins = new Joins(this.#addressChecks);
-  readonly #failedMembers = new FailedMembers();
+  readonly #conflict = new NameVote();
+  readonly #joins = new Joins();
   readonly #joinBatch = new JoinBatch();
-  readonly #gossipRounds = new GossipRounds(this.#failedMembers);
+  readonly #gossipRounds = new GossipRounds();
   readonly #ownEvents = new OwnEvents();
   readonly #leaving = new Leaving();
   readonly #announcements = new Announcements();
@@ -89,16 +82,8 @@ export class Engine {
     this.#queries.ignoreBefore(ignoredBefore(options).queryTime);
     this.#catalogue = new CatalogueSync(this.#ctx);
     this.#receivers = {
-      prober: this.#prober,
-      demandProbes: this.#demandProbes,
-      relays: this.#relays,
-      userPings: this.#userPings,
       deathChecks: this.#deathChecks,
       verifications: this.#verifications,
-      selfCheck: this.#selfCheck,
-      addressChecks: this.#addressChecks,
-      failedMembers: this.#failedMembers,
-      leaving: this.#leaving,
       queries: this.#queries,
       catalogue: this.#catalogue,
     };
@@ -109,7 +94,6 @@ export class Engine {
       ownEvents: this.#ownEvents,
       queries: this.#queries,
       catalogue: this.#catalogue,
-      userPings: this.#userPings,
       demandProbes: this.#demandProbes,
     });
   }
@@ -127,7 +111,7 @@ export class Engine {
     considerEvents(ctx, eventTime, unsent);
     this.#conflict.consider(ctx, this.#queries);
     this.#nameContests.consider(ctx);
-    this.#failedMembers.consider(ctx);
+    challengeReturned(ctx);
     // Most packets are probes or repeated broadcasts, which change no member.
     if (input.kind !== 'packet' || ctx.liveChanges > liveChanges) {
       ctx.earlySync.consider(ctx);
@@ -270,16 +254,12 @@ export class Engine {
         return this.#prober.directTimeout(ctx, timer.sequence);
       case 'probe-deadline':
         return this.#prober.deadline(ctx, timer.sequence);
-      case 'demand-probe':
-        return this.#demandProbes.due(ctx, timer.sequence);
-      case 'relay-timeout':
-        return this.#relays.timeout(ctx, timer.sequence);
-      case 'ping-timeout':
-        return this.#userPings.timeout(ctx, timer.sequence);
+      case 'ping':
+        return ctx.pings.get(timer.sequence)?.due?.();
       case 'suspicion':
+        return this.#verifications.expired(ctx, timer.name, timer.token);
       case 'verify-suspect':
-      case 'verification':
-        return this.#verifications.fire(ctx, timer);
+        return this.#verifications.suspected(ctx, timer.name, timer.incarnation);
       case 'self-check':
         return this.#selfCheck.due(ctx);
       case 'stay':
@@ -300,7 +280,7 @@ export class Engine {
       case 'reap':
         return reap(ctx);
       case 'reconnect':
-        return this.#failedMembers.reconnect(ctx);
+        return reconnect(ctx);
       case 'command-deadline':
         if (timer.stage === '') return this.#announcements.deadline(ctx, timer.command);
         return this.#leaving.deadline(ctx, timer.stage);
@@ -308,10 +288,6 @@ export class Engine {
         return this.#catalogue.fire(timer);
       case 'tethers':
         return this.#tethers.review(ctx);
-      case 'death-check':
-        return this.#deathChecks.due(ctx, timer.name, timer.token);
-      case 'address-check':
-        return this.#addressChecks.due(timer.sequence);
       case 'name-contest':
         return this.#nameContests.due(ctx, timer.name, timer.token);
       case 'join-batch':
@@ -366,14 +342,8 @@ export class Engine {
     const ctx = this.#ctx;
     const purpose = ctx.exchanges.close(exchange);
     switch (purpose?.kind) {
-      case 'stream-probe':
-        if (message.kind === 'ack' && message.sequence === purpose.sequence) {
-          this.#prober.acknowledged(ctx, message, 'stream');
-          this.#demandProbes.acknowledged(ctx, message.sequence);
-        }
-        return;
       case 'ping':
-        return this.#userPings.replied(ctx, purpose.sequence, message);
+        return ctx.pings.replied(purpose.sequence, message);
       case 'join':
         this.#tethers.joining(ctx);
         return this.#joins.replied(ctx, purpose, message);
@@ -394,14 +364,6 @@ export class Engine {
         return this.#catalogue.replied(purpose, message);
       case 'tether':
         return this.#tethers.replied(ctx, purpose, message);
-      case 'address-check':
-        if (message.kind === 'ack') this.#addressChecks.acknowledged(message.sequence);
-        return;
-      case 'verification':
-        if (message.kind === 'ack') this.#verifications.acknowledged(ctx, message.sequence);
-        return;
-      case 'death-check':
-        return this.#deathChecks.replied(purpose.name, purpose.token);
       case undefined:
         return;
       default:
@@ -414,17 +376,12 @@ export class Engine {
     const closed = ctx.exchanges.close(exchange);
     const purpose = closed?.kind === 'identify' ? closed.next : closed;
     if (purpose?.kind === 'join') return this.#joins.failed(ctx, purpose, failure);
-    if (purpose?.kind === 'ping') return this.#userPings.failed(ctx, purpose.sequence, failure);
+    if (purpose?.kind === 'ping') return ctx.pings.get(purpose.sequence)?.failed?.(failure);
     if (purpose?.kind === 'catalogue-pull' || purpose?.kind === 'fetch-outputs') {
       return this.#catalogue.failed(purpose, failure);
     }
     if (purpose?.kind === 'tether') return this.#tethers.failed(ctx, purpose.name);
-    if (purpose?.kind === 'address-check')
-      return this.#addressChecks.failed(ctx, purpose.sequence, failure);
-    if (purpose?.kind === 'verification')
-      return this.#verifications.failed(ctx, purpose.sequence, failure);
-    if (purpose?.kind === 'death-check') return this.#deathChecks.failed(ctx, purpose, failure);
-    if (purpose?.kind === 'reconnect') return this.#failedMembers.failed(ctx, purpose, failure);
+    if (purpose?.kind === 'reconnect') return reconnectFailed(ctx, purpose, failure);
     if (purpose?.kind === 'push-pull') {
       const { name: member } = purpose;
       ctx.noteThrottled('warn', 'a push/pull failed', { member, ...failure }, member);

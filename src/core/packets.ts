@@ -12,23 +12,15 @@ import { causeOf, isLive } from './context.ts';
 import type { DeathChecks } from './detection/death-checks.ts';
 import { sendInPackets, sendParts, sendWithBroadcasts, wrapUserMessage } from './gossip/gossip.ts';
 import { broadcastEvent } from './gossip/passive-acks.ts';
-import type { AddressChecks } from './detection/address-checks.ts';
-import type { DemandProbes } from './detection/demand-probes.ts';
 import { sendDeath } from './membership/failed-members.ts';
-import type { FailedMembers } from './membership/failed-members.ts';
 import { notePinger } from './joining/rejoin.ts';
-import type { Leaving } from './membership/leaving.ts';
 import { joinKey } from './gossip/backlog.ts';
 import { handleJoinIntent, handleLeaveIntent } from './membership/members.ts';
 import { aliveOf, applyAlive, applySuspect } from './membership/nodes.ts';
 import { ackPayload } from './detection/ping-payload.ts';
-import type { Prober } from './detection/prober.ts';
 import type { Queries } from './messaging/queries.ts';
-import { replyAddress } from './detection/relays.ts';
-import type { Relays } from './detection/relays.ts';
-import type { SelfCheck } from './detection/self-check.ts';
+import { relayPing, replyAddress } from './detection/relays.ts';
 import { receiveUserEvent } from './messaging/user-events.ts';
-import type { UserPings } from './detection/user-pings.ts';
 import type { Verifications } from './detection/verifications.ts';
 
 /** Maximum size of `ctx.staleAnsweredAt`, which rate-limits the replies to outdated suspect and dead messages. */
@@ -36,16 +28,8 @@ const staleNamesMax = 1024;
 
 /** The engine's components that receive messages. */
 export interface Receivers {
-  readonly prober: Prober;
-  readonly demandProbes: DemandProbes;
-  readonly relays: Relays;
-  readonly userPings: UserPings;
   readonly deathChecks: DeathChecks;
   readonly verifications: Verifications;
-  readonly selfCheck: SelfCheck;
-  readonly addressChecks: AddressChecks;
-  readonly failedMembers: FailedMembers;
-  readonly leaving: Leaving;
   readonly queries: Queries;
   readonly catalogue: CatalogueSync;
 }
@@ -86,24 +70,11 @@ function receive(
     case 'ping':
       return answerPing(ctx, message, from);
     case 'indirect-ping':
-      return receivers.relays.start(ctx, message, from);
+      return relayPing(ctx, message, from);
     case 'ack':
-      if (!receivers.prober.acknowledged(ctx, message, 'packet')) {
-        const { sequence } = message;
-        receivers.demandProbes.acknowledged(ctx, sequence);
-        receivers.deathChecks.acknowledged(sequence);
-        receivers.verifications.acknowledged(ctx, sequence);
-        receivers.selfCheck.acknowledged(ctx, sequence);
-        receivers.addressChecks.acknowledged(sequence);
-        receivers.failedMembers.acknowledged(ctx, sequence);
-        receivers.leaving.acknowledged(ctx, sequence);
-        const isRelayed = receivers.relays.acknowledged(ctx, sequence);
-        if (!isRelayed) receivers.userPings.acknowledged(ctx, sequence);
-      }
-      return;
+      return ctx.pings.get(message.sequence)?.acked(message, 'packet');
     case 'nack':
-      receivers.demandProbes.nacked(message.sequence, from);
-      return receivers.prober.nacked(message.sequence, from);
+      return ctx.pings.get(message.sequence)?.nacked?.(from);
     case 'alive':
       if (!isIpAllowed(from.ip, ctx.options.allowedCidrs)) return ctx.drop('not-allowed');
       return applyAlive(ctx, message, origin);

@@ -26,18 +26,12 @@ export type Timer =
   /** The direct ack of a probe is overdue, so other members are asked to ping the target. */
   | { readonly kind: 'probe-timeout'; readonly sequence: number }
   | { readonly kind: 'probe-deadline'; readonly sequence: number }
-  /** Time for the next step of an on-demand probe. */
-  | { readonly kind: 'demand-probe'; readonly sequence: number }
-  /** A ping that this node relayed for another node got no ack, so a nack must be sent. */
-  | { readonly kind: 'relay-timeout'; readonly sequence: number }
-  /** A ping that the user requested was not answered. */
-  | { readonly kind: 'ping-timeout'; readonly sequence: number }
+  /** Time for the next step of a pending ping ({@link ./detection/pending-pings.ts}). */
+  | { readonly kind: 'ping'; readonly sequence: number }
   /** A suspicion has timed out. The timer is stale if `token` does not match the current suspicion. */
   | { readonly kind: 'suspicion'; readonly name: string; readonly token: number }
   /** Time to verify that a suspected member is silent. Ignored if the suspicion has ended. */
   | { readonly kind: 'verify-suspect'; readonly name: string; readonly incarnation: number }
-  /** Time for the next step of a verification. The timer is stale if the verification has ended. */
-  | { readonly kind: 'verification'; readonly sequence: number }
   /** Time for the next step of the check whether this node is cut off. */
   | { readonly kind: 'self-check' }
   /** Time to refute a leave intent about this node. */
@@ -65,13 +59,6 @@ export type Timer =
   | { readonly kind: 'catalogue'; readonly task: CatalogueTask; readonly put?: number }
   /** Time to open missing tethers and close surplus ones. */
   | { readonly kind: 'tethers' }
-  /**
-   * Time for the next step of a death check, which tests whether a process has died. The check connects again, or stops
-   * waiting for a confirmation from another node. The timer is stale if `token` does not match the current check.
-   */
-  | { readonly kind: 'death-check'; readonly name: string; readonly token: number }
-  /** An address check has timed out. The timer is stale if the check has already ended. */
-  | { readonly kind: 'address-check'; readonly sequence: number }
   /** Time to check the old address of a member that has a new address. The timer is stale if `token` has changed. */
   | { readonly kind: 'name-contest'; readonly name: string; readonly token: number }
   /** Time to retry a join. The last attempt found another member with this node's name, but that member seems dead. */

@@ -14,7 +14,7 @@ import { isLive } from '../context.ts';
 import type { ExchangeFailure } from '../input.ts';
 import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';
 import { applyDead, applySuspect } from '../membership/nodes.ts';
-import { addressOf, pingFor } from './prober.ts';
+import { addressOf, pingFor, pingOverTcp } from './prober.ts';
 import type { Tethers } from './tethers.ts';
 
 /** Maximum number of death checks that run at the same time. SWIM's probes detect any further deaths. */
@@ -37,7 +37,6 @@ const reportEveryMs = 100;
 interface Check {
   readonly name: string;
   readonly startedAt: number;
-  readonly token: number;
   /** The other nodes that confirm the death. Each of these nodes has reported two refused connections. */
   readonly witnesses: Set<string>;
   /** The other nodes that asked this node to run the check. */
@@ -62,7 +61,6 @@ export class DeathChecks {
   readonly #running = new Map<string, Check>();
   readonly #tethers: Tethers;
   #reportBudget: TokenBucket | undefined;
-  #tokens = 0;
 
   constructor(tethers: Tethers) {
     this.#tethers = tethers;
@@ -92,54 +90,32 @@ export class DeathChecks {
     if (check.refusals >= refusalsWanted) this.#judge(ctx, check);
   }
 
-  /** Called when an ack arrives. The ack proves that the process is alive, so the matching check ends. */
-  acknowledged(sequence: number): void {
-    for (const { name, sequence: asked } of this.#running.values()) {
-      if (asked === sequence) this.#running.delete(name);
-    }
-  }
-
-  /** Ends a check, because the checked node has accepted a connection and answered. */
-  replied(name: string, token: number): void {
-    if (this.#running.get(name)?.token === token) this.#running.delete(name);
-  }
-
   /** Called when a connection has failed. Only a refusal suggests that no process listens at the address. */
-  failed(
-    ctx: Context,
-    { name, token }: { readonly name: string; readonly token: number },
-    { reason }: ExchangeFailure,
-  ): void {
-    const check = this.#running.get(name);
-    if (check?.token !== token) return;
+  #failed(ctx: Context, check: Check, { reason }: ExchangeFailure): void {
+    const { name, sequence } = check;
     if (reason === 'closed' && check.hadTether && check.refusals === 0 && !check.wasDropped) {
       // The connection was accepted and then closed. The process may be dying, with its listening socket still open.
       // So this node tries again.
       check.wasDropped = true;
-      ctx.arm(attemptAfterDropMs, { kind: 'death-check', name, token });
+      ctx.arm(attemptAfterDropMs, { kind: 'ping', sequence });
       return;
     }
-    if (reason !== 'refused' || !isLive(ctx.members.get(name))) {
-      this.#running.delete(name);
-      return;
-    }
+    if (reason !== 'refused' || !isLive(ctx.members.get(name))) return this.#end(ctx, check);
     check.refusals += 1;
     this.#report(ctx, check);
     if (check.refusals >= refusalsWanted) return this.#judge(ctx, check);
     // The refusal may come from a proxy or a firewall, so a live process gets time to ack the UDP ping.
     const ackMs = Math.max(ctx.roundTrips.ackMs(name), 2 * (ctx.now - check.attemptedAt));
     const delayMs = Math.max(secondAttemptMs, ackMs);
-    ctx.arm(delayMs, { kind: 'death-check', name, token: check.token });
+    ctx.arm(delayMs, { kind: 'ping', sequence });
   }
 
   /**
    * Called by the timer. Tries to connect again. If this node has already reported the death `reportsMax` times without
    * a confirmation, the method marks the member as suspect instead.
    */
-  due(ctx: Context, name: string, token: number): void {
-    const check = this.#running.get(name);
-    if (check?.token !== token) return;
-    if (!isLive(ctx.members.get(name))) this.#running.delete(name);
+  #due(ctx: Context, check: Check): void {
+    if (!isLive(ctx.members.get(check.name))) this.#end(ctx, check);
     else if (check.reportsSent < reportsMax) this.#attempt(ctx, check);
     else this.#suspect(ctx, check);
   }
@@ -155,14 +131,16 @@ export class DeathChecks {
       return undefined;
     }
     if (this.#running.size >= deathChecksMax) return undefined;
-    this.#tokens += 1;
     const check: Check = {
       name,
       startedAt: ctx.now,
-      token: this.#tokens,
       witnesses: new Set(),
       requesters: new Set(),
-      sequence: ctx.nextSequence(),
+      sequence: ctx.pings.open('death-check', {
+        acked: () => this.#end(ctx, check),
+        failed: (failure) => this.#failed(ctx, check, failure),
+        due: () => this.#due(ctx, check),
+      }),
       attemptedAt: ctx.now,
       incarnation: 0,
       refusals: 0,
@@ -175,10 +153,15 @@ export class DeathChecks {
     return check;
   }
 
-  #again(ctx: Context, { name, hadTether }: Check): void {
+  #end(ctx: Context, { name, sequence }: Check): void {
     this.#running.delete(name);
-    const check = this.#start(ctx, name);
-    if (check !== undefined) check.hadTether = hadTether;
+    ctx.pings.close(sequence);
+  }
+
+  #again(ctx: Context, outdated: Check): void {
+    this.#end(ctx, outdated);
+    const check = this.#start(ctx, outdated.name);
+    if (check !== undefined) check.hadTether = outdated.hadTether;
   }
 
   #attempt(ctx: Context, check: Check): void {
@@ -188,14 +171,7 @@ export class DeathChecks {
     check.incarnation = member.incarnation;
     const ping = pingFor(ctx, member, check.sequence);
     sendParts(ctx, addressOf(member), [ctx.codec.encode(ping)], false);
-    ctx.outputs.push({
-      kind: 'exchange',
-      exchange: ctx.exchanges.open({ kind: 'death-check', name: check.name, token: check.token }),
-      to: addressOf(member),
-      request: ping,
-      expectsReply: true,
-      timeoutMs: ctx.options.probeTimeoutMs,
-    });
+    pingOverTcp(ctx, member, ping, ctx.options.probeTimeoutMs);
   }
 
   /** Tells other nodes how many connections the checked node has refused. `#others` chooses the recipients. */
@@ -227,15 +203,15 @@ export class DeathChecks {
    * node started the check and has nobody else to ask, no confirmation is needed.
    */
   #judge(ctx: Context, check: Check): void {
-    const { name, incarnation, witnesses, token } = check;
+    const { name, incarnation, witnesses, sequence } = check;
     if (ctx.members.get(name)?.incarnation !== incarnation) {
       // The checked node has sent an alive message since the last attempt. The node might have restarted.
       return this.#again(ctx, check);
     }
     if (witnesses.size === 0 && (!check.hadTether || this.#others(check).size > 0)) {
-      return ctx.arm(reportEveryMs, { kind: 'death-check', name, token });
+      return ctx.arm(reportEveryMs, { kind: 'ping', sequence });
     }
-    this.#running.delete(name);
+    this.#end(ctx, check);
     const from = ctx.options.name;
     applyDead(ctx, { kind: 'dead', incarnation, node: name, from }, causeOf(ctx, check));
   }
@@ -243,7 +219,7 @@ export class DeathChecks {
   /** Marks the node as suspect instead of failed, because no other node has confirmed its death. */
   #suspect(ctx: Context, check: Check): void {
     const { name, incarnation } = check;
-    this.#running.delete(name);
+    this.#end(ctx, check);
     const from = ctx.options.name;
     applySuspect(ctx, { kind: 'suspect', incarnation, node: name, from }, causeOf(ctx, check));
   }

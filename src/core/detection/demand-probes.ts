@@ -9,13 +9,20 @@
  */
 
 import { TokenBucket } from '../../catalogue/token-bucket.ts';
-import type { Address } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { applySuspect } from '../membership/nodes.ts';
-import { accuse, newProbe, pingFor, probeIndirectly, reportOf, takeNack } from './prober.ts';
+import {
+  accuse,
+  closeProbe,
+  newProbe,
+  pingFor,
+  probeIndirectly,
+  reportOf,
+  takeNack,
+} from './prober.ts';
 import type { Probe } from './prober.ts';
 
 /** Rate limit for on-demand probes. Above the limit, no probe is sent and the result is `isSilent: false`. */
@@ -42,7 +49,6 @@ export class DemandProbes {
    * a new request for the same member reuses the probe's result.
    */
   readonly #byName = new Map<string, DemandProbe>();
-  readonly #bySequence = new Map<number, DemandProbe>();
   #budget: TokenBucket | undefined;
 
   /** Probes the member `name`. Completes the command as soon as it is known whether the member answers. */
@@ -52,30 +58,14 @@ export class DemandProbes {
     else probe.commands.push(command);
   }
 
-  /** Handles an ack that arrived directly, through a relay or over TCP. */
-  acknowledged(ctx: Context, sequence: number): void {
-    const probe = this.#bySequence.get(sequence);
-    if (probe === undefined) return;
-    probe.isAcked = true;
-    answer(ctx, probe.commands.splice(0), false);
-  }
-
-  nacked(sequence: number, from: Address): void {
-    const probe = this.#bySequence.get(sequence);
-    if (probe !== undefined) takeNack(probe, from);
-  }
-
-  /** Called by the timer: takes the next step of a probe. */
-  due(ctx: Context, sequence: number): void {
-    const probe = this.#bySequence.get(sequence);
-    if (probe === undefined) return;
+  /** Takes the next step of a probe. */
+  #due(ctx: Context, probe: DemandProbe): void {
     if (probe.isAcked) return this.#end(ctx, probe);
     if (probe.pings < pingsMax) return ping(ctx, probe);
     // Do not report a member that has left as silent. Such a member ignores pings, but might still serve requests.
     answer(ctx, probe.commands.splice(0), isLive(ctx.members.get(probe.target.name)));
-    const { deadlineAt } = probe;
-    if (ctx.now < deadlineAt)
-      return ctx.deadlines.arm(deadlineAt, { kind: 'demand-probe', sequence });
+    const { deadlineAt, sequence } = probe;
+    if (ctx.now < deadlineAt) return ctx.deadlines.arm(deadlineAt, { kind: 'ping', sequence });
     this.#end(ctx, probe);
     suspect(ctx, probe);
   }
@@ -94,9 +84,16 @@ export class DemandProbes {
     this.#budget ??= new TokenBucket(demandProbes, ctx.now);
     if (this.#budget.available(ctx.now) < 1) return undefined;
     this.#budget.spend(1, ctx.now);
-    const probe = newDemandProbe(ctx, target);
+    const sequence = ctx.pings.open('demand-probe', {
+      acked: () => {
+        probe.isAcked = true;
+        answer(ctx, probe.commands.splice(0), false);
+      },
+      nacked: (from) => takeNack(probe, from),
+      due: () => this.#due(ctx, probe),
+    });
+    const probe = newDemandProbe(ctx, target, sequence);
     this.#byName.set(name, probe);
-    this.#bySequence.set(probe.sequence, probe);
     // Tells the member about the suspicion. A member that has recovered can then refute the suspicion. After that,
     // clients send requests to the member again.
     if (target.nodeState === 'suspect') accuse(ctx, target);
@@ -104,15 +101,14 @@ export class DemandProbes {
     return probe;
   }
 
-  #end(ctx: Context, { target, sequence, exchange }: DemandProbe): void {
-    if (exchange !== undefined) ctx.exchanges.close(exchange);
-    this.#byName.delete(target.name);
-    this.#bySequence.delete(sequence);
+  #end(ctx: Context, probe: DemandProbe): void {
+    closeProbe(ctx, probe);
+    this.#byName.delete(probe.target.name);
   }
 }
 
-function newDemandProbe(ctx: Context, target: Member): DemandProbe {
-  const probe = newProbe(ctx, target);
+function newDemandProbe(ctx: Context, target: Member, sequence: number): DemandProbe {
+  const probe = newProbe(ctx, target, sequence);
   // A ping through a relay or by TCP takes two round trips.
   const extraMs = Math.max(0, 2 * ctx.roundTrips.ackMs(target.name) - usualSilenceMs(ctx));
   const deadlineAt = probe.deadlineAt + extraMs;
@@ -131,7 +127,7 @@ function ping(ctx: Context, probe: DemandProbe): void {
   probe.pings += 1;
   if (probe.pings === 2) probeIndirectly(ctx, probe);
   const silenceMs = usualSilenceMs(ctx) + probe.extraMs;
-  ctx.arm(silenceMs / pingsMax, { kind: 'demand-probe', sequence });
+  ctx.arm(silenceMs / pingsMax, { kind: 'ping', sequence });
 }
 
 function suspect(ctx: Context, probe: DemandProbe): void {

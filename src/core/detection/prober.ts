@@ -73,13 +73,8 @@ export class Prober {
     probeIndirectly(ctx, probe);
   }
 
-  /**
-   * Handles an ack that arrived directly, through a relay or over TCP.
-   * @returns whether the ack was for the running probe
-   */
-  acknowledged(ctx: Context, ack: Omit<Ack, 'kind'>, by: 'packet' | 'stream'): boolean {
-    const probe = this.#probe;
-    if (probe?.sequence !== ack.sequence) return false;
+  /** Handles an ack that arrived directly, through a relay or over TCP. */
+  #acked(ctx: Context, probe: Probe, ack: Ack, by: 'packet' | 'stream'): void {
     if (by === 'stream') {
       const { name: member } = probe.target;
       const text = 'a member answered a probe by TCP only: is UDP blocked?';
@@ -93,12 +88,6 @@ export class Prober {
     ctx.awareness.apply(-1);
     ctx.tally.probed(ctx.now - probe.startedAt);
     this.#finish(ctx);
-    return true;
-  }
-
-  /** Handles a nack. A nack means that another node pinged the target on behalf of this node, and got no ack. */
-  nacked(sequence: number, from: Address): void {
-    if (this.#probe?.sequence === sequence) takeNack(this.#probe, from);
   }
 
   /** Marks the target of the probe as suspect, because no ack came in time. */
@@ -146,15 +135,19 @@ export class Prober {
     if (target === undefined) return;
     ctx.probes += 1;
     if (ctx.awareness.score > 0) ctx.tally.probesDegraded += 1;
-    this.#probe = newProbe(ctx, target);
-    const { sequence } = this.#probe;
+    const sequence = ctx.pings.open('probe', {
+      acked: (ack, by) => this.#acked(ctx, probe, ack, by),
+      nacked: (from) => takeNack(probe, from),
+    });
+    const probe = newProbe(ctx, target, sequence);
+    this.#probe = probe;
     sendPing(ctx, target, sequence);
     // Most probes end before their timeout, so the timer for the deadline is set only after the timeout.
     ctx.arm(ctx.options.probeTimeoutMs, { kind: 'probe-timeout', sequence });
   }
 
   #finish(ctx: Context): void {
-    if (this.#probe?.exchange !== undefined) ctx.exchanges.close(this.#probe.exchange);
+    if (this.#probe !== undefined) closeProbe(ctx, this.#probe);
     this.#probe = undefined;
     if (!this.#isOverdue) return;
     this.#isOverdue = false;
@@ -168,9 +161,9 @@ function missesMostNacks({ relays }: Probe): boolean {
 }
 
 /** Creates the state for a probe that starts now. */
-export function newProbe(ctx: Context, target: Member): Probe {
+export function newProbe(ctx: Context, target: Member, sequence: number): Probe {
   return {
-    sequence: ctx.nextSequence(),
+    sequence,
     target,
     startedAt: ctx.now,
     deadlineAt: ctx.now + ctx.awareness.scale(ctx.options.probeIntervalMs),
@@ -180,21 +173,32 @@ export function newProbe(ctx: Context, target: Member): Probe {
   };
 }
 
+export function closeProbe(ctx: Context, { sequence, exchange }: Probe): void {
+  ctx.pings.close(sequence);
+  if (exchange !== undefined) ctx.exchanges.close(exchange);
+}
+
 /** Pings the target of a probe through other members and over TCP. */
 export function probeIndirectly(ctx: Context, probe: Probe): void {
   const { sequence } = probe;
   askRelays(ctx, probe);
   const { streamProbes } = ctx.options;
   if (!streamProbes || probe.target.versions.protocolMax < streamPingProtocol) return;
-  probe.exchange = ctx.exchanges.open({ kind: 'stream-probe', sequence });
-  ctx.outputs.push({
-    kind: 'exchange',
-    exchange: probe.exchange,
-    to: addressOf(probe.target),
-    request: pingFor(ctx, probe.target, sequence),
-    expectsReply: true,
-    timeoutMs: Math.max(1, probe.deadlineAt - ctx.now),
-  });
+  const ping = pingFor(ctx, probe.target, sequence);
+  probe.exchange = pingOverTcp(ctx, probe.target, ping, Math.max(1, probe.deadlineAt - ctx.now));
+}
+
+/** Sends a pending ping over TCP, and returns the id of the exchange. */
+export function pingOverTcp(
+  ctx: Context,
+  { ip, port }: Address,
+  request: Ping,
+  timeoutMs: number,
+): number {
+  const exchange = ctx.exchanges.open({ kind: 'ping', sequence: request.sequence });
+  const to = { ip, port };
+  ctx.outputs.push({ kind: 'exchange', exchange, to, request, expectsReply: true, timeoutMs });
+  return exchange;
 }
 
 /** Records a nack from the relay node at `from`. The nack means that the relay node got no ack from the target. */

@@ -6,6 +6,7 @@
  */
 
 import type { Member } from '../../model/member.ts';
+import type { Ack } from '../../model/message.ts';
 import { sample } from '../../model/random.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
@@ -49,12 +50,9 @@ export class SelfCheck {
     this.#startRound(ctx);
   }
 
-  acknowledged(ctx: Context, sequence: number): void {
-    const round = this.#round;
-    if (round === undefined) return;
-    const member = round.silent.get(sequence);
-    if (member === undefined) return;
-    round.silent.delete(sequence);
+  #acked(ctx: Context, member: Member, sequence: number): void {
+    ctx.pings.close(sequence);
+    this.#round?.silent.delete(sequence);
     this.#lastHeard = member.name;
     // This node might have accused the member during the cut. Only the member's refutation can undo that.
     const state = ctx.members.get(member.name)?.nodeState;
@@ -70,6 +68,7 @@ export class SelfCheck {
       return pingSilent(ctx, round);
     }
     this.#round = undefined;
+    for (const sequence of round.silent.keys()) ctx.pings.close(sequence);
     if (ctx.localState !== 'alive') return;
     this.#judge(ctx, round);
     this.#returnIfDue(ctx);
@@ -98,9 +97,12 @@ export class SelfCheck {
     const names = sample(ctx.roster.names, selfCheckMembers, ctx.random, isAsked);
     const last = this.#lastHeard;
     if (last !== undefined && isAsked(last) && !names.includes(last)) names[0] = last;
-    const silent = new Map(
-      names.map((name) => [ctx.nextSequence(), ctx.members.get(name) as Member]),
-    );
+    const silent = new Map<number, Member>();
+    for (const name of names) {
+      const member = ctx.members.get(name) as Member;
+      const acked = ({ sequence }: Ack): void => this.#acked(ctx, member, sequence);
+      silent.set(ctx.pings.open('self-check', { acked }), member);
+    }
     this.#round = { asked: silent.size, silent, isSecondHalf: false };
     pingSilent(ctx, this.#round);
   }

@@ -225,7 +225,10 @@ export class Tethers {
       kind: 'exchange',
       exchange: ctx.exchanges.open({ kind: 'tether', name, tether }),
       to: addressOf(member),
-      request: { ...pingFor(ctx, member, ctx.nextSequence()), tethers: tetherProtocolVersion },
+      request: {
+        ...pingFor(ctx, member, ctx.pings.nextSequence()),
+        tethers: tetherProtocolVersion,
+      },
       expectsReply: true,
       timeoutMs: ctx.options.streamTimeoutMs,
       tether,

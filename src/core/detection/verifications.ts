@@ -15,11 +15,9 @@ import { nodeNameLengthMax } from '../bounds.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import { sendMessages } from '../gossip/gossip.ts';
-import type { ExchangeFailure } from '../input.ts';
 import { applyDead, broadcastMessage, expireSuspicion } from '../membership/nodes.ts';
-import { addressOf, pingFor } from './prober.ts';
+import { pingFor, pingOverTcp } from './prober.ts';
 import type { Suspicion } from './suspicions.ts';
-import type { Timer } from '../timer.ts';
 
 /** Maximum number of verifications that run at the same time. The others wait. This limits the pings to dead hosts. */
 export const verificationsMax = 64;
@@ -29,8 +27,6 @@ const suspectPings = 2;
 
 /** Number of pings to a member that another node has already declared failed. */
 const verdictPings = 4;
-
-type SuspicionTimer = Extract<Timer, { kind: 'suspicion' | 'verify-suspect' | 'verification' }>;
 
 interface Verification {
   readonly target: Member;
@@ -50,7 +46,6 @@ interface Verification {
 
 export class Verifications {
   readonly #byName = new Map<string, Verification>();
-  readonly #running = new Map<number, Verification>();
   readonly #waiting = new Set<Verification>();
 
   /** Handles a dead message from another node. */
@@ -66,43 +61,16 @@ export class Verifications {
     else dial(ctx, member, verification.sequence);
   }
 
-  /** Handles a timer of a suspicion or of a verification. */
-  fire(ctx: Context, timer: SuspicionTimer): void {
-    switch (timer.kind) {
-      case 'verify-suspect':
-        return this.#suspected(ctx, timer.name, timer.incarnation);
-      case 'verification':
-        return this.#due(ctx, timer.sequence);
-      case 'suspicion': {
-        const suspicion = ctx.suspicions.due(timer.name, timer.token);
-        if (suspicion !== undefined) this.#expired(ctx, suspicion);
-        return;
-      }
-      default:
-        return timer satisfies never;
-    }
-  }
-
   /** Handles an ack that arrived by UDP or TCP. The member is alive, so the accusation has no effect. */
-  acknowledged(ctx: Context, sequence: number): void {
-    const verification = this.#running.get(sequence);
-    if (verification === undefined) return;
-    this.#remove(verification);
+  #acked(ctx: Context, verification: Verification): void {
+    this.#remove(ctx, verification);
     // Only an alive message ends a suspicion. The member gets another timeout to send one.
     if (verification.expired !== undefined) ctx.suspicions.renew(ctx, verification.expired);
     this.#startWaiting(ctx);
   }
 
-  /** Called when the TCP ping has failed. A refusal may come from a proxy, so it counts only once the ack is overdue. */
-  failed(ctx: Context, sequence: number, { reason }: ExchangeFailure): void {
-    const verification = this.#running.get(sequence);
-    if (verification === undefined || reason !== 'refused') return;
-    verification.progress = 1;
-    this.#due(ctx, sequence);
-  }
-
   /** Called halfway through the shortest timeout of a suspicion. */
-  #suspected(ctx: Context, name: string, incarnation: number): void {
+  suspected(ctx: Context, name: string, incarnation: number): void {
     const suspicion = ctx.suspicions.get(name);
     if (suspicion?.incarnation !== incarnation) return;
     // An accuser may be unable to hear the refutation. If it repeats the accusation, those who have heard it answer.
@@ -114,8 +82,10 @@ export class Verifications {
   }
 
   /** Called when a suspicion has timed out. */
-  #expired(ctx: Context, suspicion: Suspicion): void {
-    const { name, incarnation } = suspicion;
+  expired(ctx: Context, name: string, token: number): void {
+    const suspicion = ctx.suspicions.due(name, token);
+    if (suspicion === undefined) return;
+    const { incarnation } = suspicion;
     if (isVerified(ctx, suspicion) || ctx.options.actsAtOnce === true)
       return expireSuspicion(ctx, suspicion);
     this.#of(ctx, ctx.members.get(name) as Member, incarnation).expired = suspicion;
@@ -123,13 +93,11 @@ export class Verifications {
   }
 
   /** Sends the next ping, or ends the verification. */
-  #due(ctx: Context, sequence: number): void {
-    const verification = this.#running.get(sequence);
-    if (verification === undefined) return;
+  #due(ctx: Context, verification: Verification, sequence: number): void {
     if (verification.progress < 1 && isCurrent(ctx, verification))
       ping(ctx, verification, sequence);
     else if (ctx.now >= verification.ackDueAt) this.#confirm(ctx, verification);
-    else ctx.deadlines.arm(verification.ackDueAt, { kind: 'verification', sequence });
+    else ctx.deadlines.arm(verification.ackDueAt, { kind: 'ping', sequence });
   }
 
   /** Returns the verification of a member. Queues a new one if there is none for this accusation. */
@@ -137,7 +105,7 @@ export class Verifications {
     const known = this.#byName.get(target.name);
     if (known !== undefined) {
       if (isCurrent(ctx, known) && known.incarnation >= incarnation) return known;
-      this.#remove(known);
+      this.#remove(ctx, known);
     }
     const verification: Verification = {
       target,
@@ -155,25 +123,33 @@ export class Verifications {
 
   #startWaiting(ctx: Context): void {
     for (const verification of this.#waiting) {
-      if (this.#running.size >= verificationsMax) return;
+      if (ctx.pings.of('verification').size >= verificationsMax) return;
       this.#waiting.delete(verification);
       if (isCurrent(ctx, verification)) this.#start(ctx, verification);
-      else this.#remove(verification);
+      else this.#remove(ctx, verification);
     }
   }
 
   #start(ctx: Context, verification: Verification): void {
-    const sequence = ctx.nextSequence();
+    const sequence: number = ctx.pings.open('verification', {
+      acked: () => this.#acked(ctx, verification),
+      failed: ({ reason }) => {
+        if (reason !== 'refused') return;
+        // A refusal may come from a proxy, so it counts only once the ack is overdue.
+        verification.progress = 1;
+        this.#due(ctx, verification, sequence);
+      },
+      due: () => this.#due(ctx, verification, sequence),
+    });
     verification.sequence = sequence;
     verification.ackDueAt = ctx.now + ctx.roundTrips.ackMs(verification.target.name);
-    this.#running.set(sequence, verification);
     ping(ctx, verification, sequence);
     if (verification.verdict !== undefined) dial(ctx, verification.target, sequence);
   }
 
   /** Lets the accusation take effect, unless the member has refuted it in the meantime. */
   #confirm(ctx: Context, verification: Verification): void {
-    this.#remove(verification);
+    this.#remove(ctx, verification);
     const { target, verdict, expired } = verification;
     if (isCurrent(ctx, verification)) {
       const suspicion = ctx.suspicions.get(target.name);
@@ -184,10 +160,10 @@ export class Verifications {
     this.#startWaiting(ctx);
   }
 
-  #remove(verification: Verification): void {
+  #remove(ctx: Context, verification: Verification): void {
     this.#byName.delete(verification.target.name);
     this.#waiting.delete(verification);
-    if (verification.sequence !== undefined) this.#running.delete(verification.sequence);
+    if (verification.sequence !== undefined) ctx.pings.close(verification.sequence);
   }
 }
 
@@ -220,16 +196,9 @@ function ping(ctx: Context, verification: Verification, sequence: number): void 
   sendMessages(ctx, target, parts);
   const share = 1 / (verdict === undefined ? suspectPings : verdictPings);
   verification.progress += share;
-  ctx.arm(share * ctx.options.probeIntervalMs, { kind: 'verification', sequence });
+  ctx.arm(share * ctx.options.probeIntervalMs, { kind: 'ping', sequence });
 }
 
 function dial(ctx: Context, target: Member, sequence: number): void {
-  ctx.outputs.push({
-    kind: 'exchange',
-    exchange: ctx.exchanges.open({ kind: 'verification', sequence }),
-    to: addressOf(target),
-    request: pingFor(ctx, target, sequence),
-    expectsReply: true,
-    timeoutMs: ctx.options.probeIntervalMs,
-  });
+  pingOverTcp(ctx, target, pingFor(ctx, target, sequence), ctx.options.probeIntervalMs);
 }

@@ -1,7 +1,7 @@
 /** Decides when broadcasts are sent. First rounds go out at once, and retransmissions once per gossip interval. */
 
 import type { Context } from '../context.ts';
-import type { FailedMembers } from '../membership/failed-members.ts';
+import { greetFailed } from '../membership/failed-members.ts';
 import { Ticker } from '../ticker.ts';
 import { FirstGossip } from './first-gossip.ts';
 import { gossip, hasBroadcasts, hasOnlyEvents } from './gossip.ts';
@@ -10,11 +10,6 @@ import { retransmitUnacknowledged } from './passive-acks.ts';
 export class GossipRounds {
   readonly #first = new FirstGossip();
   readonly #ticker = new Ticker({ kind: 'gossip' });
-  readonly #failedMembers: FailedMembers;
-
-  constructor(failedMembers: FailedMembers) {
-    this.#failedMembers = failedMembers;
-  }
 
   start(ctx: Context): void {
     this.#ticker.start(ctx);
@@ -40,7 +35,7 @@ export class GossipRounds {
     const isShortened = packets > 0 && hasOnlyEvents(ctx);
     const receivers = isShortened ? Math.max(1, gossipNodes - packets) : gossipNodes;
     const round = { receivers, isStreaming: this.#first.isStreaming(ctx) };
-    gossip(ctx, round, (member) => this.#failedMembers.greet(ctx, member));
+    gossip(ctx, round, (member) => greetFailed(ctx, member));
   }
 }
 

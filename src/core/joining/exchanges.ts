@@ -20,12 +20,8 @@ export type ExchangePurpose =
   | { readonly kind: 'identify'; readonly to: Address; readonly next: PushPullPurpose }
   | { readonly kind: 'catalogue-pull'; readonly name: string }
   | { readonly kind: 'fetch-outputs'; readonly command: number; readonly owner: string }
-  | { readonly kind: 'stream-probe'; readonly sequence: number }
   | { readonly kind: 'ping'; readonly sequence: number }
-  | { readonly kind: 'tether'; readonly name: string; readonly tether: number }
-  | { readonly kind: 'address-check'; readonly sequence: number }
-  | { readonly kind: 'verification'; readonly sequence: number }
-  | { readonly kind: 'death-check'; readonly name: string; readonly token: number };
+  | { readonly kind: 'tether'; readonly name: string; readonly tether: number };
 
 export class Exchanges {
   readonly #open = new Map<number, ExchangePurpose>();

@@ -8,7 +8,7 @@ import type { Context } from '../context.ts';
 import type { Command, ExchangeFailure, JoinTarget } from '../input.ts';
 import { burstMs, isBatchReply } from './join-batch.ts';
 import { broadcastJoinIntent } from '../membership/members.ts';
-import type { AddressChecks } from '../detection/address-checks.ts';
+import { checkAddress } from '../detection/address-checks.ts';
 import { joinConcurrencyMax, widenAfterMs } from './join-pace.ts';
 import type { JoinFailure } from '../output.ts';
 import { mergeState, startPushPull, startPushPullByName } from './push-pull.ts';
@@ -41,11 +41,6 @@ const againMsPerNode = 3;
 
 export class Joins {
   readonly #running = new Map<number, Join>();
-  readonly #addressChecks: AddressChecks;
-
-  constructor(addressChecks: AddressChecks) {
-    this.#addressChecks = addressChecks;
-  }
 
   start(ctx: Context, command: number, request: Extract<Command, { kind: 'join' }>): void {
     const join = {
@@ -143,7 +138,7 @@ export class Joins {
       const own = `this node is at ${formatAddress(advertise)}`;
       this.failed(ctx, join, { reason: 'name-taken', text: `${text}, and ${own}` });
     };
-    const isChecking = this.#addressChecks.start(ctx, { name, ...holder }, (outcome) => {
+    const isChecking = checkAddress(ctx, { name, ...holder }, (outcome) => {
       const running = this.#running.get(join.command);
       if (running === undefined) return;
       const at = formatAddress(holder);

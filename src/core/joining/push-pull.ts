@@ -86,7 +86,7 @@ export function startPushPullByName(
     kind: 'exchange',
     exchange: ctx.exchanges.open({ kind: 'identify', to, next }),
     to,
-    request: pingFor(ctx, target, ctx.nextSequence()),
+    request: pingFor(ctx, target, ctx.pings.nextSequence()),
     expectsReply: true,
     timeoutMs: ctx.options.streamTimeoutMs,
   });

@@ -23,63 +23,60 @@ const attemptsMax = { latest: 4, earlier: 12 } as const;
 
 type Target = Address & { readonly name: string };
 
-export class FailedMembers {
-  /** What to do after the ack of each pending ping, keyed by the ping's sequence number. */
-  readonly #pending = new Map<number, { name: string; onAck: (member: Member) => void }>();
+/** Sends gossip to a recently failed member if it answers. The member thus learns that it was declared failed. */
+export function greetFailed(ctx: Context, failed: Member): void {
+  ping(ctx, failed, (member) => gossipTo(ctx, member));
+}
 
-  /** Sends gossip to a recently failed member if it answers. The member thus learns that it was declared failed. */
-  greet(ctx: Context, failed: Member): void {
-    this.#ping(ctx, failed, (member) => gossipTo(ctx, member));
+/** Shows its tombstone to each member that has returned through a node that never knew of its leave. */
+export function challengeReturned(ctx: Context): void {
+  if (ctx.tombstones.challenges.length === 0) return;
+  for (const target of ctx.tombstones.challenges.splice(0)) {
+    ping(ctx, target, (member) => {
+      if (!isLive(member)) sendDeath(ctx, member, target);
+    });
   }
+}
 
-  /** Shows its tombstone to each member that has returned through a node that never knew of its leave. */
-  consider(ctx: Context): void {
-    if (ctx.tombstones.challenges.length === 0) return;
-    for (const target of ctx.tombstones.challenges.splice(0)) {
-      this.#ping(ctx, target, (member) => {
-        if (!isLive(member)) sendDeath(ctx, member, target);
-      });
-    }
+/**
+ * Tries to reconnect to this node's share of the failed members. As in Serf, one attempt opens a connection. The
+ * others cost one datagram each, and so do those to members that are long gone and replaced. Their addresses may now
+ * belong to another cluster, which takes a connection with a foreign key for a failed join.
+ */
+export function reconnect(ctx: Context): void {
+  ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
+  for (const [rank, member] of shareOfFailed(ctx).entries()) {
+    const [{ name }, to] = [member, addressOf(member)];
+    const purpose = { kind: 'reconnect', name, to } as const;
+    const isLikely = rank === 0 && !isLongGone(member, ctx.now);
+    if (isLikely) ctx.note('info', 'trying to reconnect to a failed member', { member: name });
+    const isMissed = rank === 0 && ctx.liveNodes < (ctx.sizeBeforeFailure.get(name) ?? 0);
+    if (isLikely || isMissed || ctx.tcpOnly.has(name)) startPushPullByName(ctx, member, purpose);
+    else ping(ctx, member, () => startPushPull(ctx, to, purpose));
   }
+}
 
-  acknowledged(ctx: Context, sequence: number): void {
-    const ping = this.#pending.get(sequence);
-    if (ping === undefined) return;
-    this.#pending.delete(sequence);
-    const member = ctx.members.get(ping.name);
-    if (member !== undefined) ping.onAck(member);
-  }
+/** A member also counts as replaced once a node with another key has answered at its address. */
+export function reconnectFailed(
+  ctx: Context,
+  { name }: { readonly name: string },
+  { reason }: ExchangeFailure,
+): void {
+  if (reason === 'undecryptable' || reason === 'remote-error') ctx.sizeBeforeFailure.delete(name);
+}
 
-  /**
-   * Tries to reconnect to this node's share of the failed members. As in Serf, one attempt opens a connection. The
-   * others cost one datagram each, and so do those to members that are long gone and replaced. Their addresses may now
-   * belong to another cluster, which takes a connection with a foreign key for a failed join.
-   */
-  reconnect(ctx: Context): void {
-    ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
-    for (const [rank, member] of shareOfFailed(ctx).entries()) {
-      const [{ name }, to] = [member, addressOf(member)];
-      const purpose = { kind: 'reconnect', name, to } as const;
-      const isLikely = rank === 0 && !isLongGone(member, ctx.now);
-      if (isLikely) ctx.note('info', 'trying to reconnect to a failed member', { member: name });
-      const isMissed = rank === 0 && ctx.liveNodes < (ctx.sizeBeforeFailure.get(name) ?? 0);
-      if (isLikely || isMissed || ctx.tcpOnly.has(name)) startPushPullByName(ctx, member, purpose);
-      else this.#ping(ctx, member, () => startPushPull(ctx, to, purpose));
-    }
-  }
-
-  /** A member also counts as replaced once a node with another key has answered at its address. */
-  failed(ctx: Context, { name }: { readonly name: string }, { reason }: ExchangeFailure): void {
-    if (reason === 'undecryptable' || reason === 'remote-error') ctx.sizeBeforeFailure.delete(name);
-  }
-
-  #ping(ctx: Context, target: Target, onAck: (member: Member) => void): void {
-    const sequence = ctx.nextSequence();
-    const [oldest] = this.#pending.keys();
-    if (oldest !== undefined && this.#pending.size >= pendingMax) this.#pending.delete(oldest);
-    this.#pending.set(sequence, { name: target.name, onAck });
-    sendParts(ctx, target, [ctx.codec.encode(pingFor(ctx, target, sequence))], false);
-  }
+function ping(ctx: Context, target: Target, onAck: (member: Member) => void): void {
+  const pending = ctx.pings.of('gone-member');
+  const [oldest] = pending;
+  if (oldest !== undefined && pending.size >= pendingMax) ctx.pings.close(oldest);
+  const sequence = ctx.pings.open('gone-member', {
+    acked: () => {
+      ctx.pings.close(sequence);
+      const member = ctx.members.get(target.name);
+      if (member !== undefined) onAck(member);
+    },
+  });
+  sendParts(ctx, target, [ctx.codec.encode(pingFor(ctx, target, sequence))], false);
 }
 
 /** Tells a running member that it is listed as gone. The member refutes that with a higher incarnation. */

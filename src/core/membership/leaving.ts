@@ -40,8 +40,6 @@ export class Leaving {
   #isQuick = false;
   #farewell: readonly Uint8Array[] = [];
   #repeatsLeft = farewellRepeats;
-  /** The sequence numbers of the unanswered pings that were sent together with the leave intent. */
-  readonly #pings = new Set<number>();
 
   /** Starts to leave the cluster. A second call while the node is leaving waits for the same result. */
   start(ctx: Context, command: number, isQuick: boolean): void {
@@ -61,20 +59,18 @@ export class Leaving {
     // A busy Go agent handles its newest messages first, so the dead message could overtake the intent. This node
     // therefore sends a ping together with the intent, and waits for the acks before it sends the dead message.
     const intentAndPing = (member: Member): readonly Uint8Array[] => {
-      const sequence = ctx.nextSequence();
-      this.#pings.add(sequence);
+      const sequence = ctx.pings.open('leave', {
+        acked: () => {
+          ctx.pings.close(sequence);
+          if (ctx.pings.of('leave').size === 0) this.#proceed(ctx, 'intent-acks', true);
+        },
+      });
       return [wrapUserMessage(encoded), ctx.codec.encode(pingFor(ctx, member, sequence))];
     };
     const acksMs = isQuick ? quickAcksMs : ctx.options.gossipIntervalMs;
     if (sendToEach(ctx, intentAndPing)) this.#enter(ctx, 'intent-acks', acksMs);
     else this.#enter(ctx, 'intent', ctx.options.broadcastTimeoutMs);
     ctx.intentBroadcasts.add(encoded, undefined, () => this.#proceed(ctx, 'intent', true));
-  }
-
-  /** Handles an ack. The leave enters its next stage when all pings in `#pings` have been answered. */
-  acknowledged(ctx: Context, sequence: number): void {
-    if (this.#pings.delete(sequence) && this.#pings.size === 0)
-      this.#proceed(ctx, 'intent-acks', true);
   }
 
   /** Called when a stage of leaving the cluster has timed out. Ends that stage. */

@@ -6,18 +6,13 @@
 
 import { ipFromBytes } from '../../model/address.ts';
 import type { Context } from '../context.ts';
-import type { AddressChecks } from '../detection/address-checks.ts';
+import { checkAddress } from '../detection/address-checks.ts';
 import { internalQueries } from '../messaging/internal-query-names.ts';
 import type { Queries } from '../messaging/queries.ts';
 
 export class NameVote {
-  readonly #addressChecks: AddressChecks;
   #isChecking = false;
   #isVoting = false;
-
-  constructor(addressChecks: AddressChecks) {
-    this.#addressChecks = addressChecks;
-  }
 
   /** Called after each engine step. Checks whether a node answers at another address that is said to have this name. */
   consider(ctx: Context, queries: Queries): void {
@@ -26,7 +21,7 @@ export class NameVote {
     if (rival === undefined || this.#isChecking || this.#isVoting) return;
     if (ctx.options.actsAtOnce === true) return this.#dispute(ctx, queries);
     const target = { name: ctx.options.name, ...rival };
-    this.#isChecking = this.#addressChecks.start(ctx, target, (outcome) => {
+    this.#isChecking = checkAddress(ctx, target, (outcome) => {
       this.#isChecking = false;
       if (outcome === 'answers' && ctx.localState === 'alive') this.#dispute(ctx, queries);
     });

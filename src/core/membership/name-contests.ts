@@ -10,7 +10,8 @@ import type { Member } from '../../model/member.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import type { DeathChecks } from '../detection/death-checks.ts';
-import type { AddressChecks, AddressCheckOutcome } from '../detection/address-checks.ts';
+import { checkAddress } from '../detection/address-checks.ts';
+import type { AddressCheckOutcome } from '../detection/address-checks.ts';
 import { applySuspect, disputeName, moveNode } from './nodes.ts';
 import type { ContestedAlive } from './held-alive.ts';
 
@@ -57,7 +58,6 @@ interface Contest {
 }
 
 export class NameContests {
-  readonly #addressChecks: AddressChecks;
   readonly #deathChecks: DeathChecks;
   readonly #contests = new Map<string, Contest>();
   readonly #answeredAt = new Map<string, number>();
@@ -65,8 +65,7 @@ export class NameContests {
   #movesInRow = 0;
   #movedAt = -Infinity;
 
-  constructor(addressChecks: AddressChecks, deathChecks: DeathChecks) {
-    this.#addressChecks = addressChecks;
+  constructor(deathChecks: DeathChecks) {
     this.#deathChecks = deathChecks;
   }
 
@@ -86,7 +85,7 @@ export class NameContests {
     if (contest?.token !== token || contest.isOver || member === undefined) return;
     const { ip, port } = member;
     const startedAt = ctx.now;
-    const isChecking = this.#addressChecks.start(ctx, { name, ip, port }, (outcome) =>
+    const isChecking = checkAddress(ctx, { name, ip, port }, (outcome) =>
       this.#checked(ctx, { name, token, startedAt, outcome }),
     );
     if (!isChecking) this.#contests.delete(name);
