@@ -32,7 +32,7 @@ import type { Output } from './output.ts';
 import { answerGone, isPingForUs, receivePacket, receiveSerfStream } from './packets.ts';
 import type { Receivers } from './packets.ts';
 import { OwnEvents } from './messaging/own-events.ts';
-import { considerEvents, sendEarlyEvents } from './messaging/user-events.ts';
+import { considerEvents } from './messaging/user-events.ts';
 import { Prober } from './detection/prober.ts';
 import {
   armFirstPushPull,
@@ -273,8 +273,6 @@ export class Engine {
       case 'final-sync':
       case 'event-gap':
         return extraPushPull(ctx, timer.kind);
-      case 'early-events':
-        return sendEarlyEvents(ctx);
       case 'rejoin':
         return rejoin(ctx);
       case 'reap':

@@ -38,7 +38,7 @@ export type Command =
       readonly name: string;
       readonly payload: Uint8Array;
       readonly coalesce: boolean;
-      /** Whether the node is still trying its seeds. */
+      /** Whether the event was emitted during the node's first attempt to join. */
       readonly isSeeking?: boolean;
     }
   /** Send a query to all members. Acks and responses arrive as `query-progress` outputs with the command's id. */

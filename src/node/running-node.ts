@@ -35,6 +35,7 @@ import type {
 import { withConsulTags } from './options/consul-option.ts';
 import type { Follower, Following, FollowOptions } from './follow.ts';
 import { MemberFollowers } from './follow-members.ts';
+import { FirstJoin } from './messaging/first-join.ts';
 import { Inbox } from './messaging/inbox.ts';
 import { internals } from './internals.ts';
 import type { NodeInternals } from './internals.ts';
@@ -65,7 +66,7 @@ const arrivalTimeoutMs = 10_000;
 /** A safety margin that `await using` adds to its time limit for leaving the cluster. */
 const disposeSlackMs = 1_000;
 
-/** Maximum time for which a stop waits for the seeds, if the node has emitted events and met nobody. */
+/** Maximum time for which a stop waits for the first join, if events wait for it. */
 const earlyEventsWaitMs = 3_000;
 
 /** Starts a node, and resolves when the node appears in its own member list. */
@@ -98,13 +99,10 @@ export async function startNode(
   }
   projection.lifecycle.send({ type: 'started' });
   const commands = new PendingCommands(runtime, projection.lifecycle);
-  const parts = { options, projection, inbox, runtime, commands, startMs: processNow() - begunAt };
-  const core = new RunningNode(parts);
-  const node = Object.assign(
-    core,
-    messagingOf(parts, () => core.isReady),
-    observingOf(parts),
-  );
+  const startMs = processNow() - begunAt;
+  const firstJoin = new FirstJoin();
+  const parts = { options, projection, inbox, firstJoin, runtime, commands, startMs };
+  const node = Object.assign(new RunningNode(parts), messagingOf(parts), observingOf(parts));
   obeyDelegates(parts);
   adviseOnAddress(node, node[internals], options.host.interfaces);
   if (!options.seeding.isDeferred) node[internals].seeder.start();
@@ -225,6 +223,10 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
     return observed(info, async () => {
       const joining = runJoin(this.#parts, addresses, options);
       const isFirst = this.members.size === 1;
+      if (isFirst) {
+        const graceMs = this.#options.runtime.engine.probeTimeoutMs;
+        this.#parts.firstJoin.follow(joining, this.status$, graceMs);
+      }
       const result = await (isFirst ? this.#parts.inbox.losses.whileEntering(joining) : joining);
       if (result.joined.length > 0) await this[internals].afterJoin?.(options.signal);
       return result;
@@ -322,6 +324,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
 
   async #runLeave(command: LeaveCommand): Promise<LeaveResult> {
     const { lifecycle } = this.#projection;
+    this.#parts.firstJoin.end();
     lifecycle.send({ type: 'leave' });
     await lifecycle.settled();
     const { complete } = await this.#commands.run(command);
@@ -330,16 +333,14 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 
   async #runStop(command: LeaveCommand, timeoutMs: number): Promise<void> {
-    const { beforeLeave, log, seeder } = this[internals];
+    const { beforeLeave, log } = this[internals];
     const leave = async (): Promise<void> => {
       if (this.state !== 'shutdown') await this.#leaveOnce(command);
       await this.#followers.stop();
     };
     const tasks = [...beforeLeave];
-    // The events of a node that is still searching for its cluster would end with the node.
-    if (this.#parts.inbox.hasEvents && !this.isReady && this.members.size === 1) {
-      tasks.push(() => within(earlyEventsWaitMs, seeder.reached('tried')));
-    }
+    const { drained } = this.#parts.firstJoin;
+    if (drained !== undefined) tasks.push(() => within(earlyEventsWaitMs, drained));
     const result = await windDown({ beforeLeave: tasks, leave, log }, timeoutMs);
     await this.shutdown();
     return result;

@@ -1,22 +1,24 @@
 /**
- * Keeps the events that a node emits before it has met another node. Its event clock can then be far behind that of its
- * cluster, whose members would drop the events as too old. So the events get their final Lamport times when they are sent.
+ * Stores the events that a node emits before it has met another node. Its event clock can then be far behind that of
+ * its cluster. The sender has already delivered the events, so they get new Lamport times only if the cluster would
+ * otherwise drop them.
  */
 
+import { sameBytes } from '../../model/bytes.ts';
 import type { LamportTime } from '../../model/lamport.ts';
-import type { UserEventMessage } from '../../model/serf-message.ts';
+import type { SerfState, UserEventMessage } from '../../model/serf-message.ts';
 import type { StepScope } from '../step-scope.ts';
 
-/** How long sent events are kept, in case the real cluster is still out of reach. Seeds are retried within minutes. */
-const keptMs = 300_000;
+/** How long sent events are stored, in case the real cluster is still out of reach. Seeds are retried within minutes. */
+const retentionMs = 300_000;
+
+/** The share of the event window that an event may lag behind. The cluster's clock advances while gossip spreads it. */
+const lagShareMax = 7 / 8;
 
 export class EarlyEvents {
   #events: UserEventMessage[] = [];
   #unsent = 0;
-  #keptUntil = Infinity;
-  /** Until this time, the node is taken to be trying its seeds. */
-  #seeksUntil = -Infinity;
-  #waitsUntil: number | undefined;
+  #expiresAt = Infinity;
   #members = 1;
   #grewAt = -Infinity;
   #hasLeapt = false;
@@ -26,30 +28,31 @@ export class EarlyEvents {
     return this.#unsent;
   }
 
-  add(ctx: StepScope, event: UserEventMessage, isSeeking: boolean): void {
+  add(ctx: StepScope, event: UserEventMessage): void {
     this.#unsent += 1;
     if (this.#events.push(event) > ctx.options.broadcastQueueMax) this.#events.shift();
-    if (isSeeking) this.#seeksUntil = ctx.now + ctx.options.streamTimeoutMs;
+  }
+
+  /** Stores an event that has waited for the first join, which may have reached only other new nodes. */
+  addSent(ctx: StepScope, event: UserEventMessage): void {
+    if (this.#events.length < ctx.options.broadcastQueueMax) this.#events.push(event);
+    this.#expiresAt = ctx.now + retentionMs;
   }
 
   /**
-   * Called when the node has met only nodes whose clocks are not ahead. They may have just started too, so the other
-   * seeds get one probe interval to answer.
+   * Returns the unsent events. If the cluster would drop one, all are renumbered from `clusterTime`, which preserves
+   * their order. Those that did not fit into the store leave a gap, which members notice.
    */
-  waitsForSeeds(ctx: StepScope): boolean {
-    if (this.#waitsUntil === undefined && ctx.now < this.#seeksUntil) {
-      this.#waitsUntil = ctx.now + ctx.options.probeIntervalMs;
-      ctx.arm(ctx.options.probeIntervalMs, { kind: 'early-events' });
-    }
-    return ctx.now < (this.#waitsUntil ?? -Infinity);
-  }
-
-  /** Returns the unsent events, renumbered from `first`. Those that were not kept leave a gap, which members notice. */
-  take(ctx: StepScope, first: LamportTime): readonly UserEventMessage[] {
-    const end = first + this.#unsent;
-    const events = this.#unsent === 0 ? [] : this.#events.slice(-this.#unsent);
+  take(ctx: StepScope, clusterTime: LamportTime, remote?: SerfState): readonly UserEventMessage[] {
+    const end = clusterTime + this.#unsent;
+    const events = this.#events.slice(-this.#unsent);
     this.#unsent = 0;
-    this.#keptUntil = ctx.now + keptMs;
+    this.#expiresAt = ctx.now + retentionMs;
+    const oldest = clusterTime - lagShareMax * ctx.options.eventSlots;
+    const isAccepted = (event: UserEventMessage): boolean =>
+      event.time >= clusterTime ||
+      (event.time >= oldest && (remote === undefined || isNewTo(remote, event)));
+    if (events.every(isAccepted)) return events;
     return events.map((event, index) => ({ ...event, time: end - events.length + index }));
   }
 
@@ -66,12 +69,12 @@ export class EarlyEvents {
     this.#members = ctx.knownMembers;
     const { eventSlots, streamTimeoutMs } = ctx.options;
     // A clock that has passed a whole window step by step is not that of a few new nodes.
-    if (ctx.now > this.#keptUntil || (!this.#hasLeapt && time - leap > eventSlots))
+    if (ctx.now > this.#expiresAt || (!this.#hasLeapt && time - leap > eventSlots))
       this.#events = [];
     if (leap > eventSlots) {
       this.#hasLeapt = true;
       // Gossip can bring the clock before it brings the members.
-      this.#keptUntil = ctx.now + streamTimeoutMs;
+      this.#expiresAt = ctx.now + streamTimeoutMs;
     }
     if (!this.#hasLeapt || ctx.now - this.#grewAt > streamTimeoutMs) return [];
     return this.#events.splice(0).map((event, index) => ({ ...event, time: time + index }));
@@ -80,4 +83,15 @@ export class EarlyEvents {
   get isEmpty(): boolean {
     return this.#events.length === 0;
   }
+}
+
+/**
+ * Whether a member would deliver an event of a past time. A member that has no event of that time ignores the time, as
+ * after `ignoreOld` or a restart from a snapshot. An equal event may stem from an earlier process of the sender.
+ */
+function isNewTo(remote: SerfState, { time, name, payload }: UserEventMessage): boolean {
+  const known = remote.events?.find((slot) => slot?.time === time)?.events;
+  return (
+    known?.every((other) => other.name !== name || !sameBytes(other.payload, payload)) ?? false
+  );
 }

@@ -20,7 +20,7 @@ export function mergeEvents(ctx: Context, state: SerfState, merge: EventMerge): 
   if (merge.oldEvents === 'ignore') ctx.events.ignoreBefore(remoteTime);
   if (merge.oldEvents !== 'defer') receiveAll(ctx, state, merge);
   if (merge.isNewCluster) ctx.eventGaps.entered(ctx, remoteTime);
-  sendEarlyEvents(ctx, remoteTime);
+  sendEarlyEvents(ctx, remoteTime, state);
 }
 
 function receiveAll(ctx: Context, state: SerfState, merge: EventMerge): void {
@@ -48,5 +48,5 @@ export function offerEarlyEvents(ctx: Context, { userState }: PushPull): void {
   const remote = ctx.codec.decodeSerf(userState);
   if (!remote.ok || remote.value.kind !== 'serf-state') return;
   const { eventTime } = remote.value;
-  if (ctx.eventClock.accepts(eventTime)) sendEarlyEvents(ctx, eventTime);
+  if (ctx.eventClock.accepts(eventTime)) sendEarlyEvents(ctx, eventTime, remote.value);
 }

@@ -29,7 +29,9 @@ export class OwnEvents {
   #waiting: Waiting[] = [];
 
   send(ctx: Context, request: UserEventRequest, answer: Answer): void {
-    if (this.#waiting.length === 0 && !isCongested(ctx)) return answer(sent(ctx, request));
+    // The events that have waited for the first join come in one burst, which is not the caller's fault.
+    const mayPass = request.isSeeking === true || !isCongested(ctx);
+    if (this.#waiting.length === 0 && mayPass) return answer(sent(ctx, request));
     if (this.#waiting.length >= eventsWaitingMax) return answer(tooMany());
     this.#waiting.push({ request, answer });
     return undefined;

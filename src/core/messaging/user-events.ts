@@ -2,7 +2,7 @@
 
 import type { ErrorRecord } from '../../model/error.ts';
 import { optionName } from '../../model/option-name.ts';
-import type { UserEventMessage } from '../../model/serf-message.ts';
+import type { SerfState, UserEventMessage } from '../../model/serf-message.ts';
 import { userEventBytesHardMax } from '../../model/message-bounds.ts';
 import type { Context } from '../context.ts';
 import { broadcastEvent } from '../gossip/passive-acks.ts';
@@ -68,9 +68,6 @@ export interface UserEventRequest {
  * @returns the event's Lamport time, or an error if the event was not sent
  */
 export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRecord | number {
-  const { isSeeking = false } = request;
-  const isEarly = !(ctx.hasMerged || ctx.hasPeers) || (isSeeking && ctx.earlyEvents.unsent > 0);
-  if (!isEarly) flushEarlyEvents(ctx, 0);
   const time = ctx.eventClock.time;
   const { name, payload, coalesce } = request;
   const event: UserEventMessage = { kind: 'user-event', time, name, payload, coalesce };
@@ -83,12 +80,13 @@ export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRec
   // Refuse an event that is too large for a packet, because it would stay in the gossip queue forever.
   if (encoded.length > bytesMax) return eventTooLarge(ctx, encoded.length, bytesMax);
   ctx.eventClock.increment();
-  if (isEarly) {
+  if (!ctx.hasMerged && !ctx.hasPeers) {
     deliver(ctx, event);
-    ctx.earlyEvents.add(ctx, event, isSeeking);
+    ctx.earlyEvents.add(ctx, event);
   } else {
     handleUserEvent(ctx, event);
     broadcastEvent(ctx, encoded, ctx.eventCopies.remember(encoded));
+    if (request.isSeeking === true) ctx.earlyEvents.addSent(ctx, event);
   }
   return time;
 }
@@ -98,18 +96,12 @@ export function publicEventTime(ctx: Context): number {
   return ctx.eventClock.time - ctx.earlyEvents.unsent;
 }
 
-/** Sends the early events ({@link ./early-events.ts}), with Lamport times of at least `remoteTime`. */
-export function sendEarlyEvents(ctx: Context, remoteTime = 0): void {
+/** Sends the early events ({@link ./early-events.ts}) to a cluster whose clock shows at least `remoteTime`. */
+export function sendEarlyEvents(ctx: Context, remoteTime: number, remote?: SerfState): void {
   if (ctx.earlyEvents.unsent === 0) return;
-  const mayWait = remoteTime <= publicEventTime(ctx) && ctx.localState === 'alive';
-  if (!mayWait || !ctx.earlyEvents.waitsForSeeds(ctx)) flushEarlyEvents(ctx, remoteTime);
-}
-
-function flushEarlyEvents(ctx: Context, remoteTime: number): void {
-  if (ctx.earlyEvents.unsent === 0) return;
-  const first = Math.max(remoteTime, publicEventTime(ctx));
-  ctx.eventGaps.entered(ctx, first);
-  publish(ctx, ctx.earlyEvents.take(ctx, first));
+  const clusterTime = Math.max(remoteTime, publicEventTime(ctx));
+  ctx.eventGaps.entered(ctx, clusterTime);
+  publish(ctx, ctx.earlyEvents.take(ctx, clusterTime, remote));
   ctx.eventGaps.skipTo(ctx.eventClock.time);
 }
 

@@ -3,12 +3,13 @@
 import { defer, filter, map, share } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import type { Command } from '../../core/input.ts';
 import type { LamportTime } from '../../model/lamport.ts';
 import { warnOfUsage } from '../../model/usage-warning.ts';
 import type { UserEvent } from '../../streams/user-events.ts';
 import { observed } from '../../system/operations.ts';
 import type { OperationInfo } from '../../system/operations.ts';
-import { abortable } from '../abort.ts';
+import { abortable, admitSignal } from '../abort.ts';
 import type { WaitOptions } from '../abort.ts';
 import type { EventDefinition } from './definitions.ts';
 import type { InvalidMessage } from './inbox.ts';
@@ -35,10 +36,10 @@ export interface EmitResult {
 export interface EventApi {
   /**
    * Sends a user event to all members, including this node. Resolves when the event has been delivered locally and
-   * queued for gossip. If the gossip queue is full, the call waits until the queue has room.
+   * queued for gossip. The call waits while the gossip queue is full, and during the node's first attempt to join.
    *
    * @throws FolkmootError `ERR_EVENT_SIZE` if the encoded event exceeds `limits.userEventBytesMax`, or does not fit in
-   * a packet. `ERR_OPTION` if the payload does not match the definition. `ERR_OVERLOAD` if 512 calls are already
+   * a packet. `ERR_OPTION` if the payload does not match the definition. `ERR_OVERLOAD` if too many calls are already
    * waiting.
    * @example
    * ```ts
@@ -77,7 +78,21 @@ type AnyEvent = EventDefinition<never, unknown>;
 
 const memberEvent = /^member-(?:join|leave|failed|update|reap)$/;
 
-export function eventsOf({ commands, inbox }: NodeParts, isReady: () => boolean): EventApi {
+function send(
+  { commands, firstJoin }: NodeParts,
+  command: Extract<Command, { kind: 'user-event' }>,
+  signal: AbortSignal | undefined,
+): Promise<EmitResult> {
+  const isSeeking = firstJoin.isUnderWay;
+  const run = async (): Promise<EmitResult> => {
+    await commands.admit('emit an event', signal);
+    return commands.run(isSeeking ? { ...command, isSeeking } : command);
+  };
+  return isSeeking ? commands.during(() => firstJoin.after(run)) : run();
+}
+
+export function eventsOf(parts: NodeParts): EventApi {
+  const { inbox } = parts;
   /** One shared stream per event definition, so that each event is decoded and counted only once. */
   const streams = new WeakMap<AnyEvent, Observable<UserEvent<unknown>>>();
 
@@ -94,16 +109,14 @@ export function eventsOf({ commands, inbox }: NodeParts, isReady: () => boolean)
       typeof event === 'string'
         ? payloadBytes(value)
         : encodeFor<unknown>(`event ${name}`, event, value);
-    await commands.admit('emit an event', signal);
+    admitSignal(signal);
     const info = (): OperationInfo => ({
       name: `folkmoot event ${name}`,
       kind: 'producer',
       attributes: { 'folkmoot.event': name },
     });
     const command = { kind: 'user-event', name, payload, coalesce } as const;
-    const sent = observed(info, () =>
-      commands.run(isReady() ? command : { ...command, isSeeking: true }),
-    );
+    const sent = observed(info, () => send(parts, command, signal));
     const { time } = await abortable(sent, signal);
     return { time };
   }

@@ -76,7 +76,6 @@ export class Inbox {
     answersDropped: 0,
   };
   #enginesLost = 0;
-  #hasEvents = false;
 
   readonly event$: Observable<UserEvent> = this.#event.asObservable();
   readonly query$: Observable<ReceivedQuery> = this.#query.asObservable();
@@ -98,18 +97,12 @@ export class Inbox {
     return this.#enginesLost;
   }
 
-  /** Whether any user event has arrived, including this node's own. */
-  get hasEvents(): boolean {
-    return this.#hasEvents;
-  }
-
   engineLost(): void {
     this.#enginesLost += 1;
   }
 
   userEvent(event: ReceivedEvent): void {
     const { name, payload } = event;
-    this.#hasEvents = true;
     if (this.isValid({ kind: 'user-event', name, payload, from: undefined })) {
       this.#event.next(shownRecord(event));
     }

@@ -27,10 +27,10 @@ export interface Messaging extends EventApi, QueryApi, AnswerApi, PingApi, Coord
 }
 
 /** Builds the messaging methods. They do not depend on `this`, so `const { emit } = node` works. */
-export function messagingOf(parts: NodeParts, isReady: () => boolean): Messaging {
+export function messagingOf(parts: NodeParts): Messaging {
   const answers = new Answers(parts);
   return {
-    ...eventsOf(parts, isReady),
+    ...eventsOf(parts),
     ...queriesOf(parts),
     ...pingsOf(parts),
     ...coordinatesOf(parts),

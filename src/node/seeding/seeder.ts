@@ -23,7 +23,7 @@ import { waveMsOf } from './seed-pace.ts';
 import { SeedSearch } from './seed-search.ts';
 import type { SearchSetting } from './seed-search.ts';
 
-type SeederParts = Pick<NodeParts, 'options' | 'projection' | 'runtime' | 'startMs'>;
+type SeederParts = Pick<NodeParts, 'options' | 'projection' | 'runtime' | 'startMs' | 'firstJoin'>;
 
 export class Seeder implements NodeSeeder {
   readonly #parts: SeederParts;
@@ -37,6 +37,7 @@ export class Seeder implements NodeSeeder {
   /** The time of the most recent progress: either a dial to a new seed, or the first successful join. */
   #progressedAt = 0;
   #hasJoined = false;
+  #isFirstAttempt = false;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
@@ -82,6 +83,8 @@ export class Seeder implements NodeSeeder {
     const setting = this.#settingOf(live);
     this.#setting = setting;
     this.#startedAt = processNow();
+    this.#isFirstAttempt = live.isAlone;
+    if (live.isAlone) this.#parts.firstJoin.begin();
     this.#searches = this.#finders(sources, live).map((finder) => new SeedSearch(finder, setting));
     for (const search of this.#searches) search.start();
     this.#consider();
@@ -173,7 +176,7 @@ export class Seeder implements NodeSeeder {
       ? this.#progressedAt + engine.probeTimeoutMs
       : Math.max(this.#startedAt, this.#progressedAt) + engine.streamTimeoutMs;
     const waitMs = givenUpAt - processNow();
-    if ((isTried || waitMs <= 0) && this.#stage.value === 'searching') this.#stage.next('tried');
+    if (isTried || waitMs <= 0) this.#tried();
     clearTimeout(this.#timer);
     if ((!isTried || isInconclusive) && waitMs > 0) {
       this.#timer = setTimeout(() => this.#consider(), Math.ceil(waitMs)).unref();
@@ -185,6 +188,12 @@ export class Seeder implements NodeSeeder {
       this.#parts.options.logger.info({}, 'no seed has answered: this node is the first');
     this.#release();
     this.#release = undefined;
+  }
+
+  #tried(): void {
+    if (this.#stage.value === 'searching') this.#stage.next('tried');
+    if (this.#isFirstAttempt) this.#parts.firstJoin.end();
+    this.#isFirstAttempt = false;
   }
 
   #warnOfStrangers(sources: readonly SeedSource[]): void {

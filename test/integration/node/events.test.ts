@@ -45,6 +45,18 @@ it('the inline runtime gives the sender of a Buffer a Buffer, as in 0.3.0', asyn
 });
 
 describe.each(runtimes)('with the %s runtime', (runtime) => {
+  it('an event from before ready() has one time, also if its sender stops at once', async () => {
+    await using crew = new Crew();
+    const a = crew.add(await embed('a', { runtime }));
+    for (const name of ['one', 'two']) await a.emit(name);
+    const b = crew.add(await embed('b', { runtime, seeds: [at(a)] }));
+    const times: number[] = [];
+    for (const node of [a, b]) node.on('early').subscribe(({ time }) => times.push(time));
+    const [{ time }] = await Promise.all([b.emit('early'), b.stop()]);
+    await waitFor(() => times.length === 2, { describe: 'both nodes have the event' });
+    expect([time, ...times]).toEqual([3, 3, 3]);
+  });
+
   it('an event is heard by everybody, its sender first, with its payload intact', async () => {
     await using crew = new Crew();
     const [a, b, c] = await cluster(crew, ['a', 'b', 'c'], runtime);
