@@ -117,19 +117,80 @@ export function choice<const Choice extends string>(
   initial: Choice,
   choices: readonly Choice[],
 ): Row<'text', Choice> {
-  return { kind: 'text', initial, parse: (option, value) => parseChoice(option, value, choices) };
+  return { kind: 'text', initial, parse: oneOf(choices) };
 }
 
 export function wholeNumber(range: Range): Parse<number> {
   return (option, value) => parseInteger(option, value, range);
 }
 
+/** Turns a refused value into what its error may show. */
+type Show = (value: unknown) => unknown;
+
+/** For a value that may be a secret. */
+export const hidden: Show = () => '(hidden)';
+
 /** Accepts the values that pass a test. */
-export function checked<Value>(isValid: (value: unknown) => boolean, remedy: string): Parse<Value> {
+export function checked<Value>(
+  isValid: (value: unknown) => boolean,
+  remedy: string,
+  show: Show = (value) => value,
+): Parse<Value> {
   return (option, value) => {
     if (isValid(value)) return value as Value; // The caller's test stands for the type.
-    throw optionError(option, value, remedy);
+    throw optionError(option, show(value), remedy);
   };
+}
+
+export function string(remedy = 'Give a string.', show?: Show): Parse<string> {
+  return checked((value) => typeof value === 'string', remedy, show);
+}
+
+/** Accepts the strings that match a pattern. */
+export function matching(pattern: RegExp, remedy: string, show?: Show): Parse<string> {
+  return checked((value) => typeof value === 'string' && pattern.test(value), remedy, show);
+}
+
+/** Accepts a number from 0 to 1. */
+export function shareOf(whole: string): Parse<number> {
+  return checked(
+    (value) => typeof value === 'number' && value >= 0 && value <= 1,
+    `Give a share of ${whole}, from 0 to 1.`,
+  );
+}
+
+export function oneOf<const Choice extends string>(choices: readonly Choice[]): Parse<Choice> {
+  return (option, value) => parseChoice(option, value, choices);
+}
+
+export function callable<Value>(remedy = 'Give a function.', show?: Show): Parse<Value> {
+  return checked((value) => typeof value === 'function', remedy, show);
+}
+
+/** Accepts an array of `min` to `max` items. The error for an item has its index, as in `tags[1]`. */
+export function listOf<Item>(
+  item: Parse<Item>,
+  remedy: string,
+  { min = 0, max = Infinity, show }: Partial<Range> & { readonly show?: Show } = {},
+): Parse<readonly Item[]> {
+  const list = checked<readonly unknown[]>(
+    (value) => Array.isArray(value) && value.length >= min && value.length <= max,
+    remedy,
+    show,
+  );
+  return (option, value) =>
+    Array.from(list(option, value), (one, index) => item(`${option}[${index}]`, one));
+}
+
+/** Gives `fallback` for `undefined`. Unlike a row's `initial`, it leaves `null` to `parse`. */
+export function orDefault<Value>(fallback: NoInfer<Value>, parse: Parse<Value>): Parse<Value> {
+  return (option, value) => (value === undefined ? fallback : parse(option, value));
+}
+
+/** Gives `undefined` for `undefined` and `null`. */
+export function nullable<Value>(parse: Parse<Value>): Parse<Value | undefined> {
+  return (option, value) =>
+    value === undefined || value === null ? undefined : parse(option, value);
 }
 
 /** Accepts `undefined` as well. */
@@ -143,8 +204,8 @@ export function orFalse<Value>(parse: Parse<Value>): Parse<Value | false> {
 }
 
 /** Accepts a function or `undefined`. */
-export function callback<Value>(remedy = 'Give a function.'): Parse<Value | undefined> {
-  return optional(checked<Value>((value) => typeof value === 'function', remedy));
+export function callback<Value>(remedy?: string): Parse<Value | undefined> {
+  return optional(callable<Value>(remedy));
 }
 
 /** Accepts an object with the options of a table. An error shows `example` as a valid value. */

@@ -1,13 +1,25 @@
 /** Declares a service: its name, and the schema of its metadata. */
 
-import { parseInteger } from '../model/parse-option.ts';
+import { checked, optional, orDefault, parseOptions, wholeNumber } from '../model/option-table.ts';
+import type { OptionTable } from '../model/option-table.ts';
 import { partitionsMetaKey } from '../model/partitions-meta.ts';
-import { optionError, refuseUnknown } from '../node/options/option-values.ts';
 import { checkedBySchema } from '../node/messaging/payload-codec.ts';
 import type { StandardSchema } from '../node/messaging/payload-codec.ts';
 import type { ServiceMeta } from './api.ts';
 import type { DefineServiceOptions, ServiceDefinition } from './service-definition.ts';
 import { instancesMax, parseServiceName } from './options/service-values.ts';
+
+const definitionOptions = {
+  meta: {
+    parse: optional(
+      checked<StandardSchema>(
+        (schema) => typeof Object(schema)['~standard']?.validate === 'function',
+        'Give a Standard Schema, as Zod, Valibot or ArkType make them.',
+      ),
+    ),
+  },
+  minHealthy: { parse: orDefault(0, wholeNumber({ min: 0, max: instancesMax })) },
+} satisfies OptionTable<DefineServiceOptions<StandardSchema>>;
 
 /**
  * Defines a service by its name and the schema of its metadata. Pass the result to `register`, `resolve` or `watch` to
@@ -33,19 +45,11 @@ export function defineService(
   name: string,
   options: DefineServiceOptions<StandardSchema> = {},
 ): ServiceDefinition<ServiceMeta, unknown> {
-  refuseUnknown('', options, ['meta', 'minHealthy']);
-  const { meta: schema, minHealthy = 0 } = options;
-  if (schema !== undefined && typeof schema['~standard']?.validate !== 'function') {
-    throw optionError(
-      'meta',
-      schema,
-      'Give a Standard Schema, as Zod, Valibot or ArkType make them.',
-    );
-  }
+  const { meta: schema, minHealthy } = parseOptions(definitionOptions, options);
   return {
     kind: 'service',
     name: parseServiceName(name),
-    minHealthy: parseInteger('minHealthy', minHealthy, { min: 0, max: instancesMax }),
+    minHealthy,
     parseMeta: (meta) => {
       if (schema === undefined) return meta;
       // A strict schema would refuse the key that Folkmoot adds.

@@ -1,17 +1,42 @@
 /** The seed source `provider=k8s`, which finds pods by a selector. The syntax follows HashiCorp's go-discover. */
 
-import { refuseUnknown } from '../model/known-options.ts';
 import { optionError } from '../model/option-error.ts';
+import { checked, matching, parseOptions, string } from '../model/option-table.ts';
+import type { OptionTable } from '../model/option-table.ts';
 import { processNow } from '../system/process-now.ts';
 import { RetryAfter } from '../system/retry-after.ts';
-import { shownAddress } from '../system/secrets.ts';
+import { shownValue } from '../system/secrets.ts';
 import { listPods, ownPod } from './kubernetes-api.ts';
 import type { PodEnvironment } from './kubernetes-api.ts';
 import { parsePort, seedOf } from './kubernetes-pod.ts';
 import type { LookUp } from './source.ts';
 
 /** The keys that `provider=k8s` accepts. All except `port` come from go-discover. */
-const keys = ['namespace', 'label_selector', 'field_selector', 'host_network', 'port'];
+const keys = {
+  namespace: {
+    initial: '',
+    parse: matching(
+      /^(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)?$/,
+      'Use up to 63 lowercase letters, digits and hyphens.',
+      shownValue,
+    ),
+  },
+  label_selector: { initial: '', parse: string() },
+  field_selector: { initial: '', parse: string() },
+  // These are the words of Go's `strconv.ParseBool`, in any case.
+  host_network: {
+    initial: '',
+    parse: matching(/^(?:1|t|true|0|f|false|)$/i, 'Use true or false.', shownValue),
+  },
+  port: {
+    initial: '',
+    parse: checked<string>(
+      (text) => text === '' || parsePort(String(text)) !== undefined,
+      'Use a number from 1 to 65535.',
+      shownValue,
+    ),
+  },
+} satisfies OptionTable;
 
 /**
  * Creates the look-up function for a `provider=k8s` seed. As in go-discover, an empty value counts as unset.
@@ -24,15 +49,15 @@ export function kubernetesSource(
 ): LookUp {
   refuseKubeconfig(settings.get('kubeconfig') ?? '');
   const given = Object.fromEntries([...settings].filter(([key]) => key !== 'kubeconfig'));
-  refuseUnknown('k8s', given, keys);
+  const values = parseOptions(keys, given, 'k8s');
   const query = {
-    namespace: namespaceOf(given['namespace'] ?? ''),
-    labelSelector: given['label_selector'] ?? '',
-    fieldSelector: given['field_selector'] ?? '',
+    namespace: values.namespace || undefined,
+    labelSelector: values.label_selector,
+    fieldSelector: values.field_selector,
   };
   const choice = {
-    isHostNetwork: isHostNetworkOf(given['host_network'] ?? ''),
-    port: portOf(given['port'] ?? ''),
+    isHostNetwork: /^[1t]/i.test(values.host_network),
+    port: parsePort(values.port),
   };
   const retryAfter = new RetryAfter(processNow);
   return async (signal) => {
@@ -53,27 +78,4 @@ function refuseKubeconfig(path: string): void {
     "Folkmoot only uses the pod's service account. Outside a pod, let kubectl list the addresses: " +
       'exec=kubectl get pods -l app=web -o "jsonpath={.items[*].status.podIP}"',
   );
-}
-
-function namespaceOf(text: string): string | undefined {
-  if (text === '') return undefined;
-  if (/^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/.test(text)) return text;
-  throw optionError(
-    'k8s.namespace',
-    shownAddress(text),
-    'Use up to 63 lowercase letters, digits and hyphens.',
-  );
-}
-
-/** Parses a boolean. Accepts the same words as Go's `strconv.ParseBool`, but ignores case. `''` means `false`. */
-function isHostNetworkOf(text: string): boolean {
-  if (/^(?:1|t|true)$/i.test(text)) return true;
-  if (/^(?:0|f|false|)$/i.test(text)) return false;
-  throw optionError('k8s.host_network', shownAddress(text), 'Use true or false.');
-}
-
-function portOf(text: string): number | undefined {
-  const port = parsePort(text);
-  if (port !== undefined || text === '') return port;
-  throw optionError('k8s.port', shownAddress(text), 'Use a number from 1 to 65535.');
 }

@@ -2,6 +2,8 @@
 
 import type { AgentOptions } from 'node:http';
 
+import { optional, orDefault, readOptions, string } from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
 import { clientOptions, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions } from '../client-options.ts';
 import { unusedByAgent } from '../unused-options.ts';
@@ -27,26 +29,24 @@ export interface ResolvedAgentOptions {
   readonly resendReads: boolean;
 }
 
+const agentOptions = {
+  rendezvousKey: { parse: optional(string('Give a string: the key to map to an instance.')) },
+  resendReads: { parse: orDefault(true, parseBoolean) },
+} satisfies OptionTable<Omit<ServiceSocketOptions, keyof ClientOptions>>;
+
 /** @throws FolkmootError `ERR_OPTION` for an option that is not valid. */
 export function resolveAgentOptions(given: ServiceSocketOptions): ResolvedAgentOptions {
   if (Object(given) !== given) {
     const remedy = 'Give an object. The URL names the service, as in http://web.service.folkmoot/.';
     throw optionError('options', given, remedy);
   }
-  refuseMistyped(given, [...clientOptions, 'rendezvousKey', 'resendReads']);
+  refuseMistyped(given, [...clientOptions, ...Object.keys(agentOptions)]);
   if ('hedging' in given) {
     const remedy = 'Give it to hedgedGet: an agent does not hedge requests.';
     throw optionError('hedging', given.hedging, remedy);
   }
-  const { rendezvousKey: key, resendReads = true } = given;
-  if (key !== undefined && typeof key !== 'string') {
-    throw optionError('rendezvousKey', key, 'Give a string: the key to map to an instance.');
-  }
-  return {
-    options: resolveClientOptions(given, unusedByAgent(given)),
-    key,
-    resendReads: parseBoolean('resendReads', resendReads),
-  };
+  const { rendezvousKey: key, resendReads } = readOptions(agentOptions, given);
+  return { options: resolveClientOptions(given, unusedByAgent(given)), key, resendReads };
 }
 
 /** The same defaults as in Node's global agent. Without `timeout`, Node would ignore a server's `Keep-Alive` header. */

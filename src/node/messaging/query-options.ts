@@ -1,12 +1,24 @@
 /** Parses the options of a query: its recipients, its timeout, and how it is acknowledged and relayed. */
 
 import type { Command } from '../../core/input.ts';
+import { isStrings } from '../../model/is-object.ts';
+import { refuseUnknown } from '../../model/known-options.ts';
+import type { Tags } from '../../model/member.ts';
 import { relayFactorMax } from '../../model/message-bounds.ts';
+import { optionError } from '../../model/option-error.ts';
+import {
+  checked,
+  optional,
+  orDefault,
+  readOptions,
+  wholeNumber,
+} from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
 import type { QueryFilter } from '../../model/serf-message.ts';
 import type { WaitOptions } from '../abort.ts';
 import type { TagsInput } from '../options/option-values.ts';
 import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
-import { optionError, parseTagTexts, refuseUnknown } from '../options/option-values.ts';
+import { parseTagTexts } from '../options/option-values.ts';
 
 /** The options of `node.query`. */
 export interface QueryOptions extends WaitOptions {
@@ -36,47 +48,40 @@ type QueryParameters = Pick<
 /** Maximum value of `timeoutMs`: one hour. */
 const queryTimeoutMsMax = 60 * 60 * 1_000;
 
+const queryOptions = {
+  timeoutMs: { parse: optional(wholeNumber({ min: 1, max: queryTimeoutMsMax })) },
+  nodes: {
+    parse: optional(
+      checked<readonly string[]>(
+        // Refuse an empty array, because an empty filter would select all members instead of none.
+        (names) => isStrings(names) && names.length > 0,
+        'Give the names of members, one at least; or leave it out.',
+      ),
+    ),
+  },
+  tags: { parse: optional((_, tags) => parseTagTexts(tags)) },
+  requestAck: { parse: orDefault(false, parseBoolean) },
+  relayFactor: { parse: (_, factor) => parseRelayFactor(factor) },
+} satisfies OptionTable<Omit<QueryOptions, 'signal'>>;
+
 /** @throws FolkmootError `ERR_OPTION` */
 export async function parseQueryOptions(options: QueryOptions): Promise<QueryParameters> {
-  refuseUnknown('query', options, [
-    'timeoutMs',
-    'nodes',
-    'tags',
-    'requestAck',
-    'relayFactor',
-    'signal',
-  ]);
-  const { timeoutMs, requestAck = false, relayFactor } = options;
-  return {
-    filters: [...nodeFilter(options.nodes), ...(await tagFilters(options.tags))],
-    requestAck: parseBoolean('requestAck', requestAck),
-    relayFactor: parseRelayFactor(relayFactor),
-    timeoutMs:
-      timeoutMs === undefined
-        ? undefined
-        : parseInteger('timeoutMs', timeoutMs, { min: 1, max: queryTimeoutMsMax }),
-  };
+  refuseUnknown('query', options, [...Object.keys(queryOptions), 'signal']);
+  const { nodes, tags, ...parameters } = readOptions(queryOptions, options);
+  const byName: QueryFilter[] = nodes === undefined ? [] : [{ kind: 'nodes', names: nodes }];
+  return { filters: [...byName, ...(await tagFilters(tags))], ...parameters };
 }
 
 /** @throws FolkmootError `ERR_OPTION` */
-export function parseRelayFactor(relayFactor: number | undefined): number {
+export function parseRelayFactor(relayFactor: unknown): number {
   return parseInteger('relayFactor', relayFactor ?? 0, { min: 0, max: relayFactorMax });
 }
 
-function nodeFilter(nodes: unknown): readonly QueryFilter[] {
-  if (nodes === undefined) return [];
-  const isList = Array.isArray(nodes) && nodes.every((name) => typeof name === 'string');
-  // Refuse an empty array, because an empty filter would select all members instead of none.
-  if (isList && nodes.length > 0) return [{ kind: 'nodes', names: nodes }];
-  throw optionError('nodes', nodes, 'Give the names of members, one at least; or leave it out.');
-}
-
-async function tagFilters(tags: TagsInput | undefined): Promise<readonly QueryFilter[]> {
+async function tagFilters(tags: Tags | undefined): Promise<readonly QueryFilter[]> {
   if (tags === undefined) return [];
-  const expressions = parseTagTexts(tags);
   // Import `filters.ts` lazily, because it loads RE2. Most nodes never need RE2 on the main thread.
   const { isUsableExpression } = await import('../../wire/filters.ts');
-  return Array.from(expressions, ([tag, expression]) => {
+  return Array.from(tags, ([tag, expression]) => {
     if (isUsableExpression(expression)) return { kind: 'tag', tag, expression };
     const remedy = 'Give a regular expression in RE2 syntax, at most 1,024 characters of it.';
     throw optionError(`tags.${tag}`, expression, remedy);

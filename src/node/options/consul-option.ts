@@ -1,9 +1,11 @@
 /** The option `consul`, which makes this node a client agent in the LAN gossip pool of a Consul cluster. */
 
+import { createHash } from 'node:crypto';
+
 import type { ConsulPool } from '../../core/joining/consul-pool.ts';
 import type { Tags } from '../../model/member.ts';
 import { optionError } from '../../model/option-error.ts';
-import { checked } from '../../model/option-table.ts';
+import { matching, nullable, string } from '../../model/option-table.ts';
 import type { OptionTable, OptionValues } from '../../model/option-table.ts';
 
 /** The type of the option `consul`. */
@@ -28,7 +30,10 @@ export interface ConsulMembership {
 export const consulOptions = {
   datacenter: {
     kind: 'text',
-    parse: parseDatacenter,
+    parse: matching(
+      /^[\w-]+$/,
+      "Give the name of Consul's datacenter, of letters, digits, - and _, such as 'dc1'.",
+    ),
     agent: {
       key: 'consul_datacenter',
       flag: 'consul-datacenter',
@@ -38,13 +43,14 @@ export const consulOptions = {
   segment: {
     kind: 'text',
     initial: '',
-    parse: checked<string>(
-      (name) => typeof name === 'string',
-      'Give the name of a network segment.',
-    ),
+    parse: string('Give the name of a network segment.'),
     agent: { key: 'consul_segment', help: 'network segment in that Consul datacenter' },
   },
-  nodeId: { parse: parseNodeId },
+  nodeId: {
+    parse: nullable(
+      matching(/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/i, 'Give a UUID, or none.'),
+    ),
+  },
 } as const satisfies OptionTable<ConsulMemberInput>;
 
 /** Returns the pool and the tags of a node that has the validated option `consul`. */
@@ -52,7 +58,10 @@ export function consulMembership(
   given: OptionValues<typeof consulOptions>,
   nodeName: string,
 ): ConsulMembership {
-  const { datacenter, segment, nodeId = nodeIdOf(datacenter, nodeName) } = given;
+  // Consul writes these two in lower case.
+  const datacenter = given.datacenter.toLowerCase();
+  const nodeId = given.nodeId?.toLowerCase() ?? nodeIdOf(datacenter, nodeName);
+  const { segment } = given;
   const tags = { ...fixedTags, dc: datacenter, segment, id: nodeId };
   return { pool: { datacenter, segment }, tags: new Map(Object.entries(tags)) };
 }
@@ -69,28 +78,11 @@ const fixedTags = {
 
 const tagNames: ReadonlySet<string> = new Set([...Object.keys(fixedTags), 'dc', 'segment', 'id']);
 
-/** Validates the name of a datacenter. Returns the name in lower case, because Consul uses lower case too. */
-function parseDatacenter(option: string, input: unknown): string {
-  const datacenter = typeof input === 'string' ? input.toLowerCase() : '';
-  if (/^[a-z0-9_-]+$/.test(datacenter)) return datacenter;
-  const remedy =
-    "Give the name of Consul's datacenter, of letters, digits, - and _, such as 'dc1'.";
-  throw optionError(option, input, remedy);
-}
-
-function parseNodeId(option: string, input: unknown): string | undefined {
-  if (input === undefined || input === null) return undefined;
-  const id = typeof input === 'string' ? input.toLowerCase() : '';
-  if (/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(id)) return id;
-  throw optionError(option, input, 'Give a UUID, or none.');
-}
-
 /**
  * Derives a version 8 UUID (RFC 9562) from the datacenter and the node's name. Different names give different UUIDs.
  * The UUIDs must differ, because Consul agents refuse to join a gossip pool in which two members have the same id.
  */
 function nodeIdOf(datacenter: string, nodeName: string): string {
-  const { createHash } = process.getBuiltinModule('node:crypto');
   const digest = createHash('sha256').update(`${datacenter}\0${nodeName}`).digest();
   digest[6] = (digest.readUInt8(6) & 0x0f) | 0x80;
   digest[8] = (digest.readUInt8(8) & 0x3f) | 0x80;

@@ -11,6 +11,7 @@ import {
   choice,
   feature,
   integer,
+  matching,
   nested,
   optional,
 } from '../../model/option-table.ts';
@@ -272,12 +273,7 @@ export const runtimeOptions = {
   },
   keyringFile: {
     kind: 'text',
-    parse: optional(
-      checked<string>(
-        (path) => typeof path === 'string' && path !== '',
-        'Give the path of a file.',
-      ),
-    ),
+    parse: optional(matching(/./s, 'Give the path of a file.')),
     agent: {
       key: 'keyring_file',
       flag: 'keyring-file',
@@ -288,12 +284,7 @@ export const runtimeOptions = {
   snapshot: { parse: optional(parseSnapshot) },
   consul: { parse: optional(nested(consulOptions, "{ datacenter: 'dc1' }")) },
   sharedSocket: {
-    parse: optional(
-      checked<string>(
-        (path) => typeof path === 'string' && /^[^\0]+$/.test(path),
-        "Give a path such as '/run/app/folkmoot.sock'.",
-      ),
-    ),
+    parse: optional(matching(/^[^\0]+$/, "Give a path such as '/run/app/folkmoot.sock'.")),
   },
   label: {
     kind: 'text',

@@ -6,6 +6,7 @@ import { FolkmootError } from '../../model/error.ts';
 import type { Tags } from '../../model/member.ts';
 import { metaBytesMax } from '../../model/message-bounds.ts';
 import { optionError } from '../../model/option-error.ts';
+import { hidden, listOf } from '../../model/option-table.ts';
 import { encodeTags } from '../../wire/tags.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { isEmptyList, isObject } from '../../model/is-object.ts';
@@ -59,7 +60,7 @@ export function parseAdvertise(option: string, text: unknown): Address | { reado
 
 /**
  * Validates the name of this node. Folkmoot is stricter than Serf's default. The name must not be empty, because other
- * nodes address this node by name. The name must also fit in 128 bytes, to save room in packets.
+ * nodes address this node by name. The name must also fit in 128 bytes, to save space in packets.
  */
 export function parseName(name: unknown): string {
   if (typeof name !== 'string' || name === '') {
@@ -103,12 +104,10 @@ export function parseTagTexts(input: unknown): Tags {
   return tags;
 }
 
-export function parseKeys(option: string, list: unknown): readonly Uint8Array[] {
-  if (!Array.isArray(list) || list.length > keysMax) {
-    throw optionError(option, '(hidden)', `Give a list of at most ${keysMax} keys.`);
-  }
-  return Array.from(list, (input, index) => parseKey(`${option}[${index}]`, input));
-}
+export const parseKeys = listOf(parseKey, `Give a list of at most ${keysMax} keys.`, {
+  max: keysMax,
+  show: hidden,
+});
 
 export function parseCidrs(option: string, texts: unknown): readonly Cidr[] {
   if (!Array.isArray(texts))

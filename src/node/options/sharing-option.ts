@@ -1,5 +1,6 @@
 /** The option `sharedSocket`, with which the processes of one machine act as one member. */
 
+import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 
 import { optionError } from '../../model/option-error.ts';
@@ -40,7 +41,6 @@ export function withSharing(
     );
   }
   // Identify the process by a random id, because PIDs are reused, and are often equal in different containers.
-  const { randomBytes } = process.getBuiltinModule('node:crypto');
   const sharing = { path, process: randomBytes(4).toString('hex'), successors: [] };
   return { ...options, engine: { ...options.engine, tethers: false }, sharing };
 }

@@ -2,8 +2,7 @@
 
 import { resolve } from 'node:path';
 
-import { optionError } from '../../model/option-error.ts';
-import { boolean, duration, parseOptions } from '../../model/option-table.ts';
+import { boolean, duration, matching, parseOptions } from '../../model/option-table.ts';
 import type { OptionTable } from '../../model/option-table.ts';
 import { flushIntervalMsDefault } from '../../snapshot/snapshot-file.ts';
 import type { SnapshotSettings } from '../../workers/storage/snapshot-keeper.ts';
@@ -27,7 +26,7 @@ export interface SnapshotInput {
 export const snapshotOptions = {
   path: {
     kind: 'text',
-    parse: parsePath,
+    parse: matching(/^[^\0]+$/, 'Give the path of a file.'),
     agent: {
       key: 'snapshot_path',
       flag: 'snapshot',
@@ -51,11 +50,7 @@ export const snapshotOptions = {
 /** Parses the option `snapshot`. A plain string is taken as the path. */
 export function parseSnapshot(option: string, input: unknown): SnapshotSettings {
   const isPath = typeof input !== 'object' || input === null;
-  return parseOptions(snapshotOptions, isPath ? { path: input } : input, option);
-}
-
-/** Validates the path. Makes it absolute, so that a restarted worker thread finds the file even after a `chdir`. */
-function parsePath(option: string, path: unknown): string {
-  if (typeof path === 'string' && path !== '' && !path.includes('\0')) return resolve(path);
-  throw optionError(option, path, 'Give the path of a file.');
+  const settings = parseOptions(snapshotOptions, isPath ? { path: input } : input, option);
+  // With an absolute path, a restarted worker thread finds the file even after a `chdir`.
+  return { ...settings, path: resolve(settings.path) };
 }

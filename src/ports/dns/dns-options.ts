@@ -1,7 +1,7 @@
 /** The options of a DNS server: which names it answers for, and how long its answers are valid. */
 
 import { optionError } from '../../model/option-error.ts';
-import { checked, integer, readOptions } from '../../model/option-table.ts';
+import { integer, matching, readOptions } from '../../model/option-table.ts';
 import type { OptionTable } from '../../model/option-table.ts';
 import { dnsDefaults, ttlSecondsMax } from './dns-limits.ts';
 import type { ZoneOptions } from './zone.ts';
@@ -36,10 +36,7 @@ export const zoneOptions = {
   datacenter: {
     kind: 'text',
     initial: dnsDefaults.datacenter,
-    parse: checked<string>(
-      (text) => typeof text === 'string' && label.test(text),
-      "Give a word such as 'dc1'.",
-    ),
+    parse: matching(label, "Give a word such as 'dc1'."),
     agent: {
       key: 'datacenter',
       flag: 'datacenter',

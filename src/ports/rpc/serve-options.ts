@@ -22,7 +22,7 @@ const count = { parse: optional(wholeNumber({ min: 1, max: Number.MAX_SAFE_INTEG
 const unchecked = { parse: (_: string, value: unknown): unknown => value };
 
 const serveOptions = {
-  authKey: { parse: optional((_, key) => parseAuthKey(key)) },
+  authKey: { parse: optional(parseAuthKey) },
   allowUnauthenticated: { parse: optional(parseBoolean) },
   connectionsMax: count,
   heldBytesMax: count,

@@ -5,18 +5,28 @@ import type { CheckProbe, CheckSpec, CheckTiming } from '../../checks/check-spec
 import { checkKinds, isFrom } from '../../model/check-kinds.ts';
 import type { CheckKind } from '../../model/check-kinds.ts';
 import type { CheckResult } from '../../model/check-result.ts';
+import { refuseUnknown } from '../../model/known-options.ts';
+import { optionError } from '../../model/option-error.ts';
 import type { OptionNaming } from '../../model/option-name.ts';
+import {
+  nullable,
+  oneOf,
+  optional,
+  readOptions,
+  shareOf,
+  wholeNumber,
+} from '../../model/option-table.ts';
+import type { OptionTable, OptionValues } from '../../model/option-table.ts';
 import type { CheckStatus } from '../../model/service.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import { parseInteger } from '../../model/parse-option.ts';
-import { optionError, parseChoice, refuseUnknown } from '../../node/options/option-values.ts';
 import { shownValue } from '../../system/secrets.ts';
 import { limits } from '../../wire/limits.ts';
 import { checkDefaults, eventLoopDefaults, ttlDefaults } from './check-input.ts';
-import type { CheckInput } from './check-input.ts';
+import type { CheckInput, CheckOptions } from './check-input.ts';
 import { probeOf } from './probe-options.ts';
 import type { OwnAddress } from './probe-options.ts';
-import { demandWithin, isText, parseText } from './service-values.ts';
+import { demandWithin, parseString, parseText } from './service-values.ts';
 
 /** A health check that the user supplies as a function. It runs on the main thread. */
 export type CheckFunction = (signal: AbortSignal) => CheckResult | Promise<CheckResult>;
@@ -28,27 +38,35 @@ export interface ResolvedChecks {
 }
 
 const intervalMsMin = 100;
-const nameRule = { bytesMin: 1, bytesMax: limits.checkNameBytesMax };
 /** Maximum value of `rise` and `fall`. */
 export const checkRunsMax = 1_000;
 
 export const checkStatuses: readonly CheckStatus[] = ['passing', 'warning', 'critical'];
 
-const commonOptions = [
-  'name',
-  'id',
-  'title',
-  'notes',
-  'outputBytesMax',
-  'intervalMs',
-  'timeoutMs',
-  'jitter',
-  'rise',
-  'fall',
-  'fallToWarning',
-  'initialStatus',
-  'deregisterCriticalAfterMs',
-] as const;
+const nameRule = { bytesMin: 1, bytesMax: limits.checkNameBytesMax };
+const nameRow = { parse: optional((option, name) => parseText(option, name, nameRule)) };
+const timeRow = { parse: optional(wholeNumber({ min: 1, max: checkTimeMsMax })) };
+const runsRow = { parse: optional(wholeNumber({ min: 1, max: checkRunsMax })) };
+
+/** The options of all kinds of checks. Their defaults depend on the kind. */
+const commonOptions = {
+  name: nameRow,
+  id: nameRow,
+  title: { parse: nullable(parseString) },
+  notes: { parse: nullable(parseString) },
+  outputBytesMax: { parse: optional(wholeNumber({ min: 1, max: limits.checkOutputBytesMax })) },
+  intervalMs: { parse: optional(wholeNumber({ min: intervalMsMin, max: checkTimeMsMax })) },
+  timeoutMs: timeRow,
+  jitter: { parse: optional(shareOf('the interval')) },
+  rise: runsRow,
+  fall: runsRow,
+  // `verdictRules` validates this option, because its range depends on `fall`.
+  fallToWarning: { parse: (_, runs) => runs },
+  initialStatus: { parse: optional(oneOf(checkStatuses)) },
+  deregisterCriticalAfterMs: timeRow,
+} satisfies OptionTable<CheckOptions>;
+
+type Common = OptionValues<typeof commonOptions>;
 
 const kinds = Object.keys(checkKinds) as readonly CheckKind[];
 
@@ -73,11 +91,19 @@ export function resolveChecks(
     // The cast is safe, because each field is validated where it is read.
     const given = check as CheckInput;
     const probe = probeOf(kind, option, given, own);
-    const timing = isFrom(probe, 'report')
-      ? reportTiming(option, given, probe)
-      : timingOf(option, given);
-    const name = nameOf(option, given.name, kind, specs);
-    specs.set(name, { name, ...descriptionOf(option, given), ...timing, probe });
+    const common = readOptions(commonOptions, given, option);
+    const timing = (isFrom(probe, 'report') ? reportTiming : runTiming)(option, common, probe);
+    const name = nameOf(option, common.name, kind, specs);
+    const { id, title, notes, outputBytesMax } = common;
+    specs.set(name, {
+      name,
+      ...(id && { id }),
+      ...(title && { title }),
+      ...(notes && { notes }),
+      ...(outputBytesMax && { outputBytesMax }),
+      ...timing,
+      probe,
+    });
     if ('run' in given) functions.set(name, given.run);
   }
   return { specs: [...specs.values()], functions };
@@ -94,7 +120,7 @@ function kindOf(option: string, input: unknown): CheckKind {
     throw optionError(option, keysOf(found) || 'none', `Give exactly one of ${keysOf(kinds)}.`);
   }
   const { key, options } = checkKinds[kind];
-  refuseUnknown(option, input, [...commonOptions, key, ...options]);
+  refuseUnknown(option, input, [...Object.keys(commonOptions), key, ...options]);
   return kind;
 }
 
@@ -102,18 +128,13 @@ function keysOf(some: readonly CheckKind[]): string {
   return some.map((kind) => checkKinds[kind].key).join(', ');
 }
 
-function timingOf(option: string, given: CheckInput): CheckTiming {
-  const { timeoutMs: timeoutDefault, jitter: jitterDefault } = checkDefaults;
-  const defaults = 'eventLoop' in given ? eventLoopDefaults : checkDefaults;
-  const { intervalMs = defaults.intervalMs, jitter = jitterDefault } = given;
-  parseInteger(`${option}.intervalMs`, intervalMs, { min: intervalMsMin, max: checkTimeMsMax });
-  const { timeoutMs = Math.min(timeoutDefault, intervalMs) } = given;
+function runTiming(option: string, given: Common, { kind }: CheckProbe): CheckTiming {
+  const defaults = kind === 'event-loop' ? eventLoopDefaults : checkDefaults;
+  const { intervalMs = defaults.intervalMs, jitter = checkDefaults.jitter } = given;
+  const { timeoutMs = Math.min(checkDefaults.timeoutMs, intervalMs) } = given;
   // The timeout of a function check is a single `setTimeout`, so it cannot exceed `timerMsMax`.
-  const max = 'run' in given ? timerMsMax : checkTimeMsMax;
-  parseInteger(`${option}.timeoutMs`, timeoutMs, { min: 1, max });
-  if (!(typeof jitter === 'number' && jitter >= 0 && jitter <= 1)) {
-    throw optionError(`${option}.jitter`, jitter, 'Give a share of the interval, from 0 to 1.');
-  }
+  if (kind === 'function')
+    parseInteger(`${option}.timeoutMs`, timeoutMs, { min: 1, max: timerMsMax });
   return { intervalMs, timeoutMs, jitter, ...verdictRules(option, given, checkDefaults) };
 }
 
@@ -121,7 +142,7 @@ function timingOf(option: string, given: CheckInput): CheckTiming {
  * The timing of a TTL or alias check. These checks only receive reports, so they need no interval. The field
  * `intervalMs` holds the TTL instead. An alias check has no TTL, so its `intervalMs` is `checkTimeMsMax`.
  */
-function reportTiming(option: string, given: CheckInput, probe: CheckProbe): CheckTiming {
+function reportTiming(option: string, given: Common, probe: CheckProbe): CheckTiming {
   const ttlMs = probe.kind === 'ttl' ? probe.ttlMs : checkTimeMsMax;
   const remedy =
     probe.kind === 'ttl' ? 'A TTL check has only its ttlMs.' : 'An alias does not run.';
@@ -135,42 +156,19 @@ function reportTiming(option: string, given: CheckInput, probe: CheckProbe): Che
 
 function verdictRules(
   option: string,
-  given: CheckInput,
+  given: Common,
   defaults: CheckTiming,
 ): Omit<CheckTiming, 'intervalMs' | 'timeoutMs' | 'jitter'> {
   const { rise = defaults.rise, fall = defaults.fall, fallToWarning } = given;
   const { initialStatus = defaults.initialStatus, deregisterCriticalAfterMs } = given;
-  const runs = { min: 1, max: checkRunsMax };
-  if (deregisterCriticalAfterMs !== undefined) {
-    const rule = { min: 1, max: checkTimeMsMax };
-    parseInteger(`${option}.deregisterCriticalAfterMs`, deregisterCriticalAfterMs, rule);
-  }
   return {
-    rise: parseInteger(`${option}.rise`, rise, runs),
-    fall: parseInteger(`${option}.fall`, fall, runs),
+    rise,
+    fall,
     ...(fallToWarning !== undefined && {
       fallToWarning: parseInteger(`${option}.fallToWarning`, fallToWarning, { min: 1, max: fall }),
     }),
-    initialStatus: parseChoice(`${option}.initialStatus`, initialStatus, checkStatuses),
+    initialStatus,
     deregisterCriticalAfterMs,
-  };
-}
-
-function descriptionOf(
-  option: string,
-  { id, title, notes, outputBytesMax }: CheckInput,
-): Pick<CheckSpec, 'id' | 'title' | 'notes' | 'outputBytesMax'> {
-  for (const [name, value] of Object.entries({ title, notes })) {
-    if (!isText(value ?? '')) throw optionError(`${option}.${name}`, value, 'Give a string.');
-  }
-  const bytes = { min: 1, max: limits.checkOutputBytesMax };
-  return {
-    ...(id !== undefined && { id: parseText(`${option}.id`, id, nameRule) }),
-    ...(title && { title }),
-    ...(notes && { notes }),
-    ...(outputBytesMax !== undefined && {
-      outputBytesMax: parseInteger(`${option}.outputBytesMax`, outputBytesMax, bytes),
-    }),
   };
 }
 
@@ -182,9 +180,8 @@ function nameOf(
   taken: ReadonlyMap<string, unknown>,
 ): string {
   if (given !== undefined) {
-    const name = parseText(`${option}.name`, given, nameRule);
-    if (!taken.has(name)) return name;
-    throw optionError(`${option}.name`, name, 'Another check of this service has that name.');
+    if (!taken.has(given)) return given;
+    throw optionError(`${option}.name`, given, 'Another check of this service has that name.');
   }
   if (!taken.has(kind)) return kind;
   let number = 2;

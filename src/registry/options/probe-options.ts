@@ -1,5 +1,18 @@
 /** Parses the options that are specific to each kind of health check. */
 
+import { definedFields } from '../../model/every-field.ts';
+import { refuseUnknown } from '../../model/known-options.ts';
+import { optionError } from '../../model/option-error.ts';
+import {
+  callable,
+  checked,
+  hidden,
+  matching,
+  optional,
+  orDefault,
+  readOptions,
+} from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
 import { timerMsMax } from '../../model/timer.ts';
 import { compileMatch } from '../../checks/body-match.ts';
 import { checkTimeMsMax } from '../../checks/check-spec.ts';
@@ -8,11 +21,10 @@ import type { CheckKind, checkKinds } from '../../model/check-kinds.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { isObject } from '../../model/is-object.ts';
 import { parseBoolean, parseInteger } from '../../model/parse-option.ts';
-import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
 import { shownValue } from '../../system/secrets.ts';
 import { eventLoopDefaults } from './check-input.ts';
 import type { CheckInput } from './check-input.ts';
-import { isText, parseTexts } from './service-values.ts';
+import { isText, nonEmptyText, parseTexts } from './service-values.ts';
 import { parseTls } from './tls-input.ts';
 
 /** The address and port of the service. A check uses them if it specifies no other target. */
@@ -36,6 +48,45 @@ type Probe<K extends CheckKind> = Extract<CheckProbe, { kind: K }>;
 /** Maximum length of the arrays in the check options `script` (the command and its arguments) and `statuses`. */
 export const checkItemsMax = 256;
 
+const httpOptions = {
+  method: {
+    parse: orDefault(
+      'GET',
+      matching(/^[!#$%&'*+.^_`|~\w-]+$/, "Give a method, such as 'HEAD'.", shownValue),
+    ),
+  },
+  headers: { parse: orDefault({}, parseHeaders) },
+  statuses: { parse: orDefault([], parseStatuses) },
+  body: { parse: optional(checked<string>(isText, 'Give a string.', hidden)) },
+  match: {
+    parse: optional(
+      checked<string>(
+        isMatch,
+        "Give a regular expression in RE2's syntax (no backreferences), not too large.",
+      ),
+    ),
+  },
+  http2: { parse: optional(parseBoolean) },
+  redirects: { parse: optional(parseBoolean) },
+  tls: { parse: optional(parseTls) },
+} satisfies OptionTable<Omit<Input<'http'>, 'http'>>;
+
+const scriptOptions = {
+  script: {
+    parse: checked<readonly string[]>(
+      isCommand,
+      "Give the command and its arguments, such as ['/usr/lib/check', '-v'].",
+      hidden,
+    ),
+  },
+  cwd: { parse: optional(nonEmptyText('Give a path.')) },
+  env: { parse: optional(parseTexts) },
+} satisfies OptionTable<Input<'script'>>;
+
+const functionOptions = {
+  run: { parse: callable('Give a function.', shownValue) },
+} satisfies OptionTable<Input<'function'>>;
+
 const parsers: {
   readonly [K in CheckKind]: (option: string, input: Input<K>, own: OwnAddress) => Probe<K>;
 } = {
@@ -48,9 +99,9 @@ const parsers: {
     ttlMs: parseInteger(`${option}.ttlMs`, ttlMs, { min: 1, max: checkTimeMsMax }),
   }),
   alias: aliasProbe,
-  function: (option, { run }) => {
-    if (typeof run === 'function') return { kind: 'function' };
-    throw optionError(`${option}.run`, shownValue(run), 'Give a function.');
+  function: (option, input) => {
+    readOptions(functionOptions, input, option);
+    return { kind: 'function' };
   },
   'event-loop': eventLoopProbe,
 };
@@ -67,8 +118,7 @@ export function probeOf<K extends CheckKind>(
 }
 
 function httpProbe(option: string, input: Input<'http'>, own: OwnAddress): Probe<'http'> {
-  const { http, method = 'GET', headers = {}, body, statuses = [], match, tls } = input;
-  const { http2, redirects } = input;
+  const { http, tls } = input;
   const scheme = tls === undefined ? 'http' : 'https';
   const isPath = isText(http) && http.startsWith('/');
   const url = isPath
@@ -81,24 +131,13 @@ function httpProbe(option: string, input: Input<'http'>, own: OwnAddress): Probe
       "Give 'http://…' or 'https://…', or a path such as '/health' for the service's own address.",
     );
   }
-  if (!isText(method) || !/^[!#$%&'*+.^_`|~\w-]+$/.test(method)) {
-    throw optionError(`${option}.method`, shownValue(method), "Give a method, such as 'HEAD'.");
-  }
-  if (body !== undefined && !isText(body)) {
-    throw optionError(`${option}.body`, '(hidden)', 'Give a string.');
-  }
-  return {
+  const { method, ...request } = readOptions(httpOptions, input, option);
+  return definedFields<Probe<'http'>>({
     kind: 'http',
     url,
     method: method.toUpperCase(),
-    headers: parseHeaders(`${option}.headers`, headers),
-    statuses: parseStatuses(`${option}.statuses`, statuses),
-    ...(body !== undefined && { body }),
-    ...(match !== undefined && { match: parseMatch(`${option}.match`, match) }),
-    ...(http2 !== undefined && { http2: parseBoolean(`${option}.http2`, http2) }),
-    ...(redirects !== undefined && { redirects: parseBoolean(`${option}.redirects`, redirects) }),
-    ...(tls !== undefined && { tls: parseTls(`${option}.tls`, tls) }),
-  };
+    ...request,
+  });
 }
 
 function tcpProbe(option: string, { tcp, tls }: Input<'tcp'>, own: OwnAddress): Probe<'tcp'> {
@@ -121,20 +160,19 @@ function grpcProbe(option: string, { grpc, tls }: Input<'grpc'>, own: OwnAddress
   };
 }
 
-function scriptProbe(option: string, { script, cwd, env }: Input<'script'>): Probe<'script'> {
-  const isCommand = Array.isArray(script) && script.length > 0 && script.length <= checkItemsMax;
-  if (!isCommand || !script.every(isText) || script[0] === '') {
-    const remedy = "Give the command and its arguments, such as ['/usr/lib/check', '-v'].";
-    throw optionError(`${option}.script`, '(hidden)', remedy);
-  }
-  if (cwd !== undefined && (!isText(cwd) || cwd === ''))
-    throw optionError(`${option}.cwd`, cwd, 'Give a path.');
-  return {
-    kind: 'script',
-    command: [...script],
-    ...(cwd !== undefined && { cwd }),
-    ...(env !== undefined && { env: parseTexts(`${option}.env`, env) }),
-  };
+function scriptProbe(option: string, input: Input<'script'>): Probe<'script'> {
+  const { script, cwd, env } = readOptions(scriptOptions, input, option);
+  return definedFields<Probe<'script'>>({ kind: 'script', command: [...script], cwd, env });
+}
+
+function isCommand(words: unknown): boolean {
+  return (
+    Array.isArray(words) &&
+    words.length > 0 &&
+    words.length <= checkItemsMax &&
+    words.every(isText) &&
+    words[0] !== ''
+  );
 }
 
 function aliasProbe(check: string, { alias }: Input<'alias'>): Probe<'alias'> {
@@ -213,14 +251,12 @@ function parseStatuses(option: string, input: unknown): readonly number[] {
   );
 }
 
-function parseMatch(option: string, input: unknown): string {
+function isMatch(input: unknown): boolean {
   try {
-    if (isText(input) && compileMatch(input)) return input;
+    return isText(input) && Boolean(compileMatch(input));
   } catch {
-    // Ignore the compile error. The function throws a clearer error below.
+    return false;
   }
-  const remedy = "Give a regular expression in RE2's syntax (no backreferences), not too large.";
-  throw optionError(option, input, remedy);
 }
 
 function hostPort({ address, port }: OwnAddress): string {

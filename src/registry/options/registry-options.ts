@@ -7,7 +7,7 @@ import { catalogueBounds } from '../../model/catalogue-message.ts';
 import type { FreezeOptions } from '../../machines/freeze-machine.ts';
 import { isObject } from '../../model/is-object.ts';
 import { optionError } from '../../model/option-error.ts';
-import { checked, duration, integer, parseOptions, readOptions } from '../../model/option-table.ts';
+import { duration, integer, parseOptions, readOptions, shareOf } from '../../model/option-table.ts';
 import type { OptionTable } from '../../model/option-table.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import { nameKey } from '../../model/service.ts';
@@ -164,13 +164,7 @@ export const registryOptions = {
   },
   limits: { initial: {}, parse: parseLimits },
   minHealthy: { initial: {}, parse: parseMinHealthy },
-  freezeShare: {
-    initial: 0.3,
-    parse: checked<number>(
-      (share) => typeof share === 'number' && share >= 0 && share <= 1,
-      'Give a share of the members, from 0 to 1.',
-    ),
-  },
+  freezeShare: { initial: 0.3, parse: shareOf('the members') },
   freezeWindowMs: duration(10_000, freezeRange),
   freezeMsMax: duration(60_000, freezeRange),
 } as const satisfies OptionTable<RegistryOptions>;

@@ -4,6 +4,8 @@ import { isIPv6 } from 'node:net';
 
 import { summaryOf } from '../../checks/check-spec.ts';
 import { definedFields } from '../../model/every-field.ts';
+import { refuseUnknown } from '../../model/known-options.ts';
+import { optionError } from '../../model/option-error.ts';
 import type { OptionNaming } from '../../model/option-name.ts';
 import {
   isServiceAddress,
@@ -17,16 +19,17 @@ import type { ServiceMode, ServiceRecord, TaggedAddress } from '../../model/serv
 import { timerMsMax } from '../../model/timer.ts';
 import {
   boolean,
-  checked,
   choice,
   duration,
   integer,
+  listOf,
+  nullable,
   parseOptions,
   readOptions,
+  wholeNumber,
 } from '../../model/option-table.ts';
 import type { OptionTable } from '../../model/option-table.ts';
-import { parseInteger } from '../../model/parse-option.ts';
-import { isWildcard, optionError, refuseUnknown } from '../../node/options/option-values.ts';
+import { isWildcard } from '../../node/options/option-values.ts';
 import { serviceRecordBytes } from '../../wire/service-record.ts';
 import type { CheckInput } from './check-input.ts';
 import { resolveChecks } from './check-options.ts';
@@ -34,7 +37,13 @@ import type { ResolvedChecks } from './check-options.ts';
 import { parseZone } from './registry-options.ts';
 import type { RegistryLimits } from './registry-options.ts';
 import type { ServiceMeta } from '../service-definition.ts';
-import { demandWithin, isText, parseServiceName, parseTexts } from './service-values.ts';
+import {
+  demandWithin,
+  isText,
+  parseServiceName,
+  parseString,
+  parseTexts,
+} from './service-values.ts';
 import { portMax } from '../../model/default-ports.ts';
 import { isObject } from '../../model/is-object.ts';
 
@@ -106,8 +115,6 @@ export interface ServiceSetting {
 const portRule = { min: 0, max: portMax };
 const weightRule = { min: 0, max: weightMax };
 
-const parseString = checked<string>(isText, 'Give a string.');
-
 const taggedAddressOptions = {
   address: { parse: parseString },
   port: integer(0, portRule),
@@ -117,15 +124,10 @@ const serviceOptions = {
   port: integer(0, portRule),
   address: { initial: '', parse: parseAddress },
   taggedAddresses: { initial: {}, parse: parseTaggedAddresses },
-  tags: { initial: [], parse: parseServiceTags },
+  tags: { initial: [], parse: listOf(parseString, "Give a list, such as ['v2'].") },
   meta: { initial: {}, parse: (option, meta) => new Map(Object.entries(parseTexts(option, meta))) },
   weight: integer(1, weightRule),
-  warningWeight: {
-    parse: (option, weight) =>
-      weight === undefined || weight === null
-        ? undefined
-        : parseInteger(option, weight, weightRule),
-  },
+  warningWeight: { parse: nullable(wholeNumber(weightRule)) },
   // The registry's zone overrides this default.
   zone: { initial: '', parse: parseZone },
   // `resolveChecks` validates the checks, because they depend on the address and the port.
@@ -228,11 +230,6 @@ function parseTaggedAddresses(group: string, input: unknown): ReadonlyMap<string
     addresses.set(name, parseOptions(taggedAddressOptions, tagged, option));
   }
   return addresses;
-}
-
-function parseServiceTags(option: string, tags: unknown): readonly string[] {
-  if (!Array.isArray(tags)) throw optionError(option, tags, "Give a list, such as ['v2'].");
-  return Array.from(tags, (tag: unknown, index) => parseString(`${option}[${index}]`, tag));
 }
 
 function demandLimits(

@@ -2,10 +2,12 @@
 
 import { FolkmootError } from '../../model/error.ts';
 import { isObject } from '../../model/is-object.ts';
+import { optionError } from '../../model/option-error.ts';
 import { optionName } from '../../model/option-name.ts';
 import type { OptionNaming } from '../../model/option-name.ts';
+import { checked } from '../../model/option-table.ts';
+import type { Parse } from '../../model/option-table.ts';
 import { isServiceName, serviceNameLengthMax } from '../../model/service.ts';
-import { optionError } from '../../node/options/option-values.ts';
 import { shownValue } from '../../system/secrets.ts';
 
 /** Maximum size of a zone's name, in bytes. The name must fit into a DNS label. */
@@ -43,6 +45,12 @@ export function parseServiceName(name: unknown): string {
 /** Whether a value is a well-formed string. A string with an unpaired surrogate would not survive UTF-8 encoding. */
 export function isText(value: unknown): value is string {
   return typeof value === 'string' && !/\p{Surrogate}/u.test(value);
+}
+
+export const parseString = checked<string>(isText, 'Give a string.');
+
+export function nonEmptyText(remedy: string): Parse<string> {
+  return checked((value) => isText(value) && value !== '', remedy);
 }
 
 /** @throws FolkmootError `ERR_OPTION`. */

@@ -3,13 +3,24 @@
  * invalid `ca`, and trust the system's certificates instead.
  */
 
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+
+import { definedFields } from '../../model/every-field.ts';
+import { optionError } from '../../model/option-error.ts';
+import { optional, parseOptions } from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
 import { isBytes } from '../../model/realms.ts';
 import type { CheckTls } from '../../checks/check-spec.ts';
 import { parseBoolean } from '../../model/parse-option.ts';
-import { optionError, refuseUnknown } from '../../node/options/option-values.ts';
-import { isText } from './service-values.ts';
+import { isText, nonEmptyText } from './service-values.ts';
 
-type Own = Required<Pick<CheckTls, 'cert' | 'key'>>;
+const tlsOptions = {
+  ca: { parse: optional(parseCertificates) },
+  cert: { parse: optional(parseCertificates) },
+  key: { parse: optional((option, key) => pemOf(option, key, 'PRIVATE KEY')) },
+  servername: { parse: optional(nonEmptyText('Give the name in the certificate.')) },
+  skipVerify: { parse: optional(parseBoolean) },
+} satisfies OptionTable<CheckTls>;
 
 /** @throws FolkmootError `ERR_OPTION`. The error never contains a private key. */
 export function parseTls(option: string, input: unknown): CheckTls {
@@ -20,39 +31,21 @@ export function parseTls(option: string, input: unknown): CheckTls {
       'Give { ca, cert, key, servername, skipVerify }, or {}.',
     );
   }
-  refuseUnknown(option, input, ['ca', 'cert', 'key', 'servername', 'skipVerify']);
-  const { ca, cert, key, servername, skipVerify }: { [name in keyof CheckTls]?: unknown } = input;
-  if (servername !== undefined && (!isText(servername) || servername === '')) {
-    throw optionError(`${option}.servername`, servername, 'Give the name in the certificate.');
-  }
-  return {
-    ...(ca !== undefined && { ca: parseCertificates(`${option}.ca`, ca) }),
-    ...parseOwn(option, cert, key),
-    ...(servername !== undefined && { servername }),
-    ...(skipVerify !== undefined && {
-      skipVerify: parseBoolean(`${option}.skipVerify`, skipVerify),
-    }),
-  };
-}
-
-/** Parses the client certificate and its private key. Throws if only one of the two is given. */
-function parseOwn(option: string, certInput: unknown, keyInput: unknown): Own | undefined {
-  const cert = certInput === undefined ? undefined : parseCertificates(`${option}.cert`, certInput);
-  const key = keyInput === undefined ? undefined : pemOf(`${option}.key`, keyInput, 'PRIVATE KEY');
-  if (cert === undefined && key === undefined) return undefined;
+  const tls = definedFields<CheckTls>(parseOptions(tlsOptions, input, option));
+  const { cert, key } = tls;
+  if (cert === undefined && key === undefined) return tls;
   if (cert === undefined || key === undefined) {
     const missing = cert === undefined ? 'cert' : 'key';
     throw optionError(`${option}.${missing}`, undefined, 'Give cert and key together.');
   }
-  if (!isPair(option, { cert, key })) {
+  if (!isPair(option, cert, key)) {
     throw optionError(`${option}.key`, '(hidden)', 'This is the key of another certificate.');
   }
-  return { cert, key };
+  return tls;
 }
 
-function isPair(option: string, { cert, key }: Own): boolean {
+function isPair(option: string, cert: string, key: string): boolean {
   try {
-    const { createPrivateKey, X509Certificate } = process.getBuiltinModule('node:crypto');
     return new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
   } catch {
     const remedy = 'Give a private key in PEM that no passphrase protects.';
@@ -65,7 +58,6 @@ function parseCertificates(option: string, input: unknown): string {
   const blocks = text.match(/-----BEGIN [^-]*CERTIFICATE-----[^-]*(?:-----END [^-]*-----)?/g) ?? [];
   for (const [index, block] of blocks.entries()) {
     try {
-      const { X509Certificate } = process.getBuiltinModule('node:crypto');
       new X509Certificate(block).toString();
     } catch {
       const remedy = `Its certificate ${index + 1} of ${blocks.length} is cut off or damaged.`;

@@ -3,10 +3,20 @@
 import { FolkmootError } from '../../model/error.ts';
 import { fieldsOf } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
+import {
+  callable,
+  callback,
+  oneOf,
+  optional,
+  orDefault,
+  readOptions,
+  string,
+  wholeNumber,
+} from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
 import { parseInteger } from '../../model/parse-option.ts';
 import { timerMsMax } from '../../model/timer.ts';
-import { parseChoice } from '../../node/options/option-values.ts';
-import type { OwnOptions } from './api.ts';
+import type { OwnOptions, OwnPartitionsOptions } from './api.ts';
 import { countMax } from './claim.ts';
 
 export interface OwnSettings {
@@ -18,53 +28,36 @@ export interface OwnSettings {
   readonly startEmpty: NonNullable<OwnOptions['startEmpty']>;
 }
 
-const concurrencyDefault = 4;
-const stuckAfterMsDefault = 60_000;
-const functions = ['acquire', 'sync', 'release'] as const;
-const known = [
-  ...functions,
-  'concurrency',
-  'id',
-  'stored',
-  'storedCount',
-  'startEmpty',
-  'stuckAfterMs',
-] as const;
-const startEmptyChoices = ['always', 'if-new', 'never'] as const;
+const parseCount = wholeNumber({ min: 1, max: countMax });
+
+const ownOptions = {
+  acquire: { parse: callable() },
+  sync: { parse: callback() },
+  release: { parse: callable() },
+  concurrency: { parse: orDefault(4, parseCount) },
+  id: { parse: optional(string('Give the id with which the instance is registered.')) },
+  stored: { parse: optional((_, stored) => parseStored(stored)) },
+  storedCount: { parse: optional(parseCount) },
+  startEmpty: { parse: orDefault('always', oneOf(['always', 'if-new', 'never'])) },
+  stuckAfterMs: { parse: orDefault(60_000, wholeNumber({ min: 1, max: timerMsMax })) },
+} satisfies OptionTable<OwnPartitionsOptions>;
 
 export function parseOwnOptions(options: OwnOptions, count: number): OwnSettings {
+  const known = Object.keys(ownOptions);
   const given = fieldsOf('options', options, { known, example: '{ acquire, release }' });
-  for (const name of functions) {
-    if (typeof given[name] === 'function' || (name === 'sync' && given.sync === undefined))
-      continue;
-    throw optionError(name, given[name], 'Give a function.');
-  }
-  const {
-    id,
-    concurrency = concurrencyDefault,
-    stuckAfterMs = stuckAfterMsDefault,
-    startEmpty = 'always',
-    storedCount = count,
-  } = given;
-  if (id !== undefined && typeof id !== 'string') {
-    throw optionError('id', id, 'Give the id with which the instance is registered.');
-  }
-  const stored = given.stored === undefined ? undefined : parseStored(given.stored);
-  if (stored !== undefined && given.sync === undefined) {
+  const { sync, storedCount, id, concurrency, stuckAfterMs, stored, startEmpty } = readOptions(
+    ownOptions,
+    given,
+  );
+  if (stored !== undefined && sync === undefined) {
     throw optionError(
       'sync',
       undefined,
       'With stored, give a function that sends the stored data.',
     );
   }
-  demandCount(count, parseInteger('storedCount', storedCount, { min: 1, max: countMax }), stored);
-  return {
-    id,
-    concurrency: parseInteger('concurrency', concurrency, { min: 1, max: countMax }),
-    stuckAfterMs: parseInteger('stuckAfterMs', stuckAfterMs, { min: 1, max: timerMsMax }),
-    stored,
-    startEmpty: parseChoice('startEmpty', startEmpty, startEmptyChoices),
-  };
+  demandCount(count, storedCount ?? count, stored);
+  return { id, concurrency, stuckAfterMs, stored, startEmpty };
 }
 
 function parseStored(stored: unknown): readonly number[] {

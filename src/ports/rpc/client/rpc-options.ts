@@ -3,8 +3,14 @@
 import { rpcPort } from '../../../model/default-ports.ts';
 import { FolkmootError } from '../../../model/error.ts';
 import { refuseMistyped } from '../../../model/known-options.ts';
-import { optionError } from '../../../model/option-error.ts';
-import { boolean, duration, readOptions } from '../../../model/option-table.ts';
+import {
+  boolean,
+  duration,
+  hidden,
+  orDefault,
+  readOptions,
+  string,
+} from '../../../model/option-table.ts';
 import type { OptionTable, OptionValues } from '../../../model/option-table.ts';
 import { timerMsMax } from '../../../model/timer.ts';
 import { parseHostPort } from '../../../model/host-port.ts';
@@ -30,9 +36,12 @@ export interface RpcClientOptions {
 
 const timeoutRange = { min: 1, max: timerMsMax };
 
+/** Validates an auth key, for clients and servers. */
+export const parseAuthKey = string("Give a string, or '' for none.", hidden);
+
 const rpcOptions = {
   address: { parse: parseAddress },
-  authKey: { parse: (_, authKey = '') => parseAuthKey(authKey) },
+  authKey: { parse: orDefault('', parseAuthKey) },
   timeoutMs: duration(10_000, timeoutRange),
   responseTimeoutMs: duration(60_000, timeoutRange),
   reconnect: boolean(false),
@@ -48,12 +57,6 @@ export function parseRpcOptions(options: RpcClientOptions): ResolvedRpcOptions {
   // and those programs must keep working.
   refuseMistyped(options, [...Object.keys(rpcOptions), 'signal']);
   return readOptions(rpcOptions, options);
-}
-
-/** Validates an auth key, for clients and servers. */
-export function parseAuthKey(authKey: unknown): string {
-  if (typeof authKey === 'string') return authKey;
-  throw optionError('authKey', '(hidden)', "Give a string, or '' for none.");
 }
 
 function parseAddress(option: string, address: unknown = '127.0.0.1'): RpcAddress {
