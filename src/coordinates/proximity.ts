@@ -16,6 +16,11 @@ export function rttMs(view: CoordinateView, a: string, b: string): number | unde
   return Math.max(0, distance(from, to) * 1_000);
 }
 
+/** A sort key for the distance between two members. It is lowest for `from` itself, and highest if it is unknown. */
+export function remoteness(view: CoordinateView, from: string, to: string): number {
+  return to === from ? -1 : (rttMs(view, from, to) ?? Infinity);
+}
+
 /**
  * Sorts items by network distance, nearest first. Each item belongs to a member, and distances are measured from the
  * member named `from`. The items of `from` come first, and items with an unknown coordinate come last. Items at the
@@ -27,9 +32,7 @@ export function nearestFirst<T>(
   items: Iterable<T>,
   nameOf: (item: T) => string,
 ): readonly T[] {
-  const rttOf = (name: string): number =>
-    name === from ? -1 : (rttMs(view, from, name) ?? Infinity);
-  return Array.from(items, (item) => ({ item, rtt: rttOf(nameOf(item)) }))
+  return Array.from(items, (item) => ({ item, rtt: remoteness(view, from, nameOf(item)) }))
     .sort((a, b) => (a.rtt === b.rtt ? 0 : a.rtt - b.rtt))
     .map(({ item }) => item);
 }

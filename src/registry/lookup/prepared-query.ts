@@ -5,7 +5,9 @@ import { ranked } from './ranking.ts';
 import type { ReadTarget } from './reader.ts';
 import { resolveRequest, withMinHealthy } from './resolve-request.ts';
 import type { ResolveRequest } from './resolve-request.ts';
+import { orderContext } from './resolve.ts';
 import type { ResolveTools } from './resolve.ts';
+import { lazilyInOrder } from './strategies.ts';
 
 /** A reusable look-up. The query needs no disposal, because it holds no subscription. Each call reads current data. */
 export class PreparedQuery {
@@ -13,6 +15,7 @@ export class PreparedQuery {
   readonly ownZone: string;
   readonly #target: ReadTarget<ServiceMeta>;
   readonly #request: ResolveRequest;
+  readonly #tools: ResolveTools;
   /** The service's instances at the last read. `#instances` and `#best` are computed from this array. */
   #listed: readonly ServiceInstance[] = [];
   #instances: readonly ServiceInstance[] = [];
@@ -23,6 +26,7 @@ export class PreparedQuery {
   constructor(target: ReadTarget<ServiceMeta>, options: ResolveOptions, tools: ResolveTools) {
     this.#target = target;
     this.#request = resolveRequest(withMinHealthy(options, target.minHealthy));
+    this.#tools = tools;
     this.ownZone = tools.zone;
   }
 
@@ -46,6 +50,24 @@ export class PreparedQuery {
   /** All instances of the service, in any state. */
   get listed(): readonly ServiceInstance[] {
     return this.#target.read();
+  }
+
+  /** Yields what `resolve` would return, and orders only as far as the caller reads. A `key` replaces the strategy. */
+  *ordered(key?: string): Generator<ServiceInstance> {
+    const request: ResolveRequest =
+      key === undefined
+        ? this.#request
+        : { ...this.#request, strategy: 'rendezvous', near: undefined, key };
+    const { fit, fitCount, others } = ranked(this.listed, request);
+    const context = orderContext(this.#target.service, request, this.#tools);
+    let left = Math.max(fitCount, request.minHealthy);
+    for (const level of [...fit, ...others]) {
+      for (const instance of lazilyInOrder(request.strategy, level, context)) {
+        if (left === 0) return;
+        left -= 1;
+        yield instance;
+      }
+    }
   }
 
   #refresh(): void {

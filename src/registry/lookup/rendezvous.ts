@@ -1,13 +1,20 @@
 /** Maps keys to instances by weighted rendezvous hashing (highest random weight, Thaler and Ravishankar 1998). */
 
-import { rendezvousHash } from '../../model/rendezvous-hash.ts';
+import { rendezvousHash, rendezvousHasher } from '../../model/rendezvous-hash.ts';
 import type { ServiceInstance } from '../api.ts';
+import { highestFirst } from './highest-first.ts';
 import { identityOf } from './identity.ts';
-import type { Identified } from './identity.ts';
+import type { Identified, Identity } from './identity.ts';
+import { perList } from './per-list.ts';
 
 type Weighted = Identified & Pick<ServiceInstance, 'weight'>;
 
 export { rendezvousHash };
+
+const contendersOf = perList(
+  (instances: readonly Weighted[]): readonly { identity: Identity; weight: number }[] =>
+    instances.map((instance) => ({ identity: identityOf(instance), weight: instance.weight })),
+);
 
 /**
  * Orders instances by their score for `key`, best first. Instances of weight 0 come last. Each score is independent of
@@ -19,10 +26,16 @@ export function byRendezvous<T extends Weighted>(
   instances: readonly T[],
   key: string,
 ): readonly T[] {
-  return instances
-    .map((instance) => ({ instance, score: score(instance, key) }))
-    .sort((a, b) => (a.score === b.score ? 0 : b.score - a.score))
-    .map(({ instance }) => instance);
+  return [...ownersOf(instances, key)];
+}
+
+/** Yields the order of {@link byRendezvous}, and sorts only as far as the caller reads. */
+export function ownersOf<T extends Weighted>(instances: readonly T[], key: string): Iterable<T> {
+  const hash = rendezvousHasher(key);
+  const scores = contendersOf(instances).map(({ identity, weight }) =>
+    score(hash(identity), weight),
+  );
+  return highestFirst(instances, scores);
 }
 
 /**
@@ -30,9 +43,6 @@ export function byRendezvous<T extends Weighted>(
  * With this formula, an instance's share of all keys is proportional to its weight.
  * An instance of weight 0 gets a negative score, so it ranks last.
  */
-function score(instance: Weighted, key: string): number {
-  const { weight } = instance;
-  const [owner, id] = identityOf(instance);
-  const share = rendezvousHash([key, owner, id]);
-  return weight > 0 ? weight / -Math.log(share) : share - 1;
+function score(hash: number, weight: number): number {
+  return weight > 0 ? weight / -Math.log(hash) : hash - 1;
 }

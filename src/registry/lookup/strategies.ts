@@ -1,16 +1,18 @@
 /** Implements the strategies that order instances. None of them modifies its input list. */
 
-import { nearestFirst } from '../../coordinates/proximity.ts';
-import type { CoordinateView } from '../../coordinates/proximity.ts';
 import { randomInteger } from '../../model/random.ts';
 import type { Random } from '../../model/random.ts';
 import { weightOf } from '../../model/service.ts';
 import type { ServiceInstance } from '../api.ts';
-import { byRendezvous } from './rendezvous.ts';
+import { highestFirst } from './highest-first.ts';
+import { perList } from './per-list.ts';
+import { byRendezvous, ownersOf } from './rendezvous.ts';
 import type { Strategy } from './strategy.ts';
+import { tiersOf } from './tiers.ts';
+import type { Vantage } from './tiers.ts';
 
 /** The inputs of the strategies, apart from the instances. */
-export interface OrderContext {
+export interface OrderContext extends Vantage {
   readonly random: Random;
   /** The number of earlier `round-robin` calls for the same service and filters. */
   readonly roundRobinCount: number;
@@ -18,9 +20,6 @@ export interface OrderContext {
   readonly key: string;
   /** The preferred zone for the strategy `zone-first`. */
   readonly zone: string;
-  /** The member from which round-trip times are measured. `undefined` if the order does not depend on these times. */
-  readonly near: string | undefined;
-  readonly coordinates: CoordinateView;
 }
 
 /** Returns the instances in the order of the strategy, as a new array. The input must be ordered by node and id. */
@@ -37,17 +36,17 @@ export function inOrder<T extends ServiceInstance<unknown>>(
     case 'weighted':
       return byWeight(instances, context.random);
     case 'least-rtt':
-      return byRoundTrip(instances, context);
+      return tierByTier(tiersOf(instances, context), context.random);
     case 'rendezvous':
       return byRendezvous(instances, context.key);
     case 'zone-first':
-      return zoneFirst(instances, context);
+      return tierByTier(tiersOf(instances, context, context.zone), context.random);
     default:
       return strategy satisfies never;
   }
 }
 
-/** Returns the first instance that {@link inOrder} would return. Some strategies find it without sorting. */
+/** Returns the first instance that {@link inOrder} would return, without ordering the others. */
 export function firstInOrder<T extends ServiceInstance<unknown>>(
   strategy: Strategy,
   instances: readonly T[],
@@ -55,48 +54,75 @@ export function firstInOrder<T extends ServiceInstance<unknown>>(
 ): T | undefined {
   switch (strategy) {
     case 'random':
-      return instances[randomInteger(context.random, instances.length)];
+      return drawn(instances, context.random);
     case 'round-robin':
       return instances[context.roundRobinCount % instances.length];
     case 'weighted':
       return drawnByWeight(instances, context.random);
     case 'least-rtt':
-    case 'rendezvous':
+      return drawn(tiersOf(instances, context)[0] ?? [], context.random);
+    case 'rendezvous': {
+      const [owner] = ownersOf(instances, context.key);
+      return owner;
+    }
     case 'zone-first':
-      return inOrder(strategy, instances, context)[0];
+      return drawn(tiersOf(instances, context, context.zone)[0] ?? [], context.random);
     default:
       return strategy satisfies never;
   }
 }
+
+/** Yields the instances in the order of the strategy, for a caller that mostly needs only the first few. */
+export function* lazilyInOrder<T extends ServiceInstance<unknown>>(
+  strategy: Strategy,
+  instances: readonly T[],
+  context: OrderContext,
+): Generator<T> {
+  if (strategy === 'rendezvous') return yield* ownersOf(instances, context.key);
+  const first = firstInOrder(strategy, instances, context);
+  if (first !== undefined) yield first;
+  for (const other of inOrder(strategy, instances, context)) if (other !== first) yield other;
+}
+
+function drawn<T>(instances: readonly T[], random: Random): T | undefined {
+  return instances[randomInteger(random, instances.length)];
+}
+
+const cumulativeWeightsOf = perList((instances: readonly ServiceInstance<unknown>[]): number[] => {
+  let sum = 0;
+  return instances.map((instance) => (sum += weightOf(instance)));
+});
 
 /** Picks a random instance, with a probability proportional to its weight. Picks uniformly if all weights are 0. */
 function drawnByWeight<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   random: Random,
 ): T | undefined {
-  let sum = 0;
-  for (const instance of instances) sum += weightOf(instance);
-  if (sum === 0) return instances[randomInteger(random, instances.length)];
-  let drawn = random() * sum;
-  return (
-    instances.find((instance) => (drawn -= weightOf(instance)) < 0) ??
-    // Rounding errors can leave `drawn` at 0 or above. In that case, use the last instance with a positive weight.
-    instances.findLast((instance) => weightOf(instance) > 0)
-  );
+  const sums = cumulativeWeightsOf(instances);
+  const total = sums.at(-1) ?? 0;
+  if (total === 0) return drawn(instances, random);
+  const point = random() * total;
+  let [low, high] = [0, sums.length - 1];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sums[middle] as number) > point) high = middle;
+    else low = middle + 1;
+  }
+  return instances[low];
 }
 
 /**
  * Returns a shuffled copy (inside-out Fisher–Yates). `random()` is slow, so each random number serves two steps.
- * The integer part of `drawn` is the position for the current step.
- * The fractional part of `drawn` is the random number for the next step.
+ * The integer part of `scaled` is the position for the current step.
+ * The fractional part of `scaled` is the random number for the next step.
  */
 function atRandom<T>(instances: readonly T[], random: Random): T[] {
   const order = [...instances];
   let fraction = 0;
   for (let next = 1; next < order.length; next += 1) {
-    const drawn = (next % 2 === 1 ? random() : fraction) * (next + 1);
-    const position = Math.floor(drawn);
-    fraction = drawn - position;
+    const scaled = (next % 2 === 1 ? random() : fraction) * (next + 1);
+    const position = Math.floor(scaled);
+    fraction = scaled - position;
     order[next] = order[position] as T;
     order[position] = instances[next] as T;
   }
@@ -121,31 +147,14 @@ function byWeight<T extends ServiceInstance<unknown>>(
     weight > 0 ? -Math.log(1 - random()) / weight : Infinity;
   // Shuffle before sorting, so that instances with the same sort key end up in random order.
   // This matters for instances of weight 0, which all have the sort key `Infinity`.
-  return atRandom(instances, random)
-    .map((instance) => ({ instance, time: timeOf(weightOf(instance)) }))
-    .sort((a, b) => (a.time === b.time ? 0 : a.time - b.time))
-    .map(({ instance }) => instance);
-}
-
-/**
- * Orders instances by round-trip time. Instances with equal or unknown times are shuffled, so that no single instance
- * gets all requests.
- */
-function byRoundTrip<T extends ServiceInstance<unknown>>(
-  instances: readonly T[],
-  { near, coordinates, random }: OrderContext,
-): readonly T[] {
   const shuffled = atRandom(instances, random);
-  return near === undefined
-    ? shuffled
-    : nearestFirst(coordinates, near, shuffled, ({ node }) => node);
+  const scores = shuffled.map((instance) => -timeOf(weightOf(instance)));
+  return [...highestFirst(shuffled, scores)];
 }
 
-function zoneFirst<T extends ServiceInstance<unknown>>(
-  instances: readonly T[],
-  context: OrderContext,
-): readonly T[] {
-  const ordered = byRoundTrip(instances, context);
-  const isHere = ({ zone }: T): boolean => zone === context.zone;
-  return [...ordered.filter(isHere), ...ordered.filter((instance) => !isHere(instance))];
+/** Shuffles each tier, so that no single instance gets all requests. */
+function tierByTier<T>(tiers: readonly (readonly T[])[], random: Random): readonly T[] {
+  const order: T[] = [];
+  for (const tier of tiers) for (const instance of atRandom(tier, random)) order.push(instance);
+  return order;
 }

@@ -1,0 +1,108 @@
+/** A look-up that orders only as far as it is read agrees with one that sorts, and reads no instance twice. */
+
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+
+import { seededRandom } from '../../../src/model/random.ts';
+import { strategies } from '../../../src/model/strategies.ts';
+import type { ServiceInstance } from '../../../src/registry/api.ts';
+import { highestFirst } from '../../../src/registry/lookup/highest-first.ts';
+import { PreparedQuery } from '../../../src/registry/lookup/prepared-query.ts';
+import { pick, resolve } from '../../../src/registry/lookup/resolve.ts';
+import type { ResolveTools } from '../../../src/registry/lookup/resolve.ts';
+import { RoundRobin } from '../../../src/registry/lookup/round-robin.ts';
+import { healthRank } from '../../../src/registry/lookup/selection.ts';
+import { instanceAt } from '../../support/fake-registry.ts';
+
+const states = fc.array(
+  fc.record({
+    weight: fc.nat(3),
+    zone: fc.constantFrom('eu', 'us'),
+    status: fc.constantFrom('passing', 'critical'),
+    nodeStatus: fc.constantFrom('alive', 'suspect', 'failed'),
+  }),
+);
+const fleets = states.map((all) => all.map((state, at) => instanceAt({ port: at + 1, ...state })));
+
+function toolsOf(seed: number): ResolveTools {
+  const view = new Map();
+  return {
+    node: 'a',
+    zone: 'eu',
+    random: seededRandom(seed),
+    roundRobin: new RoundRobin(),
+    coordinates: () => view,
+  };
+}
+
+it('the lazy heapsort gives the order of a stable sort', () => {
+  fc.assert(
+    fc.property(
+      fc.array(fc.constantFrom(-Infinity, -1, 0, 0.5, 2), { size: 'medium' }),
+      (scores) => {
+        const items = scores.map((score, at) => ({ score, at }));
+        const sorted = items.toSorted((a, b) => b.score - a.score || 0);
+        expect([...highestFirst(items, scores)]).toEqual(sorted);
+      },
+    ),
+  );
+});
+
+it('a prepared query yields what resolve returns', () => {
+  const unkeyed = fc.constantFrom(...strategies.filter((one) => one !== 'rendezvous'));
+  fc.assert(
+    fc.property(fleets, unkeyed, fc.nat(8), fc.string(), (fleet, strategy, minHealthy, key) => {
+      const tools = toolsOf(1);
+      const target = { service: 'log', minHealthy, read: () => fleet, readOne: () => undefined };
+      const query = new PreparedQuery(target, { strategy }, tools);
+      expect([...query.ordered(key)]).toEqual(resolve('log', fleet, { key, minHealthy }, tools));
+      const tierOf = (one: ServiceInstance) => [
+        healthRank(one),
+        strategy === 'zone-first' && one.zone,
+        strategy === 'weighted' && one.weight === 0,
+      ];
+      const resolved = resolve('log', fleet, { strategy, minHealthy }, tools);
+      expect([...new Set(query.ordered())].map(tierOf)).toEqual(resolved.map(tierOf));
+    }),
+  );
+});
+
+it('pick reads the instances once for each change, with any strategy', () => {
+  fc.assert(
+    fc.property(fleets, fc.constantFrom(...strategies), fc.nat(), (fleet, strategy, seed) => {
+      let reads = 0;
+      const get = (one: object, field: PropertyKey): unknown => (
+        (reads += 1),
+        Reflect.get(one, field)
+      );
+      const counted = fleet.map((one) => new Proxy<ServiceInstance>(one, { get }));
+      const tools = toolsOf(seed);
+      for (const key of ['first', 'second']) {
+        reads = 0;
+        pick(
+          'log',
+          counted,
+          { strategy, minHealthy: 0, ...(strategy === 'rendezvous' && { key }) },
+          tools,
+        );
+      }
+      expect(reads).toBe(0);
+    }),
+  );
+});
+
+it('the nearest instance follows new coordinates, and the member that is asked about', () => {
+  const fleet = ['a', 'b', 'c'].map((node) => instanceAt({ node, port: 1 }));
+  const places = fc.uniqueArray(fc.integer({ min: 1, max: 99 }), { minLength: 3, maxLength: 3 });
+  const at = (x = 0) => ({ vec: [x], error: 0, adjustment: 0, height: 0 });
+  fc.assert(
+    fc.property(places, (xs) => {
+      const view = new Map(fleet.map(({ node }, index) => [node, at(xs[index])]));
+      view.set('west', at(0)).set('east', at(100));
+      const tools = { ...toolsOf(1), coordinates: () => view };
+      const nearest = (near: string) => pick('log', fleet, { near, minHealthy: 0 }, tools);
+      expect(nearest('west')).toBe(fleet[xs.indexOf(Math.min(...xs))]);
+      expect(nearest('east')).toBe(fleet[xs.indexOf(Math.max(...xs))]);
+    }),
+  );
+});
