@@ -1,94 +1,107 @@
 /**
- * Encodes the DNS records of a service once, for reuse in many responses. Each response shuffles the records. The bytes
- * of a record are valid at any position, because its name field is only a compression pointer to the question.
+ * The DNS records of a service, for many responses. Each response draws the records that fit, and a record is encoded
+ * when it is first drawn. Its bytes are valid at any position, because its name is only a pointer to the question.
  */
 
-import { randomInteger } from '../../model/random.ts';
+import { randomInteger, shuffle } from '../../model/random.ts';
 import type { Random } from '../../model/random.ts';
-import type { DnsAnswer, DnsRecord, Filled, ReadyRecords } from './message.ts';
+import { addressRecord } from './message.ts';
+import type { DnsRecord, Filled, ReadyRecords } from './message.ts';
 import { headerBytes, lastPointer, pointerMark, ResponseWriter } from './response-writer.ts';
+import type { RankedRecord } from './service-records.ts';
 
-const none: readonly Uint8Array[] = [];
+/** Returns the current A and AAAA records of a host name, if this server knows them. */
+type LookUp = (host: string) => readonly DnsRecord[];
 
 interface EncodedRecord {
-  readonly bytes: Uint8Array;
-  /**
-   * For an SRV record: the A and AAAA records of its target, encoded without their name field. SRV records with the
-   * same target share this array.
-   */
-  readonly additionals: readonly Uint8Array[];
+  readonly record: DnsRecord;
+  readonly targetIp: string | undefined;
+  bytes: Uint8Array | undefined;
+  /** The address record for `targetIp`. */
+  additionals: readonly Uint8Array[] | undefined;
 }
 
 /** The offset of the target name in an SRV record: 2 (name) + 10 (fixed fields) + 6 (priority, weight and port). */
 const srvTargetAt = 18;
 const recordBytesMax = 1_024;
+/** The size of an AAAA record, which is larger than an A record. */
+const addressBytesMax = 28;
 
-export class EncodedAnswer implements ReadyRecords {
+export class EncodedAnswer {
+  readonly records: readonly DnsRecord[];
   /** The records grouped by rank, the preferred group first. Each response shuffles the records within a group. */
   readonly #groups: readonly EncodedRecord[][];
-  readonly bytes: number;
+  readonly #bytesMax: number;
 
-  /** `rankOf` gives each record a rank. Records with the same rank form one group. */
-  constructor(
-    { answers, additionals }: Pick<DnsAnswer, 'answers' | 'additionals'>,
-    rankOf: (record: DnsRecord) => number,
-  ) {
-    const byOwner = new Map<string, Uint8Array[]>();
-    for (const record of additionals) {
-      const known = byOwner.get(record.name) ?? [];
-      known.push(encode(record).subarray(2));
-      byOwner.set(record.name, known);
-    }
+  constructor(ranked: readonly RankedRecord[]) {
     const groups = new Map<number, EncodedRecord[]>();
-    let bytes = 0;
-    for (const record of answers) {
-      const encoded = {
-        bytes: encode(record),
-        additionals: (record.type === 'SRV' ? byOwner.get(record.target) : undefined) ?? none,
-      };
-      const group = groups.get(rankOf(record)) ?? [];
-      group.push(encoded);
-      groups.set(rankOf(record), group);
-      bytes += encoded.bytes.length;
+    for (const { record, rank, targetIp } of ranked) {
+      if (!groups.has(rank)) groups.set(rank, []);
+      groups.get(rank)?.push({ record, targetIp, bytes: undefined, additionals: undefined });
     }
-    for (const records of byOwner.values()) {
-      for (const { length } of records) bytes += 2 + length;
-    }
+    this.records = ranked.map(({ record }) => record);
     this.#groups = [...groups.values()];
-    this.bytes = bytes;
+    this.#bytesMax = ranked.reduce((sum, one) => sum + bytesMaxOf(one), 0);
   }
 
-  /** Writes records between the offsets `start` and `bytesMax`. Records of equal rank are written in random order. */
-  fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled {
+  /** All records in a new order, for an answer in which they follow a CNAME. */
+  shuffled(random: Random): readonly DnsRecord[] {
+    return this.#groups.flatMap((group) =>
+      shuffle(
+        group.map(({ record }) => record),
+        random,
+      ),
+    );
+  }
+
+  /** The addresses of host names are not cached, because they can change while this service does not. */
+  ready(lookUp: LookUp): ReadyRecords {
+    return { bytes: this.#bytesMax, fill: (...where) => this.#fill(lookUp, ...where) };
+  }
+
+  #fill(lookUp: LookUp, buffer: Buffer, start: number, bytesMax: number, random: Random): Filled {
     let at = start;
     let answers = 0;
-    /** The key is the list of an SRV target's address records. The value is the offset of the target's name. */
-    const targets = new Map<readonly Uint8Array[], number>();
+    /** For each SRV target, a record that names it, and the offset of that name. */
+    const targets = new Map<string, readonly [EncodedRecord, number]>();
     for (const group of this.#groups) {
       for (let index = 0; index < group.length; index += 1) {
-        const record = draw(group, index, random);
-        const end = at + record.bytes.length;
+        const drawn = draw(group, index, random);
+        drawn.bytes ??= encode(drawn.record);
+        const end = at + drawn.bytes.length;
         if (end > bytesMax) return { end: at, answers, additionals: 0, isCut: true };
-        buffer.set(record.bytes, at);
-        if (record.additionals.length > 0 && at + srvTargetAt <= lastPointer) {
-          targets.set(record.additionals, at + srvTargetAt);
+        buffer.set(drawn.bytes, at);
+        if (drawn.record.type === 'SRV' && at + srvTargetAt <= lastPointer) {
+          targets.set(drawn.record.target, [drawn, at + srvTargetAt]);
         }
         at = end;
         answers += 1;
       }
     }
     let additionals = 0;
-    for (const [records, target] of targets) {
-      for (const record of records) {
-        if (at + 2 + record.length > bytesMax) break;
-        buffer.writeUInt16BE(pointerMark | target, at);
-        buffer.set(record, at + 2);
-        at += 2 + record.length;
+    for (const [target, [drawn, targetAt]] of targets) {
+      for (const bytes of additionalsOf(drawn, target, lookUp)) {
+        if (at + bytes.length > bytesMax) break;
+        buffer.set(bytes, at);
+        buffer.writeUInt16BE(pointerMark | targetAt, at);
+        at += bytes.length;
         additionals += 1;
       }
     }
     return { end: at, answers, additionals, isCut: false };
   }
+}
+
+function additionalsOf(srv: EncodedRecord, target: string, lookUp: LookUp): readonly Uint8Array[] {
+  if (srv.targetIp === undefined) return lookUp(target).map(encode);
+  return (srv.additionals ??= [encode(addressRecord(srv.record, srv.targetIp))]);
+}
+
+/** An upper bound for a record with its additional records. A host name can have any number of addresses. */
+function bytesMaxOf({ record, targetIp }: RankedRecord): number {
+  if (record.type !== 'SRV') return addressBytesMax;
+  if (targetIp === undefined) return Infinity;
+  return srvTargetAt + record.target.length + 2 + addressBytesMax;
 }
 
 /**

@@ -84,8 +84,9 @@ export interface DnsQuery {
     | undefined;
 }
 
-/** Answer records and additional records that are already encoded. */
+/** Answer records and additional records that write themselves. */
 export interface ReadyRecords {
+  /** An upper bound for the size of all records. */
   readonly bytes: number;
   /** Writes as many records as fit between the offsets `start` and `bytesMax`. */
   fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled;
@@ -108,7 +109,7 @@ export interface DnsAnswer {
   readonly authorities: readonly DnsRecord[];
   /** Extra records that the client would otherwise have to ask for. An extra record is omitted if it does not fit. */
   readonly additionals: readonly DnsRecord[];
-  /** `answers` and `additionals` in encoded form. Each response sends these records in a new random order. */
+  /** Replaces `answers` and `additionals` in a response. Each response sends these records in a new random order. */
   readonly ready?: ReadyRecords;
 }
 
@@ -121,7 +122,7 @@ export function refusal(rcode: Rcode): DnsAnswer {
 export type Named = Pick<DnsRecord, 'name' | 'ttl'>;
 
 /** The A or AAAA record of an address. */
-export function addressRecord(named: Named, ip: string): DnsRecord {
+export function addressRecord({ name, ttl }: Named, ip: string): DnsRecord {
   const plain = unmapIp(ip);
-  return { ...named, type: plain.includes(':') ? 'AAAA' : 'A', ip: plain };
+  return { name, ttl, type: plain.includes(':') ? 'AAAA' : 'A', ip: plain };
 }

@@ -7,12 +7,25 @@ import type { Registry, ServiceInstance } from '../../registry/api.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { dnsLimits } from './dns-limits.ts';
 import { DnsServer } from './dns-server.ts';
+import { MemberNames } from './member-names.ts';
 import type { DnsAnswer, DnsQuestion } from './message.ts';
 import { whenReady } from './when-ready.ts';
 import { Zone } from './zone.ts';
 import type { ZoneOptions } from './zone.ts';
 
 const none: readonly ServiceInstance[] = [];
+
+/** The servers of a node share one index, which ends with the node. */
+const indexes = new WeakMap<FolkmootNode, MemberNames>();
+
+function memberNamesOf(node: FolkmootNode): MemberNames {
+  const known = indexes.get(node);
+  if (known !== undefined) return known;
+  const members = new MemberNames(node.members.values());
+  internalsOf(node).feed.members$.subscribe((name) => members.set(name, node.members.get(name)));
+  indexes.set(node, members);
+  return members;
+}
 
 /** @throws FolkmootError `ERR_BIND` */
 export async function openDns(
@@ -28,10 +41,11 @@ export async function openDns(
   const resolve = ((service: string) => registry()?.resolve(service) ?? []) as Registry['resolve'];
   const listed = (service: string): readonly ServiceInstance[] =>
     registry()?.listed(service) ?? none;
+  const members = memberNamesOf(node);
   const answer = (question: DnsQuestion): DnsAnswer =>
     zone.answer(question, {
       self: node.local,
-      members: node.members$.getSnapshot(),
+      members,
       resolve,
       services: () => registry()?.services.keys() ?? [],
       listed,

@@ -2,16 +2,19 @@
 
 import { parseIp, unmapIp } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
+import { randomInteger } from '../../model/random.ts';
 import { isServiceName } from '../../model/service.ts';
 import type { Registry, ServiceInstance } from '../../registry/api.ts';
+import { AnswerCache } from './answer-cache.ts';
 import { isDnsName, reversedIp, targetOf } from './dns-name.ts';
 import type { ServiceTarget, Target } from './dns-name.ts';
-import { isWell, MemberNames } from './member-names.ts';
+import { InstanceAddresses } from './instance-addresses.ts';
+import type { Addresses } from './instance-addresses.ts';
+import type { MemberNames } from './member-names.ts';
 import { addressRecord, classIn, recordTypes, refusal } from './message.ts';
 import type { DnsAnswer, DnsQuestion, DnsRecord, Named, Rcode } from './message.ts';
 import { EncodedAnswer } from './encoded-answer.ts';
 import { addressRecords, srvRecords } from './service-records.ts';
-import type { Found } from './service-records.ts';
 
 export interface ZoneOptions {
   /** The domains to answer for, in lower case, such as `folkmoot` and `consul`. */
@@ -25,8 +28,7 @@ export interface ZoneOptions {
 /** The members and services from which a DNS query is answered. */
 export interface ZoneSource {
   readonly self: Member;
-  /** All members. The array is replaced only when a member changes. */
-  readonly members: readonly Member[];
+  readonly members: MemberNames;
   readonly resolve: Registry['resolve'];
   readonly services: () => Iterable<string>;
   /** All instances of a service, healthy or not. The array is replaced only when an instance changes. */
@@ -43,16 +45,12 @@ const followedTypes: ReadonlySet<number> = new Set([
   recordTypes.ANY,
 ]);
 
-/** Maximum number of cached answers, and their maximum total size. At either limit, the cache is cleared. */
-const keptMax = 1_024;
-const keptBytesMax = 4 * 1024 * 1024;
-
-/** A cached answer, and the data that it was built from. */
-interface Kept {
-  readonly service: string;
-  readonly instances: readonly ServiceInstance[];
-  readonly members: readonly Member[];
-  readonly answer: DnsAnswer;
+/** The records of an existing name that have the requested type. */
+interface Found {
+  readonly records: readonly DnsRecord[];
+  readonly additionals?: readonly DnsRecord[];
+  /** The same records, if each response shuffles them. */
+  readonly encoded?: EncodedAnswer;
 }
 
 interface Asked {
@@ -69,20 +67,20 @@ const parent: Found = { records: [] };
 
 export class Zone {
   readonly #options: ZoneOptions;
-  #members = new MemberNames([]);
-  /** The cached answers, by the type and name of the question. */
-  readonly #kept = new Map<string, Kept>();
-  #keptBytes = 0;
+  /** Domains can be nested, so the longest comes first. */
+  readonly #domains: readonly string[];
+  readonly #addresses: ReadonlyMap<string, InstanceAddresses>;
+  readonly #cache = new AnswerCache();
 
   constructor(options: ZoneOptions) {
     this.#options = options;
+    this.#domains = options.domains.toSorted((a, b) => b.length - a.length);
+    this.#addresses = new Map(options.domains.map((one) => [one, new InstanceAddresses(one)]));
   }
 
   answer(question: DnsQuestion, source: ZoneSource): DnsAnswer {
     const name = question.name.toLowerCase();
     if (question.class !== classIn) return refusal('REFUSED');
-    const kept = this.#kept.get(`${question.type} ${name}`);
-    if (kept !== undefined && isTrue(kept, source)) return kept.answer;
     const ip = reversedIp(name);
     if (ip !== undefined) return this.#reverse(question, ip, source);
     const domain = this.#domainOf(name);
@@ -91,82 +89,47 @@ export class Zone {
     const asked = { question, domain, source };
     const found = name === domain ? this.#apex(asked) : this.#find(target, asked);
     if (found === undefined) return this.#none('NXDOMAIN', domain, source);
-    const { type } = question;
-    const records = found.records.filter((record) => isWanted(record, type));
+    const { records, additionals = [], encoded } = found;
     if (records.length === 0) return this.#none('NOERROR', domain, source);
-    const { ranks, additionals = [] } = found;
-    const ofTargets = this.#addressesOfTargets(records, additionals, source);
-    const answer: DnsAnswer = {
+    return {
       rcode: 'NOERROR',
       isAuthoritative: true,
-      answers: this.#followed(records, type, source),
+      answers: this.#followed(records, question.type, source),
       authorities: [],
-      additionals: [...additionals, ...(ofTargets ?? [])],
+      additionals,
+      ...(encoded && { ready: encoded.ready((host) => this.#addressesOfHost(host, source)) }),
     };
-    if (target.kind !== 'service' || ranks === undefined) return answer;
-    const made = {
-      ...answer,
-      ready: new EncodedAnswer(answer, (record) => ranks.get(record) ?? 0),
-    };
-    // Do not cache the answer if the addresses of its SRV targets needed separate look-ups. The cache would not notice
-    // a change of those addresses.
-    if (ofTargets === undefined) this.#keep(`${type} ${name}`, target.service, made, source);
-    return made;
   }
 
   /** Appends the known records of a CNAME's target, because stub resolvers do not follow a CNAME on their own. */
   #followed(records: readonly DnsRecord[], type: number, source: ZoneSource): readonly DnsRecord[] {
     if (!followedTypes.has(type)) return records;
-    const chain = [...records];
+    let chain = records;
     for (let count = 0; count < aliasesMax; count += 1) {
       const last = chain.at(-1);
       if (last?.type !== 'CNAME') break;
       const name = last.target.toLowerCase();
       if (chain.some((record) => record.name.toLowerCase() === name)) break;
-      chain.push(...(this.#recordsOf(last.target, type, source) ?? []));
+      chain = chain.concat(this.#recordsOf(last.target, type, source));
     }
     return chain;
   }
 
-  /**
-   * Looks up the A and AAAA records of the SRV targets. Skips targets that are already in `known`, and targets outside
-   * this server's domains. Returns `undefined` if every target was skipped.
-   */
-  #addressesOfTargets(
-    records: readonly DnsRecord[],
-    known: readonly DnsRecord[],
-    source: ZoneSource,
-  ): readonly DnsRecord[] | undefined {
-    const targets = new Set(records.flatMap((one) => (one.type === 'SRV' ? [one.target] : [])));
-    for (const { name } of known) targets.delete(name);
-    const own = [...targets].filter((name) => this.#domainOf(name.toLowerCase()) !== undefined);
-    if (own.length === 0) return undefined;
-    return own.flatMap((name) =>
-      [recordTypes.A, recordTypes.AAAA]
-        .flatMap((type) => this.#followed(this.#recordsOf(name, type, source) ?? [], type, source))
-        .flatMap((record) => (record.type === 'CNAME' ? [] : [{ ...record, name }])),
-    );
+  /** Looks up the A and AAAA records for an SRV target that is a host name. */
+  #addressesOfHost(name: string, source: ZoneSource): readonly DnsRecord[] {
+    return [recordTypes.A, recordTypes.AAAA]
+      .flatMap((type) => this.#followed(this.#recordsOf(name, type, source), type, source))
+      .filter((record) => record.type !== 'CNAME');
   }
 
-  /** Looks up the target of a CNAME or SRV record. Returns `undefined` if this server does not know `name`. */
-  #recordsOf(name: string, type: number, source: ZoneSource): readonly DnsRecord[] | undefined {
+  /** Looks up the target of a CNAME or SRV record. Finds nothing outside this server's domains. */
+  #recordsOf(name: string, type: number, source: ZoneSource): readonly DnsRecord[] {
     const lower = name.toLowerCase();
     const domain = this.#domainOf(lower);
-    if (domain === undefined) return undefined;
+    if (domain === undefined) return [];
     const asked = { question: { name, type, class: classIn }, domain, source };
     const found = this.#find(targetOf(lower.slice(0, -domain.length - 1)), asked);
-    return found?.records.filter((record) => isWanted(record, type));
-  }
-
-  #keep(key: string, service: string, answer: DnsAnswer, source: ZoneSource): void {
-    const before = this.#kept.get(key)?.answer.ready?.bytes ?? 0;
-    this.#keptBytes += (answer.ready?.bytes ?? 0) - before;
-    if (this.#kept.size >= keptMax || this.#keptBytes > keptBytesMax) {
-      this.#kept.clear();
-      this.#keptBytes = answer.ready?.bytes ?? 0;
-    }
-    const { members } = source;
-    this.#kept.set(key, { service, instances: source.listed(service), members, answer });
+    return found?.encoded?.shuffled(Math.random) ?? found?.records ?? [];
   }
 
   #find(target: Target, asked: Asked): Found | undefined {
@@ -177,17 +140,17 @@ export class Zone {
         return this.#service(target, asked);
       case 'node': {
         if (!this.#isHere(target.where)) return undefined;
-        const members = this.#membersOf(source);
+        const { members } = source;
         const member = members.get(target.name);
         if (member === undefined) return members.isParent(target.name) ? parent : undefined;
-        return { records: [addressRecord(named, member.ip), ...tags(named, member)] };
+        return wanted(question, [addressRecord(named, member.ip), ...tags(named, member)]);
       }
       case 'address':
         return this.#isHere(target.where)
-          ? { records: [addressRecord(named, target.ip)] }
+          ? wanted(question, [addressRecord(named, target.ip)])
           : undefined;
       case 'server':
-        return { records: [addressRecord(named, source.self.ip)] };
+        return wanted(question, [addressRecord(named, source.self.ip)]);
       case 'between': {
         const isThere = (instance: ServiceInstance): boolean => this.#isIn(instance, target.where);
         return this.#isHere(target.where) || isAny(source, isThere) ? parent : undefined;
@@ -199,17 +162,36 @@ export class Zone {
     }
   }
 
-  #service(target: ServiceTarget, { question, domain, source }: Asked): Found | undefined {
+  #service(target: ServiceTarget, asked: Asked): Found | undefined {
+    const { question, source } = asked;
     const { service, tag, isTagOptional = false, where } = target;
+    const key = `${question.type} ${question.name.toLowerCase()}`;
+    const basis = { instances: source.listed(service), moves: source.members.moves };
+    const cached = this.#cache.get(key, basis);
+    if (cached !== undefined) return foundIn(cached, question);
     const all = isServiceName(service)
       ? source.resolve(service).filter((instance) => this.#isIn(instance, where))
       : [];
     const tagged = tag === undefined ? all : all.filter((one) => hasTag(one, tag));
     const instances = tagged.length === 0 && isTagOptional ? all : tagged;
     if (instances.length === 0) return this.#isParent(target, all, source) ? parent : undefined;
-    const named = { name: question.name, ttl: this.#options.ttl };
-    const records = question.type === recordTypes.SRV ? srvRecords : addressRecords;
-    return records(instances, { named, domain, members: this.#membersOf(source) });
+    const answer = this.#answerFor(instances, asked);
+    this.#cache.set(key, basis, answer);
+    return foundIn(answer, question);
+  }
+
+  #answerFor(
+    instances: readonly ServiceInstance[],
+    { question, domain, source }: Asked,
+  ): EncodedAnswer {
+    const { name, type } = question;
+    const queried = name.toLowerCase();
+    const addresses = this.#addresses.get(domain) as InstanceAddresses;
+    const addressesOf = (instance: ServiceInstance): Addresses =>
+      addresses.of(instance, source.members.get(instance.node)?.ip, queried);
+    const recordsOf = type === recordTypes.SRV ? srvRecords : addressRecords;
+    const ranked = recordsOf(instances, { name, ttl: this.#options.ttl }, addressesOf);
+    return new EncodedAnswer(ranked.filter(({ record }) => isWanted(record, type)));
   }
 
   /** Whether a name has subdomains. For example, `b.web.service` is the parent of `a.b.web.service`. */
@@ -233,10 +215,10 @@ export class Zone {
     const { ttl } = this.#options;
     const name = `ns.${domain}`;
     return {
-      records: [
+      ...wanted(question, [
         { ...this.#start(domain, source), name: question.name },
         { name: question.name, ttl, type: 'NS', target: name },
-      ],
+      ]),
       additionals: [addressRecord({ name, ttl }, source.self.ip)],
     };
   }
@@ -280,20 +262,22 @@ export class Zone {
     return this.#isHere(where) || zone.toLowerCase() === where;
   }
 
-  /** The longest configured domain that is a suffix of `name`. Domains can be nested, so several might match. */
+  /** The longest configured domain that is a suffix of `name`. */
   #domainOf(name: string): string | undefined {
-    const around = this.#options.domains.filter((one) => name === one || name.endsWith(`.${one}`));
-    return around.toSorted((a, b) => b.length - a.length)[0];
-  }
-
-  #membersOf({ members }: ZoneSource): MemberNames {
-    if (members !== this.#members.members) this.#members = new MemberNames(members);
-    return this.#members;
+    return this.#domains.find((one) => name === one || name.endsWith(`.${one}`));
   }
 }
 
-function isTrue({ service, instances, members }: Kept, source: ZoneSource): boolean {
-  return members === source.members && instances === source.listed(service);
+/** DNS allows only one CNAME record per name, so each response draws one. */
+function foundIn(encoded: EncodedAnswer, { name }: DnsQuestion): Found {
+  const { records } = encoded;
+  if (records[0]?.type !== 'CNAME') return { records, encoded };
+  const alias = records[randomInteger(Math.random, records.length)] as DnsRecord;
+  return { records: [{ ...alias, name }] };
+}
+
+function wanted({ type }: DnsQuestion, records: readonly DnsRecord[]): Found {
+  return { records: records.filter((record) => isWanted(record, type)) };
 }
 
 function isWanted(record: DnsRecord, type: number): boolean {
@@ -312,11 +296,9 @@ function isAny(source: ZoneSource, test: (instance: ServiceInstance) => boolean)
 /** Finds the names for a reverse look-up of `ip`. A member's name takes precedence over the names of services. */
 function ownersOf(ip: string, domain: string, source: ZoneSource): readonly string[] {
   const { members, services, listed } = source;
-  const ofMember = members
-    .filter((member) => unmapIp(member.ip) === ip && isWell(member))
-    .map(({ name }) => `${name}.node.${domain}`)
-    .find(isDnsName);
-  if (ofMember !== undefined) return [ofMember];
+  const nameOf = ({ name }: Member): string => `${name}.node.${domain}`;
+  const member = members.find((one) => unmapIp(one.ip) === ip && isDnsName(nameOf(one)));
+  if (member !== undefined) return [nameOf(member)];
   // An IPv6 address has many spellings, so normalise it before comparing. An IPv4 address has just one spelling.
   const isThere = ({ address }: ServiceInstance): boolean =>
     address === ip || (address.includes(':') && parseIp(address) === ip);

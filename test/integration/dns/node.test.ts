@@ -34,6 +34,17 @@ it('finds members, and the services of the registry that is open', async () => {
   expect(await resolver.resolve4('n1.node.consul')).toEqual(['127.0.0.1']);
 });
 
+it('follows members that join and leave', async () => {
+  const resolver = resolverAt(await serveDns(node, { listen }));
+  const ask = () => resolver.resolve4('n2.node.folkmoot').catch(() => []);
+  await using other = await createNode({ name: 'n2', bind: listen, logger: false });
+  await other.join([formatAddress(node.address)]);
+  await waitFor(() => node.members.has('n2'));
+  expect(await ask()).toEqual(['127.0.0.1']);
+  await other.leave();
+  await waitFor(async () => (await ask()).length === 0);
+});
+
 it('opens the registry if nobody has, and ends with the node', async () => {
   const server = await serveDns(node, { listen });
   await expect(createRegistry(node)).rejects.toMatchObject({ code: 'ERR_STATE' });

@@ -3,6 +3,7 @@
 import { decode } from 'dns-packet';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { MemberNames } from '../../../src/ports/dns/member-names.ts';
 import { readQuery } from '../../../src/ports/dns/read-query.ts';
 import { writeResponse } from '../../../src/ports/dns/write-response.ts';
 import { Zone } from '../../../src/ports/dns/zone.ts';
@@ -14,7 +15,7 @@ const instances = () => [web];
 const services = () => ['web'];
 const source = {
   self,
-  members: [self],
+  members: new MemberNames([self as never]),
   resolve: instances,
   services,
   listed: instances,

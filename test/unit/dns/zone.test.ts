@@ -1,9 +1,11 @@
 /** Questions of DNS about members and services: what is answered, and what is not there. */
 
 import { decode } from 'dns-packet';
+import type { StringAnswer } from 'dns-packet';
 import { describe, expect, it } from 'vitest';
 import { recordTypes } from '../../../src/ports/dns/message.ts';
 import type { DnsRecord } from '../../../src/ports/dns/message.ts';
+import { MemberNames } from '../../../src/ports/dns/member-names.ts';
 import { readQuery } from '../../../src/ports/dns/read-query.ts';
 import { writeResponse } from '../../../src/ports/dns/write-response.ts';
 import { Zone } from '../../../src/ports/dns/zone.ts';
@@ -58,7 +60,7 @@ const services: Readonly<Record<string, readonly object[]>> = {
 
 const source = {
   self: members[0],
-  members,
+  members: new MemberNames(members),
   resolve: (name: string) => services[name] ?? [],
   services: () => Object.keys(services),
   listed: (name: string) => services[name] ?? [],
@@ -92,6 +94,17 @@ function shown(record: DnsRecord): string {
 }
 
 const answersTo = (...question: Parameters<typeof ask>) => ask(...question).answers.map(shown);
+
+const respond = (bytes: Uint8Array, bytesMax = 65_535) => {
+  const asked = readQuery(bytes);
+  if (asked?.question === undefined) throw new Error('no question');
+  // In the order in which the instances are given.
+  const response = writeResponse(asked, zone.answer(asked.question, source), bytesMax, () => 0);
+  return { bytes: response, read: decode(Buffer.from(response)) };
+};
+
+const additionalsTo = (name: string) =>
+  respond(query(name, 'SRV')).read.additionals as StringAnswer[];
 
 describe('a name', () => {
   it.each([
@@ -148,13 +161,14 @@ describe('a name', () => {
   });
 
   it('of a service has places, with a name for each address that can be looked up', () => {
-    const { answers, additionals } = ask('web.service.consul', 'SRV');
+    const { answers } = ask('web.service.consul', 'SRV');
+    const additionals = additionalsTo('web.service.consul');
     expect(answers.map(shown)).toEqual([
       '1 1 8080 Web-1.node.consul',
       '1 10 8081 7f000009.addr.consul',
       '1 1 1 six.node.consul',
     ]);
-    expect(additionals.map(({ name, ...record }) => [name, shown(record as never)])).toEqual([
+    expect(additionals.map(({ name, data }) => [name, data])).toEqual([
       ['Web-1.node.consul', '10.0.0.1'],
       ['7f000009.addr.consul', '127.0.0.9'],
       ['six.node.consul', 'fd00::6'],
@@ -166,8 +180,8 @@ describe('a name', () => {
   });
 
   it('of a service has the addresses of a target in the own domain', () => {
-    const { additionals } = ask('alias-2.service.consul', 'SRV');
-    expect(additionals).toMatchObject([{ name: 'alias.service.consul', ip: '127.0.0.9' }]);
+    const additionals = additionalsTo('alias-2.service.consul');
+    expect(additionals).toMatchObject([{ name: 'alias.service.consul', data: '127.0.0.9' }]);
   });
 
   it.each([
@@ -230,14 +244,6 @@ describe('a name', () => {
 });
 
 describe('a response', () => {
-  const respond = (bytes: Uint8Array, bytesMax = 65_535) => {
-    const asked = readQuery(bytes);
-    if (asked?.question === undefined) throw new Error('no question');
-    // In the order in which the instances are given.
-    const response = writeResponse(asked, zone.answer(asked.question, source), bytesMax, () => 0);
-    return { bytes: response, read: decode(Buffer.from(response)) };
-  };
-
   it('is read by others, repeats the question as it was asked, and points to names it has written', () => {
     const { bytes, read } = respond(query('wEb.service.CONSUL', 'SRV', { udpBytesMax: 4_096 }));
     expect(read).toMatchObject({
