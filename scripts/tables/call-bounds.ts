@@ -67,6 +67,22 @@ export const callSections: Sections = {
       },
     },
     {
+      seen: 'The least recently used pool is closed',
+      bounds: {
+        'clients/undici/instance-pools.ts': [
+          '{poolsMax} connection pools of a dispatcher, or {poolsPerAddressMax} for each instance in use if that is more. Each server name needs its own pool',
+        ],
+      },
+    },
+    {
+      seen: 'Each channel uses a random subset, and emits a process warning',
+      bounds: {
+        'clients/grpc/balancer.ts': [
+          '{innerEndpointsMax} instances for a gRPC channel that names a load balancer other than `round_robin`',
+        ],
+      },
+    },
+    {
       seen: '`createNode` fails with `ERR_BIND`',
       bounds: {
         'workers/network/udp-tcp-transport.ts': [

@@ -1,7 +1,7 @@
 /**
- * A load balancer for grpc-js that wraps another balancer, such as `round_robin`. The inner balancer keeps the
- * connections, and Folkmoot chooses among them. It also cancels calls to a dead machine. Such a machine never closes
- * its connections, so a call without a deadline would wait for ever.
+ * A load balancer for grpc-js that chooses among the connections of a channel. `Connections` keeps them, unless the user
+ * has named a balancer such as `pick_first`. It also cancels calls to a dead machine. Such a machine never closes its
+ * connections, so a call without a deadline would wait for ever.
  */
 
 import { experimental, Metadata } from '@grpc/grpc-js';
@@ -9,7 +9,9 @@ import { experimental, Metadata } from '@grpc/grpc-js';
 import { addressOf } from '../address-of.ts';
 import { shuffle } from '../../model/random.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
+import { ownersOf } from '../../registry/lookup/rendezvous.ts';
 import type { ChannelInstances } from './channel-instances.ts';
+import { Connections, endpointOf } from './connections.ts';
 import { withCreateCall } from './grpc-internals.ts';
 import type { RealSubchannel, Subchannel } from './grpc-internals.ts';
 import { WatchedCall } from './watched-call.ts';
@@ -20,6 +22,9 @@ type AddressUpdate = Parameters<experimental.LoadBalancer['updateAddressList']>;
 export type BalancerChoice = Parameters<typeof experimental.selectLbConfigFromList>[0];
 
 const typeName = 'folkmoot';
+
+/** Maximum number of endpoints for a balancer of grpc-js, which needs quadratic time for each update. */
+export const innerEndpointsMax = 1_024;
 
 /**
  * The key of the attribute that passes {@link ChannelInstances} from the resolver to the balancer. The key starts with
@@ -60,41 +65,39 @@ class LossBalancerConfig implements experimental.TypedLoadBalancingConfig {
   }
 }
 
-/** The instances that one picker has a connection to, each with the result that sends a call there. */
-interface Connected {
-  readonly picker: experimental.Picker;
-  readonly instances: readonly ServiceInstance[];
-  readonly picks: ReadonlyMap<ServiceInstance, experimental.PickResult>;
-}
-
 class LossBalancer implements experimental.LoadBalancer {
+  readonly #connections: Connections;
   readonly #inner: experimental.ChildLoadBalancerHandler;
   #channel: ChannelInstances | undefined;
   /** The instance for which each subchannel was created. Used when the registry no longer lists that instance. */
   readonly #firstInstances = new WeakMap<RealSubchannel, ServiceInstance>();
   readonly #watched = new WeakMap<Subchannel, Subchannel>();
+  /** The result that sends a call to an instance, and the picker of the connection that it uses. */
+  readonly #picks = new WeakMap<
+    ServiceInstance,
+    { readonly picker: experimental.Picker; readonly result: experimental.PickResult }
+  >();
   /** The current picker of the inner balancer. */
   #picker: experimental.Picker | undefined;
-  #connected: Connected | undefined;
-  /** The number of endpoints that the inner balancer has. */
-  #endpoints = 0;
+  /** Selects this channel's part of a service that is too large for the inner balancer. */
+  #subsetKey: string | undefined;
 
   constructor(helper: experimental.ChannelControlHelper) {
-    this.#inner = new experimental.ChildLoadBalancerHandler(
-      experimental.createChildChannelControlHelper(helper, {
-        createSubchannel: (address, args) => {
-          const subchannel = helper.createSubchannel(address, args);
-          const instance = this.#channel?.at(subchannel.getAddress());
-          if (instance !== undefined)
-            this.#firstInstances.set(subchannel.getRealSubchannel(), instance);
-          return subchannel;
-        },
-        updateState: (state, picker, error) => {
-          this.#picker = picker;
-          helper.updateState(state, { pick: (args) => this.#pick(picker, args) }, error);
-        },
-      }),
-    );
+    const childHelper = experimental.createChildChannelControlHelper(helper, {
+      createSubchannel: (address, args) => {
+        const subchannel = helper.createSubchannel(address, args);
+        const instance = this.#channel?.at(subchannel.getAddress());
+        if (instance !== undefined)
+          this.#firstInstances.set(subchannel.getRealSubchannel(), instance);
+        return subchannel;
+      },
+      updateState: (state, picker, error) => {
+        this.#picker = picker;
+        helper.updateState(state, { pick: (args) => this.#pick(picker, args) }, error);
+      },
+    });
+    this.#connections = new Connections(childHelper);
+    this.#inner = new experimental.ChildLoadBalancerHandler(childHelper);
   }
 
   updateAddressList(...[endpoints, config, options, note]: AddressUpdate): boolean {
@@ -104,13 +107,18 @@ class LossBalancer implements experimental.LoadBalancer {
     // A resolver update that reports an error has no attributes, so keep the previous `ChannelInstances`.
     this.#channel = (options[instancesKey] as ChannelInstances | undefined) ?? this.#channel;
     const channel = this.#channel;
-    if (channel !== undefined) {
-      channel.isConnected = (instance) => this.#picks(channel).has(instance);
-      channel.hasAlternative = () =>
-        [...this.#picks(channel).keys()].some((instance) => channel.balancer.isSound(instance));
+    if (channel === undefined)
+      return this.#inner.updateAddressList(endpoints, inner, options, note);
+    channel.isConnected = (instance) => this.#connections.ready.has(addressOf(instance));
+    channel.hasAlternative = () => this.#hasAlternative(channel);
+    if (inner.getLoadBalancerName() === 'round_robin') {
+      if (endpoints.ok) this.#connections.update(channel.byAddress, options, note);
+      else this.#connections.fail(endpoints.error.details);
+      return true;
     }
-    if (endpoints.ok) this.#endpoints = endpoints.value.length;
-    return this.#inner.updateAddressList(endpoints, inner, options, note);
+    const isTooLarge = endpoints.ok && endpoints.value.length > innerEndpointsMax;
+    const used = isTooLarge ? experimental.statusOrFromValue(this.#subsetOf(channel)) : endpoints;
+    return this.#inner.updateAddressList(used, inner, options, note);
   }
 
   exitIdle(): void {
@@ -122,6 +130,7 @@ class LossBalancer implements experimental.LoadBalancer {
   }
 
   destroy(): void {
+    this.#connections.destroy();
     this.#inner.destroy();
   }
 
@@ -132,7 +141,7 @@ class LossBalancer implements experimental.LoadBalancer {
   #pick(picker: experimental.Picker, args: experimental.PickArgs): experimental.PickResult {
     const channel = this.#channel;
     if (channel === undefined) return picker.pick(args);
-    if (channel.takesTurns) return this.#pickInTurn(channel) ?? picker.pick(args);
+    if (channel.takesTurns) return this.#pickInTurn(channel, args) ?? picker.pick(args);
     const picked = bestPick(picker, args, channel);
     const { subchannel } = picked;
     if (subchannel === null) return picked;
@@ -142,36 +151,47 @@ class LossBalancer implements experimental.LoadBalancer {
     };
   }
 
-  #pickInTurn(channel: ChannelInstances): experimental.PickResult | undefined {
-    const picks = this.#picks(channel);
-    if (picks.size === 0) return undefined;
-    const { balancer } = channel;
-    const ordered = (): ServiceInstance[] => shuffle([...picks.keys()], Math.random);
-    const instance = balancer.next(ordered);
-    return instance && picks.get(instance);
+  #pickInTurn(
+    channel: ChannelInstances,
+    args: experimental.PickArgs,
+  ): experimental.PickResult | undefined {
+    const { ready } = this.#connections;
+    if (ready.size === 0) return undefined;
+    const ordered = (): ServiceInstance[] =>
+      shuffle(channel.instances.filter(channel.isConnected), Math.random);
+    const instance = channel.balancer.next(ordered);
+    const picker = instance && ready.get(addressOf(instance));
+    if (instance === undefined || picker === undefined) return undefined;
+    const known = this.#picks.get(instance);
+    if (known?.picker === picker) return known.result;
+    const picked = picker.pick(args);
+    const subchannel = picked.subchannel && this.#watch(picked.subchannel, channel, instance);
+    const result = { ...picked, subchannel };
+    this.#picks.set(instance, { picker, result });
+    return result;
   }
 
-  /** Finds the connections by asking the inner picker once for each instance, because it does not list them. */
-  #picks(channel: ChannelInstances): Connected['picks'] {
-    const [picker, known, { instances }] = [this.#picker, this.#connected, channel];
-    if (picker === undefined) return new Map();
-    if (known?.picker === picker && known.instances === instances) return known.picks;
+  /** Asks the picker up to once for each instance, because a balancer of grpc-js does not list its connections. */
+  #hasAlternative(channel: ChannelInstances): boolean {
     const args = { metadata: new Metadata(), extraPickInfo: {} };
-    // The picker may still have the endpoints of a longer list.
-    const turns = Math.max(instances.length, this.#endpoints);
-    const results = Array.from({ length: turns }, () => picker.pick(args));
-    const byAddress = new Map(results.map((one) => [one.subchannel?.getAddress(), one]));
-    const picks = new Map<ServiceInstance, experimental.PickResult>();
-    for (const instance of instances) {
-      const picked = byAddress.get(addressOf(instance));
-      if (!picked?.subchannel) continue;
-      picks.set(instance, {
-        ...picked,
-        subchannel: this.#watch(picked.subchannel, channel, instance),
-      });
+    return channel.instances.some(() => {
+      const instance = channel.at(this.#picker?.pick(args).subchannel?.getAddress() ?? '');
+      return instance !== undefined && channel.balancer.isSound(instance);
+    });
+  }
+
+  /** Each channel has a subset of its own, so that all instances get calls. A change moves at most one endpoint. */
+  #subsetOf({ instances }: ChannelInstances): experimental.Endpoint[] {
+    if (this.#subsetKey === undefined) {
+      this.#subsetKey = String(Math.random());
+      const message = `A gRPC channel uses only ${innerEndpointsMax} of ${instances.length} instances. To use all, name no load balancer, or round_robin.`;
+      process.emitWarning(message, { type: 'FolkmootWarning', code: 'FOLKMOOT_GRPC_SUBSET' });
     }
-    this.#connected = { picker, instances, picks };
-    return picks;
+    const subset: experimental.Endpoint[] = [];
+    for (const instance of ownersOf(instances, this.#subsetKey)) {
+      if (subset.push(endpointOf(instance)) === innerEndpointsMax) break;
+    }
+    return subset;
   }
 
   /** Wraps a subchannel to monitor its calls. `chosen` tells apart the instances that share an address. */

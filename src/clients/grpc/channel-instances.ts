@@ -50,6 +50,10 @@ export class ChannelInstances {
     this.balancer.set({ instances, listed: this.#listed, bestRank: this.#bestRank });
   }
 
+  get byAddress(): ReadonlyMap<string, ServiceInstance> {
+    return this.#byAddress;
+  }
+
   at(address: string): ServiceInstance | undefined {
     return this.#byAddress.get(address);
   }

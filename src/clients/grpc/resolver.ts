@@ -25,6 +25,7 @@ import { parseChoice } from '../../model/parse-option.ts';
 import type { ServiceInstance, WatchOptions } from '../../registry/api.ts';
 import { instancesKey, registerBalancer } from './balancer.ts';
 import { ChannelInstances } from './channel-instances.ts';
+import { endpointOf } from './connections.ts';
 import { demandGrpcVersion } from './grpc-version.ts';
 import { namesBalancer, retryRuleOf, serviceConfigOf } from './service-config.ts';
 
@@ -33,9 +34,6 @@ type ResolverClass = Parameters<typeof experimental.registerResolver>[1];
 type Listener = experimental.ResolverListener;
 type Target = experimental.GrpcUri;
 type ServiceConfigResult = Parameters<Listener>[2];
-
-/** Maximum number of endpoints for one channel. Each endpoint needs its own connection. */
-const endpointsMax = 1_024;
 
 /** Maximum time that gRPC calls wait for the registry to become ready, if no instance is known yet. */
 const readyMsMax = 3_000;
@@ -249,9 +247,7 @@ class ServiceResolver implements experimental.Resolver {
   #report(instances: readonly ServiceInstance[]): void {
     const { channel, target, listener, config } = this.#parts;
     const note = `${instances.length} instances in the registry`;
-    const endpoints = instances.slice(0, endpointsMax).map(({ address, port }) => ({
-      addresses: [{ host: address, port }],
-    }));
+    const endpoints = instances.map(endpointOf);
     listener({ ok: true, value: endpoints }, { [instancesKey]: channel }, config, note);
     if (endpoints.length > 0) return;
     // With an empty list, `round_robin` would queue the calls until their deadline. So report an error too, which makes
@@ -288,10 +284,10 @@ function isSame(
   before: readonly ServiceInstance[] | undefined,
   now: readonly ServiceInstance[],
 ): boolean {
-  const endpointOf = (one: ServiceInstance): string => `${one.node} ${addressOf(one)}`;
+  const placeOf = (one: ServiceInstance): string => `${one.node} ${addressOf(one)}`;
   if (before?.length !== now.length) return false;
   return now.every((one, index) => {
     const old = before[index] as ServiceInstance;
-    return one === old || endpointOf(one) === endpointOf(old);
+    return one === old || placeOf(one) === placeOf(old);
   });
 }

@@ -7,8 +7,12 @@ import { Departures } from '../departures.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { InstanceOptions } from './service-origin.ts';
 
-/** Maximum number of pools. When another pool is needed, the least recently used pool is closed. */
-const poolsMax = 1_024;
+/**
+ * An address needs a pool for each server name, and requests may bring any number of names. So the number of pools is
+ * limited to the larger of these two bounds. When another pool is needed, the least recently used pool is closed.
+ */
+export const poolsMax = 1_024;
+export const poolsPerAddressMax = 8;
 
 interface InstancePool {
   readonly key: string;
@@ -30,6 +34,8 @@ export class InstancePools {
   /** Caches the pool that each instance used last, to avoid building a key for each request. */
   #recent = new WeakMap<ServiceInstance, InstancePool>();
   readonly #departures: Departures<InstancePool>;
+  /** The number of pools for each address of each service. */
+  readonly #counts = new Map<string, number>();
   #requests = 0;
 
   constructor(registry: ServiceReader, create: CreatePool) {
@@ -63,6 +69,7 @@ export class InstancePools {
   async destroy(reason: Error | null): Promise<void> {
     const pools = [...this.#pools.values()];
     this.#pools.clear();
+    this.#counts.clear();
     this.#departures.close();
     await Promise.all(pools.map(({ pool }) => pool.destroy(reason)));
   }
@@ -72,7 +79,8 @@ export class InstancePools {
     const pool = this.#create(origin, allowH2);
     // With spread syntax, V8 would give each entry its own shape, and every request would read its entry slowly.
     const entry = { key, instance, origin, servername, allowH2, pool, usedBy: 0 };
-    if (this.#pools.size >= poolsMax) {
+    this.#count(entry, 1);
+    if (this.#pools.size >= Math.max(poolsMax, poolsPerAddressMax * this.#counts.size)) {
       this.#drop([...this.#pools.values()].reduce((a, b) => (a.usedBy < b.usedBy ? a : b)));
     }
     this.#pools.set(entry.key, entry);
@@ -80,8 +88,16 @@ export class InstancePools {
     return entry;
   }
 
+  #count({ instance, origin }: InstancePool, by: 1 | -1): void {
+    const key = `${instance.service} ${origin}`;
+    const count = (this.#counts.get(key) ?? 0) + by;
+    if (count === 0) this.#counts.delete(key);
+    else this.#counts.set(key, count);
+  }
+
   #drop(entry: InstancePool): void {
     this.#pools.delete(entry.key);
+    this.#count(entry, -1);
     this.#recent = new WeakMap();
     this.#departures.delete(entry);
     // The pool closes once its requests have finished. An error is ignored, because each request reports its own.
