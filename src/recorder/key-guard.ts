@@ -4,6 +4,8 @@
  * always gets the same dummy value, so that a replay behaves like the original run.
  */
 
+import { createHmac, randomBytes } from 'node:crypto';
+
 import type { Codec } from '../core/codec.ts';
 import type { Input } from '../core/input.ts';
 import type { PacketMessage, StreamMessage } from '../model/message.ts';
@@ -23,7 +25,7 @@ interface Secret {
 export class KeyGuard {
   readonly #codec: Codec;
   /** A secret salt for the dummy values. Without it, an attacker could use a recording to verify a guessed key. */
-  readonly #salt = process.getBuiltinModule('node:crypto').randomBytes(32);
+  readonly #salt = randomBytes(32);
   /**
    * The byte strings to hide, indexed by their base64 encoding. Each encryption key is stored twice, because the key
    * can appear as raw bytes or as base64 text.
@@ -136,7 +138,6 @@ export class KeyGuard {
   #substitute(secret: Uint8Array): Buffer {
     const blocks: Buffer[] = [];
     for (let length = 0; length < secret.length; length += 32) {
-      const { createHmac } = process.getBuiltinModule('node:crypto');
       const block = createHmac('sha256', this.#salt).update(`${length}/`).update(secret).digest();
       blocks.push(block);
     }

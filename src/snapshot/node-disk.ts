@@ -1,7 +1,7 @@
 /** Implements `Disk` with Node.js's file system functions. */
 
-// Unlike an import of `node:fs/promises`, this lets the worker thread load that module only when it is needed.
-import { constants, promises as fs } from 'node:fs';
+import { constants } from 'node:fs';
+import { open, realpath, rename, rm, stat } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
@@ -11,7 +11,7 @@ import type { Disk, DiskFile, FileIdentity } from './disk.ts';
 export const nodeDisk: Disk = {
   async resolve(path) {
     try {
-      return await fs.realpath(path);
+      return await realpath(path);
     } catch (error) {
       if (isMissing(error)) return path;
       throw error;
@@ -19,7 +19,7 @@ export const nodeDisk: Disk = {
   },
   async open(path, mode) {
     // Do not open in append mode, because Windows cannot truncate a file that is open in that mode.
-    const handle = await fs.open(path, constants.O_RDWR | constants.O_CREAT, mode);
+    const handle = await open(path, constants.O_RDWR | constants.O_CREAT, mode);
     const isFile = (await handle.stat()).isFile();
     if (isFile) return new NodeDiskFile(handle);
     await handle.close();
@@ -27,8 +27,8 @@ export const nodeDisk: Disk = {
   },
   async create(path, mode) {
     // Remove any existing file first. It could be someone else's symbolic link, and a write would follow the link.
-    await fs.rm(path, { force: true });
-    const handle = await fs.open(path, 'wx', mode);
+    await rm(path, { force: true });
+    const handle = await open(path, 'wx', mode);
     try {
       await handle.chmod(mode); // Set the mode again, because `open` applies the umask.
       return new NodeDiskFile(handle);
@@ -39,17 +39,16 @@ export const nodeDisk: Disk = {
   },
   async identity(path) {
     try {
-      return identityOf(await fs.stat(path));
+      return identityOf(await stat(path));
     } catch (error) {
       if (isMissing(error)) return undefined;
       throw error;
     }
   },
-  // Keep the arrow function. A direct reference would make the bundled build load `node:fs/promises` at start-up.
-  rename: (from, to) => fs.rename(from, to),
-  remove: (path) => fs.rm(path, { force: true }),
+  rename,
+  remove: (path) => rm(path, { force: true }),
   async syncFolderOf(path) {
-    const folder = await fs.open(dirname(path), 'r');
+    const folder = await open(dirname(path), 'r');
     try {
       await folder.sync();
     } finally {

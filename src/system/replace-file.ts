@@ -1,8 +1,7 @@
 /** Replaces a small file atomically: after a crash there is either the old file or the complete new one. */
 
 import type { Stats } from 'node:fs';
-// Unlike an import of `node:fs/promises`, this lets the worker thread load that module only when it is needed.
-import { promises as fs } from 'node:fs';
+import { chmod, chown, open, realpath, rename, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 import { errorCode } from '../model/error-message.ts';
@@ -13,20 +12,20 @@ import { errorCode } from '../model/error-message.ts';
  * Calls for the same path must not overlap.
  */
 export async function replaceFile(path: string, content: string): Promise<void> {
-  const target = (await existing(fs.realpath(path))) ?? path; // Preserve a symbolic link.
-  const before = await existing(fs.stat(target));
+  const target = (await existing(realpath(path))) ?? path; // Preserve a symbolic link.
+  const before = await existing(stat(target));
   // Refuse to replace a device file. Otherwise a process that runs as root could even replace /dev/null.
   if (before !== undefined && !before.isFile() && !before.isDirectory())
     throw new Error(`${path} is not a regular file`);
   // Use an unusual suffix, so that the temporary file does not overwrite a user's file such as `PATH.new`.
   const temporary = `${target}.folkmoot.new`;
-  await fs.rm(temporary, { force: true });
+  await rm(temporary, { force: true });
   try {
     await writeWhole(temporary, content);
     if (before !== undefined) await inherit(temporary, before);
-    await fs.rename(temporary, target);
+    await rename(temporary, target);
   } catch (error) {
-    await fs.rm(temporary, { force: true });
+    await rm(temporary, { force: true });
     throw error;
   }
   // Sync the folder, so that the rename survives a power loss. Ignore errors: some file systems cannot sync folders.
@@ -34,7 +33,7 @@ export async function replaceFile(path: string, content: string): Promise<void> 
 }
 
 async function writeWhole(path: string, content: string): Promise<void> {
-  const file = await fs.open(path, 'wx', 0o600);
+  const file = await open(path, 'wx', 0o600);
   try {
     await file.writeFile(content);
     await file.sync();
@@ -45,12 +44,12 @@ async function writeWhole(path: string, content: string): Promise<void> {
 
 /** Copies the permissions, and tries to copy the owner. Only root is allowed to change the owner. */
 async function inherit(path: string, { mode, uid, gid }: Stats): Promise<void> {
-  await fs.chown(path, uid, gid).catch(() => undefined);
-  await fs.chmod(path, mode & 0o777);
+  await chown(path, uid, gid).catch(() => undefined);
+  await chmod(path, mode & 0o777);
 }
 
 async function syncFolder(path: string): Promise<void> {
-  const folder = await fs.open(path, 'r');
+  const folder = await open(path, 'r');
   try {
     await folder.sync();
   } finally {

@@ -1,6 +1,6 @@
 /** Encrypts and decrypts memberlist's AES-GCM envelopes: version, nonce, ciphertext and authentication tag. */
 
-import type * as Crypto from 'node:crypto';
+import { createCipheriv, createDecipheriv } from 'node:crypto';
 
 import { nonceBytes } from './keyring.ts';
 import type { Keyring } from './keyring.ts';
@@ -12,10 +12,6 @@ export type EncryptionVersion = 0 | 1;
 const tagBytes = 16;
 const blockBytes = 16;
 const headerBytes = 1 + nonceBytes;
-
-let loaded: typeof Crypto | undefined;
-/** A node without keys never loads this large module. */
-const crypto = (): typeof Crypto => (loaded ??= process.getBuiltinModule('node:crypto'));
 
 /** The number of bytes that encryption (version 1) adds: a version byte, the nonce and the authentication tag. */
 export const envelopeBytes = headerBytes + tagBytes;
@@ -45,7 +41,7 @@ export function seal(
 ): number {
   const { version, nonce, associated } = options;
   assertSendable(nonce.length === nonceBytes, `a nonce of ${nonce.length} bytes`);
-  const cipher = crypto().createCipheriv(algorithmOf(key), key, nonce);
+  const cipher = createCipheriv(algorithmOf(key), key, nonce);
   cipher.setAAD(associated);
   out.bytes[out.start] = version;
   out.bytes.set(nonce, out.start + 1);
@@ -93,11 +89,7 @@ function tryOpen(
   envelope: Uint8Array,
   associated: Uint8Array,
 ): Uint8Array | undefined {
-  const decipher = crypto().createDecipheriv(
-    algorithmOf(key),
-    key,
-    envelope.subarray(1, headerBytes),
-  );
+  const decipher = createDecipheriv(algorithmOf(key), key, envelope.subarray(1, headerBytes));
   decipher.setAAD(associated);
   decipher.setAuthTag(envelope.subarray(envelope.length - tagBytes));
   const text = decipher.update(envelope.subarray(headerBytes, envelope.length - tagBytes));

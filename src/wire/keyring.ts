@@ -1,5 +1,7 @@
 /** The encryption keys of a cluster. The first (primary) key encrypts. All keys are tried for decryption. */
 
+import { randomFillSync } from 'node:crypto';
+
 import { FolkmootError } from '../model/error.ts';
 
 /** The key sizes of AES-128, AES-192 and AES-256, in bytes. */
@@ -72,7 +74,7 @@ export class Keyring {
 
   /** Returns a random 12-byte nonce, for one message only. Do not keep the array, because its memory is reused. */
   nonce(): Uint8Array {
-    if (this.#nonceAt === 0) process.getBuiltinModule('node:crypto').randomFillSync(this.#nonces);
+    if (this.#nonceAt === 0) randomFillSync(this.#nonces);
     const start = this.#nonceAt;
     this.#nonceAt = (start + nonceBytes) % this.#nonces.length;
     return this.#nonces.subarray(start, start + nonceBytes);

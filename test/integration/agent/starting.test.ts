@@ -71,31 +71,3 @@ describe.concurrent('an agent that is starting', () => {
     expect(await waitFor(() => readFile(told, 'utf8').catch(() => ''))).toBe('@unit --ready\n');
   });
 });
-
-it('an agent without keys or JSON logs does not load the modules for them', async () => {
-  await using crew = new Crew();
-  const folder = await folderOf(crew);
-  const preload = join(folder, 'preload.cjs');
-  await writeFile(
-    preload,
-    `const { existsSync, writeSync } = require('node:fs');
-    const thread = require('node:worker_threads').isMainThread ? 'main' : 'worker';
-    const timer = setInterval(() => {
-      if (!existsSync(__dirname + '/ready')) return;
-      clearInterval(timer);
-      const loaded = [...process.moduleLoadList, ...Object.keys(require.cache)];
-      const found = loaded.filter((name) => /^NativeModule crypto$|pino.js$/.test(name));
-      writeSync(1, thread + ' has [' + found + ']\\n');
-    }, 20);`,
-  );
-  await using agent = await startOurAgent({
-    environment: { NODE_OPTIONS: `--require="${preload}"` },
-  });
-  await writeFile(join(folder, 'ready'), '');
-  await agent.says('main has');
-  await agent.says('worker has');
-  expect(agent.text.match(/(?:main|worker) has .*/g)?.toSorted()).toEqual([
-    'main has []',
-    'worker has []',
-  ]);
-});
