@@ -18,10 +18,7 @@ export function encodeCompound(parts: readonly Uint8Array[]): Uint8Array {
     assertSendable(false, `a compound of ${parts.length} parts`);
   }
   let at = headerBytes + lengthBytes * parts.length;
-  let total = at;
-  for (let index = 0; index < parts.length; index += 1)
-    total += (parts[index] as Uint8Array).length;
-  const bytes = messageBytes(total);
+  const bytes = messageBytes(parts.reduce((sum, part) => sum + part.length, at));
   bytes[0] = messageTypes.compound;
   bytes[1] = parts.length;
   for (let index = 0; index < parts.length; index += 1) {

@@ -10,7 +10,7 @@ import { responseHeader } from './protocol.ts';
 const writer = new MsgpackWriter('rpc');
 
 /** Encodes a value. Throws a RangeError if it cannot be sent. */
-export function encodeValue<T>(shape: Pick<ValueShape<T>, 'write'>, value: T): Uint8Array {
+export function encodeValue<T>(shape: ValueShape<T>, value: T): Uint8Array {
   writer.reset();
   shape.write(writer, value);
   return writer.finish();

@@ -10,7 +10,7 @@ import type { Member } from '../../model/member.ts';
 import { processNow } from '../../system/process-now.ts';
 import type { EngineInstance } from '../engine-instance.ts';
 import { DelegateQueue } from './delegate-queue.ts';
-import type { RegistryUpdates, EngineMessage, Batch, PositionedMessage } from './port-protocol.ts';
+import type { RegistryUpdates, EngineMessage, Batch } from './port-protocol.ts';
 import type { PendingRequests } from '../supervision/pending-requests.ts';
 import type { RuntimeListener } from '../runtime.ts';
 import type { SlicedJob } from '../../system/sliced-queue.ts';
@@ -77,8 +77,7 @@ export class BatchDispatcher {
 
   *#dispatchInOrder({ facts, messages }: Batch, instance: EngineInstance): SlicedJob {
     let dispatched = 0;
-    for (let index = 0; index < messages.length; index += 1) {
-      const { facts: before, message } = messages[index] as PositionedMessage;
+    for (const { facts: before, message } of messages) {
       if (before > dispatched) yield* this.#dispatchFacts(facts.slice(dispatched, before));
       dispatched = before;
       this.#dispatchMessage(message, instance);

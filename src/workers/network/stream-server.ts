@@ -58,8 +58,8 @@ export class StreamServer {
 
   /** The next time to call {@link StreamServer.expire}. This time is the deadline of the oldest stream. */
   get deadline(): number {
-    if (this.#streams.size === 0) return Infinity;
-    return this.#streams.values().next().value?.deadline ?? Infinity;
+    for (const { deadline } of this.#streams.values()) return deadline;
+    return Infinity;
   }
 
   accept(connection: Connection): ConnectionListener | undefined {

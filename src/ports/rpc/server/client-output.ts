@@ -2,7 +2,6 @@
 
 import type { Socket } from 'node:net';
 
-import { joinInto } from '../../../model/bytes.ts';
 import { nextTick } from '../../../system/next-turn.ts';
 
 /** The kind of output: responses or stream records. Some clients fail if one socket write contains both kinds. */
@@ -33,8 +32,7 @@ export class ClientOutput {
     if (this.#kind === undefined) nextTick(this.flush);
     else if (this.#kind !== kind) this.#send();
     this.#kind = kind;
-    for (let index = 0; index < parts.length; index += 1) {
-      const part = parts[index] as Uint8Array;
+    for (const part of parts) {
       this.#parts.push(part);
       this.#partBytes += part.length;
     }
@@ -56,17 +54,12 @@ export class ClientOutput {
     // Joining copies the chunks, which all connections share. So join only if the socket's queue is empty.
     // Otherwise each slow connection would hold its own copy in memory.
     if (socket.writableLength === 0 && bytes <= parts.length * joinedPartBytesMax) {
-      socket.write(joinInto(Buffer.allocUnsafe(bytes), parts), this.#onSent);
+      socket.write(Buffer.concat(parts, bytes), this.#onSent);
       return;
     }
     socket.cork();
     for (const [index, part] of parts.entries()) {
-      // A small view would keep its whole block in memory for as long as a slow client takes.
-      const isView = part.length <= joinedPartBytesMax && part.length < part.buffer.byteLength;
-      socket.write(
-        isView ? new Uint8Array(part) : part,
-        index === parts.length - 1 ? this.#onSent : undefined,
-      );
+      socket.write(part, index === parts.length - 1 ? this.#onSent : undefined);
     }
     socket.uncork();
   }

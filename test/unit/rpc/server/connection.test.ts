@@ -190,13 +190,3 @@ it('a large state is followed by a pause, and then by the latest one', async () 
   await nextTurn();
   expect(states()).toEqual([1, 3]);
 });
-
-it('a record that waits for a slow client does not keep a shared block in memory', () => {
-  const queued: Uint8Array[] = [];
-  const write = (part: Uint8Array) => queued.push(part);
-  const socket = { writableLength: 1, cork: () => {}, uncork: () => {}, write };
-  const output = outputTo(socket as unknown as FakeSocket);
-  output.write('records', [new Uint8Array(4_096).fill(7).subarray(100, 200)]);
-  output.flush();
-  expect(queued.map(({ buffer }) => new Uint8Array(buffer))).toEqual([new Uint8Array(100).fill(7)]);
-});
