@@ -1,4 +1,4 @@
-/** Compares and joins byte strings. */
+/** Compares byte strings. */
 
 /** Whether two byte strings are equal. `null` counts as empty. */
 export function sameBytes(a: Uint8Array | null, b: Uint8Array | null): boolean {
@@ -10,20 +10,6 @@ export function sameBytes(a: Uint8Array | null, b: Uint8Array | null): boolean {
     if (a[index] !== b[index]) return false;
   }
   return true;
-}
-
-/** Copies `parts` into `target`, one after another from the index `start`. Returns `target`. */
-export function joinInto<T extends Uint8Array>(
-  target: T,
-  parts: readonly Uint8Array[],
-  start = 0,
-): T {
-  for (let index = 0, at = start; index < parts.length; index += 1) {
-    const part = parts[index] as Uint8Array;
-    target.set(part, at);
-    at += part.length;
-  }
-  return target;
 }
 
 export const noBytes: Uint8Array = new Uint8Array(0);

@@ -11,8 +11,7 @@ import { FolkmootError } from '../model/error.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { EngineSession } from './engine-session.ts';
 import type { SessionDependencies } from './engine-session.ts';
-import { packEvents } from './channel/packed-events.ts';
-import { isCloned, PortCodec } from './channel/port-codec.ts';
+import { PortCodec } from './channel/port-codec.ts';
 import type { ExitNotice, StartResult, ToEngine } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
 import type { RuntimeOptions } from './runtime.ts';
@@ -42,7 +41,7 @@ export async function startSession(
   parts: Pick<SessionDependencies, 'createEngine'>,
 ): Promise<StartResult> {
   restoreNodeOptions();
-  const codec = new PortCodec();
+  const codec = new PortCodec({ sequential: true });
   let session: EngineSession | undefined;
   try {
     session = new EngineSession(options, {
@@ -50,9 +49,6 @@ export async function startSession(
       createAudience: await audienceOf(options),
       transport: new UdpTcpTransport(options),
       post: (message) => {
-        const events = packEvents(message);
-        if (events !== undefined) return port.postMessage(events);
-        if (isCloned(message)) return port.postMessage(message);
         const bytes = codec.encode(message);
         port.postMessage(bytes, [bytes.buffer]);
       },

@@ -4,16 +4,14 @@ import { once } from 'node:events';
 import { MessageChannel } from 'node:worker_threads';
 import type { MessagePort, ResourceLimits, Worker } from 'node:worker_threads';
 
-import { isBytes, isError } from '../model/realms.ts';
+import { isError } from '../model/realms.ts';
 import type { SupervisionOptions } from '../machines/supervision-machine.ts';
 import { FolkmootError } from '../model/error.ts';
 import { secondAttemptMs } from '../model/refusal-report.ts';
 import { lossOf } from './engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from './engine-instance.ts';
-import { unpackEvents } from './channel/packed-events.ts';
-import type { PackedEvents } from './channel/packed-events.ts';
 import { PortCodec } from './channel/port-codec.ts';
-import type { ExitNotice, StartResult, ToEngine, ToHost } from './channel/port-protocol.ts';
+import type { ExitNotice, StartResult, ToEngine } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from './runtime.ts';
 import { PortPlaceholder } from './network/port-placeholder.ts';
@@ -152,12 +150,10 @@ class ThreadInstance implements EngineInstance {
     this.#worker = worker;
     this.#listener = listener;
     this.#cause = cause;
-    const codec = new PortCodec();
-    port.on('message', (data: PackedEvents | Uint8Array | ToHost) => {
+    const codec = new PortCodec({ sequential: true });
+    port.on('message', (data: Uint8Array) => {
       if (this.#isOver) return;
-      if (Array.isArray(data)) listener.message(unpackEvents(data));
-      else if (!isBytes(data)) listener.message(data);
-      else if (listener.encodedMessage === undefined) listener.message(codec.decode(data));
+      if (listener.encodedMessage === undefined) listener.message(codec.decode(data));
       else listener.encodedMessage(() => codec.decode(data));
     });
     // Report the engine's end only after the message port has closed and the thread has exited. By then, the engine's

@@ -1,10 +1,9 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import type { Member } from '../../../src/model/member.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
-import { packEvents, unpackEvents } from '../../../src/workers/channel/packed-events.ts';
-import type { PackedEvents } from '../../../src/workers/channel/packed-events.ts';
-import { isCloned, PortCodec } from '../../../src/workers/channel/port-codec.ts';
+import { PortCodec } from '../../../src/workers/channel/port-codec.ts';
 import type { ToHost, Batch } from '../../../src/workers/channel/port-protocol.ts';
 
 const member: Member = {
@@ -89,71 +88,38 @@ describe('the codec of the port', () => {
   });
 });
 
-describe('a batch of a few facts', () => {
-  const few: Batch = { ...batch, checkpoint: undefined, notes: [], messages: [] };
+describe('a sequential codec', () => {
+  const ends = <T>() =>
+    [new PortCodec<T>({ sequential: true }), new PortCodec<T>({ sequential: true })] as const;
 
-  it('is cloned unless it has more facts or other outputs', () => {
-    expect(isCloned(few)).toBe(true);
-    const { checkpoint, notes, messages } = batch;
-    const facts = Array.from({ length: 65 }, () => batch.facts).flat();
-    for (const other of [{ checkpoint }, { facts }, { notes }, { messages }]) {
-      expect(isCloned({ ...few, ...other })).toBe(false);
-    }
+  it('sends the keys of a batch only once', () => {
+    const [encoder] = ends<Batch>();
+    const hasKey = (): boolean => Buffer.from(encoder.encode(batch)).includes('nameLost');
+    expect([hasKey(), hasKey()]).toEqual([true, false]);
   });
 
-  it('is encoded if a clone would expose more memory than the bytes of a member', () => {
-    const shared = new Uint8Array(new SharedArrayBuffer(64));
-    for (const meta of [new Uint8Array(64).subarray(8), shared]) {
-      const facts = batch.facts.map((fact) => ({ ...fact, meta }));
-      expect(isCloned({ ...few, facts })).toBe(false);
-    }
-  });
-});
-
-describe('a batch of user events', () => {
-  const payloads = [
-    Uint8Array.of(1, 2, 3).subarray(1),
-    new Uint8Array(0),
-    new Uint8Array(300).fill(7),
-  ];
-  const events: Batch = {
-    ...batch,
-    checkpoint: undefined,
-    facts: [],
-    notes: [],
-    nameLost: undefined,
-    messages: payloads.map((payload, time) => {
-      const event = { time, name: `☃ ${time}`, payload, coalesce: time === 1, at: 0.5 + time };
-      return { facts: 0, message: { kind: 'user-event', event } };
-    }),
-  };
-
-  it('keeps names that repeat or are empty', () => {
-    const messages = ['', 'a', 'a', '', '', 'b', 'a'].map((name, time) => {
-      const event = { time, name, payload: Uint8Array.of(time), coalesce: false, at: 1 };
-      return { facts: 0, message: { kind: 'user-event', event } } as const;
-    });
-    const sent = { ...events, messages };
-    expect(unpackEvents(structuredClone(packEvents(sent)) as PackedEvents)).toEqual(sent);
-  });
-
-  it('arrives unchanged, and each payload has its own memory', () => {
-    const carried = unpackEvents(structuredClone(packEvents(events)) as PackedEvents);
-    expect(carried).toEqual(events);
-    const sizes = carried.messages.map(
-      ({ message }) => message.kind === 'user-event' && message.event.payload.buffer.byteLength,
+  it('carries more kinds of objects than it can remember', () => {
+    const [encoder, decoder] = ends<Batch>();
+    fc.assert(
+      fc.property(fc.array(fc.nat(200), { maxLength: 80, size: 'max' }), (kinds) => {
+        const notes = kinds.map(
+          (kind) => ({ level: 'warn', text: 't', fields: { [`key${kind}`]: { kind } } }) as const,
+        );
+        const sent = { ...batch, notes: [...batch.notes, ...notes] };
+        expect(decoder.decode(encoder.encode(sent))).toStrictEqual(sent);
+      }),
     );
-    expect(sizes).toEqual([2, 0, 300]);
   });
 
-  it.each<Partial<Batch>>([
-    { checkpoint: batch.checkpoint },
-    { facts: batch.facts },
-    { notes: batch.notes },
-    { registry: { catalogue: [], expiries: [], runs: [], replies: [] } },
-    { nameLost: { matching: 1, responses: 3 } },
-    { messages: [...events.messages, { facts: 0, message: { kind: 'paused', forMs: 1, at: 1 } }] },
-  ])('is not packed if it has other outputs (%#)', (other) => {
-    expect(packEvents({ ...events, ...other })).toBeUndefined();
+  it('gives each payload its own memory', () => {
+    const [encoder, decoder] = ends<Uint8Array[]>();
+    const payloads = [
+      Uint8Array.of(1, 2, 3).subarray(1),
+      new Uint8Array(0),
+      new Uint8Array(300).fill(7),
+    ];
+    const carried = decoder.decode(encoder.encode(payloads));
+    expect(carried).toStrictEqual(payloads);
+    expect(carried.map(({ buffer }) => buffer.byteLength)).toEqual([2, 0, 300]);
   });
 });
