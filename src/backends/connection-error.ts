@@ -3,7 +3,7 @@
 import { reasonOf } from '../model/check-result.ts';
 import { FolkmootError } from '../model/error.ts';
 
-/** The server has no room for a write. It still deletes entries and renews leases. */
+/** The server has no space for a write. It still deletes entries and renews leases. */
 export class FullError extends Error {}
 
 /** The server has answered 429: it works, but wants fewer requests. */

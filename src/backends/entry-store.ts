@@ -6,7 +6,7 @@ import { nameKey } from '../model/service.ts';
 import type { ServiceRecord } from '../model/service.ts';
 import type { KnownService } from '../registry/view/catalogue-store.ts';
 import type { Entries, Entry } from './backend.ts';
-import type { HoldWindow } from './hold-window.ts';
+import type { GracePeriod } from './grace-period.ts';
 import { isHealthy } from './offered.ts';
 
 export interface Stored {
@@ -15,15 +15,15 @@ export interface Stored {
   /** The view of `entry` that users of the registry get. The object is replaced only when `entry.record` changes. */
   readonly known: KnownService;
   /** Whether the server has lost this entry. The store keeps such an entry until `release` is called. */
-  readonly isHeld: boolean;
-  /** The dead or outdated entry that the server has in place of `entry`. Set only while `isHeld` is true. */
+  readonly isRetained: boolean;
+  /** The dead or outdated entry that the server has in place of `entry`. Set only while `isRetained` is true. */
   readonly instead?: Entry | undefined;
 }
 
 /** For each node, the service ids and the keys of its entries that have changed. */
 export type Changed = Map<string, Set<string>>;
 
-type Window = Pick<HoldWindow, 'isOpen' | 'uptimeMs'>;
+type Grace = Pick<GracePeriod, 'isOpen' | 'uptimeMs'>;
 
 export class EntryStore {
   readonly #byKey = new Map<string, Stored>();
@@ -34,16 +34,16 @@ export class EntryStore {
   readonly #byService = new Map<string, Set<string>>();
   /** Maps each TTL in milliseconds to the keys of the entries that have this TTL. */
   readonly #byTtl = new Map<number, Set<string>>();
-  /** Maps the key of each held entry to the window's `uptimeMs` when the hold began. */
-  readonly #heldAt = new Map<string, number>();
-  readonly #window: Window;
+  /** Maps the key of each retained entry to the grace period's `uptimeMs` when it vanished. */
+  readonly #retainedAt = new Map<string, number>();
+  readonly #grace: Grace;
 
   /**
-   * Creates an empty store. While `window` is open, the store keeps entries that the server has deleted or
+   * Creates an empty store. While `grace` is open, the store keeps entries that the server has deleted or
    * marked as dead. Call `release` to stop keeping them.
    */
-  constructor(window: Window) {
-    this.#window = window;
+  constructor(grace: Grace) {
+    this.#grace = grace;
   }
 
   get size(): number {
@@ -84,9 +84,9 @@ export class EntryStore {
   /** Drops the entries of every service that is not in `names`. */
   keepServices(names: ReadonlySet<string>): Changed {
     const changed: Changed = new Map();
-    const kept = new Set(Array.from(names, nameKey));
+    const listed = new Set(Array.from(names, nameKey));
     for (const [service, keys] of this.#byService) {
-      if (!kept.has(service)) for (const key of keys) this.#drop(key, changed);
+      if (!listed.has(service)) for (const key of keys) this.#drop(key, changed);
     }
     return changed;
   }
@@ -98,11 +98,11 @@ export class EntryStore {
     return changed;
   }
 
-  /** Drops each entry that has been held since `heldAt` or longer, or replaces it with the server's entry. */
-  release(heldAt: number): Changed {
+  /** Drops each entry that has been retained since `retainedAt` or longer, or replaces it with the server's entry. */
+  release(retainedAt: number): Changed {
     const changed: Changed = new Map();
-    for (const [key, at] of this.#heldAt) {
-      if (at > heldAt) continue;
+    for (const [key, at] of this.#retainedAt) {
+      if (at > retainedAt) continue;
       const instead = this.#byKey.get(key)?.instead;
       if (instead === undefined) this.#delete(key, changed);
       else this.#write(key, instead, changed);
@@ -112,14 +112,15 @@ export class EntryStore {
 
   #put(key: string, entry: Entry, changed: Changed): void {
     const before = this.#byKey.get(key);
-    if (before !== undefined && isLoss(before, entry) && this.#hold(before, entry, changed)) return;
+    if (before !== undefined && isLoss(before, entry) && this.#retain(before, entry, changed))
+      return;
     this.#write(key, entry, changed);
   }
 
   #write(key: string, entry: Entry, changed: Changed): void {
     const before = this.#byKey.get(key);
     const known = knownOf(entry, before);
-    const stored = { key, entry, known, isHeld: false };
+    const stored = { key, entry, known, isRetained: false };
     this.#byKey.set(key, stored);
     this.#reindex(key, before?.entry, entry);
     if (before !== undefined && before.known === known && isSame(before, entry)) return;
@@ -129,7 +130,8 @@ export class EntryStore {
 
   #drop(key: string, changed: Changed): void {
     const stored = this.#byKey.get(key);
-    if (stored !== undefined && !this.#hold(stored, undefined, changed)) this.#delete(key, changed);
+    if (stored !== undefined && !this.#retain(stored, undefined, changed))
+      this.#delete(key, changed);
   }
 
   #delete(key: string, changed: Changed): void {
@@ -141,15 +143,15 @@ export class EntryStore {
   }
 
   /**
-   * Keeps an entry that has vanished from the server, if the window is open. Returns whether the entry was kept. An
-   * entry with `epoch` 0 is never kept. It comes from other software, which might not write the entry again.
+   * Retains an entry that has vanished from the server, during the grace period. Returns whether the entry was retained. An
+   * entry with `epoch` 0 is never retained. It comes from other software, which might not write the entry again.
    */
-  #hold(stored: Stored, instead: Entry | undefined, changed: Changed): boolean {
-    const { key, entry, isHeld } = stored;
-    if (entry.epoch === 0 || !entry.isAlive || !(isHeld || this.#window.isOpen)) return false;
-    this.#byKey.set(key, { ...stored, isHeld: true, instead });
-    if (isHeld) return true;
-    this.#heldAt.set(key, this.#window.uptimeMs);
+  #retain(stored: Stored, instead: Entry | undefined, changed: Changed): boolean {
+    const { key, entry, isRetained } = stored;
+    if (entry.epoch === 0 || !entry.isAlive || !(isRetained || this.#grace.isOpen)) return false;
+    this.#byKey.set(key, { ...stored, isRetained: true, instead });
+    if (isRetained) return true;
+    this.#retainedAt.set(key, this.#grace.uptimeMs);
     note(changed, stored);
     return true;
   }
@@ -162,7 +164,7 @@ export class EntryStore {
       if (from !== undefined) unlist(index, from, key);
       if (to !== undefined) list(index, to, key);
     };
-    this.#heldAt.delete(key);
+    this.#retainedAt.delete(key);
     move(this.#byNode, ({ node }) => node);
     move(this.#byId, ({ node, record }) => idKey(node, record.id));
     move(this.#byEndpoint, ({ record }) => endpointKey(record));
@@ -213,9 +215,9 @@ function isSameRecord(a: ServiceRecord, b: ServiceRecord): boolean {
   return isDeepStrictEqual(a, b);
 }
 
-function isSame({ entry: before, isHeld }: Stored, entry: Entry): boolean {
+function isSame({ entry: before, isRetained }: Stored, entry: Entry): boolean {
   return (
-    !isHeld &&
+    !isRetained &&
     before.node === entry.node &&
     before.epoch === entry.epoch &&
     before.isAlive === entry.isAlive

@@ -176,7 +176,7 @@ export class HttpServers {
     take: Take<T>,
   ): Promise<T> {
     // Another server may have no limit, and a start must have time left for it.
-    const patienceMs = this.#timeoutMsOf(request) / (this.#options.urls.length > 1 ? 4 : 1);
+    const retryForMs = this.#timeoutMsOf(request) / (this.#options.urls.length > 1 ? 4 : 1);
     let limitedAt: number | undefined;
     for (let failures = 1; ; failures += 1) {
       try {
@@ -187,7 +187,7 @@ export class HttpServers {
         if (!signal.aborted) this.listener?.failed(error);
         if (!(error instanceof RateLimitError)) throw error;
         limitedAt ??= performance.now();
-        const endsAt = Math.max(limitedAt, this.#gotThroughAt) + patienceMs;
+        const endsAt = Math.max(limitedAt, this.#gotThroughAt) + retryForMs;
         const { leftMs } = this.#retryAfter(url, request);
         if (performance.now() + leftMs > endsAt) throw error;
         await pause(leftMs + backOffMs(failures, limitedBackOff, Math.random), undefined, {

@@ -16,12 +16,12 @@ import { FullError } from './connection-error.ts';
 import type { Stored } from './entry-store.ts';
 import { isHealthy } from './offered.ts';
 import type { ServerView } from './server-view.ts';
-import type { WritePatience } from './write-patience.ts';
+import type { WriteTimeouts } from './write-timeouts.ts';
 
 export interface OwnEntriesOptions {
   readonly backend: Backend;
   readonly view: ServerView;
-  readonly patience: WritePatience;
+  readonly writeTimeouts: WriteTimeouts;
   readonly log: NodeLogger;
   /** The node name under which this registry writes its entries. */
   readonly node: string;
@@ -77,7 +77,7 @@ export class OwnEntries {
     this.#show(own);
     const isWithdrawal = before !== null && own.record?.mode !== 'serving';
     try {
-      await this.#options.patience.wait(this.#write(own), isWithdrawal);
+      await this.#options.writeTimeouts.wait(this.#write(own), isWithdrawal);
     } catch (error) {
       if (!FolkmootError.is(error)) throw error;
       // The server refused the write. If the service is new, forget the service.
@@ -238,7 +238,7 @@ export class OwnEntries {
       try {
         await this.#writeOne(own, signal);
         own.written = version;
-        this.#options.patience.answered();
+        this.#options.writeTimeouts.answered();
       } catch (error) {
         // Any error other than a `FolkmootError` is temporary. The write is retried after the next lease renewal.
         if (!FolkmootError.is(error)) return this.#noteFailure(own, signal, error);

@@ -19,7 +19,7 @@ import { OwnEntries } from './own-entries.ts';
 import { ServerLink } from './server-link.ts';
 import type { ResolvedServerOptions } from './server-options.ts';
 import { ServerView } from './server-view.ts';
-import { WritePatience } from './write-patience.ts';
+import { WriteTimeouts } from './write-timeouts.ts';
 
 /** The sources of time and randomness. Tests replace them. */
 export interface ServerTools {
@@ -59,16 +59,24 @@ export class ServerConnection {
       self: name,
       epoch,
       clock,
-      holdMs: ttlMs,
+      graceMs: ttlMs,
       log,
       ownChanged: (ids) => this.#own.seen(ids),
     });
-    const patience = new WritePatience(clock);
-    this.#link = new ServerLink({ backend, view: this.view, patience, log, random, now, pause });
+    const writeTimeouts = new WriteTimeouts(clock);
+    this.#link = new ServerLink({
+      backend,
+      view: this.view,
+      writeTimeouts,
+      log,
+      random,
+      now,
+      pause,
+    });
     this.#own = new OwnEntries({
       backend,
       view: this.view,
-      patience,
+      writeTimeouts,
       log,
       node: name,
       epoch,

@@ -16,7 +16,7 @@ import type { Backend, Sink } from './backend.ts';
 import { connectionError, isRefusal, RateLimitError } from './connection-error.ts';
 import type { OwnEntries } from './own-entries.ts';
 import type { ServerView } from './server-view.ts';
-import type { WritePatience } from './write-patience.ts';
+import type { WriteTimeouts } from './write-timeouts.ts';
 
 /** Minimum and maximum delay before reconnecting. */
 const reconnectMsMin = 100;
@@ -34,7 +34,7 @@ export const steadyMs = 10_000;
 export interface ServerLinkOptions {
   readonly backend: Backend;
   readonly view: ServerView;
-  readonly patience: WritePatience;
+  readonly writeTimeouts: WriteTimeouts;
   readonly log: NodeLogger;
   readonly random: Random;
   now(this: void): number;
@@ -50,10 +50,10 @@ export class ServerLink {
   #reason: unknown;
 
   constructor(options: ServerLinkOptions) {
-    const { backend, patience, log } = options;
+    const { backend, writeTimeouts, log } = options;
     this.#options = options;
     backend.listen?.({
-      answered: () => patience.answered(),
+      answered: () => writeTimeouts.answered(),
       failed: (error) => {
         this.#reason = error;
         if (!(error instanceof RateLimitError)) return;
@@ -102,7 +102,7 @@ export class ServerLink {
     connected: () => void,
     refused: (error: FolkmootError) => void,
   ): Promise<void> {
-    const { now, log, view, patience, backend, pause, random } = this.#options;
+    const { now, log, view, writeTimeouts, backend, pause, random } = this.#options;
     const { signal } = this.#closing;
     let isOpen = false;
     for (let failures = 0; !signal.aborted; failures += 1) {
@@ -115,7 +115,7 @@ export class ServerLink {
       });
       if (signal.aborted) return;
       if (!isOpen && FolkmootError.is(this.#reason)) return refused(this.#reason);
-      patience.end();
+      writeTimeouts.end();
       const reason = reasonOf(this.#reason);
       if (isOpen) {
         const text = `The connection to ${backend.product} is lost: ${reason.replace(/[.\s]+$/, '')}. The last known services are kept until the connection is back.`;
@@ -194,7 +194,7 @@ export class ServerLink {
 
   #heard(paceMs: number): void {
     this.#options.view.heard(paceMs);
-    this.#options.patience.answered();
+    this.#options.writeTimeouts.answered();
   }
 
   /**

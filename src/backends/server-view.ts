@@ -17,10 +17,10 @@ import { currentAndChanges } from '../system/current-value.ts';
 import type { Entries, Entry, Sink } from './backend.ts';
 import { EntryStore } from './entry-store.ts';
 import type { Changed, Stored } from './entry-store.ts';
-import { HoldWindow } from './hold-window.ts';
-import type { HoldWindowOptions } from './hold-window.ts';
+import { GracePeriod } from './grace-period.ts';
+import type { GracePeriodOptions } from './grace-period.ts';
 
-export interface ServerViewOptions extends Omit<HoldWindowOptions, 'release'> {
+export interface ServerViewOptions extends Omit<GracePeriodOptions, 'release'> {
   /** The node name under which this registry writes its entries. */
   readonly self: string;
   /** When this registry was opened, in milliseconds since the Unix epoch. */
@@ -35,7 +35,7 @@ const steady: Freeze = { isFrozen: false };
 export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   readonly index = new ServiceIndex((node, ids) => this.#offer(node, ids));
   readonly #options: ServerViewOptions;
-  readonly #window: HoldWindow;
+  readonly #grace: GracePeriod;
   readonly #store: EntryStore;
   /** This registry's own services, by id. Readers see this local state, even if the server has a different state. */
   readonly #own = new Map<string, KnownService>();
@@ -52,11 +52,11 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
 
   constructor(options: ServerViewOptions) {
     this.#options = options;
-    this.#window = new HoldWindow({
+    this.#grace = new GracePeriod({
       ...options,
-      release: (heldAt) => this.#commit(this.#store.release(heldAt)),
+      release: (retainedAt) => this.#commit(this.#store.release(retainedAt)),
     });
-    this.#store = new EntryStore(this.#window);
+    this.#store = new EntryStore(this.#grace);
   }
 
   get changed$(): Observable<ServiceChanges> {
@@ -99,7 +99,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
   }
 
   restarted(): void {
-    this.#window.open();
+    this.#grace.open();
   }
 
   unreadable(key: string, reason: string): void {
@@ -116,7 +116,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
 
   /** Records that the server has answered a lease renewal. The next renewal is due within `nextMs`. */
   heard(nextMs: number): void {
-    this.#window.heard(nextMs);
+    this.#grace.heard(nextMs);
   }
 
   /** Sets the local state of one of this registry's services. `undefined` removes the service. */
@@ -137,7 +137,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
     const members = [...this.#store.nodes].filter((node) => node !== this.#options.self);
     const since = this.#options.clock.now();
     this.#freezes += 1;
-    this.#window.lost();
+    this.#grace.lost();
     this.#enter({
       isFrozen: true,
       reason: 'disconnected',
@@ -150,12 +150,12 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
 
   /** Records that a watch has ended, and that the entries are being read again. */
   interrupted(): void {
-    this.#window.interrupted();
+    this.#grace.interrupted();
   }
 
   /** Marks the entries as up to date, after all of them have been read. */
   current(): void {
-    this.#window.back();
+    this.#grace.back();
     if (this.#state.isFrozen) this.#enter(steady);
   }
 
@@ -164,7 +164,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
    * comes first, because another service may belong to another user.
    */
   ownEntry({ id, service }: Pick<ServiceRecord, 'id' | 'service'>): Entry | undefined {
-    const stored = this.#store.of(this.#options.self, [id]).filter(({ isHeld }) => !isHeld);
+    const stored = this.#store.of(this.#options.self, [id]).filter(({ isRetained }) => !isRetained);
     const entries = stored.map(({ entry }) => entry).sort((a, b) => b.epoch - a.epoch);
     return entries.find(({ record }) => record.service === service) ?? entries[0];
   }
@@ -186,7 +186,7 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
 
   /** Stops following changes. The last known state can still be read. Calling this twice is safe. */
   end(): void {
-    this.#window.end();
+    this.#grace.end();
     this.#changed.complete();
     this.#freeze.complete();
   }
@@ -232,8 +232,8 @@ export class ServerView implements RegistryView, Omit<Sink, 'current'> {
         if (stored?.known !== known) {
           return { address, epoch, nodeStatus: 'alive', isStale: false };
         }
-        const { entry, isHeld } = stored;
-        const isStale = entry.isAlive && (isHeld || this.#state.isFrozen);
+        const { entry, isRetained } = stored;
+        const isStale = entry.isAlive && (isRetained || this.#state.isFrozen);
         const nodeStatus = entry.isAlive ? 'alive' : 'failed';
         return { address, epoch: entry.epoch, nodeStatus, isStale };
       },

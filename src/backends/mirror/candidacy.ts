@@ -15,25 +15,25 @@ export interface MirrorSituation {
 
 export class Candidacy {
   readonly #offer: OfferedCopy;
-  readonly #patienceMs: number;
+  readonly #graceMs: number;
   #candidate: MirrorCandidate;
   #published: MirrorCandidate;
   #isPublishing = false;
   #lostAt: number | undefined;
   #hasGivenWay = false;
 
-  /** `offer` is the registration of `candidate`. The mirror gives way when its source is lost for `patienceMs`. */
-  constructor(offer: OfferedCopy, candidate: MirrorCandidate, patienceMs: number) {
+  /** `offer` is the registration of `candidate`. The mirror gives way when its source is lost for `graceMs`. */
+  constructor(offer: OfferedCopy, candidate: MirrorCandidate, graceMs: number) {
     this.#offer = offer;
     this.#candidate = candidate;
     this.#published = candidate;
-    this.#patienceMs = patienceMs;
+    this.#graceMs = graceMs;
   }
 
   /** Publishes the place that fits the situation. If that fails, the next call tries again. Never rejects. */
   async review({ hasSource, isWorking, now }: MirrorSituation): Promise<void> {
     this.#lostAt = hasSource ? undefined : (this.#lostAt ?? now);
-    const isCutOff = now - (this.#lostAt ?? now) >= this.#patienceMs;
+    const isCutOff = now - (this.#lostAt ?? now) >= this.#graceMs;
     // A mirror that was replaced queues up behind its successor. Otherwise a flapping source would move all copies.
     if (this.#hasGivenWay && !isCutOff && !isWorking) {
       this.#candidate = { ...this.#candidate, since: now };

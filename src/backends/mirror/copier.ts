@@ -14,7 +14,7 @@ const writesMax = 16;
 /** The interval for reporting unchanged check results again, so that the copied TTL checks never expire. */
 const reportAgainMs = 24 * 60 * 60 * 1_000;
 
-interface Kept {
+interface Registered {
   readonly offer: OfferedCopy;
   /** The copied service as it was last written to the target registry, with the last reported check statuses. */
   readonly input: ServiceInput;
@@ -35,7 +35,7 @@ export interface CopierOptions {
 
 export class Copier {
   readonly #options: CopierOptions;
-  readonly #kept = new Map<string, Kept>();
+  readonly #registered = new Map<string, Registered>();
   /** The reason for each failed write, keyed by the id of the copied service. */
   #failures: ReadonlyMap<string, string> = new Map();
   #wanted: ReadonlyMap<string, ServiceInput> = new Map();
@@ -48,7 +48,7 @@ export class Copier {
   }
 
   get size(): number {
-    return this.#kept.size;
+    return this.#registered.size;
   }
 
   /**
@@ -72,15 +72,17 @@ export class Copier {
   }
 
   async drop(ids: ReadonlySet<string>): Promise<void> {
-    const kept = [...this.#kept].filter(([id, { pending }]) => !ids.has(id) && pending !== null);
-    return this.keep(new Map(kept.map(([id, { input }]) => [id, input])));
+    const registered = [...this.#registered].filter(
+      ([id, { pending }]) => !ids.has(id) && pending !== null,
+    );
+    return this.keep(new Map(registered.map(([id, { input }]) => [id, input])));
   }
 
   async #write(): Promise<void> {
     while (this.#isDue) {
       this.#isDue = false;
       const failures = new Map<string, string>();
-      const ids = new Set([...this.#wanted.keys(), ...this.#kept.keys()]).values();
+      const ids = new Set([...this.#wanted.keys(), ...this.#registered.keys()]).values();
       // The concurrent loops share one iterator, so each id is written once.
       await Promise.all(
         Array.from({ length: writesMax }, async () => {
@@ -100,7 +102,8 @@ export class Copier {
     const input = this.#wanted.get(id);
     try {
       // Always finish a deregistration that has started. If the service is wanted again, register it afterwards.
-      if (input === undefined || this.#kept.get(id)?.pending === null) await this.#deregister(id);
+      if (input === undefined || this.#registered.get(id)?.pending === null)
+        await this.#deregister(id);
       if (input !== undefined) await this.#put(id, input);
       return undefined;
     } catch (error) {
@@ -109,27 +112,27 @@ export class Copier {
   }
 
   async #deregister(id: string): Promise<void> {
-    const kept = this.#kept.get(id);
-    if (kept === undefined) return;
-    this.#kept.set(id, { ...kept, pending: null });
-    await kept.offer.deregister();
-    this.#kept.delete(id);
+    const registered = this.#registered.get(id);
+    if (registered === undefined) return;
+    this.#registered.set(id, { ...registered, pending: null });
+    await registered.offer.deregister();
+    this.#registered.delete(id);
   }
 
   async #put(id: string, input: ServiceInput): Promise<void> {
     const { offers, now } = this.#options;
-    const kept = this.#kept.get(id);
-    if (kept === undefined) {
+    const registered = this.#registered.get(id);
+    if (registered === undefined) {
       const orphan = this.#orphans.get(endpointKey({ address: '', port: 0, ...input }));
       const offer = await offers.register(input, orphan);
-      this.#kept.set(id, { offer, input, reportedAt: now() });
+      this.#registered.set(id, { offer, input, reportedAt: now() });
       return;
     }
-    const { offer, pending, reportedAt } = kept;
+    const { offer, pending, reportedAt } = registered;
     const isDue = pending !== undefined || now() - reportedAt >= reportAgainMs;
-    this.#kept.set(id, { ...kept, pending: { ...pending, ...input } });
-    await change(kept, input, isDue);
-    this.#kept.set(id, { offer, input, reportedAt: isDue ? now() : reportedAt });
+    this.#registered.set(id, { ...registered, pending: { ...pending, ...input } });
+    await change(registered, input, isDue);
+    this.#registered.set(id, { offer, input, reportedAt: isDue ? now() : reportedAt });
   }
 
   /** Logs the new failures. Failures with the same reason share one warning, which names one service as an example. */
@@ -149,7 +152,7 @@ export class Copier {
 }
 
 async function change(
-  { offer, input: before, pending }: Kept,
+  { offer, input: before, pending }: Registered,
   input: ServiceInput,
   isReportDue: boolean,
 ): Promise<void> {

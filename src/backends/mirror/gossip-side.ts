@@ -7,11 +7,11 @@ import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-comman
 import { isNotReady } from '../../model/not-ready.ts';
 import { agentLosses, isLostConnection } from './agent-heartbeat.ts';
 import { AgentOffers } from './agent-offers.ts';
-import { holdMissing } from './hold-missing.ts';
+import { retainMissing } from './retain-missing.ts';
 import type { Side } from './side.ts';
 
 /** Maximum time that known instances stay listed after the agent restarts, while the agent learns them again. */
-const holdMs = 15_000;
+const graceMs = 15_000;
 
 /** Opens a gossip cluster for mirroring or comparison. `connect` must return a client that reconnects automatically. */
 export async function gossipSide(
@@ -24,7 +24,7 @@ export async function gossipSide(
   const ask = async () => (await client.ask('folkmoot-instances', body)) as InstancesAnswer;
   const answer$ = askedAfter(client.follow('folkmoot-changes', null), ask);
   return {
-    snapshot$: holdMissing(withLosses(answer$, agentLosses(client)), holdMs),
+    snapshot$: retainMissing(withLosses(answer$, agentLosses(client)), graceMs),
     offers: async (_name, ttlMs) => new AgentOffers(await connect(), ttlMs),
     [Symbol.asyncDispose]: () => client.close(),
   };

@@ -85,10 +85,10 @@ export class ServerUrl {
         `has the unknown setting '${unknown}'. The settings are ${names.join(', ')}.`,
       );
     }
-    const usual = usualServers(this.get('servers'), rules.port);
+    const configured = parseServers(this.get('servers'), rules.port);
     const isBare = hosts === undefined;
     this.hosts = isBare
-      ? usual.hosts
+      ? configured.hosts
       : (hosts || '127.0.0.1').split(',').map((host) => withPort(host, rules.port));
     if (match === null || !this.hosts.every((host) => URL.canParse(`http://${host}`))) {
       const source = match !== null && isBare ? this.#nameOf('servers') : text;
@@ -97,10 +97,11 @@ export class ServerUrl {
         'is not valid: give scheme://host:port, or several hosts separated by commas.',
       );
     }
-    this.path = (isBare ? usual.path : path).replace(/\/$/, '');
+    this.path = (isBare ? configured.path : path).replace(/\/$/, '');
     // The variables describe one cluster. A URL that names another, such as a mirror's other side, speaks for itself.
     const isNamed =
-      this.get('servers') !== undefined && this.hosts.every((host) => usual.hosts.includes(host));
+      this.get('servers') !== undefined &&
+      this.hosts.every((host) => configured.hosts.includes(host));
     const asksForTls = this.#asksForTls(isNamed);
     if (this.get('servers') !== undefined && !isNamed) {
       const shared = forAnyCluster.flatMap((name) => rules.variables[name] ?? []);
@@ -236,7 +237,7 @@ function parseFlag(text = ''): boolean | undefined {
 }
 
 /** Parses a variable such as `ETCDCTL_ENDPOINTS`. A Unix socket stands for this machine. */
-function usualServers(text: string | undefined, port: number): Pick<ServerUrl, 'hosts' | 'path'> {
+function parseServers(text: string | undefined, port: number): Pick<ServerUrl, 'hosts' | 'path'> {
   const list = text === undefined || /^unixs?:/.test(text) ? ['127.0.0.1'] : text.split(',');
   const servers = list.map((server) => {
     const [, scheme, host = '', path = ''] =

@@ -7,7 +7,7 @@ import type { Entry } from '../../../src/backends/backend.ts';
 import { FullError } from '../../../src/backends/connection-error.ts';
 import { resolveServerOptions } from '../../../src/backends/server-options.ts';
 import { openServerRegistry } from '../../../src/backends/server-registry.ts';
-import { patienceMs, withdrawalPatienceMs } from '../../../src/backends/write-patience.ts';
+import { writeTimeoutMs, withdrawalTimeoutMs } from '../../../src/backends/write-timeouts.ts';
 import { Deferred } from '../../../src/model/deferred.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import type { Registry } from '../../../src/registry/api.ts';
@@ -238,7 +238,7 @@ describe('a registry on a server', () => {
     server.hang = back.promise;
     const registering = registry.register({ service: 'log', port: 1 });
     await waitFor(() => server.log.includes('put a/log'));
-    clock.pass(patienceMs);
+    clock.pass(writeTimeoutMs);
     await (await registering).update({ port: 2 });
     back.resolve();
     await waitFor(() => server.entries.get('a/log')?.record.port === 2);
@@ -258,7 +258,7 @@ describe('a registry on a server', () => {
     server.log.length = 0;
     const stored = withdraw(registry).then(() => server.entries.get('a/log')?.record.mode);
     await waitFor(() => server.log.some((request) => request.endsWith('a/log')));
-    await pass(clock, 2 * patienceMs);
+    await pass(clock, 2 * writeTimeoutMs);
     back.resolve();
     await pass(clock, 1_000);
     expect(await stored).toBe(mode);
@@ -278,7 +278,7 @@ describe('a registry on a server', () => {
     server.log.length = 0;
     const draining = log.drain({ graceMs: 0 });
     await waitFor(() => server.log.includes('put a/log'));
-    await pass(clock, withdrawalPatienceMs + 1_000);
+    await pass(clock, withdrawalTimeoutMs + 1_000);
     await draining;
     await registry.close();
     expect(server.log).toContain('close');

@@ -16,7 +16,7 @@ function open(): ServerView {
     self: 'a',
     epoch: 2,
     clock,
-    holdMs: 1,
+    graceMs: 1,
     log,
     ownChanged: () => undefined,
   });

@@ -1,7 +1,7 @@
 import { Subject } from 'rxjs';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
-import { holdMissing } from '../../../src/backends/mirror/hold-missing.ts';
+import { retainMissing } from '../../../src/backends/mirror/retain-missing.ts';
 import type { InstancesAnswer } from '../../../src/ports/rpc/extensions/registry-commands.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 
@@ -15,7 +15,7 @@ afterEach(() => {
 it('keeps what an agent knew before it started again, until it had time to learn it', () => {
   const answer$ = new Subject<InstancesAnswer>();
   const seen: string[] = [];
-  const subscription = holdMissing(answer$, 15_000).subscribe(({ instances }) => {
+  const subscription = retainMissing(answer$, 15_000).subscribe(({ instances }) => {
     seen.push(instances.map(({ port, isStale }) => `${port}${isStale ? '?' : ''}`).join(' '));
   });
   const answer = (startedAt: number, ...ports: readonly number[]): void => {

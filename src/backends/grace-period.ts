@@ -1,24 +1,24 @@
 /**
- * Manages the "hold window": a grace period in which a registry keeps entries that have vanished from the server.
+ * Manages the grace period in which a registry keeps entries that have vanished from the server.
  * During an outage of the server, the leases of live processes can expire. The grace period gives those processes time
  * to write their entries again.
  *
- * Each outage opens the window anew. So that frequent outages cannot keep a dead entry for ever, an entry is also
- * released when it has been missing for `holdMs` of the time in which the server was available.
+ * Each outage starts the period anew. So that frequent outages cannot keep a dead entry for ever, an entry is also
+ * released when it has been missing for `graceMs` of the time in which the server was available.
  */
 
 import type { Clock } from '../registry/clock.ts';
 
-export interface HoldWindowOptions {
+export interface GracePeriodOptions {
   readonly clock: Clock;
   /** How long the registry keeps entries that vanished from the server, so that their owners can write them again. */
-  readonly holdMs: number;
-  /** Releases the entries that have been held since this value of {@link HoldWindow.uptimeMs}, or longer. */
-  release(this: void, heldAt: number): void;
+  readonly graceMs: number;
+  /** Releases the entries that have been retained since this value of {@link GracePeriod.uptimeMs}, or longer. */
+  release(this: void, retainedAt: number): void;
 }
 
-export class HoldWindow {
-  readonly #options: HoldWindowOptions;
+export class GracePeriod {
+  readonly #options: GracePeriodOptions;
   /** The deadline for the server's next answer. After this time, the server counts as unavailable. */
   #silentAt = Infinity;
   #isLost = false;
@@ -29,7 +29,7 @@ export class HoldWindow {
   #countedAt = Infinity;
   #cancel: (() => void) | undefined;
 
-  constructor(options: HoldWindowOptions) {
+  constructor(options: GracePeriodOptions) {
     this.#options = options;
   }
 
@@ -52,7 +52,7 @@ export class HoldWindow {
     this.#releaseOld();
   }
 
-  /** Records a lost connection. Vanished entries are kept until `holdMs` after the end of the outage. */
+  /** Records a lost connection. Vanished entries are kept until `graceMs` after the end of the outage. */
   lost(): void {
     this.#count();
     this.#isLost = true;
@@ -63,7 +63,7 @@ export class HoldWindow {
     this.#isRereading = true;
   }
 
-  /** Records that all entries have been read. After a lost connection, this starts a grace period of `holdMs`. */
+  /** Records that all entries have been read. After a lost connection, this starts a grace period of `graceMs`. */
   back(): void {
     this.#count();
     if (this.#isLost) this.open();
@@ -72,11 +72,11 @@ export class HoldWindow {
     this.#releaseOld();
   }
 
-  /** Starts a grace period (hold window) of `holdMs`, during which vanished entries are kept. */
+  /** Starts a grace period of `graceMs`, during which vanished entries are kept. */
   open(): void {
-    const { clock, holdMs, release } = this.#options;
+    const { clock, graceMs, release } = this.#options;
     this.end();
-    this.#cancel = clock.after(holdMs, () => {
+    this.#cancel = clock.after(graceMs, () => {
       this.#cancel = undefined;
       // If the server is still unavailable, do not end the grace period. The server's next answer restarts this timer.
       if (!this.#isAway) release(Infinity);
@@ -94,7 +94,7 @@ export class HoldWindow {
   }
 
   #releaseOld(): void {
-    if (!this.#isLost) this.#options.release(this.#uptimeMs - this.#options.holdMs);
+    if (!this.#isLost) this.#options.release(this.#uptimeMs - this.#options.graceMs);
   }
 
   /**

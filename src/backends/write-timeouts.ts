@@ -7,21 +7,21 @@ import { Deferred } from '../model/deferred.ts';
 import type { Clock } from '../registry/clock.ts';
 
 /** How long the server may answer nothing at all before callers stop waiting for it. */
-export const patienceMs = 2_000;
+export const writeTimeoutMs = 2_000;
 
 /**
  * The same for a write that takes an instance out of use. It is longer, because the caller is about to close its port or
  * to exit, so a queued write would come late or never.
  */
-export const withdrawalPatienceMs = 5_000;
+export const withdrawalTimeoutMs = 5_000;
 
-export class WritePatience {
-  readonly #offers: Patience;
-  readonly #withdrawals: Patience;
+export class WriteTimeouts {
+  readonly #offers: IdleTimeout;
+  readonly #withdrawals: IdleTimeout;
 
   constructor(clock: Clock) {
-    this.#offers = new Patience(clock, patienceMs);
-    this.#withdrawals = new Patience(clock, withdrawalPatienceMs);
+    this.#offers = new IdleTimeout(clock, writeTimeoutMs);
+    this.#withdrawals = new IdleTimeout(clock, withdrawalTimeoutMs);
   }
 
   /** Waits for `write`, and throws its error. Resolves early if the server is silent. */
@@ -43,7 +43,7 @@ export class WritePatience {
 }
 
 /** The callers that give up together after `limitMs` of silence. */
-class Patience {
+class IdleTimeout {
   readonly #clock: Clock;
   readonly #limitMs: number;
   readonly #waiters = new Set<Deferred>();

@@ -9,28 +9,31 @@ import type { ServiceInstance } from '../../registry/api.ts';
 import type { InstancesAnswer } from '../../ports/rpc/extensions/registry-commands.ts';
 import type { Snapshot } from './side.ts';
 
-export function holdMissing(
+export function retainMissing(
   answer$: Observable<InstancesAnswer>,
-  holdMs: number,
+  graceMs: number,
 ): Observable<Snapshot> {
   return new Observable((subscriber) => {
     let latest: InstancesAnswer | undefined;
-    let held: readonly ServiceInstance[] = [];
+    let retained: readonly ServiceInstance[] = [];
     let timer: NodeJS.Timeout | undefined;
     const emit = ({ instances, outdated }: InstancesAnswer): void => {
       const present = new Set(instances.map(keyOf));
-      held = held.filter((instance) => !present.has(keyOf(instance)));
-      subscriber.next({ instances: [...instances, ...held], outdated });
+      retained = retained.filter((instance) => !present.has(keyOf(instance)));
+      subscriber.next({ instances: [...instances, ...retained], outdated });
     };
     const subscription = answer$.subscribe({
       next: (answer) => {
         if (latest !== undefined && latest.startedAt !== answer.startedAt) {
-          held = [...latest.instances, ...held].map((instance) => ({ ...instance, isStale: true }));
+          retained = [...latest.instances, ...retained].map((instance) => ({
+            ...instance,
+            isStale: true,
+          }));
           clearTimeout(timer);
           timer = setTimeout(() => {
-            held = [];
+            retained = [];
             emit(latest ?? answer);
-          }, holdMs);
+          }, graceMs);
         }
         latest = answer;
         emit(answer);
