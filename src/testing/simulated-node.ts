@@ -13,6 +13,9 @@ import { formatAddress } from '../model/address.ts';
 import { errorMessage } from '../model/error-message.ts';
 import type { Fact } from '../model/fact.ts';
 import { codec } from '../wire/codec.ts';
+import type { EngineMessage } from '../workers/channel/port-protocol.ts';
+import { dispatch } from '../workers/dispatch.ts';
+import type { EngineIo, OutputListener } from '../workers/dispatch.ts';
 import { keyringAccess } from '../workers/storage/keyring-access.ts';
 import type { OpenedPacket } from '../wire/packet.ts';
 import type { Security } from '../wire/security.ts';
@@ -62,6 +65,31 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   readonly catalogueSide: CatalogueSide;
   /** The simulated process that hosts the engine. If there is none, the simulator answers the engine's requests. */
   #process: ProcessSide | undefined;
+  readonly #io: EngineIo = {
+    send: (packet) => this.world.send(this, packet),
+    dial: (exchange) => this.world.dial(this, exchange),
+    reply: (reply) => this.world.reply(this, reply),
+    releaseTether: (tether) => this.world.releaseTether(this, tether),
+    enqueue: (input) => this.world.plan(() => this.#step(input)),
+  };
+  /** Passes outputs to the process, or stands in for it, and records them for the trace and the checks. */
+  readonly #listener: OutputListener = {
+    fact: (fact) => this.#emitFact(fact),
+    message: (message) => this.#emitMessage(message),
+    answered: (id, result) => this.#answer(id, result),
+    note: (note) => this.#note(note),
+    nameLost: (vote) => {
+      if (this.#process !== undefined) return this.#process.listener.nameLost(vote);
+      this.#trace('name-lost', `${vote.matching} of ${vote.responses}`);
+      this.#hasLostName = true;
+    },
+    catalogueChanged: (owner) => {
+      if (this.#process !== undefined) return this.#process.listener.catalogueChanged(owner);
+      this.catalogueSide.changed(owner);
+      this.#emitOutput({ kind: 'catalogue-changed', owner });
+    },
+    outputsOf: (id) => this.#process?.listener.outputsOf(id) ?? this.outputsListener?.(id) ?? null,
+  };
 
   constructor(world: World, setup: SimulatedNodeSetup) {
     super(world, setup);
@@ -365,7 +393,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     const engine = this.#running();
     const world = this.world;
     if (!this.isUp) return;
-    for (const output of this.#outputsOf(engine, input)) this.#carryOut(output);
+    for (const output of this.#outputsOf(engine, input)) dispatch(output, this.#io, this.#listener);
     this.#checker?.stepped();
     this.catalogueSide.stepped();
     this.#failOnProblem();
@@ -385,55 +413,19 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
     }
   }
 
-  #carryOut(output: Output): void {
-    if (this.#process?.heard(output) === true) return undefined;
-    switch (output.kind) {
-      case 'send':
-        return this.world.send(this, output);
-      case 'exchange':
-        return this.world.dial(this, output);
-      case 'stream-reply':
-        return this.world.reply(this, output);
-      case 'release-tether':
-        return this.world.releaseTether(this, output.tether);
-      case 'fact':
-        return this.#emitFact(output.fact);
-      case 'answered':
-        return this.#answer(output.id, output.result);
-      case 'name-lost':
-        this.#trace('name-lost', `${output.matching} of ${output.responses}`);
-        this.#hasLostName = true;
-        return undefined;
-      case 'query-asked':
-        return undefined;
-      case 'user-event':
-      case 'query':
-      case 'query-progress':
-        return this.#emitOutput(output);
-      case 'outputs-wanted': {
-        const { stream, id } = output;
-        const body = this.outputsListener?.(id) ?? null;
-        return this.world.plan(() => this.#step({ kind: 'check-outputs', stream, body }));
-      }
-      case 'consult': {
-        // The engine asks whether to accept a member. The simulator has no user callback to ask, so it accepts.
-        const verdict = { kind: 'verdict', consult: output.id, verdict: { accept: true } } as const;
-        return this.world.plan(() => this.#step(verdict));
-      }
-      case 'events-missed':
-      case 'paused':
-        return undefined;
-      case 'catalogue-changed':
-        this.catalogueSide.changed(output.owner);
-        return this.#emitOutput(output);
-      case 'note':
-        return this.#note(output.note);
-      default:
-        return output satisfies never;
+  #emitMessage(message: EngineMessage): void {
+    const { kind } = message;
+    if (this.#process !== undefined) this.#process.listener.message(message);
+    else if (kind === 'consult') {
+      // The simulator has no delegate to ask, so it accepts.
+      this.#io.enqueue({ kind: 'verdict', consult: message.id, verdict: { accept: true } });
     }
+    if (kind === 'user-event' || kind === 'query' || kind === 'query-progress')
+      this.#emitOutput(message);
   }
 
   #emitFact(fact: Fact): void {
+    this.#process?.listener.fact(fact);
     if (this.world.trace.isOn) this.#trace('fact', describeFact(fact));
     this.#checker?.fact(fact);
     const kind = eventKinds[fact.kind];
@@ -448,6 +440,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   #answer(id: number, result: CommandResult): void {
+    this.#process?.listener.answered(id, result);
     const pending = this.#commands.answer(id, result);
     if (pending === undefined) return this.world.fail(`${this.id}: command ${id} answered twice`);
     this.catalogueSide.answered(id, result.ok);
@@ -458,6 +451,7 @@ export class SimulatedNode extends NetworkedNode implements NodeView {
   }
 
   #note(note: Note): void {
+    this.#process?.listener.note(note);
     if (this.world.trace.isOn) this.world.trace.remark(this.world.now, this.id, note.text);
   }
 

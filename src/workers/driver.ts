@@ -12,14 +12,13 @@ import type { Engine } from '../core/engine.ts';
 import type { Command, Input } from '../core/input.ts';
 import { LogThrottle } from '../core/log-throttle.ts';
 import type { Checkpoint, Clocks } from '../core/options.ts';
-import type { CommandResult, Note, Output } from '../core/output.ts';
 import type { Address } from '../model/address.ts';
-import type { Fact } from '../model/fact.ts';
 import type { Security } from '../wire/security.ts';
 import { Alarm } from './alarm.ts';
 import { Dialler } from './network/dialler.ts';
 import { DriverTally } from './driver-tally.ts';
-import type { EngineMessage } from './channel/port-protocol.ts';
+import { dispatch } from './dispatch.ts';
+import type { EngineIo, OutputListener } from './dispatch.ts';
 import type { DriverStats } from './runtime.ts';
 import type { SnapshotKeeper } from './storage/snapshot-keeper.ts';
 import { PacketCodec } from './network/packet-codec.ts';
@@ -43,17 +42,7 @@ export type DrivenEngine = Pick<
   | 'stats'
 >;
 
-/** Receives the engine's outputs, in order. */
-export interface DriverListener {
-  fact(fact: Fact): void;
-  message(message: EngineMessage): void;
-  answered(id: number, result: CommandResult): void;
-  note(note: Note): void;
-  nameLost(vote: { readonly matching: number; readonly responses: number }): void;
-  /** Called when the services of the member `owner` have changed in the engine's catalogue. */
-  catalogueChanged(owner: string): void;
-  /** Returns the encoded output of a local service's health checks, or `null` if there is no such service. */
-  outputsOf(id: string): Uint8Array | null;
+export interface DriverListener extends OutputListener {
   /** The engine threw an error, and the driver has stopped. The caller must still close the driver's sockets. */
   crashed(error: unknown): void;
 }
@@ -109,6 +98,14 @@ export class Driver {
   readonly #pauseThrottle = new LogThrottle();
   /** Engine inputs that arrived while the driver was acting on the engine's outputs. The inputs are handled next. */
   readonly #inputs: Input[] = [];
+  readonly #io: EngineIo = {
+    send: ({ message, checksum, to }) =>
+      this.#transport.send(this.#packets.seal(message, checksum), to),
+    dial: (exchange) => this.#dialler.start(exchange, this.#now),
+    reply: (reply) => this.#server.reply(reply),
+    releaseTether: (tether) => this.#tethers.release(tether),
+    enqueue: (input) => this.#step(input),
+  };
   #engine: DrivenEngine | undefined;
   #isStepping = false;
   #now = 0;
@@ -354,8 +351,10 @@ export class Driver {
         const startedAt = this.#now;
         this.#clocks = this.#engine.clocks;
         const hasGossiped = this.#engine.gossipRounds > gossipRounds;
-        // An index is faster than `for…of` until V8 has optimised the code.
-        for (let at = 0; at < outputs.length; at += 1) this.#carryOut(outputs[at] as Output);
+        for (const output of outputs) {
+          if (output.kind === 'fact') this.#options.snapshot?.fact(output.fact);
+          dispatch(output, this.#io, this.#listener);
+        }
         this.#packets.forgetSealed();
         if (hasGossiped) this.#tally.gossipMs.add(this.#tick() - startedAt);
         this.#options.snapshot?.expire(this.#now);
@@ -374,55 +373,6 @@ export class Driver {
     this.#alarm.stop();
     this.farewell();
     this.#listener.crashed(error);
-  }
-
-  #carryOut(output: Output): void {
-    switch (output.kind) {
-      case 'send':
-        this.#transport.send(this.#packets.seal(output.message, output.checksum), output.to);
-        return;
-      case 'exchange':
-        this.#dialler.start(output, this.#now);
-        return;
-      case 'stream-reply':
-        this.#server.reply(output);
-        return;
-      case 'release-tether':
-        this.#tethers.release(output.tether);
-        return;
-      case 'fact':
-        this.#options.snapshot?.fact(output.fact);
-        this.#listener.fact(output.fact);
-        return;
-      case 'user-event':
-      case 'query':
-      case 'query-asked':
-      case 'query-progress':
-      case 'consult':
-      case 'events-missed':
-      case 'paused':
-        this.#listener.message(output);
-        return;
-      case 'answered':
-        this.#listener.answered(output.id, output.result);
-        return;
-      case 'name-lost':
-        this.#listener.nameLost({ matching: output.matching, responses: output.responses });
-        return;
-      case 'catalogue-changed':
-        this.#listener.catalogueChanged(output.owner);
-        return;
-      case 'outputs-wanted': {
-        const { stream, id } = output;
-        this.#step({ kind: 'check-outputs', stream, body: this.#listener.outputsOf(id) });
-        return;
-      }
-      case 'note':
-        this.#listener.note(output.note);
-        return;
-      default:
-        output satisfies never;
-    }
   }
 
   #noteReceiveBuffer(): void {

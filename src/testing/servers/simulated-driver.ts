@@ -5,8 +5,8 @@ import type { CoordinateView } from '../../coordinates/proximity.ts';
 import type { Verdict } from '../../core/membership/delegate-request.ts';
 import type { Command } from '../../core/input.ts';
 import type { Checkpoint, Clocks } from '../../core/options.ts';
-import type { Output } from '../../core/output.ts';
 import type { Address } from '../../model/address.ts';
+import type { OutputListener } from '../../workers/dispatch.ts';
 import { DriverTally } from '../../workers/driver-tally.ts';
 import { coordinatesOf } from '../../workers/driver.ts';
 import type { DrivenEngine, DriverOptions, SessionDriver } from '../../workers/driver.ts';
@@ -17,12 +17,6 @@ import type { SimulatedNode } from '../simulated-node.ts';
 import type { World } from '../world.ts';
 import type { VirtualProcess } from './virtual-process.ts';
 
-/** The engine outputs that go to the simulated network instead of to the simulated process. */
-type Carried = Extract<
-  Output,
-  { readonly kind: 'send' | 'exchange' | 'stream-reply' | 'release-tether' }
->;
-
 export interface SimulatedDriverParts {
   readonly world: World;
   readonly machine: SimulatedNode;
@@ -30,6 +24,7 @@ export interface SimulatedDriverParts {
 }
 
 export class SimulatedDriver implements SessionDriver, ProcessSide {
+  readonly listener: OutputListener;
   readonly #options: DriverOptions;
   readonly #world: World;
   readonly #machine: SimulatedNode;
@@ -44,6 +39,7 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
     this.#world = world;
     this.#machine = machine;
     this.#process = process;
+    this.listener = this.#inProcess(options.listener);
   }
 
   open(): Promise<Address> {
@@ -132,14 +128,6 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
     // Nothing to do, because `ref` and `unref` have no effect on a simulated process.
   }
 
-  heard(output: Output): boolean {
-    if (isCarried(output)) return false;
-    const emit = (): boolean => this.#emit(output);
-    // An `answered` output resumes user code that awaits the answer.
-    // Use `run` for such an output, so that the user code runs before virtual time advances.
-    return output.kind === 'answered' ? this.#process.run(emit) : this.#process.enter(emit);
-  }
-
   resumed(): void {
     this.#process.resume();
   }
@@ -174,55 +162,27 @@ export class SimulatedDriver implements SessionDriver, ProcessSide {
     this.#process.setTimer(write, snapshot.flushIntervalMs);
   }
 
-  #emit(output: Exclude<Output, Carried>): boolean {
-    const { listener } = this.#options;
-    switch (output.kind) {
-      case 'fact':
-        this.#options.snapshot?.fact(output.fact);
-        this.#writeSnapshotSoon();
-        listener.fact(output.fact);
-        return false;
-      case 'user-event':
-      case 'query':
-        this.#writeSnapshotSoon();
-        listener.message(output);
-        return false;
-      case 'query-progress':
-        listener.message(output);
-        return false;
-      case 'query-asked':
-      case 'consult':
-      case 'events-missed':
-      case 'paused':
-        listener.message(output);
-        return true;
-      case 'answered':
-        listener.answered(output.id, output.result);
-        return false;
-      case 'name-lost':
-        listener.nameLost({ matching: output.matching, responses: output.responses });
-        return true;
-      case 'catalogue-changed':
-        listener.catalogueChanged(output.owner);
-        return true;
-      case 'outputs-wanted': {
-        const { stream, id } = output;
-        const body = listener.outputsOf(id);
-        this.#world.plan(() => this.#machine.answer({ kind: 'check-outputs', stream, body }));
-        return true;
-      }
-      case 'note':
-        listener.note(output.note);
-        return false;
-      default:
-        return output satisfies never;
-    }
+  /** Wraps a listener, so that it runs in the simulated process. */
+  #inProcess(listener: OutputListener): OutputListener {
+    const process = this.#process;
+    return {
+      fact: (fact) =>
+        process.enter(() => {
+          this.#options.snapshot?.fact(fact);
+          this.#writeSnapshotSoon();
+          listener.fact(fact);
+        }),
+      message: (message) =>
+        process.enter(() => {
+          if (message.kind === 'user-event' || message.kind === 'query') this.#writeSnapshotSoon();
+          listener.message(message);
+        }),
+      // With `run`, the user code that awaits the answer continues before virtual time advances.
+      answered: (id, result) => process.run(() => listener.answered(id, result)),
+      note: (note) => process.enter(() => listener.note(note)),
+      nameLost: (vote) => process.enter(() => listener.nameLost(vote)),
+      catalogueChanged: (owner) => process.enter(() => listener.catalogueChanged(owner)),
+      outputsOf: (id) => process.enter(() => listener.outputsOf(id)),
+    };
   }
-}
-
-function isCarried(output: Output): output is Carried {
-  const { kind } = output;
-  return (
-    kind === 'send' || kind === 'exchange' || kind === 'stream-reply' || kind === 'release-tether'
-  );
 }
