@@ -56,6 +56,7 @@ export type DropReason =
   /** Too many streams, relayed probes, members or responses. */
   | 'overload';
 
+/** Encodes and decodes messages for the engine. */
 export interface Codec {
   /** Encodes a memberlist message as a type byte and a body. Never throws for a message that the engine builds. */
   encode(message: PacketMessage): Uint8Array;

@@ -122,6 +122,7 @@ export interface ExchangeFailure {
   readonly text: string;
 }
 
+/** What the engine reacts to in one step. */
 export type Input =
   /** The first input. It comes once, when the sockets are open. The engine announces this node and arms its timers. */
   | { readonly kind: 'start' }

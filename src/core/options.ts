@@ -119,6 +119,7 @@ export interface Checkpoint extends Clocks {
   readonly isCurrent?: boolean;
 }
 
+/** The settings of one engine. */
 export interface EngineOptions extends ProtocolTiming, ProtocolLimits, OptionNaming {
   readonly name: string;
   /** The address at which other nodes reach this node. */

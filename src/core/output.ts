@@ -75,6 +75,7 @@ export interface ReceivedQuery {
   readonly deadlineAt: number;
 }
 
+/** The value of a command, or its error. */
 export type CommandResult =
   | { readonly ok: true; readonly value: CommandValue }
   | { readonly ok: false; readonly error: ErrorRecord };
@@ -86,6 +87,7 @@ export interface Note {
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
+/** An action that the engine asks its driver to carry out. */
 export type Output =
   /**
    * Send a packet. `message` is not yet compressed, encrypted or labelled, and may be a compound message. `checksum`

@@ -11,6 +11,7 @@ export interface Candidate extends Address {
   readonly incarnation: number;
 }
 
+/** A question that the engine puts to the user's delegates. */
 export type DelegateRequest =
   /** Asks whether to merge the member list of the node at `via`. Used for both incoming and outgoing joins. */
   | { readonly kind: 'merge'; readonly candidates: readonly Candidate[]; readonly via: string }
