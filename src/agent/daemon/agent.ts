@@ -243,12 +243,10 @@ async function openRpc(
     eventHandlers: () => handlers.byEvent(),
     presentFirst: true,
   });
-  // The log reuses the formatted line only for the same frozen fields.
-  const fields = Object.freeze({ component: 'agent' });
   // `event$` emits all buffered events before it completes. The handlers therefore also receive this node's own
   // `member-leave` event.
   backend.event$.subscribe((event) => {
-    log.logger.info(fields, `Received event: ${eventText(event)}`);
+    log.logger.info({ component: 'agent' }, `Received event: ${eventText(event)}`);
     handlers.handle(event);
   });
   const ipc = componentLogger(log.logger, 'agent.ipc');

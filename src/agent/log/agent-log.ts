@@ -40,16 +40,6 @@ const levels = {
 /** The indent of log lines on the console. As in Serf, only the `==>` status messages start in the first column. */
 const indent = '    ';
 
-interface Formatted {
-  readonly fields: object;
-  readonly text: string;
-  readonly second: number;
-  readonly record: LogRecord;
-  readonly line: string;
-  /** Set when the line is first shown. */
-  consoleLine: string | undefined;
-}
-
 class RunningLog implements AgentLog {
   readonly logger: NodeLogger;
   readonly #options: AgentLogOptions;
@@ -58,8 +48,6 @@ class RunningLog implements AgentLog {
   readonly #ring = new LogRing();
   #level: LogLevel;
   #syslog: Syslog | undefined;
-  /** The last entry whose fields cannot change. */
-  #last: Formatted | undefined;
 
   constructor(options: AgentLogOptions, pino: typeof Pino | undefined) {
     this.#options = options;
@@ -109,33 +97,14 @@ class RunningLog implements AgentLog {
 
   #write(nodeLevel: NodeLevel, fields: object, text: string): void {
     const level = levels[nodeLevel];
-    const formatted = this.#format(level, fields, text);
-    const { record, line } = formatted;
+    const record = logRecord(level, this.#options.now(), fields as Record<string, unknown>, text);
+    const line = serfLine(record, { colour: false });
     // The ring buffer stores lines of every level, because each `monitor` client chooses its own level.
     this.#ring.push(level, line);
     if (!isShown(level, this.#level)) return;
     if (this.#json !== undefined) this.#json[nodeLevel](fields, text);
-    else this.#gate.write((formatted.consoleLine ??= `${this.#consoleLine(record, line)}\n`));
+    else this.#gate.write(`${this.#consoleLine(record, line)}\n`);
     this.#syslog?.write(syslogPriorities[level], messageOf(record));
-  }
-
-  /** A stream of events logs the same line many times in a second, so that line is formatted only once. */
-  #format(level: LogLevel, fields: object, text: string): Formatted {
-    const at = this.#options.now();
-    const second = Math.floor(at / 1_000);
-    const last = this.#last;
-    if (
-      last?.fields === fields &&
-      last.second === second &&
-      last.text === text &&
-      last.record.level === level
-    )
-      return last;
-    const record = logRecord(level, at, fields as Record<string, unknown>, text);
-    const line = serfLine(record, { colour: false });
-    const formatted = { fields, text, second, record, line, consoleLine: undefined };
-    if (Object.isFrozen(fields)) this.#last = formatted;
-    return formatted;
   }
 
   #consoleLine(record: LogRecord, plain: string): string {

@@ -24,12 +24,10 @@ export function logRecord(
   fields: Readonly<Record<string, unknown>>,
   text: string,
 ): LogRecord {
-  const { component } = fields;
+  const { component, ...others } = fields;
   let line = text;
-  for (const key in fields) {
-    if (key !== 'component' && Object.hasOwn(fields, key) && fields[key] !== undefined)
-      line += ` ${key}=${fieldText(fields[key])}`;
-  }
+  for (const [key, value] of Object.entries(others))
+    if (value !== undefined) line += ` ${key}=${fieldText(value)}`;
   return {
     level,
     at,
@@ -81,16 +79,8 @@ export const syslogPriorities: Readonly<Record<LogLevel, number>> = {
   ERR: 3,
 };
 
-/** The last formatted second. Under load, most lines have the same second as the line before. */
-let lastTime = { second: NaN, text: '' };
-
 function localTime(at: number): string {
-  const second = Math.floor(at / 1_000);
-  if (second !== lastTime.second) lastTime = { second, text: timeText(new Date(at)) };
-  return lastTime.text;
-}
-
-function timeText(date: Date): string {
+  const date = new Date(at);
   const two = (value: number): string => String(value).padStart(2, '0');
   const day = [date.getFullYear(), two(date.getMonth() + 1), two(date.getDate())].join('/');
   const time = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(':');
@@ -115,7 +105,6 @@ function jsonOf(value: object): string {
 
 /** Escapes control characters, so that a name or a script's output cannot start a new line or move the cursor. */
 function oneLine(text: string): string {
-  if (text.search(controls) === -1) return text;
   return text.replaceAll(controls, (character) => {
     const named = escapes.get(character);
     return named ?? `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;

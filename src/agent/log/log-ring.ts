@@ -30,7 +30,7 @@ export class LogRing {
     this.#lines[this.#next] = line;
     this.#next = (this.#next + 1) % this.#linesMax;
     // A subscriber might write to the log while it handles a line. Limit the nesting depth to avoid endless recursion.
-    if (this.#depth > 1 || !this.#live.observed) return;
+    if (this.#depth > 1) return;
     this.#depth += 1;
     this.#live.next(line);
     this.#depth -= 1;
