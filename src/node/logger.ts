@@ -97,7 +97,7 @@ export function resolveLogger(logger: NodeLogger | false | undefined): NodeLogge
 }
 
 /** Builds a logger from a function that returns the method of each level. */
-function byLevel(at: (level: keyof NodeLogger) => NodeLogger['warn']): NodeLogger {
+export function byLevel(at: (level: keyof NodeLogger) => NodeLogger['warn']): NodeLogger {
   return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
 }
 
@@ -128,7 +128,7 @@ function forWinston(logger: NodeLogger): NodeLogger {
 }
 
 /** The fields that pino itself adds to every line. */
-const pinoFields = ['level', 'time', 'pid', 'hostname', 'msg'] as const;
+const pinoFields = new Set(['level', 'time', 'pid', 'hostname', 'msg']);
 
 /**
  * Wraps a logger so that no JSON line has duplicate keys, because Elasticsearch refuses such lines. If one of
@@ -138,15 +138,21 @@ export function distinctFields(
   logger: NodeLogger,
   bound: readonly string[] = Object.keys(bindingsOf(logger)),
 ): NodeLogger {
-  const taken = new Set<string>([...pinoFields, ...bound]);
-  const distinct = (fields: object): object => {
-    const entries = Object.entries(fields);
-    if (!entries.some(([name]) => taken.has(name))) return fields;
-    return Object.fromEntries(
-      entries.map(([name, value]) => [taken.has(name) ? `folkmoot_${name}` : name, value]),
-    );
-  };
-  return byLevel((level) => (fields, text) => logger[level](distinct(fields), text));
+  return byLevel((level) => (fields, text) => logger[level](withoutClashes(fields, bound), text));
+}
+
+/** Renames the fields that pino adds itself, and those in `bound`. */
+export function withoutClashes(
+  fields: object,
+  bound: readonly string[] = [],
+): Record<string, unknown> {
+  const isTaken = (name: string): boolean => pinoFields.has(name) || bound.includes(name);
+  return Object.fromEntries(
+    Object.entries(fields).map(([name, value]) => [
+      isTaken(name) ? `folkmoot_${name}` : name,
+      value,
+    ]),
+  );
 }
 
 /** The fields that a pino logger adds to every line. For any other kind of logger, returns an empty object. */

@@ -1,14 +1,13 @@
 /** The log of an agent. It goes to the console, to syslog, and to a ring buffer that `folkmoot monitor` reads. */
 
-import type Pino from 'pino';
+import pino from 'pino';
 import type { Observable } from 'rxjs';
 
-import { distinctFields } from '../../node/logger.ts';
+import { byLevel, withoutClashes } from '../../node/logger.ts';
 import type { NodeLogger } from '../../node/logger.ts';
 import type { LogLevel } from '../../ports/rpc/log-level.ts';
 import { isShown } from '../../ports/rpc/log-level.ts';
 import type { AgentLog, AgentLogOptions } from '../agent-parts.ts';
-import { fieldsInKeys, inKeys } from '../config/in-keys.ts';
 import { LogGate } from './log-gate.ts';
 import type { LogRecord } from './log-record.ts';
 import { journaldLine, logRecord, messageOf, serfLine, syslogPriorities } from './log-record.ts';
@@ -21,21 +20,41 @@ export async function openAgentLog(
   options: AgentLogOptions,
   system?: SyslogSystem,
 ): Promise<AgentLog> {
-  // Only the JSON format needs pino, which takes time to load and stays in memory.
-  const pino = options.format === 'json' ? (await import('pino')).default : undefined;
-  const log = new RunningLog(options, pino);
+  const log = new RunningLog(options);
   if (options.syslogFacility !== undefined) await log.openSyslog(options.syslogFacility, system);
   return log;
 }
 
-type NodeLevel = keyof NodeLogger;
+/** Serf's names for pino's levels. */
+const levels = { 20: 'DEBUG', 30: 'INFO', 40: 'WARN', 50: 'ERR' } as const;
 
-const levels = {
-  debug: 'DEBUG',
-  info: 'INFO',
-  warn: 'WARN',
-  error: 'ERR',
-} as const satisfies Record<NodeLevel, LogLevel>;
+/** What pino sets on a destination with the symbol `pino.metadata`, before it writes a line. */
+interface Metadata {
+  readonly lastLevel: keyof typeof levels;
+  readonly lastTime: string;
+  readonly lastObj: Readonly<Record<string, unknown>>;
+  readonly lastMsg: string;
+}
+
+/** Creates a pino logger that passes on each entry both as a record and as a line of JSON. */
+function createLogger(
+  now: () => number,
+  write: (record: LogRecord, json: string) => void,
+): NodeLogger {
+  const destination = {
+    [Symbol.for('pino.metadata')]: true,
+    write(this: Metadata, json: string): void {
+      const { lastLevel, lastTime, lastObj, lastMsg } = this;
+      write(logRecord(levels[lastLevel], Number(lastTime), lastObj, lastMsg), json);
+    },
+  };
+  const timestamp = (): string => `,"time":${now()}`;
+  const logger = pino(
+    { level: 'debug', timestamp, formatters: { log: withoutClashes } },
+    destination,
+  );
+  return byLevel((level) => logger[level].bind(logger));
+}
 
 /** The indent of log lines on the console. As in Serf, only the `==>` status messages start in the first column. */
 const indent = '    ';
@@ -44,33 +63,15 @@ class RunningLog implements AgentLog {
   readonly logger: NodeLogger;
   readonly #options: AgentLogOptions;
   readonly #gate: LogGate;
-  readonly #json: NodeLogger | undefined;
   readonly #ring = new LogRing();
   #level: LogLevel;
   #syslog: Syslog | undefined;
 
-  constructor(options: AgentLogOptions, pino: typeof Pino | undefined) {
+  constructor(options: AgentLogOptions) {
     this.#options = options;
     this.#level = options.level;
     this.#gate = new LogGate(options.out);
-    const timestamp = (): string => `,"time":${options.now()}`;
-    const destination = { write: (line: string) => this.#gate.write(line) };
-    this.#json = pino && distinctFields(pino({ level: 'trace', timestamp }, destination));
-    const of =
-      (level: NodeLevel) =>
-      (fields: object, text: string): void =>
-        this.#write(level, fields, text);
-    // Warnings and errors mention the API's option names. Replace those names with the agent's configuration keys.
-    const withKeys =
-      (level: NodeLevel) =>
-      (fields: object, text: string): void =>
-        this.#write(level, fieldsInKeys(fields), inKeys(text));
-    this.logger = {
-      debug: of('debug'),
-      info: of('info'),
-      warn: withKeys('warn'),
-      error: withKeys('error'),
-    };
+    this.logger = createLogger(options.now, (record, json) => this.#write(record, json));
   }
 
   async openSyslog(facility: string, system: SyslogSystem | undefined): Promise<void> {
@@ -95,15 +96,14 @@ class RunningLog implements AgentLog {
     await this.#syslog?.close();
   }
 
-  #write(nodeLevel: NodeLevel, fields: object, text: string): void {
-    const level = levels[nodeLevel];
-    const record = logRecord(level, this.#options.now(), fields as Record<string, unknown>, text);
+  #write(record: LogRecord, json: string): void {
+    const { level } = record;
     const line = serfLine(record, { colour: false });
     // The ring buffer stores lines of every level, because each `monitor` client chooses its own level.
     this.#ring.push(level, line);
     if (!isShown(level, this.#level)) return;
-    if (this.#json !== undefined) this.#json[nodeLevel](fields, text);
-    else this.#gate.write(`${this.#consoleLine(record, line)}\n`);
+    const isJson = this.#options.format === 'json';
+    this.#gate.write(isJson ? json : `${this.#consoleLine(record, line)}\n`);
     this.#syslog?.write(syslogPriorities[level], messageOf(record));
   }
 
