@@ -2,7 +2,14 @@
  * Decides whether the engine's thread needs the host's preloads. The thread makes TLS connections and looks up names,
  * so it needs a preload that installs certificates or a resolver. Such a preload has changed the host's TLS or DNS.
  * In doubt, the preloads run, as they do in any other thread.
+ *
+ * `checks/check-host.ts` covers a change that comes later, or cannot be seen here: it repeats a failed check on the
+ * main thread. That alone would miss a preload that makes a check stricter, or sends it to another address.
  */
+
+import { constants } from 'node:crypto';
+import dns from 'node:dns/promises';
+import tls from 'node:tls';
 
 type Certificates = (kind: 'default' | 'bundled' | 'extra') => readonly string[];
 
@@ -22,8 +29,6 @@ export function needsPreloads(flags: readonly string[]): boolean {
  * cannot use. OpenTelemetry's wrappers only observe, so the function that they keep as `__original` counts.
  */
 function hasOwnFunctions(): boolean {
-  const tls = process.getBuiltinModule('node:tls');
-  const dns = process.getBuiltinModule('node:dns/promises');
   return Object.entries<object>({
     normalizeConnectArgs: tls.connect,
     configSecureContext: tls.createSecureContext,
@@ -35,20 +40,19 @@ function hasOwnFunctions(): boolean {
 }
 
 function hasOwnDefaults(flags: readonly string[]): boolean {
-  const tls = process.getBuiltinModule('node:tls');
   const isByFlag = (end: string, version: string): boolean =>
     flags.includes(`--tls-${end}-v${version === 'TLSv1' ? '1.0' : version.slice('TLSv'.length)}`);
   return (
     (tls.DEFAULT_MIN_VERSION === 'TLSv1.2' || isByFlag('min', tls.DEFAULT_MIN_VERSION)) &&
     (tls.DEFAULT_MAX_VERSION === 'TLSv1.3' || isByFlag('max', tls.DEFAULT_MAX_VERSION)) &&
     tls.DEFAULT_ECDH_CURVE === 'auto' &&
-    tls.DEFAULT_CIPHERS === process.getBuiltinModule('node:crypto').constants.defaultCipherList
+    tls.DEFAULT_CIPHERS === constants.defaultCipherList
   );
 }
 
 function hasOwnCertificates(): boolean {
   // Node.js 20 can neither list nor set the default certificates.
-  const { getCACertificates: list } = process.getBuiltinModule('node:tls') as {
+  const { getCACertificates: list } = tls as {
     readonly getCACertificates?: Certificates;
   };
   if (list === undefined) return true;
