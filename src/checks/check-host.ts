@@ -14,7 +14,7 @@ import type { CheckSpec, CheckStart } from './check-spec.ts';
 import { runEventLoopProbe } from './event-loop-probe.ts';
 import { BeatWatch } from './main-beat.ts';
 import { MainRuns } from './main-runs.ts';
-import { needsMainThread } from './patient-run.ts';
+import { needsMainThread } from './idle-timeout.ts';
 import type { RunProbe } from './probe.ts';
 import type { CheckRun, CheckRunResult } from './registrar-protocol.ts';
 import { RunningCheck } from './running-check.ts';

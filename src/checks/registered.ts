@@ -41,8 +41,10 @@ export class Registered {
   get record(): ServiceRecord {
     const all = [...this.#checks.values()];
     const plain = { ...this.#record, ...this.state, checks: all.map(({ summary }) => summary) };
-    if (!all.some(({ isKept }) => isKept)) return plain;
-    const checks = all.map(({ summary, isKept }) => (isKept ? asKeptCheck(summary) : summary));
+    if (!all.some(({ isInPanicMode }) => isInPanicMode)) return plain;
+    const checks = all.map(({ summary, isInPanicMode }) =>
+      isInPanicMode ? asKeptCheck(summary) : summary,
+    );
     const marked = { ...plain, checks };
     const bytesMax = this.recordBytesMax ?? limits.catalogueBodyBytesMax;
     return serviceRecordBytes(marked) <= bytesMax ? marked : plain;

@@ -2,7 +2,7 @@
 
 import type { KindFrom } from '../model/check-kinds.ts';
 import type { ErrorRecord } from '../model/error.ts';
-import type { HeldResult } from '../model/held-result.ts';
+import type { PendingResult } from '../model/pending-result.ts';
 import type { CheckOutput, CheckStatus } from '../model/service.ts';
 import type { CheckProbe, ModeState, RegistrationSpec } from './check-spec.ts';
 
@@ -45,7 +45,7 @@ export type RegistrarReply =
   | {
       readonly ok: true;
       readonly outputs: readonly CheckOutput[];
-      readonly held?: readonly HeldResult[];
+      readonly held?: readonly PendingResult[];
     }
   | { readonly ok: false; readonly error: ErrorRecord };
 

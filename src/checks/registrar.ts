@@ -24,7 +24,7 @@ import { encodeServiceRecord } from '../wire/service-record.ts';
 import { CheckHost } from './check-host.ts';
 import type { CheckContext } from './check-host.ts';
 import type { CheckSpec, RegistrationSpec } from './check-spec.ts';
-import { HeldResults } from './held-results.ts';
+import { PendingResults } from './pending-results.ts';
 import { hostClock } from './host-clock.ts';
 import { InOrder } from './in-order.ts';
 import { runProbe } from './probe.ts';
@@ -73,7 +73,7 @@ const done: RegistrarReply = { ok: true, outputs: [] };
 export class Registrar {
   readonly #options: RegistrarOptions;
   readonly #host: CheckHost;
-  readonly #results: HeldResults;
+  readonly #results: PendingResults;
   readonly #registered = new Map<string, Registered>();
   /** Registrations that are being replaced. Each stays here while its replacement is written to the catalogue. */
   readonly #replaced = new Set<Registered>();
@@ -102,7 +102,7 @@ export class Registrar {
         options.note({ level: 'warn', text, fields: { lacking: 'descriptors' } });
       },
     });
-    this.#results = new HeldResults(clock, async (id) => {
+    this.#results = new PendingResults(clock, async (id) => {
       const registered = this.#registered.get(id);
       if (registered !== undefined) this.#publish(registered);
       await registered?.announced;

@@ -11,14 +11,14 @@ import { checkTimeMsMax, summaryOf } from './check-spec.ts';
 import type { CheckSpec, CheckStart } from './check-spec.ts';
 import { clipped } from './clipped.ts';
 import type { TimerFunctions } from './host-clock.ts';
-import { overloadMsMax, patientRun } from './patient-run.ts';
+import { overloadMsMax, runWithIdleTimeout } from './idle-timeout.ts';
 import { checkSlotMsMax } from './semaphore.ts';
 import type { Workload } from '../system/heartbeat.ts';
 import type { Semaphore } from '../system/semaphore.ts';
 
 export type { TimerFunctions };
 
-const keptRemark = ' (the instance stays in service, because no other is healthy)';
+const panicRemark = ' (the instance stays in service, because no other is healthy)';
 
 /** An instance that has had no requests for this long, and still times out, is not overloaded. */
 const hungAfterMs = 60_000;
@@ -66,7 +66,7 @@ export class RunningCheck {
       turn: fromPromise<void, CheckRunInput>(({ input, signal }) => own(input).#takeSlot(signal)),
       run: fromPromise<CheckOutcome, CheckRunInput>(({ input, signal }) => own(input).#run(signal)),
     },
-    guards: { isKept: ({ context: { subject } }) => own({ subject }).#isKept },
+    guards: { isKept: ({ context: { subject } }) => own({ subject }).#isInPanicMode },
     delays: { retry: ({ context: { subject } }) => own({ subject }).#options.retryMs() },
   });
 
@@ -79,9 +79,9 @@ export class RunningCheck {
   #statusSince = 0;
   #isNeeded = false;
   /** Whether the check has been in service, and all its critical results since then were timeouts. */
-  #isOnlyLate: boolean;
-  /** Whether the check is critical but shows `warning`, because it is only late and its instance is needed. */
-  #isKept = false;
+  #hasOnlyTimeouts: boolean;
+  /** Whether the check is critical but shows `warning`, because it has only timed out and its instance is needed. */
+  #isInPanicMode = false;
   #criticalSince: number | undefined;
   #answeredAt: number;
   #results = 0;
@@ -104,17 +104,17 @@ export class RunningCheck {
     this.#actor = createActor(RunningCheck.#machine, { clock, input });
     this.#status = statusOfCheck(this.#actor.getSnapshot());
     this.#shown = this.#status;
-    this.#isOnlyLate = this.#status !== 'critical';
+    this.#hasOnlyTimeouts = this.#status !== 'critical';
     if (this.#status === 'critical') this.#criticalSince = options.now();
     this.#actor.on('verdict', ({ status: verdict, output }) => {
-      // A check that is kept in service reports that instead.
-      const isKept =
+      // A check in panic mode reports that instead.
+      const isInPanicMode =
         verdict === 'critical' &&
         this.#isNeeded &&
-        this.#isOnlyLate &&
+        this.#hasOnlyTimeouts &&
         timeoutOutput.test(output) &&
         this.#overloadLeftMs > 0;
-      if (!isKept) options.judged({ status: verdict, output });
+      if (!isInPanicMode) options.judged({ status: verdict, output });
     });
     this.#actor.subscribe({
       next: (snapshot) => this.#saw(snapshot),
@@ -133,7 +133,10 @@ export class RunningCheck {
       name,
       status: this.#shown,
       kind: probe.kind,
-      output: clipped(`${last?.output ?? ''}${this.#isKept ? keptRemark : ''}`, outputBytesMax),
+      output: clipped(
+        `${last?.output ?? ''}${this.#isInPanicMode ? panicRemark : ''}`,
+        outputBytesMax,
+      ),
       ranAt: this.#ranAt,
       tookMs: this.#tookMs,
     };
@@ -149,8 +152,8 @@ export class RunningCheck {
     return this.#answeredAt;
   }
 
-  get isKept(): boolean {
-    return this.#isKept && this.#shown === 'warning';
+  get isInPanicMode(): boolean {
+    return this.#isInPanicMode && this.#shown === 'warning';
   }
 
   get isExpired(): boolean {
@@ -230,13 +233,13 @@ export class RunningCheck {
   #run(signal: AbortSignal): Promise<CheckOutcome> {
     const { workload, clock, spec } = this.#options;
     if (workload === undefined) return this.#runOnce(signal);
-    const patience = {
+    const timeout = {
       timeoutMs: spec.timeoutMs,
       extendedMsMax: this.#overloadLeftMs,
       clock,
       workload,
     };
-    return patientRun((late) => this.#runOnce(late), signal, patience);
+    return runWithIdleTimeout((late) => this.#runOnce(late), signal, timeout);
   }
 
   #runOnce(signal: AbortSignal): Promise<CheckOutcome> {
@@ -264,17 +267,17 @@ export class RunningCheck {
       if (!isTimeout) this.#answeredAt = now;
     }
     const verdict = statusOfCheck(snapshot);
-    if (last?.status === 'critical') this.#isOnlyLate &&= isTimeout;
-    else if (verdict !== 'critical') this.#isOnlyLate = true;
+    if (last?.status === 'critical') this.#hasOnlyTimeouts &&= isTimeout;
+    else if (verdict !== 'critical') this.#hasOnlyTimeouts = true;
     const isHung = now - this.#statusSince >= this.#lateMsMax || this.#overloadLeftMs <= 0;
-    if (verdict === 'critical' && isHung) this.#isOnlyLate = false;
-    const wasKept = this.#isKept;
-    this.#isKept = verdict === 'critical' && this.#isOnlyLate && this.#isNeeded;
+    if (verdict === 'critical' && isHung) this.#hasOnlyTimeouts = false;
+    const wasInPanicMode = this.#isInPanicMode;
+    this.#isInPanicMode = verdict === 'critical' && this.#hasOnlyTimeouts && this.#isNeeded;
     this.#criticalSince = verdict === 'critical' ? (this.#criticalSince ?? now) : undefined;
-    const status = this.#isKept ? 'warning' : verdict;
-    if (verdict === 'critical' && this.#isKept !== wasKept)
+    const status = this.#isInPanicMode ? 'warning' : verdict;
+    if (verdict === 'critical' && this.#isInPanicMode !== wasInPanicMode)
       this.#options.judged({ ...this.latest, status });
-    if (status === this.#status && this.#isKept === wasKept) return;
+    if (status === this.#status && this.#isInPanicMode === wasInPanicMode) return;
     this.#status = status;
     this.#statusSince = now;
     this.#options.changed(this);
@@ -285,7 +288,7 @@ export class RunningCheck {
    * taken out first, because it may recover without requests.
    */
   get #lateMsMax(): number {
-    if (this.#isKept) return this.spec.deregisterCriticalAfterMs ?? Infinity;
+    if (this.#isInPanicMode) return this.spec.deregisterCriticalAfterMs ?? Infinity;
     return this.#status === 'critical' ? hungAfterMs : Infinity;
   }
 

@@ -1,6 +1,6 @@
 /** Decides which registrations to store, and which of them to restore after a restart. Does no I/O. */
 
-import type { HeldResult } from '../../model/held-result.ts';
+import type { PendingResult } from '../../model/pending-result.ts';
 import { nodeRecordId, nodeRecordService } from '../../model/service.ts';
 import type { ServiceMode } from '../../model/service.ts';
 import type { ServiceInput } from '../../registry/api.ts';
@@ -39,16 +39,16 @@ export function keptServices(
 /** Puts the results that are not published yet into the services. A TTL check counts as renewed at the time `now`. */
 export function withResults(
   services: readonly KeptService[],
-  results: readonly HeldResult[],
+  results: readonly PendingResult[],
   now: number,
 ): readonly KeptService[] {
-  const held = new Map<string, readonly HeldResult[]>();
-  for (const result of results) held.set(result.id, [...(held.get(result.id) ?? []), result]);
+  const pending = new Map<string, readonly PendingResult[]>();
+  for (const result of results) pending.set(result.id, [...(pending.get(result.id) ?? []), result]);
   return services.map((service) => {
     const { input, reports, statuses = [] } = service;
-    const own = held.get(input.id);
+    const own = pending.get(input.id);
     if (own === undefined) return service;
-    const resultOf = ({ check }: SavedStatus): HeldResult | undefined =>
+    const resultOf = ({ check }: SavedStatus): PendingResult | undefined =>
       own.find((result) => result.check === check);
     return {
       ...service,

@@ -4,7 +4,7 @@ import { filter } from 'rxjs';
 
 import { Deferred } from '../../model/deferred.ts';
 import { errorCode } from '../../model/error-message.ts';
-import type { HeldResult } from '../../model/held-result.ts';
+import type { PendingResult } from '../../model/pending-result.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 import { internalsOf } from '../../node/internals.ts';
 import type { NodeLogger } from '../../node/logger.ts';
@@ -30,7 +30,7 @@ export class ServiceKeeper {
   readonly #saver: Saver;
   readonly #started = new Deferred();
   /** The new statuses that are not published yet. */
-  #held: readonly HeldResult[] = [];
+  #pending: readonly PendingResult[] = [];
   #kept: readonly KeptService[] = [];
   #isClosed = false;
 
@@ -71,7 +71,7 @@ export class ServiceKeeper {
 
   #toKeep(): readonly KeptService[] {
     const { node, present } = this.#setting;
-    const services = withResults(present(), this.#held, Date.now());
+    const services = withResults(present(), this.#pending, Date.now());
     if (node.state === 'alive') this.#kept = services;
     else {
       // Once the node starts to leave, update the file only to remove deregistered services. Leaving resets the
@@ -91,7 +91,7 @@ export class ServiceKeeper {
         await commands.admit('store the results of checks', undefined);
         const reply = await runtime.registrar({ kind: 'take-results' });
         if (!reply.ok) return;
-        this.#held = reply.held ?? [];
+        this.#pending = reply.held ?? [];
         await this.#started.promise;
         await this.#saver.now();
         await runtime.registrar({ kind: 'release-results' });
@@ -102,14 +102,14 @@ export class ServiceKeeper {
         if (node.state === 'alive') log.warn({ err: error }, text);
         return;
       } finally {
-        this.#forgetHeld();
+        this.#forgetPending();
       }
     }
   }
 
-  #forgetHeld(): void {
-    if (this.#held.length === 0) return;
-    this.#held = [];
+  #forgetPending(): void {
+    if (this.#pending.length === 0) return;
+    this.#pending = [];
     // The published status can differ from the stored one, for example if the check was replaced meanwhile.
     void this.#started.promise.then(() => this.#saver.now());
   }

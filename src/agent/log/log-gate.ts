@@ -6,7 +6,7 @@ export const gatedLinesMax = 4096;
 export class LogGate {
   readonly #out: (text: string) => void;
   readonly #linesMax: number;
-  #held: string[] | undefined = [];
+  #buffered: string[] | undefined = [];
 
   constructor(out: (text: string) => void, linesMax = gatedLinesMax) {
     this.#out = out;
@@ -14,18 +14,18 @@ export class LogGate {
   }
 
   write(text: string): void {
-    if (this.#held === undefined) {
+    if (this.#buffered === undefined) {
       this.#out(text);
       return;
     }
-    if (this.#held.length >= this.#linesMax) this.#held.shift();
-    this.#held.push(text);
+    if (this.#buffered.length >= this.#linesMax) this.#buffered.shift();
+    this.#buffered.push(text);
   }
 
   /** Writes the buffered lines, and stops buffering. Idempotent. */
   open(): void {
-    const held = this.#held ?? [];
-    this.#held = undefined;
-    for (const text of held) this.#out(text);
+    const buffered = this.#buffered ?? [];
+    this.#buffered = undefined;
+    for (const text of buffered) this.#out(text);
   }
 }

@@ -1,7 +1,7 @@
 /** Runs check functions on the main thread. The registrar requests each run. */
 
 import { hostClock } from '../../checks/host-clock.ts';
-import { afterIdleTimeout, overloadMsMax } from '../../checks/patient-run.ts';
+import { afterIdleTimeout, overloadMsMax } from '../../checks/idle-timeout.ts';
 import type { CheckRun, CheckRunResult } from '../../checks/registrar-protocol.ts';
 import { judgeCall } from '../../model/check-result.ts';
 import type { CheckJudgement } from '../../model/check-result.ts';

@@ -4,7 +4,7 @@ import { Registered } from '../../../src/checks/registered.ts';
 import { serviceRecordBytes } from '../../../src/wire/service-record.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 
-it('adds the remark to the notes of a kept check only if the record has room', () => {
+it('adds the remark to the notes of a check in panic mode only if the record is small enough', () => {
   const summary = { name: 'db', status: 'warning', notes: 'Pings.' } as const;
   const record = {
     ...instanceAt({ port: 80 }),
@@ -12,9 +12,9 @@ it('adds the remark to the notes of a kept check only if the record has room', (
     taggedAddresses: new Map(),
     checks: [summary],
   };
-  const check = { spec: summary, summary, isKept: true };
-  const notesWith = (room: number) => {
-    const recordBytesMax = serviceRecordBytes(record) + room;
+  const check = { spec: summary, summary, isInPanicMode: true };
+  const notesWith = (freeBytes: number) => {
+    const recordBytesMax = serviceRecordBytes(record) + freeBytes;
     return new Registered({ record, checks: [], recordBytesMax }, [check as never]).record.checks[0]
       ?.notes;
   };

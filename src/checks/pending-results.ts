@@ -5,30 +5,30 @@
  */
 
 import { Deferred } from '../model/deferred.ts';
-import type { HeldResult } from '../model/held-result.ts';
+import type { PendingResult } from '../model/pending-result.ts';
 import type { CheckStatus } from '../model/service.ts';
 import type { RunningCheck, TimerFunctions } from './running-check.ts';
 
 /** Maximum time for which a status that is worse than the published one waits for the disk. */
-export const worseHeldMsMax = 250;
+export const worseDelayMsMax = 250;
 
 /** Maximum time for which any other status waits for the disk. */
-export const betterHeldMsMax = 2_000;
+export const betterDelayMsMax = 2_000;
 
 const severity: Readonly<Record<CheckStatus, number>> = { passing: 0, warning: 1, critical: 2 };
 
-interface Held {
-  readonly result: HeldResult;
+interface Pending {
+  readonly result: PendingResult;
   readonly timer: unknown;
   readonly published: Deferred<unknown>;
   /** Whether the main thread has taken the result, and is storing it. */
   isTaken: boolean;
 }
 
-export class HeldResults {
+export class PendingResults {
   readonly #clock: TimerFunctions;
   readonly #publish: (id: string) => Promise<unknown>;
-  readonly #held = new Map<RunningCheck, Held>();
+  readonly #pending = new Map<RunningCheck, Pending>();
   /** Whether the main thread stores results. Until it first asks for results, nothing is delayed. */
   #isStored = false;
   #arrival: Deferred | undefined;
@@ -48,51 +48,51 @@ export class HeldResults {
       void this.#publish(id);
       return;
     }
-    // Publish a status that is still held, or a check that flaps faster than the disk writes would never change. But do
+    // Publish a status that is still pending, or a check that flaps faster than the disk writes would never change. But do
     // not call a service healthy that has failed since.
     void this.#release(check, status !== 'critical');
     const isWorse = severity[status] > severity[check.summary.status];
-    const waitMs = isWorse ? worseHeldMsMax : betterHeldMsMax;
+    const waitMs = isWorse ? worseDelayMsMax : betterDelayMsMax;
     const timer = this.#clock.setTimeout(() => void this.#release(check), waitMs);
-    this.#held.set(check, { result, timer, published: new Deferred(), isTaken: false });
+    this.#pending.set(check, { result, timer, published: new Deferred(), isTaken: false });
     this.#arrival?.resolve();
   }
 
   /** Resolves when the latest status of the check is published. */
   async published(check: RunningCheck): Promise<void> {
-    await this.#held.get(check)?.published.promise;
+    await this.#pending.get(check)?.published.promise;
   }
 
-  /** Waits until at least one result is held, and returns all held results. */
-  async take(): Promise<readonly HeldResult[]> {
+  /** Waits until at least one result is pending, and returns all pending results. */
+  async take(): Promise<readonly PendingResult[]> {
     this.#isStored = true;
-    if (this.#held.size === 0) await (this.#arrival = new Deferred()).promise;
-    for (const held of this.#held.values()) held.isTaken = true;
-    return Array.from(this.#held.values(), ({ result }) => result);
+    if (this.#pending.size === 0) await (this.#arrival = new Deferred()).promise;
+    for (const pending of this.#pending.values()) pending.isTaken = true;
+    return Array.from(this.#pending.values(), ({ result }) => result);
   }
 
   /** Publishes the results that {@link take} has returned. Resolves when they are in the catalogue. */
   async releaseTaken(): Promise<void> {
-    const taken = [...this.#held].filter(([, { isTaken }]) => isTaken);
+    const taken = [...this.#pending].filter(([, { isTaken }]) => isTaken);
     await Promise.all(taken.map(([check]) => this.#release(check)));
   }
 
-  /** Drops the held results, and ends all waiting. */
+  /** Drops the pending results, and ends all waiting. */
   close(): void {
-    for (const { timer, published } of this.#held.values()) {
+    for (const { timer, published } of this.#pending.values()) {
       this.#clock.clearTimeout(timer);
       published.resolve(undefined);
     }
-    this.#held.clear();
+    this.#pending.clear();
     this.#arrival?.resolve();
   }
 
   async #release(check: RunningCheck, isShown = true): Promise<void> {
-    const held = this.#held.get(check);
-    if (held === undefined) return;
-    this.#held.delete(check);
-    this.#clock.clearTimeout(held.timer);
-    if (isShown) check.show(held.result.status);
-    held.published.resolve(await this.#publish(held.result.id));
+    const pending = this.#pending.get(check);
+    if (pending === undefined) return;
+    this.#pending.delete(check);
+    this.#clock.clearTimeout(pending.timer);
+    if (isShown) check.show(pending.result.status);
+    pending.published.resolve(await this.#publish(pending.result.id));
   }
 }

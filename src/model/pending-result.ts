@@ -3,7 +3,7 @@
 import type { CheckStatus } from './service.ts';
 
 /** A new status of a check of the instance `id`. */
-export interface HeldResult {
+export interface PendingResult {
   readonly id: string;
   readonly check: string;
   readonly status: CheckStatus;

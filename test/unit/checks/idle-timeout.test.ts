@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 
 import type { CheckProbe } from '../../../src/checks/check-spec.ts';
-import { needsMainThread } from '../../../src/checks/patient-run.ts';
+import { needsMainThread } from '../../../src/checks/idle-timeout.ts';
 
 it.each([
   ['http://127.0.0.1:8080/health', 8080, true],

@@ -17,7 +17,7 @@ import type { TimerFunctions } from './host-clock.ts';
  */
 export const overloadMsMax = 240_000;
 
-export interface Patience {
+export interface IdleTimeout {
   readonly timeoutMs: number;
   /** The timeout is not extended beyond this time. */
   readonly extendedMsMax: number;
@@ -37,8 +37,8 @@ export function needsMainThread(probe: CheckProbe, port: number): boolean {
 }
 
 /** Calls `onLate` after the first `timeoutMs` in which the main thread was not saturated. Returns how to cancel. */
-export function afterIdleTimeout(patience: Patience, onLate: () => void): () => void {
-  const { timeoutMs, extendedMsMax, clock, workload } = patience;
+export function afterIdleTimeout(timeout: IdleTimeout, onLate: () => void): () => void {
+  const { timeoutMs, extendedMsMax, clock, workload } = timeout;
   let timer: unknown;
   const wait = (before: Workload, totalMs: number): void => {
     timer = clock.setTimeout(() => {
@@ -53,17 +53,17 @@ export function afterIdleTimeout(patience: Patience, onLate: () => void): () => 
 }
 
 /** Starts a run, and aborts it at the timeout. */
-export function patientRun(
+export function runWithIdleTimeout(
   run: (signal: AbortSignal) => Promise<CheckOutcome>,
   signal: AbortSignal,
-  patience: Patience,
+  timeout: IdleTimeout,
 ): Promise<CheckOutcome> {
   const late = new AbortController();
   return new Promise((resolve, reject) => {
-    const cancel = afterIdleTimeout(patience, () => {
+    const cancel = afterIdleTimeout(timeout, () => {
       resolve({
         status: 'critical',
-        output: `timed out: not done within ${patience.timeoutMs} ms`,
+        output: `timed out: not done within ${timeout.timeoutMs} ms`,
       });
       late.abort();
     });

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { betterHeldMsMax, worseHeldMsMax } from '../../../src/checks/held-results.ts';
+import { betterDelayMsMax, worseDelayMsMax } from '../../../src/checks/pending-results.ts';
 import type { CheckSpec } from '../../../src/checks/check-spec.ts';
 import type { CheckStatus } from '../../../src/model/service.ts';
 import { hanging, Stage, tcp } from './stage.ts';
@@ -50,8 +50,8 @@ describe('a new status', () => {
   });
 
   it.each([
-    ['passing', 'critical', worseHeldMsMax],
-    ['critical', 'passing', betterHeldMsMax],
+    ['passing', 'critical', worseDelayMsMax],
+    ['critical', 'passing', betterDelayMsMax],
   ] as const)('goes from %s to %s after %i ms if the disk is stuck', async (before, status, ms) => {
     const { stage, report, published } = await storing(before);
     void report(status);
@@ -73,7 +73,7 @@ describe('a new status', () => {
   it('is never shown as passing if the check has failed again meanwhile', async () => {
     const { stage, report } = await storing('critical');
     const reports = Promise.all([report('passing'), report('critical')]);
-    await stage.clock.advance(betterHeldMsMax);
+    await stage.clock.advance(betterDelayMsMax);
     await reports;
     expect(stage.texts.join()).not.toContain('passing');
   });
