@@ -48,10 +48,7 @@ export async function startSession(
       ...parts,
       createAudience: await audienceOf(options),
       transport: new UdpTcpTransport(options),
-      post: (message) => {
-        const bytes = codec.encode(message);
-        port.postMessage(bytes, [bytes.buffer]);
-      },
+      post: (message) => port.postMessage(codec.encode(message)),
       receipts: new Receipts(receipts),
       crashed: (error) => {
         // Rethrow on purpose. The uncaught error ends this thread, and so the main thread learns of the crash.

@@ -1,5 +1,5 @@
 /**
- * Encodes the engine's messages to the main thread as transferable bytes. The main thread decodes msgpack much faster
+ * Encodes the engine's messages to the main thread as bytes. The main thread decodes msgpack much faster
  * than a structured clone (docs/internals/adr/0003-worker-thread-and-port.md).
  */
 
@@ -26,7 +26,7 @@ export class PortCodec<Message = ToHost> {
     });
   }
 
-  /** Returns the encoded bytes in a new buffer, so that the buffer can be transferred to another thread. */
+  /** Returns the encoded bytes in a new buffer, because `postMessage` would copy all of msgpackr's buffer. */
   encode(message: Message): Uint8Array<ArrayBuffer> {
     return new Uint8Array(this.#packr.pack(message));
   }
