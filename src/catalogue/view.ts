@@ -24,6 +24,7 @@ export interface CatalogueStats {
   readonly refused: number;
 }
 
+/** Read access to the services that an engine knows. */
 export interface CatalogueView {
   /** This node's own epoch, and the version of its services. */
   readonly self: OwnerHead;
