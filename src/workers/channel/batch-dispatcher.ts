@@ -3,6 +3,7 @@
 import type { CheckRun, CheckRunResult } from '../../checks/registrar-protocol.ts';
 import type { DelegateRequest } from '../../core/membership/delegate-request.ts';
 import { factsBetween } from '../../journal/difference.ts';
+import type { OwnerDelta } from '../../model/catalogue-message.ts';
 import { errorMessage } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { Fact } from '../../model/fact.ts';
@@ -17,7 +18,9 @@ import type { SlicedJob } from '../../system/sliced-queue.ts';
 
 /** Approximate number of facts to deliver before yielding to the event loop. */
 const factsPerStep = 16;
-const ownersPerStep = 4;
+
+/** The same for service records and their owners. Each step costs every watcher a pass over its service's instances. */
+const recordsPerStep = 64;
 
 /** The number of members to compare with a checkpoint before yielding to the event loop. */
 const membersPerStep = 64;
@@ -137,10 +140,19 @@ export class BatchDispatcher {
     instance: EngineInstance,
   ): SlicedJob {
     const listener = this.#listener;
-    for (let from = 0; from < catalogue.length; from += ownersPerStep) {
-      if (from > 0) yield;
-      listener.catalogue?.(catalogue.slice(from, from + ownersPerStep));
+    let step: OwnerDelta[] = [];
+    let records = 0;
+    for (const delta of catalogue) {
+      if (records >= recordsPerStep) {
+        listener.catalogue?.(step);
+        step = [];
+        records = 0;
+        yield;
+      }
+      step.push(delta);
+      records += 1 + delta.entries.length;
     }
+    if (step.length > 0) listener.catalogue?.(step);
     for (const expiry of expiries) listener.expired?.(expiry);
     for (const run of runs) void this.#runCheck(run, instance); // Never rejects.
     for (const { id, reply } of replies) this.#requests.answer(id, reply);

@@ -90,3 +90,20 @@ it('the delegate is not called after the node has stopped', async () => {
   await nextTurn();
   expect(seen).toEqual(['merge a']);
 });
+
+it.each([
+  { owners: 40, each: 3, steps: [16, 16, 8] },
+  { owners: 3, each: 500, steps: [1, 1, 1] },
+])('owners of $each services are delivered in steps of $steps', ({ owners, each, steps }) => {
+  const sizes: number[] = [];
+  const listener = { catalogue: (deltas: unknown[]) => void sizes.push(deltas.length) };
+  const catalogue = Array.from({ length: owners }, () => ({
+    entries: Array.from({ length: each }),
+  }));
+  const registry = { catalogue, expiries: [], runs: [], replies: [] };
+  const batch = { facts: [], messages: [], notes: [], answers: [], registry };
+  const dispatcher = new BatchDispatcher(listener as never, undefined as never);
+  const pauses = Array.from(dispatcher.dispatch(batch as never, undefined as never));
+  expect(sizes).toEqual(steps);
+  expect(pauses).toHaveLength(steps.length - 1);
+});
