@@ -16,6 +16,7 @@ import { events } from './scenarios/events.ts';
 import { fairness, fleet } from './scenarios/fleet.ts';
 import { idle } from './scenarios/idle.ts';
 import { join } from './scenarios/join.ts';
+import { largeJoin } from './scenarios/large-join.ts';
 import { memoryUse } from './scenarios/memory.ts';
 import { logWrite } from './scenarios/log-write.ts';
 import { partitions } from './scenarios/partitions.ts';
@@ -45,6 +46,7 @@ export const scenarios: readonly Scenario[] = [
   serviceBurst,
   catalogueJoin,
   scale,
+  largeJoin,
   rpc,
   consulPorts,
   clients,

@@ -32,9 +32,13 @@ export interface Crowd extends AsyncDisposable {
 }
 
 /** Opens the socket. Ended by disposal; agents that know its members will then find them failed. */
-export async function startCrowd(members: number, tags: CrowdTags = {}): Promise<Crowd> {
+export async function startCrowd(
+  members: number,
+  tags: CrowdTags = {},
+  bindPort = 0,
+): Promise<Crowd> {
   const socket = createSocket({ type: 'udp4', recvBufferSize: socketBytes });
-  socket.bind(0, '127.0.0.1');
+  socket.bind(bindPort, '127.0.0.1');
   await once(socket, 'listening');
   const dead = new Set<string>();
   socket.on('message', (bytes, { port, address }) => {
@@ -101,7 +105,19 @@ function stateOf(
   incarnation: number,
   tags: CrowdTags,
 ): StreamMessage {
-  const nodes = Array.from({ length: members }, (_, index): NodeEntry => ({
+  const nodes = Array.from({ length: members }, (_, index) =>
+    entryOf(index, port, incarnation, tags),
+  );
+  return { kind: 'push-pull', join: true, nodes, userState: new Uint8Array(0) };
+}
+
+export function entryOf(
+  index: number,
+  port: number,
+  incarnation: number,
+  tags: CrowdTags,
+): NodeEntry {
+  return {
     name: crowdName(index),
     address: Uint8Array.of(127, 0, 0, 1),
     port,
@@ -111,6 +127,5 @@ function stateOf(
     incarnation,
     state: 0,
     versions,
-  }));
-  return { kind: 'push-pull', join: true, nodes, userState: new Uint8Array(0) };
+  };
 }

@@ -101,7 +101,7 @@ export class Swarm implements AsyncDisposable {
   }
 }
 
-function deltaOf(member: number, from: number, to: number): OwnerDelta {
+export function deltaOf(member: number, from: number, to: number): OwnerDelta {
   const entries = Array.from({ length: to - from }, (_, index) => {
     const version = from + index + 1;
     const id = version === 1 ? 'web' : `service-${(member + version) % serviceNames}`;
