@@ -167,14 +167,14 @@ export function callable<Value>(remedy = 'Give a function.', show?: Show): Parse
   return checked((value) => typeof value === 'function', remedy, show);
 }
 
-/** Accepts an array of `min` to `max` items. The error for an item has its index, as in `tags[1]`. */
+/** Accepts an array of at most `max` items. The error for an item has its index, as in `tags[1]`. */
 export function listOf<Item>(
   item: Parse<Item>,
   remedy: string,
-  { min = 0, max = Infinity, show }: Partial<Range> & { readonly show?: Show } = {},
+  { max = Infinity, show }: { readonly max?: number; readonly show?: Show } = {},
 ): Parse<readonly Item[]> {
   const list = checked<readonly unknown[]>(
-    (value) => Array.isArray(value) && value.length >= min && value.length <= max,
+    (value) => Array.isArray(value) && value.length <= max,
     remedy,
     show,
   );

@@ -8,10 +8,17 @@ import {
   boolean,
   duration,
   feature,
+  hidden,
   integer,
+  listOf,
+  matching,
+  nullable,
   optional,
+  orDefault,
   parseOptions,
   readOptions,
+  shareOf,
+  string,
   wholeNumber,
 } from '../../../src/model/option-table.ts';
 import type { OptionTable } from '../../../src/model/option-table.ts';
@@ -107,4 +114,32 @@ it.each<[string, string, OptionTable]>([
     const spellings = [initial.toLocaleString('en'), numberText(name, initial)];
     expect(spellings, name).toContain(describeField(comments, name).initial);
   }
+});
+
+describe('the parsers of rows', () => {
+  const list = listOf(string(), 'Give a list.', { max: 2, show: hidden });
+  const digit = matching(/^\d$/, 'Give a digit.');
+
+  it.each([
+    [orDefault('a', string()), undefined, 'a'],
+    [nullable(string()), null, undefined],
+    [shareOf('all'), 0, 0],
+    [shareOf('all'), 1, 1],
+    [digit, '1', '1'],
+    [list, ['a', 'b'], ['a', 'b']],
+  ])('accept a value (%#)', (parse, value, result) => {
+    expect(parse('x', value)).toEqual(result);
+  });
+
+  it.each([
+    ['x is not valid: null', orDefault('a', string()), null],
+    ['x is not valid: 0', nullable(string()), 0],
+    ['x is not valid: 1.1', shareOf('all'), 1.1],
+    ["x is not valid: '1'", shareOf('all'), '1'],
+    ['x is not valid: 1', digit, 1],
+    ['x[1] is not valid: 2', list, ['a', 2]],
+    ["x is not valid: '(hidden)'", list, ['a', 'b', 'c']],
+  ])('say that %s', (text, parse, value) => {
+    expect(() => parse('x', value)).toThrow(text);
+  });
 });
