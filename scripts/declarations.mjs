@@ -1,6 +1,6 @@
 /** Copies the type declarations that the package's exports reach from `build` to `dist`. */
 
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, relative } from 'node:path';
 import { root } from './run.mjs';
 
@@ -20,13 +20,31 @@ export function copyDeclarations() {
     cpSync(compiled, join(root, 'dist', path));
   }
   for (const target of Object.values(exports)) if (target.types !== undefined) putBeside(target);
+  const shared = [exports['.'].types, exports['./registry'].types];
+  // The machines also run where the types of Node.js are missing, so their entry exports all that it mentions.
+  const complete = new Set([exports['.'].types, exports['./machines'].types]);
+  for (const entry of entries) if (!complete.has(entry)) loadWith(entry, shared);
+}
+
+/**
+ * The compiler names a type only by an import path that it has loaded. So a program that imports only `folkmoot/etcd`
+ * could not export a value whose inferred type has a `ServiceInstance`.
+ */
+function loadWith(entry, shared) {
+  for (const other of shared.filter((path) => path !== entry)) {
+    appendFileSync(join(root, entry), `import '${specifierOf(other, entry)}';\n`);
+  }
+}
+
+function specifierOf(types, importer) {
+  return posix.relative(posix.dirname(importer), types).replace(/\.d\.ts$/, '.js');
 }
 
 /** A program that imports `dist/<subpath>/index.js` by its path finds the types only beside that file. */
 function putBeside({ types, default: code }) {
   const beside = code.replace(/\.js$/, '.d.ts');
   if (beside === types) return;
-  const from = posix.relative(posix.dirname(beside), types).replace(/\.d\.ts$/, '.js');
+  const from = specifierOf(types, beside);
   const hasDefault = / as default\b/.test(readFileSync(join(root, types), 'utf8'));
   const lines = [
     `export * from '${from}';`,

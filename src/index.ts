@@ -14,15 +14,41 @@ export { stopOnSignals } from './node/stop-on-signals.ts';
 export { coalesceEvents, coalesceMembers } from './streams/coalesce.ts';
 
 export type { Coordinate } from './coordinates/coordinate.ts';
-export type { Candidate, Verdict } from './core/membership/delegate-request.ts';
+export type { Candidate, DelegateSettings, Verdict } from './core/membership/delegate-request.ts';
 export type { KeyOperation, KeyReport } from './core/messaging/keyring.ts';
 export type { ProtocolLimits, ProtocolTiming } from './core/options.ts';
 export type { Reasons, Step } from './journal/explanation.ts';
 export type { JournalEntry } from './journal/journal.ts';
 export type { LocalNodeState } from './machines/local-machine.ts';
-export type { Address } from './model/address.ts';
+export type { Address, Cidr } from './model/address.ts';
 export type { ErrorCode, ErrorRecord } from './model/error.ts';
-export type { Cause, Fact, FactKind, Grounds, ProbeReport, RelayReport } from './model/fact.ts';
+export type {
+  Cause,
+  Fact,
+  FactKind,
+  Grounds,
+  MemberFact,
+  MemberFailed,
+  MemberJoined,
+  MemberLeaving,
+  MemberLeft,
+  MemberReaped,
+  MemberStayed,
+  MemberTimeAdvanced,
+  MemberUpdated,
+  NameConflicted,
+  NodeFact,
+  NodeFailed,
+  NodeForgotten,
+  NodeJoined,
+  NodeLeft,
+  NodeRefreshed,
+  NodeRefuted,
+  NodeSuspected,
+  ProbeReport,
+  RelayReport,
+  SuspicionConfirmed,
+} from './model/fact.ts';
 export type {
   Member,
   MemberState,
@@ -73,6 +99,7 @@ export type {
   PayloadInput,
   Payloads,
   ResolvedCodec,
+  SchemaIssue,
   StandardSchema,
 } from './node/messaging/payload-codec.ts';
 export type { PingApi, PingFault, PingOptions, PingResult } from './node/messaging/pings.ts';
@@ -111,3 +138,26 @@ export type {
 } from './streams/member-events.ts';
 export type { StateObservable } from './streams/state-observable.ts';
 export type { UserEvent } from './streams/user-events.ts';
+
+// The signatures above mention these types, so a user's declaration files must be able to name them.
+export type { CatalogueStats } from './catalogue/view.ts';
+export type { DropReason } from './core/codec.ts';
+export type { ExchangeFailure } from './core/input.ts';
+export type { Note, ReceivedQuery } from './core/output.ts';
+export type { EngineMeasures } from './core/tally.ts';
+export type { KnownStatus } from './journal/narrator.ts';
+export type { Members } from './model/evolve.ts';
+export type { HistogramCounts } from './model/histogram.ts';
+export type { LamportTime } from './model/lamport.ts';
+export type { Samples } from './model/samples.ts';
+export type { ServingStatus } from './registry/serving/lifetime.ts';
+export type { Lack } from './system/descriptors.ts';
+export type { RuntimeMeasures } from './workers/driver-tally.ts';
+export type {
+  Connection,
+  ConnectionFailure,
+  ConnectionListener,
+  Transport,
+  TransportCounters,
+  TransportListener,
+} from './workers/network/transport.ts';

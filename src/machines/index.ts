@@ -51,3 +51,25 @@ export type {
   SupervisionState,
 } from './supervision-machine.ts';
 export { memberTable, nodeTable } from './tables.ts';
+
+// The signatures above mention these types, so a user's declaration files must be able to name them.
+export type {
+  Cause,
+  Grounds,
+  MemberFactKind,
+  NodeFactKind,
+  ProbeReport,
+  RelayReport,
+} from '../model/fact.ts';
+export type { LamportTime } from '../model/lamport.ts';
+export type {
+  Member,
+  MemberState,
+  MemberStatus,
+  NodeState,
+  Tags,
+  Versions,
+} from '../model/member.ts';
+export type { CheckStatus } from '../model/service.ts';
+export type { LifecycleState, StatusChange } from '../model/status-change.ts';
+export type { RestoredLogic } from './restored.ts';

@@ -4,6 +4,7 @@ import type { ActorLogic, EventObject, Snapshot } from 'xstate';
 
 type RestoredSnapshot = Snapshot<null> & { readonly isRestored?: true };
 
+/** The child actor that tells a machine that it was restored from a persisted snapshot. */
 // An interface has a name of its own. The declarations of the machines could not name all of XState's type arguments.
 export interface RestoredLogic extends ActorLogic<RestoredSnapshot, EventObject, undefined> {}
 

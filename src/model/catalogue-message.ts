@@ -132,6 +132,7 @@ export interface CheckOutputsReply {
   readonly body: Bytes | null;
 }
 
+/** A message of the protocol that replicates the services. */
 export type CatalogueMessage =
   | CatalogueDeltas
   | CatalogueDigest

@@ -231,7 +231,9 @@ export type MemberFact =
 
 /** One change in what a node knows about another node. The journal stores facts, each with its time and cause. */
 export type Fact = NodeFact | MemberFact;
+/** The kinds of facts about a node's state in SWIM. */
 export type NodeFactKind = NodeFact['kind'];
+/** The kinds of facts that Serf's member machine emits. */
 export type MemberFactKind = MemberFact['kind'];
 /** The `kind` of a {@link Fact}, such as `'member-failed'`. */
 export type FactKind = Fact['kind'];

@@ -3,6 +3,7 @@
 /** Maximum number of values that a sampler keeps. A reader that polls too rarely misses older values. */
 export const samplesKeptMax = 128;
 
+/** The latest values of a measurement. */
 export interface Samples {
   /** Total number of values so far. */
   readonly count: number;

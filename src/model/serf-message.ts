@@ -120,6 +120,7 @@ export interface Relay {
   readonly message: Bytes;
 }
 
+/** A message of Serf's layer, or one that Folkmoot adds to that layer. */
 export type SerfMessage =
   | JoinIntent
   | LeaveIntent

@@ -37,6 +37,15 @@ export function defineService<Schema extends StandardSchema>(
   name: string,
   options: DefineServiceOptions<Schema> & { readonly meta: Schema },
 ): ServiceDefinition<MetaIn<Schema>, MetaOut<Schema>>;
+/**
+ * Defines a service whose metadata has the type `Meta`. That type is only for the compiler, and another node can
+ * register any metadata. Only a schema checks it at run time: `defineService(name, { meta: schema })`.
+ */
+export function defineService<Meta extends { readonly [Key in keyof Meta]: string } = ServiceMeta>(
+  name: string,
+  options?: DefineServiceOptions<never>,
+): ServiceDefinition<Readonly<Meta>, Meta>;
+// `ReturnType<typeof defineService>` reads the last signature, so that one has no type parameter.
 export function defineService(
   name: string,
   options?: DefineServiceOptions<never>,

@@ -23,6 +23,7 @@ export type {
   CheckStatus,
   CheckSummary,
   ServiceMode,
+  ServiceRecord,
   TaggedAddress,
 } from '../model/service.ts';
 export type {
@@ -55,7 +56,7 @@ export type {
   PartitionStatus,
 } from '../model/partition-status.ts';
 export type { Follower, Following, PeerHandler } from '../node/follow.ts';
-export type { Health } from './serving/health.ts';
+export type { Health, HealthFunction } from './serving/health.ts';
 export type { GrpcServer, ServeOptions } from './serving/serve-options.ts';
 export type { CheckInput, CheckOptions, CheckTlsInput, Pem } from './options/check-input.ts';
 export type { Difference, FieldDifference } from './comparison.ts';
@@ -77,3 +78,4 @@ export type {
 export type { RegistryLimits, RegistryOptions } from './options/registry-options.ts';
 export type { DefineServiceOptions, ServiceDefinition } from './service-definition.ts';
 export type { Strategy } from './lookup/strategy.ts';
+export type { StopResult } from '../node/stopping.ts';

@@ -29,6 +29,7 @@ export function lackFor(socket: Socket, isFull: boolean): Lack | undefined {
   return isAmongLast(socket) ? 'descriptors' : undefined;
 }
 
+/** Why a connection was refused: a limit on connections was reached, or no file descriptor was free. */
 export type Lack = 'connections' | 'descriptors';
 
 /**

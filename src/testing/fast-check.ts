@@ -14,6 +14,9 @@ import type { ChangeKind, FaultKind, FaultRequest } from './servers/fault-model.
 import { namesOf as serversNamed } from './servers/names.ts';
 import { Schedule } from './servers/schedule.ts';
 
+export type { Fault } from './servers/fault.ts';
+export type { Schedule } from './servers/schedule.ts';
+
 export type { ChangeKind, FaultKind };
 
 /** Options of `startCluster` for a generated cluster. */

@@ -11,7 +11,7 @@ export type {
 } from './simulation-options.ts';
 export type { CutOptions, Faults } from './faults.ts';
 export type { PendingCommand } from './command-table.ts';
-export type { DownReason, NodeView } from './node-view.ts';
+export type { DownReason, NodeView, OutputsListener } from './node-view.ts';
 export type { Told, ToldListener, UserOutput, UserOutputListener } from './user-output.ts';
 export type { SimulatedEventListener } from './event-log.ts';
 export type { SimulatedEvent, SimulatedEventKind } from './member-event.ts';
@@ -43,3 +43,71 @@ export { Schedule } from './servers/schedule.ts';
 export type { ScheduleInput } from './servers/schedule.ts';
 export type { ServerAction, ServerCode, ServerStart } from './servers/server.ts';
 export type { ServerNodeOptions } from './servers/server-options.ts';
+
+// The signatures above mention these types, so a user's declaration files must be able to name them.
+export type { CatalogueStart, NarrowLimits } from '../catalogue/settings.ts';
+export type { CatalogueView } from '../catalogue/view.ts';
+export type { CoordinateView } from '../coordinates/proximity.ts';
+export type { Codec, Decoded, FilterBudget } from '../core/codec.ts';
+export type { EngineDependencies, LocalState } from '../core/context.ts';
+export type { EngineStats, QueueSizes } from '../core/engine-stats.ts';
+export type { Command, Input, JoinTarget } from '../core/input.ts';
+export type { ConsulPool } from '../core/joining/consul-pool.ts';
+export type { DelegateRequest } from '../core/membership/delegate-request.ts';
+export type { KeyringAccess } from '../core/messaging/keyring.ts';
+export type { QueryOutcome } from '../core/messaging/query-summary.ts';
+export type { Checkpoint, Clocks, EngineOptions } from '../core/options.ts';
+export type {
+  CommandResult,
+  CommandValue,
+  JoinFailure,
+  Output,
+  ReceivedEvent,
+} from '../core/output.ts';
+export type {
+  CatalogueDeltas,
+  CatalogueDigest,
+  CatalogueEntry,
+  CatalogueMessage,
+  CatalogueNotice,
+  CataloguePull,
+  CheckOutputsReply,
+  CheckOutputsRequest,
+  OwnerDelta,
+  OwnerHead,
+} from '../model/catalogue-message.ts';
+export type {
+  Ack,
+  Alive,
+  Bytes,
+  Dead,
+  IndirectPing,
+  Nack,
+  NodeEntry,
+  PacketMessage,
+  Ping,
+  PushPull,
+  StreamError,
+  StreamMessage,
+  Suspect,
+  Uint64,
+  UserMessage,
+} from '../model/message.ts';
+export type { Random } from '../model/random.ts';
+export type { RefusalReport } from '../model/refusal-report.ts';
+export type {
+  ConflictMember,
+  ConflictResponse,
+  EventSlot,
+  JoinIntent,
+  KeyRequest,
+  KeyResponse,
+  LeaveIntent,
+  Query,
+  QueryFilter,
+  QueryResponse,
+  Relay,
+  SerfMessage,
+  SerfState,
+  UserEventMessage,
+} from '../model/serf-message.ts';

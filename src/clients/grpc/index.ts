@@ -10,7 +10,13 @@ export { deadlineInterceptor } from './deadline-interceptor.ts';
 export { folkmootResolver, registerResolver } from './resolver.ts';
 
 export type { ServedRequest } from '../../system/deadline.ts';
-export type { OutlierDetectionOptions } from '../outlier-options.ts';
+export type {
+  FailurePercentageEjection,
+  LatencyEjection,
+  OutlierDetectionOptions,
+} from '../outlier-options.ts';
 export type { SlowStartOptions } from '../slow-start.ts';
 export type { ZonePreferenceOptions } from '../zone-preference.ts';
 export type { ResolverOptions } from './resolver.ts';
+export type { ClientOptions, ServiceReader } from '../client-options.ts';
+export type { RetryBudgetOptions } from '../retry-budget.ts';

@@ -13,7 +13,11 @@ export { RegistryHttpsAgent } from './registry-https-agent.ts';
 export type { ClientOptions, ServiceReader } from '../client-options.ts';
 export type { ServedRequest } from '../../system/deadline.ts';
 export type { HedgingOptions } from '../hedging.ts';
-export type { OutlierDetectionOptions } from '../outlier-options.ts';
+export type {
+  FailurePercentageEjection,
+  LatencyEjection,
+  OutlierDetectionOptions,
+} from '../outlier-options.ts';
 export type { SlowStartOptions } from '../slow-start.ts';
 export type { ZonePreferenceOptions } from '../zone-preference.ts';
 export type { RetryBudgetOptions } from '../retry-budget.ts';
@@ -21,3 +25,4 @@ export type { HedgedGetOptions } from './hedged-get.ts';
 export type { RegistryAgentOptions } from './registry-agent.ts';
 export type { RegistryHttpsAgentOptions } from './registry-https-agent.ts';
 export type { ServiceSocketOptions } from './agent-options.ts';
+export type { OnSocket } from './service-sockets.ts';

@@ -18,6 +18,7 @@ import { RelaySocket } from './relay-socket.ts';
 import { ServiceLink } from './service-link.ts';
 import type { Departing, Dial, LinkContext } from './service-link.ts';
 
+/** The callback of an agent's `createConnection`. */
 export type OnSocket = (error: Error | null, socket: Duplex) => void;
 
 /** Creates the sockets of one agent, and closes those whose instance has disappeared. */

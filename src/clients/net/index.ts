@@ -2,6 +2,14 @@
 
 export { connect, createSocket } from './connect.ts';
 
-export type { ServiceReader } from '../client-options.ts';
+export type { ClientOptions, ServiceReader } from '../client-options.ts';
 export type { ConnectOptions } from './connect.ts';
 export type { ServiceSocket, ServiceSocketMembers } from './service-socket.ts';
+export type {
+  FailurePercentageEjection,
+  LatencyEjection,
+  OutlierDetectionOptions,
+} from '../outlier-options.ts';
+export type { RetryBudgetOptions } from '../retry-budget.ts';
+export type { SlowStartOptions } from '../slow-start.ts';
+export type { ZonePreferenceOptions } from '../zone-preference.ts';

@@ -12,7 +12,11 @@ export { registryInterceptor } from './registry-interceptor.ts';
 export type { ClientOptions, ServiceReader } from '../client-options.ts';
 export type { ServedRequest } from '../../system/deadline.ts';
 export type { HedgingOptions } from '../hedging.ts';
-export type { OutlierDetectionOptions } from '../outlier-options.ts';
+export type {
+  FailurePercentageEjection,
+  LatencyEjection,
+  OutlierDetectionOptions,
+} from '../outlier-options.ts';
 export type { SlowStartOptions } from '../slow-start.ts';
 export type { ZonePreferenceOptions } from '../zone-preference.ts';
 export type { RetryBudgetOptions } from '../retry-budget.ts';

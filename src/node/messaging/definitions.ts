@@ -44,6 +44,12 @@ export interface QueryPayloads<RequestIn, RequestOut, ResponseIn, ResponseOut> {
  * ```
  */
 export function defineEvent(name: string): EventDefinition<unknown>;
+/**
+ * Defines a user event whose JSON payload has the type `Payload`. That type is only for the compiler, and another member
+ * can send any JSON. Only a schema checks the payload at run time: `defineEvent(name, schema)`.
+ */
+export function defineEvent<Payload>(name: string): EventDefinition<Payload>;
+/** Defines a user event with a codec, or with a Standard Schema that checks each payload. */
 export function defineEvent<In, Out = In>(
   name: string,
   payloads: Payloads<In, Out>,
@@ -54,7 +60,8 @@ export function defineEvent(name: string, payloads?: Payloads<unknown>): EventDe
 }
 
 /**
- * Defines a query, with the payload types of its request and its response.
+ * Defines a query, with the payload types of its request and its response. Only a schema checks a payload at run
+ * time. Type arguments alone, as in `defineQuery<Request, Request, Response>(name)`, are only for the compiler.
  *
  * @throws FolkmootError `ERR_OPTION` if the name is not a string, or begins with the reserved prefix `_serf_`.
  * @example

@@ -8,6 +8,7 @@ const memberKinds = [
   'member-reap',
 ] as const;
 
+/** The kinds of Serf's member events. */
 export type MemberEventKind = (typeof memberKinds)[number];
 
 /** The parts of an event that a filter tests: the kind and the name. */

@@ -110,6 +110,7 @@ export const commands = {
   },
 } as const;
 
+/** The commands of Serf's RPC protocol. */
 export type CommandName = keyof typeof commands;
 
 /** The body of a request, or `undefined` for a command that has none. */
