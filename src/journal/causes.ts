@@ -18,12 +18,12 @@ export class Causes {
   /** Returns the fact with details added to its cause: the nodes that suspect the member, and any leave intent. */
   complete(fact: Fact): Fact {
     const known = fact.cause.kind === 'consequence' ? this.#last : fact.cause;
-    const grounds = this.#groundsOf(fact, known);
-    this.#last = grounds === undefined ? known : { ...grounds, ...known };
+    const details = this.#detailsOf(fact, known);
+    this.#last = details === undefined ? known : { ...details, ...known };
     return this.#last === fact.cause ? fact : { ...fact, cause: this.#last };
   }
 
-  #groundsOf(fact: Fact, cause: Cause): Grounds | undefined {
+  #detailsOf(fact: Fact, cause: Cause): Grounds | undefined {
     const { name } = fact;
     switch (fact.kind) {
       case 'node-suspected':
@@ -31,10 +31,10 @@ export class Causes {
       case 'suspicion-confirmed':
         return this.#accuse(name, this.#accusers.get(name) ?? [], fact.from);
       case 'node-refuted':
-        return this.#acquit(name);
+        return this.#endSuspicion(name);
       case 'node-failed':
         return {
-          ...this.#acquit(name),
+          ...this.#endSuspicion(name),
           ...this.#leaves.get(name),
           // `from` is empty if the change was inferred by comparing member lists.
           ...(fact.from !== '' && { by: fact.from }),
@@ -80,7 +80,7 @@ export class Causes {
   }
 
   /** Ends the suspicion of a member, and returns the nodes that suspected it. */
-  #acquit(name: string): Grounds | undefined {
+  #endSuspicion(name: string): Grounds | undefined {
     const accusers = this.#accusers.get(name);
     this.#accusers.delete(name);
     return accusers && { accusers };
@@ -89,9 +89,9 @@ export class Causes {
   #leave(name: string, time: number, cause: Cause | undefined): Grounds {
     const via = cause?.kind === 'intent' ? cause.via : undefined;
     const isForced = cause?.kind === 'command' && cause.command === 'force-leave';
-    const grounds = { intent: { time, via }, ...(isForced && { forced: true }) };
-    this.#leaves.set(name, grounds);
-    return grounds;
+    const details = { intent: { time, via }, ...(isForced && { forced: true }) };
+    this.#leaves.set(name, details);
+    return details;
   }
 }
 

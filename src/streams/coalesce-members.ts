@@ -9,7 +9,7 @@ export const emittedMembersMax = 100_000;
 type MemberEventKind = MemberEvent['kind'];
 
 /** The last event of one member, buffered until the burst of events is over. */
-interface Held extends Pick<MemberEvent, 'kind' | 'at' | 'cause'> {
+interface Buffered extends Pick<MemberEvent, 'kind' | 'at' | 'cause'> {
   readonly member: Member;
   /** For `member-update`: the member's tags before the update. */
   readonly previous: Tags;
@@ -18,7 +18,7 @@ interface Held extends Pick<MemberEvent, 'kind' | 'at' | 'cause'> {
 const noTags: Tags = new Map();
 
 export class MemberCoalescer {
-  readonly #latest = new Map<string, Held>();
+  readonly #latest = new Map<string, Buffered>();
   readonly #emitted = new Map<string, MemberEventKind>();
 
   get size(): number {
@@ -40,18 +40,18 @@ export class MemberCoalescer {
 
   /** Empties the buffer, and returns one combined event per kind. The kinds are in order of first appearance. */
   flush(): readonly MemberEvent[] {
-    const groups = new Map<MemberEventKind, Held[]>();
-    for (const held of this.#latest.values()) {
-      if (!this.#isNew(held)) continue;
-      const group = groups.get(held.kind);
-      if (group === undefined) groups.set(held.kind, [held]);
-      else group.push(held);
+    const groups = new Map<MemberEventKind, Buffered[]>();
+    for (const buffered of this.#latest.values()) {
+      if (!this.#isNew(buffered)) continue;
+      const group = groups.get(buffered.kind);
+      if (group === undefined) groups.set(buffered.kind, [buffered]);
+      else group.push(buffered);
     }
     this.#latest.clear();
     return [...groups].map(([kind, group]) => eventOf(kind, group));
   }
 
-  #isNew({ kind, member: { name } }: Held): boolean {
+  #isNew({ kind, member: { name } }: Buffered): boolean {
     if (this.#emitted.get(name) === kind && kind !== 'member-update') return false;
     this.#emitted.delete(name);
     this.#emitted.set(name, kind);
@@ -62,8 +62,8 @@ export class MemberCoalescer {
   }
 }
 
-function eventOf(kind: MemberEventKind, group: readonly Held[]): MemberEvent {
-  const last = group.reduce((latest, held) => (held.at >= latest.at ? held : latest));
+function eventOf(kind: MemberEventKind, group: readonly Buffered[]): MemberEvent {
+  const last = group.reduce((latest, buffered) => (buffered.at >= latest.at ? buffered : latest));
   const { at, cause } = last;
   const members = group.map(({ member }) => member);
   if (kind !== 'member-update') return { kind, at, members, cause };

@@ -20,16 +20,16 @@ export class EventCoalescer<T extends Coalescable> {
 
   hold(event: T): boolean {
     if (!event.coalesce) return false;
-    const held = this.#latest.get(event.name);
-    const time = held?.[0]?.time ?? -1;
+    const buffered = this.#latest.get(event.name);
+    const time = buffered?.[0]?.time ?? -1;
     if (event.time < time) return true;
-    if (held !== undefined && event.time === time) {
-      held.push(event);
+    if (buffered !== undefined && event.time === time) {
+      buffered.push(event);
       this.#size += 1;
       return true;
     }
     this.#latest.set(event.name, [event]);
-    this.#size += 1 - (held?.length ?? 0);
+    this.#size += 1 - (buffered?.length ?? 0);
     return true;
   }
 

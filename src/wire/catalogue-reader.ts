@@ -72,11 +72,11 @@ function readDeltasMessage(reader: MsgpackReader, fields: number): CatalogueDelt
 function readDeltas(reader: MsgpackReader): OwnerDelta[] {
   const length = reader.array(limits.catalogueOwnersMax);
   const deltas: OwnerDelta[] = [];
-  let room: number = limits.catalogueMessageEntriesMax;
+  let entriesLeft: number = limits.catalogueMessageEntriesMax;
   for (let index = 0; index < length; index += 1) {
-    const entriesMax = Math.min(room, limits.catalogueEntriesMax);
+    const entriesMax = Math.min(entriesLeft, limits.catalogueEntriesMax);
     const delta = readStruct(reader, 5, (_, fields) => readDelta(reader, fields, entriesMax), 6);
-    room -= delta.entries.length;
+    entriesLeft -= delta.entries.length;
     deltas.push(delta);
   }
   return deltas;

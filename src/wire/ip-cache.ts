@@ -15,8 +15,8 @@ export class IpCache {
     if (bytes.length !== 4) return ipFromBytes(bytes);
     let number = 0;
     for (let at = 0; at < 4; at += 1) number = (number << 8) | (bytes[at] as number);
-    const kept = this.#byNumber.get(number);
-    if (kept !== undefined) return kept;
+    const cached = this.#byNumber.get(number);
+    if (cached !== undefined) return cached;
     if (this.#byNumber.size >= textsMax) this.#byNumber.clear();
     const text = ipFromBytes(bytes) as string;
     this.#byNumber.set(number, text);
@@ -25,8 +25,8 @@ export class IpCache {
 
   /** Converts an IP address to bytes. The returned array is shared and must not be changed. */
   bytes(ip: string): Uint8Array {
-    const kept = this.#bytes.get(ip);
-    if (kept !== undefined) return kept;
+    const cached = this.#bytes.get(ip);
+    if (cached !== undefined) return cached;
     if (this.#bytes.size >= textsMax) this.#bytes.clear();
     const bytes = ipToBytes(ip);
     this.#bytes.set(ip, bytes);

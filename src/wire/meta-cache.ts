@@ -15,18 +15,18 @@ export interface NodeMeta {
 
 /** Caches decoded node metadata. The hit rate is high, because a cluster usually has few distinct sets of tags. */
 export class MetaCache {
-  readonly #kept = new Map<string, NodeMeta>();
+  readonly #cached = new Map<string, NodeMeta>();
 
   read(meta: Uint8Array | null): NodeMeta {
     const bytes = meta ?? new Uint8Array(0);
     // Do not cache metadata that exceeds the protocol's size limit. Only a faulty node sends such metadata.
     if (bytes.length > metaBytesMax) return { bytes, tags: decodeTags(meta) };
     const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
-    const kept = this.#kept.get(key);
-    if (kept !== undefined) return kept;
-    if (this.#kept.size >= metasMax) this.#kept.clear();
+    const cached = this.#cached.get(key);
+    if (cached !== undefined) return cached;
+    if (this.#cached.size >= metasMax) this.#cached.clear();
     const made = { bytes: bytes.slice(), tags: decodeTags(meta) };
-    this.#kept.set(key, made);
+    this.#cached.set(key, made);
     return made;
   }
 }

@@ -18,7 +18,7 @@ import type { Security } from '../wire/security.ts';
 import { Driver } from './driver.ts';
 import type { DrivenEngine, DriverListener, DriverOptions, SessionDriver } from './driver.ts';
 import { EngineClient } from './channel/engine-client.ts';
-import type { EngineAudience, EngineClientOptions } from './channel/engine-client.ts';
+import type { EngineConsumer, EngineClientOptions } from './channel/engine-client.ts';
 import { keyringAccess } from './storage/keyring-access.ts';
 import { KeyringWriter } from './storage/keyring-writer.ts';
 import type { EngineMessage, ToEngine, ToHost } from './channel/port-protocol.ts';
@@ -49,8 +49,8 @@ export interface SessionDependencies {
   /** The disk of the snapshot file; the simulator passes its own. */
   readonly disk?: Disk | undefined;
   /** Creates the receiver of the engine's outputs. Set only if several processes share the node. */
-  readonly createAudience?:
-    ((own: EngineClientOptions, keyring: KeyringAccess | undefined) => EngineAudience) | undefined;
+  readonly createConsumer?:
+    ((own: EngineClientOptions, keyring: KeyringAccess | undefined) => EngineConsumer) | undefined;
 }
 
 /** The id of the commands that the session itself gives to the engine. No main thread or registrar uses this id. */
@@ -59,7 +59,7 @@ const ownLeave = ownCommand + 1;
 
 export class EngineSession {
   readonly #driver: SessionDriver;
-  readonly #audience: EngineAudience;
+  readonly #consumer: EngineConsumer;
   readonly #snapshot: SnapshotKeeper | undefined;
   readonly #keyringFile: KeyringWriter | undefined;
   readonly #post: SessionDependencies['post'];
@@ -82,13 +82,13 @@ export class EngineSession {
       closed,
       createEngine = engineMaker(options.recorder),
       createDriver = (driverOptions) => new Driver(driverOptions),
-      createAudience = (own) => new EngineClient(own),
+      createConsumer = (own) => new EngineClient(own),
     } = dependencies;
     const security = securityOf(options);
     const { keyringFile } = options;
     this.#keyringFile = keyringFile === undefined ? undefined : new KeyringWriter(keyringFile);
     const keyring = accessTo(security, this.#keyringFile, (keys) =>
-      this.#audience.keysChanged(keys),
+      this.#consumer.keysChanged(keys),
     );
     this.#isShared = options.sharing !== undefined;
     this.#hasResumed = options.engine.resume !== undefined;
@@ -115,7 +115,7 @@ export class EngineSession {
       },
       listener: this.#listener(crashed),
     });
-    this.#audience = createAudience(
+    this.#consumer = createConsumer(
       {
         driver: this.#driver,
         command: (id, command) => this.#driver.command(id, command),
@@ -134,7 +134,7 @@ export class EngineSession {
    * `started`. Rejects with `ERR_BIND`, or with `ERR_OPTION` if the snapshot file cannot be opened.
    */
   async open(): Promise<void> {
-    const { outbox } = this.#audience;
+    const { outbox } = this.#consumer;
     const openSnapshot = async (): Promise<void> => {
       this.#startClocks = await this.#snapshot?.open();
     };
@@ -154,7 +154,7 @@ export class EngineSession {
       outbox.flush();
     }
     const remembered = this.#snapshot?.remembered();
-    await this.#audience.started({
+    await this.#consumer.started({
       kind: 'started',
       bound,
       advertised: this.#advertised,
@@ -168,7 +168,7 @@ export class EngineSession {
     if (message.kind === 'port-free') this.#goOn?.();
     // `#closeForOther` never rejects, because the sockets always close without an error.
     else if (message.kind === 'close') void this.#closeForOther();
-    else this.#audience.receive(message);
+    else this.#consumer.receive(message);
   }
 
   /** Tells peers that only this thread is ending, and not the process. See {@link Driver.farewell}. */
@@ -188,7 +188,7 @@ export class EngineSession {
     this.#isClosing = true;
     this.#goOn?.();
     await Promise.all([
-      this.#audience.close(),
+      this.#consumer.close(),
       this.#snapshot?.close(),
       this.#keyringFile?.close(),
       this.#driver.close(),
@@ -197,16 +197,16 @@ export class EngineSession {
 
   #listener(crashed: SessionDependencies['crashed']): DriverListener {
     return {
-      fact: (fact) => this.#audience.fact(fact),
+      fact: (fact) => this.#consumer.fact(fact),
       message: this.#message.bind(this),
       answered: (id, result) => {
         if (id === ownLeave) this.#left.resolve();
-        else if (id !== ownCommand) this.#audience.answered(id, result);
+        else if (id !== ownCommand) this.#consumer.answered(id, result);
       },
-      note: (note) => this.#audience.note(note),
-      nameLost: (vote) => this.#audience.nameLost(vote),
-      catalogueChanged: (owner) => this.#audience.catalogueChanged(owner),
-      outputsOf: (id) => this.#audience.outputsOf(id),
+      note: (note) => this.#consumer.note(note),
+      nameLost: (vote) => this.#consumer.nameLost(vote),
+      catalogueChanged: (owner) => this.#consumer.catalogueChanged(owner),
+      outputsOf: (id) => this.#consumer.outputsOf(id),
       crashed: (error) => {
         // Send the engine's recorded inputs now, because the main thread cannot request them after the crash.
         const bytes = this.#recording();
@@ -218,7 +218,7 @@ export class EngineSession {
 
   #message(message: EngineMessage): void {
     if (message.kind !== 'query' || !isInternalQuery(message.query.name)) {
-      this.#audience.message(message);
+      this.#consumer.message(message);
       return;
     }
     // The only internal queries that the engine emits are key changes, whose answers wait for the keyring file.
@@ -241,7 +241,7 @@ export class EngineSession {
       now: processNow,
       clocks: () => this.#driver.clocks(),
       checkpoint: () => this.#engine?.checkpoint(),
-      note: (note) => this.#audience.note(note),
+      note: (note) => this.#consumer.note(note),
     });
   }
 

@@ -46,7 +46,7 @@ export async function startSession(
   try {
     session = new EngineSession(options, {
       ...parts,
-      createAudience: await audienceOf(options),
+      createConsumer: await consumerOf(options),
       transport: new UdpTcpTransport(options),
       post: (message) => port.postMessage(codec.encode(message)),
       receipts: new Receipts(receipts),
@@ -79,7 +79,7 @@ async function leaveAtExit(session: EngineSession, { done }: ExitNotice): Promis
   Atomics.notify(done, 0);
 }
 
-async function audienceOf(options: RuntimeOptions): Promise<SessionDependencies['createAudience']> {
+async function consumerOf(options: RuntimeOptions): Promise<SessionDependencies['createConsumer']> {
   const { sharing } = options;
   if (sharing === undefined) return undefined;
   const { Hub } = await import('./sharing/hub.ts');

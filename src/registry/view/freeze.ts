@@ -31,8 +31,8 @@ export interface FreezeGuardOptions extends FreezeOptions {
 const steady: Freeze = { isFrozen: false };
 
 /**
- * Decides which failed members are "held", which means that the registry keeps their services. Several methods return
- * the members whose `isHeld` has changed. The caller must update those members' services, and then call `emitState`.
+ * Decides which failed members are stale, which means that the registry keeps their services. Several methods return
+ * the members whose `isStale` has changed. The caller must update those members' services, and then call `emitState`.
  */
 export class FreezeGuard {
   readonly #freeze = new BehaviorSubject<Freeze>(steady);
@@ -41,7 +41,7 @@ export class FreezeGuard {
   readonly #actor: ActorRefFrom<typeof freezeMachine>;
   /** The members that failed within the last `freezeWindowMs` and are still failed, oldest failure first. */
   readonly #failures = new Map<string, Failure>();
-  readonly #held = new Set<string>();
+  readonly #stale = new Set<string>();
   #pausedForMs = 0;
   #cancelTimer: () => void = () => undefined;
   #isClosed = false;
@@ -71,8 +71,8 @@ export class FreezeGuard {
     return this.#actor.getSnapshot().context.freezes;
   }
 
-  isHeld(name: string): boolean {
-    return this.#held.has(name);
+  isStale(name: string): boolean {
+    return this.#stale.has(name);
   }
 
   /** Records that a member failed at the time `at`. `members` is the number of live members before the failure. */
@@ -89,15 +89,15 @@ export class FreezeGuard {
     });
     if (!this.isFrozen) return [];
     const added = wasFrozen ? [name] : [...this.#failures.keys()];
-    for (const held of added) this.#held.add(held);
+    for (const stale of added) this.#stale.add(stale);
     this.#next = this.#described();
     return added;
   }
 
   /** Keeps a failed member's services if the registry is already frozen. Never starts a freeze. */
-  holdIfFrozen(name: string): readonly string[] {
+  markStaleIfFrozen(name: string): readonly string[] {
     if (!this.isFrozen) return [];
-    this.#held.add(name);
+    this.#stale.add(name);
     this.#next = this.#described();
     return [name];
   }
@@ -105,7 +105,7 @@ export class FreezeGuard {
   /** Records that a failed member is alive again, has left, or was reaped. */
   memberReturned(name: string): readonly string[] {
     this.#failures.delete(name);
-    if (!this.#held.delete(name)) return [];
+    if (!this.#stale.delete(name)) return [];
     const released = this.#fewerFailed();
     if (this.isFrozen) this.#next = this.#described();
     return [name, ...released];
@@ -163,13 +163,13 @@ export class FreezeGuard {
 
   /** Ends the freeze if enough members have recovered. Returns the members whose services are no longer kept. */
   #fewerFailed(): readonly string[] {
-    this.#send({ type: 'returned', failed: this.#held.size + this.#options.suspects() });
+    this.#send({ type: 'returned', failed: this.#stale.size + this.#options.suspects() });
     return this.isFrozen ? [] : this.#thaw();
   }
 
   #thaw(): readonly string[] {
-    const names = [...this.#held];
-    this.#held.clear();
+    const names = [...this.#stale];
+    this.#stale.clear();
     this.#failures.clear();
     this.#next = steady;
     return names;
@@ -177,14 +177,14 @@ export class FreezeGuard {
 
   #described(): Freeze {
     const { reason = 'mass-failure', since, members: of } = this.#actor.getSnapshot().context;
-    const members = [...this.#held];
-    const kept = `Their services are kept until they return, or failures have stopped.`;
+    const members = [...this.#stale];
+    const outlook = `Their services are kept until they return, or failures have stopped.`;
     const suspects = this.#options.suspects();
     const more = suspects === 0 ? '' : `, and ${suspects} more are suspected`;
     const text =
       reason === 'paused'
-        ? `This process did not run for ${Math.round(this.#pausedForMs)} ms, so it may be its own fault if members seem to have failed since (${members.length} so far). ${kept}`
-        : `${members.length} of ${of} members failed at about the same time${more}. ${kept}`;
+        ? `This process did not run for ${Math.round(this.#pausedForMs)} ms, so it may be its own fault if members seem to have failed since (${members.length} so far). ${outlook}`
+        : `${members.length} of ${of} members failed at about the same time${more}. ${outlook}`;
     return { isFrozen: true, reason, text, since, members };
   }
 }

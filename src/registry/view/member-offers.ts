@@ -12,7 +12,7 @@ export interface MemberSources {
   readonly members: ReadonlyMap<string, Member>;
   part(this: void, owner: string): OwnerPart<KnownService> | undefined;
   /** Whether `owner` is a failed member whose services the frozen registry keeps. */
-  isHeld(this: void, owner: string): boolean;
+  isStale(this: void, owner: string): boolean;
   isLongGone(this: void, owner: string): boolean;
 }
 
@@ -20,7 +20,7 @@ export function memberOffers({
   self,
   members,
   part: partOf,
-  isHeld,
+  isStale: isStaleOwner,
   isLongGone,
 }: MemberSources): (owner: string) => EpochOffer | undefined {
   return (owner) => {
@@ -29,7 +29,7 @@ export function memberOffers({
     if (part === undefined || member === undefined || member.status === 'left') return undefined;
     if (owner !== self && isOfFormerEpoch(part, member)) return undefined;
     const { status: nodeStatus } = member;
-    const isStale = nodeStatus === 'failed' && isHeld(owner);
+    const isStale = nodeStatus === 'failed' && isStaleOwner(owner);
     const own = {
       address: unmapIp(member.ip),
       epoch: part.epoch,

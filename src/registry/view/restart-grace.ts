@@ -22,7 +22,7 @@ export interface RestartGraceOptions {
   expired(this: void, owner: string): void;
 }
 
-interface Kept {
+interface StaleService {
   readonly known: KnownService;
   readonly state: InstanceState;
   /** When the service's grace period ends. */
@@ -34,8 +34,8 @@ export class RestartGrace {
   /** The services of each live member, as they were last read. */
   readonly #latest = new Map<string, EpochOffer>();
   /** The services in their grace period, by member name and service id. */
-  readonly #kept = new Map<string, Map<string, Kept>>();
-  /** For each member in `#kept`, the function that cancels the member's grace-period timer. */
+  readonly #stale = new Map<string, Map<string, StaleService>>();
+  /** For each member in `#stale`, the function that cancels the member's grace-period timer. */
   readonly #timers = new Map<string, () => void>();
 
   constructor(options: RestartGraceOptions) {
@@ -51,12 +51,12 @@ export class RestartGrace {
     this.#latest.delete(owner);
     if (offer === undefined) return;
     const now = this.#options.clock.now();
-    const kept = this.#kept.get(owner) ?? new Map<string, Kept>();
+    const stale = this.#stale.get(owner) ?? new Map<string, StaleService>();
     for (const [id, known] of offer.services) {
       const until = now + (known.record.restartGraceMs ?? 0);
-      if (until > now) kept.set(id, { known, state: offer.stateOf(known), until });
+      if (until > now) stale.set(id, { known, state: offer.stateOf(known), until });
     }
-    this.#store(owner, kept);
+    this.#store(owner, stale);
   }
 
   /** The services of the member named `owner`, including those in their grace period. */
@@ -69,13 +69,13 @@ export class RestartGrace {
       this.#release(owner, () => true);
       return offer;
     }
-    const kept = this.#kept.get(owner);
-    if (kept === undefined) return offer;
+    const stale = this.#stale.get(owner);
+    if (stale === undefined) return offer;
     const services = new Map(offer?.services);
-    for (const [id, { known }] of kept) services.set(id, known);
+    for (const [id, { known }] of stale) services.set(id, known);
     const stateOf = (known: KnownService): InstanceState => {
-      const state = kept.get(known.id)?.state;
-      // The cast is safe: a service that is not in `kept` must have come from `offer`, so `offer` is defined.
+      const state = stale.get(known.id)?.state;
+      // The cast is safe: a service that is not in `stale` must have come from `offer`, so `offer` is defined.
       if (state === undefined) return (offer as Offer).stateOf(known);
       return { ...state, nodeStatus, isStale: true };
     };
@@ -94,25 +94,25 @@ export class RestartGrace {
     this.#release(owner, ({ known }) => offer.services.has(known.id));
   }
 
-  #release(owner: string, isOver: (kept: Kept) => boolean): void {
-    const kept = this.#kept.get(owner);
-    if (kept !== undefined)
-      this.#store(owner, new Map([...kept].filter(([, one]) => !isOver(one))));
+  #release(owner: string, isOver: (stale: StaleService) => boolean): void {
+    const stale = this.#stale.get(owner);
+    if (stale !== undefined)
+      this.#store(owner, new Map([...stale].filter(([, one]) => !isOver(one))));
   }
 
   /** Stores a member's services that are in their grace period. Sets a timer for the earliest expiry. */
-  #store(owner: string, kept: Map<string, Kept>): void {
+  #store(owner: string, stale: Map<string, StaleService>): void {
     const { clock, expired } = this.#options;
     this.#timers.get(owner)?.();
     this.#timers.delete(owner);
-    this.#kept.delete(owner);
-    if (kept.size === 0) return;
-    const first = Math.min(...Array.from(kept.values(), ({ until }) => until));
+    this.#stale.delete(owner);
+    if (stale.size === 0) return;
+    const first = Math.min(...Array.from(stale.values(), ({ until }) => until));
     const cancel = clock.after(Math.max(0, first - clock.now()), () => {
       this.#release(owner, ({ until }) => until <= first);
       expired(owner);
     });
-    this.#kept.set(owner, kept);
+    this.#stale.set(owner, stale);
     this.#timers.set(owner, cancel);
   }
 }

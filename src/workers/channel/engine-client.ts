@@ -23,7 +23,7 @@ export type ClientRequest = Exclude<ToEngine, { readonly kind: 'port-free' | 'cl
  * The receivers of an engine's outputs: the main thread of this process, or the main threads of all processes that
  * share the node.
  */
-export interface EngineAudience extends Omit<DriverListener, 'crashed'> {
+export interface EngineConsumer extends Omit<DriverListener, 'crashed'> {
   /** The queue of engine outputs for the main thread of this process. */
   readonly outbox: Outbox;
   /** Called once the engine has started. The promise rejects with a `FolkmootError` on failure. */
@@ -52,7 +52,7 @@ export interface EngineClientOptions {
   readonly isSuccessor?: boolean;
 }
 
-export class EngineClient implements EngineAudience {
+export class EngineClient implements EngineConsumer {
   readonly outbox: Outbox;
   readonly #options: EngineClientOptions;
   readonly #registrar: RegistrarHost;

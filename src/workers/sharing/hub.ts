@@ -18,7 +18,7 @@ import { decodeCheckOutputs } from '../../wire/check-outputs.ts';
 import { EngineClient } from '../channel/engine-client.ts';
 import type {
   ClientRequest,
-  EngineAudience,
+  EngineConsumer,
   EngineClientOptions,
 } from '../channel/engine-client.ts';
 import type { Outbox } from '../channel/outbox.ts';
@@ -60,7 +60,7 @@ interface Sharer {
 
 const hasLeft: CommandResult = { ok: true, value: { kind: 'leave', complete: true } };
 
-export class Hub implements EngineAudience {
+export class Hub implements EngineConsumer {
   readonly #base: EngineClientOptions;
   readonly #runtime: RuntimeOptions;
   readonly #routes: CommandRoutes;

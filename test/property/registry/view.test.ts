@@ -295,7 +295,7 @@ describe('the registry’s list of instances', () => {
             self: node.name,
             members,
             part: (name) => store.part(name),
-            isHeld: () => false,
+            isStale: () => false,
             isLongGone: () => false,
           }),
         );
