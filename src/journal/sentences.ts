@@ -220,9 +220,9 @@ function reapedText(cause: Cause, reason: string, { before, observer }: Setting)
     reason === 'failed-timeout'
       ? 'reconnectTimeoutMs, or reconnect_timeout on an agent'
       : 'tombstoneTimeoutMs, or tombstone_timeout on an agent';
-  const kept = cause.kind === 'expiry' ? ` for longer than ${durationText(cause.afterMs)}` : '';
+  const howLong = cause.kind === 'expiry' ? ` for longer than ${durationText(cause.afterMs)}` : '';
   const member = before?.memberState === 'none' ? '' : `, so ${observer} reaped its record`;
-  return `It had been ${state}${kept} (${option}, unless it had a time of its own)${member}.`;
+  return `It had been ${state}${howLong} (${option}, unless it had a time of its own)${member}.`;
 }
 
 function probeText(report: ProbeReport, observer: string): string {

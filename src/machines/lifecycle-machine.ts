@@ -7,7 +7,7 @@ import {
   heardBySwim,
   isIntent,
   joinedWith,
-  keptOf,
+  bufferedIntentOf,
 } from './lifecycle-memory.ts';
 import type { LifecycleContext, LifecycleEvent } from './lifecycle-memory.ts';
 import { isLatestIntent, isNewerIntent } from './order.ts';
@@ -56,7 +56,7 @@ export const lifecycleMachine = setup({
     /** Runs when the member joins. Applies any join or leave intent that arrived earlier. */
     join: assign(({ context }) => memberTable.remember(context, joinedWith(context))),
     advance: assign(({ context, event }) => (isIntent(event) ? advanced(context, event) : {})),
-    keep: assign(({ event }) => (isIntent(event) ? { intent: keptOf(event) } : {})),
+    keep: assign(({ event }) => (isIntent(event) ? { intent: bufferedIntentOf(event) } : {})),
     drop: assign({ intent: undefined }),
     release: assign({ statusTime: 0, isPruned: false }),
   },

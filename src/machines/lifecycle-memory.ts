@@ -73,7 +73,7 @@ export function isIntent(event: LifecycleEvent): event is Intent {
 }
 
 /** Converts a join or leave intent to the form that the context stores until the node becomes a member. */
-export function keptOf({ type, time }: Intent): LifecycleContext['intent'] {
+export function bufferedIntentOf({ type, time }: Intent): LifecycleContext['intent'] {
   return { kind: type === 'leave-intent' ? 'leave' : 'join', time };
 }
 

@@ -20,14 +20,14 @@ export function isNewerIntent(
 }
 
 /**
- * Whether a new join or leave intent should replace the stored intent `kept`. An intent is stored if it arrives before
+ * Whether a new join or leave intent should replace the stored intent `buffered`. An intent is stored if it arrives before
  * its node becomes a member.
  */
 export function isLatestIntent(
   intent: { readonly time: LamportTime },
-  kept: { readonly time: LamportTime } | undefined,
+  buffered: { readonly time: LamportTime } | undefined,
 ): boolean {
-  return kept === undefined || intent.time > kept.time;
+  return buffered === undefined || intent.time > buffered.time;
 }
 
 /**

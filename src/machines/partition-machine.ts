@@ -83,7 +83,10 @@ export type PartitionContext = {
   readonly mustFinish?: boolean;
   /** Whether an operator has let the partition start empty on this instance. */
   readonly isGivenUp?: boolean;
-  /** Set from when `acquire` has failed too often until it succeeds. During a rest, a substitute spares the retries. */
+  /**
+   * Set from when `acquire` has failed too often until it succeeds. `isResting` marks the cooldown, during which this
+   * instance does not retry if another one can take the partition.
+   */
   readonly declined?: { readonly isResting: boolean } | undefined;
   /** The code of the error for which the copy is bad, or the partition is declined. */
   readonly fault?: string;
@@ -149,7 +152,7 @@ const withData = {
 const notHolding = { 'given-up': remember, found: remember, rested: remember, excused: remember };
 
 /**
- * The life of one partition on one instance. The usual way is `absent`, `wanted`, `acquiring`, `held`, and later
+ * The life of one partition on one instance. The normal path is `absent`, `wanted`, `acquiring`, `held`, and later
  * `surplus`, `replaced`, `handing-over`, `dormant`, `releasing`, `absent`. The only way to `held` from a state without
  * data is a successful `acquire`, and the only way to `releasing` is the event `covered` with `isEnough`.
  */

@@ -101,8 +101,8 @@ export const supervisionMachine = setup({
 });
 
 function lossesAfter(context: SupervisionContext, at: number): readonly number[] {
-  const kept = context.lostAt.filter((lostAt) => at - lostAt < context.windowMs);
-  return [...kept, at].slice(-(context.restartsMax + 1));
+  const recent = context.lostAt.filter((lostAt) => at - lostAt < context.windowMs);
+  return [...recent, at].slice(-(context.restartsMax + 1));
 }
 
 function afterLoss(

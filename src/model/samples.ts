@@ -1,13 +1,13 @@
 /** Keeps the count and the latest values of a repeated measurement. Reading does not reset them. */
 
 /** Maximum number of values that a sampler keeps. A reader that polls too rarely misses older values. */
-export const samplesKeptMax = 128;
+export const samplesMax = 128;
 
 /** The latest values of a measurement. */
 export interface Samples {
   /** Total number of values so far. */
   readonly count: number;
-  /** The latest values, oldest first. There are at most {@link samplesKeptMax}. */
+  /** The latest values, oldest first. There are at most {@link samplesMax}. */
   readonly latest: readonly number[];
 }
 
@@ -19,12 +19,12 @@ export class Sampler {
 
   add(value: number, times = 1): void {
     const end = this.#count + times;
-    for (let at = this.#count; at < end; at += 1) this.#values[at % samplesKeptMax] = value;
+    for (let at = this.#count; at < end; at += 1) this.#values[at % samplesMax] = value;
     this.#count = end;
   }
 
   get samples(): Samples {
-    const start = this.#count < samplesKeptMax ? 0 : this.#count % samplesKeptMax;
+    const start = this.#count < samplesMax ? 0 : this.#count % samplesMax;
     const latest = [...this.#values.slice(start), ...this.#values.slice(0, start)];
     return { count: this.#count, latest };
   }

@@ -40,7 +40,7 @@ export class SnapshotReplay {
   readonly #fold: SnapshotFold;
   readonly #warnings = new Map<SnapshotWarning, number>();
   /** The start of a line whose end has not been read yet. */
-  #rest: Uint8Array = new Uint8Array(0);
+  #partialLine: Uint8Array = new Uint8Array(0);
   /** Whether the current line is too long and is being skipped. */
   #isSkipping = false;
   #wholeBytes = 0;
@@ -101,7 +101,8 @@ export class SnapshotReplay {
     }
     this.#tornBytes += chunk.length - start;
     if (this.#isSkipping || start === chunk.length) return;
-    if (this.#tornBytes <= lineBytesMax) this.#rest = joined(this.#rest, chunk.subarray(start));
+    if (this.#tornBytes <= lineBytesMax)
+      this.#partialLine = joined(this.#partialLine, chunk.subarray(start));
     else this.#skip();
   }
 
@@ -110,8 +111,8 @@ export class SnapshotReplay {
    * applied only if `isSafeIfCut` accepts it.
    */
   end(): void {
-    if (this.#rest.length === 0) return;
-    const parsed = this.#parse(this.#options.text.decode(this.#rest));
+    if (this.#partialLine.length === 0) return;
+    const parsed = this.#parse(this.#options.text.decode(this.#partialLine));
     if (parsed.kind === 'faulty' || parsed.kind === 'ignored') return;
     if (!this.#fold.isSafeIfCut(parsed)) return;
     this.#line(new Uint8Array(0));
@@ -122,18 +123,18 @@ export class SnapshotReplay {
 
   /** The first characters of the file's last line, if that line was incomplete and therefore not replayed. */
   get tornLine(): string {
-    return this.#options.text.decode(this.#rest.subarray(0, headBytes));
+    return this.#options.text.decode(this.#partialLine.subarray(0, headBytes));
   }
 
   #line(end: Uint8Array): void {
-    if (!this.#isSkipping && this.#rest.length + end.length > lineBytesMax) this.#skip();
+    if (!this.#isSkipping && this.#partialLine.length + end.length > lineBytesMax) this.#skip();
     if (this.#isSkipping) {
       this.#isSkipping = false;
       this.#warn('line-too-long');
       return;
     }
-    const line = this.#rest.length === 0 ? end : joined(this.#rest, end);
-    this.#rest = new Uint8Array(0);
+    const line = this.#partialLine.length === 0 ? end : joined(this.#partialLine, end);
+    this.#partialLine = new Uint8Array(0);
     const parsed = this.#parse(this.#options.text.decode(line));
     this.#hasComments ||= line[0] === commentMark;
     if (parsed.kind === 'faulty') this.#warn(parsed.fault);
@@ -161,7 +162,7 @@ export class SnapshotReplay {
 
   #skip(): void {
     this.#isSkipping = true;
-    this.#rest = new Uint8Array(0);
+    this.#partialLine = new Uint8Array(0);
   }
 
   #warn(warning: SnapshotWarning): void {

@@ -22,7 +22,7 @@ export type ServedRequest =
 const storage = new AsyncLocalStorage<Deadline | undefined>();
 
 /** The deadline of each incoming request whose events run with that deadline, and of its response. */
-const kept = new WeakMap<object, Deadline>();
+const deadlines = new WeakMap<object, Deadline>();
 
 export class Deadline {
   readonly #timeoutMs: number;
@@ -78,7 +78,7 @@ export function withDeadline<T>(timeoutMs: number, work: () => T): T {
  */
 export function withDeadlineOf<T>(request: ServedRequest, work: () => T): T {
   // The header has the time that was left when the request arrived, so a later call must not read it again.
-  const known = kept.get(request);
+  const known = deadlines.get(request);
   if (known !== undefined) return storage.run(known, work);
   return withoutDeadline(() =>
     withDeadline(timeoutMsOf(request), () => {
@@ -94,8 +94,9 @@ export function withDeadlineOf<T>(request: ServedRequest, work: () => T): T {
  */
 export function keepDeadlineIn(emitter: unknown): void {
   const deadline = storage.getStore();
-  if (deadline === undefined || !(emitter instanceof EventEmitter) || kept.has(emitter)) return;
-  kept.set(emitter, deadline);
+  if (deadline === undefined || !(emitter instanceof EventEmitter) || deadlines.has(emitter))
+    return;
+  deadlines.set(emitter, deadline);
   const emit = emitter.emit.bind(emitter);
   emitter.emit = (...args) => storage.run(deadline, emit, ...args);
 }

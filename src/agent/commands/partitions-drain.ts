@@ -37,15 +37,15 @@ export async function changeMode(client: RpcClient, change: ModeChange): Promise
 }
 
 /** What a drain still waits for, apart from the other copies. Empty if the node has handed everything over. */
-export function drainRestOf(node: string, statuses: readonly PartitionStatus[]): string {
-  const rests = statuses.flatMap(({ service, servers, partitions }) => {
+export function undrainedTextOf(node: string, statuses: readonly PartitionStatus[]): string {
+  const remaining = statuses.flatMap(({ service, servers, partitions }) => {
     const own = servers.filter((server) => server.node === node);
     const holds = own.reduce((sum, server) => sum + server.holds, 0);
     if (holds === 0) return [];
     const stuck = partitions.find((one) => one.leaving.includes(node) && one.failing.length > 0);
     return `${holds} partitions of ${service}${stuck ? ` (${stuck.reason})` : ''}`;
   });
-  return rests.length === 0 ? '' : `${node} still holds ${rests.join(' and ')}.`;
+  return remaining.length === 0 ? '' : `${node} still holds ${remaining.join(' and ')}.`;
 }
 
 /** Whether a drain could never end in "can stop". */

@@ -15,7 +15,7 @@ import { processNow } from '../../system/process-now.ts';
 import type { CommandContext } from './command-context.ts';
 import { demandFormat, durationMs, formatOption, optionWithDefault, repeated } from './flags.ts';
 import { json, ownFailure } from './own.ts';
-import { changeMode, drainRestOf } from './partitions-drain.ts';
+import { changeMode, undrainedTextOf } from './partitions-drain.ts';
 import { partitionsText } from './partitions-view.ts';
 import { printable } from './printable.ts';
 import { openOneSide } from './sides.ts';
@@ -54,7 +54,7 @@ export const partitionsSubcommand: SubcommandSpec<PartitionsFlags> = {
   usage: '[flags] [service]',
   failure: 'the service has no partitions, or a node of -can-stop or -drain must not stop',
   details:
-    'A node can stop if each of its partitions has all its other copies, and at least one, sound and in sync on nodes that stay. -drain and -undrain need the RPC port of that node.',
+    'A node can stop if each of its partitions has all its other copies, and at least one, intact and in sync on nodes that stay. -drain and -undrain need the RPC port of that node.',
   examples: [
     ['folkmoot partitions', 'all partitioned services'],
     ['folkmoot partitions -can-stop=b -wait=10m log', 'wait until b may stop'],
@@ -155,7 +155,7 @@ async function answer(
     const nodes = [...new Set(given.flatMap((text) => (isName(text) ? text : text.split(','))))];
     const statuses = statusesIn(snapshot, nodes);
     const obstacle = nodes
-      .map((node) => (isDrain && drainRestOf(node, statuses)) || obstacleOf(node, statuses))
+      .map((node) => (isDrain && undrainedTextOf(node, statuses)) || obstacleOf(node, statuses))
       .filter(Boolean)
       .join(' ');
     if (obstacle !== '' && processNow() < deadline) {

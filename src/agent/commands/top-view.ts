@@ -37,22 +37,22 @@ export function topText(record: TopRecord, { colour, window }: TopViewOptions): 
   const history = stepsLines(record, paint, width);
   const sections = [ill, services, history].filter((lines) => lines.length > 0);
   // Each section needs two extra lines: a title and a blank line. The last line of the window stays empty.
-  const room = Math.max(0, rows - 1 - head.length - 2 * sections.length);
-  const illRoom = Math.min(ill.length, Math.ceil(room * illShare));
-  const historyMin = Math.min(history.length, Math.floor(room * historyShare));
-  const servicesRoom = Math.min(services.length, room - illRoom - historyMin);
-  const historyRoom = Math.min(history.length, room - illRoom - servicesRoom);
+  const freeRows = Math.max(0, rows - 1 - head.length - 2 * sections.length);
+  const illRows = Math.min(ill.length, Math.ceil(freeRows * illShare));
+  const historyMin = Math.min(history.length, Math.floor(freeRows * historyShare));
+  const servicesRows = Math.min(services.length, freeRows - illRows - historyMin);
+  const historyRows = Math.min(history.length, freeRows - illRows - servicesRows);
   const { failed, suspect } = record.members;
   const shown: readonly Section[] = [
     {
-      title: titled('Members in trouble', illRoom, failed + suspect),
-      lines: ill.slice(0, illRoom),
+      title: titled('Members in trouble', illRows, failed + suspect),
+      lines: ill.slice(0, illRows),
     },
     {
-      title: titled('Services', servicesRoom, sum(record.services)),
-      lines: services.slice(0, servicesRoom),
+      title: titled('Services', servicesRows, sum(record.services)),
+      lines: services.slice(0, servicesRows),
     },
-    { title: 'What happened', lines: history.slice(0, historyRoom) },
+    { title: 'What happened', lines: history.slice(0, historyRows) },
   ];
   const texts = shown
     .filter(({ lines }) => lines.length > 0)

@@ -99,10 +99,10 @@ function changesBetween(
   now: readonly ServiceInstance[],
 ): Pick<Change, 'added' | 'removed' | 'changed'> {
   const old = new Map(before.map((instance) => [keyOf(instance), instance]));
-  const kept = new Set(now.map(keyOf));
+  const current = new Set(now.map(keyOf));
   return {
     added: now.filter((instance) => !old.has(keyOf(instance))),
-    removed: before.filter((instance) => !kept.has(keyOf(instance))),
+    removed: before.filter((instance) => !current.has(keyOf(instance))),
     changed: now.filter((instance) => {
       const previous = old.get(keyOf(instance));
       return previous !== undefined && !isDeepStrictEqual(previous, instance);

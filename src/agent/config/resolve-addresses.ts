@@ -51,8 +51,8 @@ export async function resolveAddresses(
   merged: MergedConfig,
   network: HostNetwork,
 ): Promise<AgentAddresses> {
-  const resolve = async (name: TextName, ip: string, usual: number) => {
-    const address = await addressOf({ merged, name, defaults: { ip, port: usual }, network });
+  const resolve = async (name: TextName, ip: string, defaultPort: number) => {
+    const address = await addressOf({ merged, name, defaults: { ip, port: defaultPort }, network });
     if (address !== undefined && name !== 'advertise')
       reportForeign(address, merged.origin(name), network);
     return address;

@@ -198,7 +198,7 @@ function refuseSharedAddress(
   warnings: string[],
 ): void {
   const taken = [{ by: 'gossip (-bind)', address: addresses.bind }];
-  for (const [name, by, address, usual] of [
+  for (const [name, by, address, defaultPort] of [
     ['rpcAddr', 'RPC', addresses.rpc, rpcPort],
     ['dnsAddr', 'DNS', addresses.dns, dnsPort],
     ['httpAddr', 'HTTP', addresses.http, consulHttpPort],
@@ -211,7 +211,7 @@ function refuseSharedAddress(
       const fault = isSame
         ? `is the address of ${other.by} already`
         : `overlaps ${formatAddress(other.address)}, the address of ${other.by}`;
-      const text = `${formatAddress(address)} ${fault}. Give ${by} another port, such as ${usual}.`;
+      const text = `${formatAddress(address)} ${fault}. Give ${by} another port, such as ${defaultPort}.`;
       // Other systems may allow a specific address beside a wildcard, and `0.0.0.0` may do without IPv6.
       const isSure =
         process.platform === 'linux' && (ips.includes('::') || !ips.join().includes(':'));

@@ -22,7 +22,7 @@ export class Saver {
   #next: Promise<void> | undefined;
   #last: Promise<void> = Promise.resolve();
   /** A one-second timer that starts after each write. {@link soon} does not write until this timer has fired. */
-  #rest: NodeJS.Timeout | undefined;
+  #cooldown: NodeJS.Timeout | undefined;
   #isDirty = false;
   #isClosed = false;
   #failures = 0;
@@ -55,7 +55,7 @@ export class Saver {
   /** Schedules a write within the next second. */
   soon(): void {
     this.#isDirty = true;
-    if (this.#rest === undefined) void this.now();
+    if (this.#cooldown === undefined) void this.now();
   }
 
   /** Writes any pending change, and stops all further writes. Never rejects. */
@@ -63,7 +63,7 @@ export class Saver {
     if (this.#isDirty) void this.now();
     this.#isClosed = true;
     await within(writeMsMax, this.#last);
-    clearTimeout(this.#rest);
+    clearTimeout(this.#cooldown);
   }
 
   async #flushAfter(earlier: Promise<void>): Promise<void> {
@@ -72,9 +72,9 @@ export class Saver {
     this.#next = undefined;
     this.#isDirty = false;
     if (!(await this.#tryWrite())) this.#isDirty = true;
-    clearTimeout(this.#rest);
-    this.#rest = setTimeout(() => {
-      this.#rest = undefined;
+    clearTimeout(this.#cooldown);
+    this.#cooldown = setTimeout(() => {
+      this.#cooldown = undefined;
       if (this.#isDirty) void this.now();
     }, lazyWriteMs).unref();
   }

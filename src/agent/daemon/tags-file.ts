@@ -76,9 +76,9 @@ export function tagsFileWarning(path: string): string | undefined {
 
 /** Removes the tag that the service registry adds. That tag is valid only while the node runs, so it is not saved. */
 export function withoutRegistry(tags: Tags): Tags {
-  const kept = new Map(tags);
-  kept.delete(registryTag);
-  return kept;
+  const userTags = new Map(tags);
+  userTags.delete(registryTag);
+  return userTags;
 }
 
 function read(path: string): string | undefined {

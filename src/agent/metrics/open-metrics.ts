@@ -19,7 +19,7 @@ const prefix = 'serf-agent';
  *
  * @throws FolkmootError `ERR_OPTION` for an invalid address.
  */
-// oxlint-disable-next-line typescript/require-await -- The contract leaves room to wait.
+// oxlint-disable-next-line typescript/require-await -- The contract allows waiting.
 export async function openMetrics(options: MetricsOptions): Promise<Metrics> {
   const { statsiteAddr, statsdAddr } = options;
   const sinks: MetricSink[] = [];

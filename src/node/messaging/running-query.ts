@@ -148,7 +148,7 @@ export class AskedQuery<T> implements RunningQuery<T> {
     this.#count(this.#answers.push(shownRecord({ from, value, payload })));
   }
 
-  #count(hadRoom: boolean): void {
-    if (!hadRoom) this.#overflowed += 1;
+  #count(wasBuffered: boolean): void {
+    if (!wasBuffered) this.#overflowed += 1;
   }
 }

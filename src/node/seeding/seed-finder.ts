@@ -43,9 +43,9 @@ export function sourceFinder(source: SeedSource, setting: FinderSetting): SeedFi
       known = new Map();
       // If the SRV target is already a live member, reuse its IPs from the last look-up. This saves a DNS query.
       const lookUpTarget = async (host: string, port: number): Promise<readonly string[]> => {
-        const kept = before.get(host) ?? [];
-        const isMember = kept.some((ip) => live.has(formatAddress({ ip, port })));
-        const ips = isMember ? kept : await resolver.ips(host);
+        const cached = before.get(host) ?? [];
+        const isMember = cached.some((ip) => live.has(formatAddress({ ip, port })));
+        const ips = isMember ? cached : await resolver.ips(host);
         known.set(host, ips);
         return ips;
       };

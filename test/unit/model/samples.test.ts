@@ -2,26 +2,26 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { noSamples, Sampler, samplesKeptMax, samplesSince } from '../../../src/model/samples.ts';
+import { noSamples, Sampler, samplesMax, samplesSince } from '../../../src/model/samples.ts';
 
 describe('a sampler', () => {
   it('takes a value several times at once', () => {
     const sampler = new Sampler();
-    sampler.add(1, samplesKeptMax - 1);
+    sampler.add(1, samplesMax - 1);
     sampler.add(2, 3);
     const { count, latest } = sampler.samples;
-    expect([count, latest.slice(-4)]).toEqual([samplesKeptMax + 2, [1, 2, 2, 2]]);
+    expect([count, latest.slice(-4)]).toEqual([samplesMax + 2, [1, 2, 2, 2]]);
   });
 
   it('has the latest values, oldest first, and how many there were in all', () => {
     const sampler = new Sampler();
     expect(sampler.samples).toEqual(noSamples);
-    for (let value = 1; value <= samplesKeptMax + 3; value += 1) sampler.add(value);
+    for (let value = 1; value <= samplesMax + 3; value += 1) sampler.add(value);
     const { count, latest } = sampler.samples;
-    expect(count).toBe(samplesKeptMax + 3);
-    expect(latest).toHaveLength(samplesKeptMax);
+    expect(count).toBe(samplesMax + 3);
+    expect(latest).toHaveLength(samplesMax);
     expect(latest.slice(0, 2)).toEqual([4, 5]);
-    expect(latest.at(-1)).toBe(samplesKeptMax + 3);
+    expect(latest.at(-1)).toBe(samplesMax + 3);
   });
 });
 
