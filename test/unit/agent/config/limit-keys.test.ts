@@ -1,11 +1,13 @@
 /** An agent has a key for every limit, and its messages name that key. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { configKeys, keyNaming } from '../../../../src/agent/config/config-keys.ts';
 import { decodeConfig } from '../../../../src/agent/config/decode-config.ts';
+import { startOptions } from '../../../../src/agent/daemon/start-options.ts';
 import { optionName } from '../../../../src/model/option-name.ts';
 import type { OptionTable } from '../../../../src/model/option-table.ts';
+import { warnOfOpenPort } from '../../../../src/node/open-port.ts';
 import { limitOptions } from '../../../../src/node/options/limits.ts';
 import { registryLimitOptions } from '../../../../src/registry/options/registry-options.ts';
 import { resolve } from './resolve-stage.ts';
@@ -65,5 +67,24 @@ describe('the keys for limits', () => {
     await expect(resolve({ services, registryTagsMax: 1 })).rejects.toThrow(
       'The limit registry_tags_max is 1, and this would be 2.',
     );
+  });
+});
+
+describe("the messages of an agent's node", () => {
+  const local = { bind: '127.0.0.1', advertise: '127.0.0.1' };
+
+  it('name the key that excludes its own address', async () => {
+    const resolved = await resolve({ allowedCidrs: ['10.0.0.0/8'] });
+    expect(() => startOptions(resolved, local)).toThrow('Option allowed_cidrs is not valid');
+  });
+
+  it('name the key that protects its port', async () => {
+    const warn = vi.fn<(fields: object, text: string) => void>();
+    const logger = { debug: warn, info: warn, warn, error: warn };
+    warnOfOpenPort(startOptions(await resolve({}), { ...local, logger }), {
+      ip: '0.0.0.0',
+      port: 1,
+    });
+    expect(warn.mock.lastCall?.[1]).toContain('set encrypt_key on all members');
   });
 });
