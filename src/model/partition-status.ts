@@ -38,7 +38,7 @@ export interface PartitionServer {
   readonly state: 'serving' | 'draining' | 'restarting' | 'in maintenance' | 'critical' | 'failed';
   /** The number of partitions that it holds. */
   readonly holds: number;
-  /** Whether each of its partitions has all its other copies, and at least one, sound and in sync on other nodes. */
+  /** Whether it answers, and each of its partitions has all its other copies, and at least one, intact and in sync on other nodes. */
   readonly canStop: boolean;
   /** Why it cannot stop; empty if it can. */
   readonly reason: string;

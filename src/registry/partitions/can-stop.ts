@@ -44,6 +44,10 @@ export function obstacleOf(server: Peer, nodes: readonly string[], census: Censu
   const { parts, copies, isFrozen } = census;
   if (isFrozen) return 'the registry is frozen';
   const { claim, instance } = server;
+  // A server that is only cut off goes on confirming writes, and its claim does not show them.
+  if (instance.nodeStatus === 'failed' || instance.nodeStatus === 'suspect' || instance.isStale) {
+    return 'it does not answer, so its disk may have writes that no other server has: bring it back, or keep the disk';
+  }
   const sound = new Set(dataOf(claim));
   const stops = ({ peer }: Part): boolean => nodes.includes(peer.node);
   const areTooFew = (holders: readonly Part[]): boolean =>

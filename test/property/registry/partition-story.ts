@@ -1,4 +1,4 @@
-/** Servers with partitions on disks, whose news of each other is late, and whose calls fail, hang or are slow. */
+/** Servers with partitions on disks, whose news of each other is late or cut off, and whose calls fail, hang or are slow. */
 
 import assert from 'node:assert/strict';
 
@@ -19,6 +19,8 @@ export const actions = [
   'suspect',
   'critical',
   'freeze',
+  'cut off one',
+  'cut off two',
 ] as const;
 
 export interface PartitionStory {
@@ -46,6 +48,9 @@ export class Stage {
   readonly #manners = new Map<string, string>();
   readonly #confirmed = all.map((): number[] => []);
   readonly #findings: string[] = [];
+  /** The servers that the operator cannot reach, and what all servers had published before the cut. */
+  #cut = { behind: [] as readonly string[], lastKnown: [] as readonly ServiceInstance[] };
+  #healedAt = -Infinity;
   #serial = 0;
   #diskLostAt = -Infinity;
 
@@ -61,6 +66,7 @@ export class Stage {
       await this.#pass(ms);
     }
     this.#manners.clear();
+    this.#cutOff([]);
     await this.#time.run(21_000);
     for (const name of names) await this.#start(name);
     await this.#time.run(150_000);
@@ -76,6 +82,8 @@ export class Stage {
   async #act(name: string, action: (typeof actions)[number]): Promise<void> {
     const server = this.#running.get(name);
     if (manners.some((manner) => manner === action)) return void this.#manners.set(name, action);
+    if (action === 'cut off one') return this.#cutOff([name]);
+    if (action === 'cut off two') return this.#cutOff([name, name === 'a' ? 'b' : 'a']);
     if (server === undefined || action === 'start') return this.#start(name);
     if (action === 'crash') this.#end(server);
     if (action === 'restart') void server.partitions.planRestart();
@@ -92,6 +100,26 @@ export class Stage {
     }
   }
 
+  /** Cuts servers off from the others, or heals the cut that exists. */
+  #cutOff(group: readonly string[]): void {
+    const behind = this.#cut.behind.length > 0 ? [] : group;
+    if (behind.length === 0) this.#healedAt = this.#time.now();
+    this.#cut = { behind, lastKnown: [...this.#published.values()] };
+    this.#spread();
+  }
+
+  #areConnected(one: string, other: string): boolean {
+    return this.#cut.behind.includes(one) === this.#cut.behind.includes(other);
+  }
+
+  #othersSeenBy(name: string): ServiceInstance[] {
+    const near = [...this.#published.values()].filter(
+      ({ node }) => node !== name && this.#areConnected(name, node),
+    );
+    const far = this.#cut.lastKnown.filter(({ node }) => !this.#areConnected(name, node));
+    return [...near, ...far.map((one) => ({ ...one, nodeStatus: 'failed' as const }))];
+  }
+
   /** Starts a server, or ends the troubles of one that runs. */
   async #start(name: string): Promise<void> {
     const running = this.#running.get(name);
@@ -99,7 +127,7 @@ export class Stage {
     if (running) return running.change({ status: 'passing', nodeStatus: 'alive' });
     const server = new Server(this.#time, name, { count: all.length, copies: this.#story.copies });
     this.#running.set(name, server);
-    server.see([...this.#published.values()]);
+    server.see(this.#othersSeenBy(name));
     server.onPublish = (instance) => {
       this.#published.set(name, instance);
       this.#spread(name);
@@ -110,7 +138,7 @@ export class Stage {
       stored: all.filter((one) => this.#files.has(name + one)),
       acquire: async (partition, { from, signal }) => {
         const records = from.flatMap((holder) =>
-          this.#read(this.#reach(holder, partition), partition),
+          this.#read(this.#reach(name, holder, partition), partition),
         );
         await this.#work(name, signal);
         this.#store(name, partition, records);
@@ -118,7 +146,8 @@ export class Stage {
       sync: async (partition, { to, signal }) => {
         const records = this.#read(name, partition);
         await this.#work(name, signal);
-        for (const holder of to) this.#store(this.#reach(holder, partition), partition, records);
+        for (const holder of to)
+          this.#store(this.#reach(name, holder, partition), partition, records);
       },
       release: (partition) => this.#release(name, partition),
     });
@@ -134,10 +163,10 @@ export class Stage {
     this.#spread(node);
   }
 
-  #spread(from: string): void {
+  #spread(from?: string): void {
     for (const [at, name] of names.entries()) {
       const server = this.#running.get(name);
-      const others = [...this.#published.values()].filter(({ node }) => node !== name);
+      const others = this.#othersSeenBy(name);
       if (server && name !== from)
         this.#time.after(this.#story.lagsMs[at]!, () => server.see(others));
     }
@@ -150,7 +179,8 @@ export class Stage {
     if (manner === 'fails' || manner === 'hangs' || signal.aborted) throw new Error('EIO');
   }
 
-  #reach({ node }: ServiceInstance, partition: number): string {
+  #reach(from: string, { node }: ServiceInstance, partition: number): string {
+    if (!this.#areConnected(from, node)) throw new Error('ETIMEDOUT');
     if (this.#running.get(node)?.partitions.holds(partition)) return node;
     throw new Error('ECONNREFUSED');
   }
@@ -190,6 +220,7 @@ export class Stage {
       .filter(
         (node) =>
           this.#running.get(node)?.partitions.holds(partition) &&
+          this.#areConnected(through.instance.node, node) &&
           this.#manners.get(node) !== 'fails',
       );
     if (reached.length <= this.#story.copies / 2) return;
@@ -204,10 +235,12 @@ export class Stage {
   }
 
   #status(stopping: readonly string[]) {
-    return statusOfInstances([...this.#published.values()], false, stopping);
+    return statusOfInstances(this.#othersSeenBy('operator'), false, stopping);
   }
 
   #mayStop(group: readonly string[]): boolean {
+    // As the manual says, the servers publish their pending syncs only when they have heard of each other.
+    if (this.#time.now() - this.#healedAt < 500) return false;
     const { servers = [] } = this.#status(group) ?? {};
     return group.every((name) => servers.find(({ node }) => node === name)?.canStop);
   }

@@ -35,7 +35,17 @@ async function assertStories(numRuns: number): Promise<void> {
   expectOverall(() => expect([releases > numRuns, wipes > 0]).toEqual([true, true]));
 }
 
-describe('partitions keep every record while calls fail, hang or are slow, and servers come and go', () => {
+describe('partitions keep every record while calls fail, hang or are slow, and servers come, go or are cut off', () => {
+  it('when two cut-off servers go on confirming writes', async () => {
+    const steps = [
+      ['d', 'start', 12_000],
+      ['b', 'cut off two', 12_000],
+      ['c', 'works', 12_000],
+    ] as const;
+    const stage = new Stage({ copies: 3, lagsMs: [1, 1, 1, 1], steps });
+    await expect(stage.play()).resolves.toBeUndefined();
+  });
+
   it('in 50 stories', () => assertStories(50));
   it('in 400 stories', { tags: 'long' }, () => assertStories(400));
 });

@@ -197,3 +197,36 @@ describe('a claim', () => {
     }
   });
 });
+
+describe('a claim that is too long for all its details', () => {
+  const every = (step: number) => [...Array(countMax).keys()].filter((one) => one % step === 0);
+  const [many, none] = [new Set(every(2)), new Set<number>()];
+  const base = {
+    ...decodeClaim(`${countMax}.3.g.g`)!,
+    held: every(2),
+    wanted: many,
+    failing: many,
+  };
+
+  it.each([
+    ['exactly, beside a lost copy', { lastSeen: new Map([['a', new Set([1])]]) }, many],
+    [
+      'exactly, in place of lost copies',
+      { lastSeen: new Map(['a', 'b'].map((node) => [node, many])) },
+      many,
+    ],
+    [
+      'as all partitions, if their list does not fit',
+      { stored: many, declined: many },
+      new Set(every(1)),
+    ],
+    [
+      'only if there are any',
+      { stored: many, declined: many, surplus: every(2).map((one) => one + 1), unsynced: none },
+      none,
+    ],
+  ])('reports pending syncs %s', (_, fields, unsynced) => {
+    const claim = decodeClaim(encodeClaim({ ...base, unsynced: many, ...fields }))!;
+    expect([claim.wanted.size, [...claim.unsynced]]).toEqual([0, [...unsynced]]);
+  });
+});

@@ -4,11 +4,13 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'vitest';
 
 import { statusOfInstances } from '../../../../src/registry/partitions/status.ts';
-import { instancesOf } from './world.ts';
+import { instancesOf, Server, Time } from './world.ts';
 
 const tooFew = 'too few other servers hold 1 of its partitions';
 const waiting = 'the other copies of 1 of its partitions wait for a sync';
 const moving = '1 of its partitions are still moving';
+const unknown =
+  'it does not answer, so its disk may have writes that no other server has: bring it back, or keep the disk';
 const unsound = [
   'suspect',
   'failed',
@@ -48,7 +50,9 @@ describe('whether a can stop', () => {
     [2, 'a held stored, b held', 'it has not finished syncing 1 of its stored partitions'],
     [1, 'a surplus, b held', moving],
     [1, 'a surplus critical, b held', moving],
-    [1, 'a held failed, b held', ''],
+    ...['held failed', 'held suspect', 'held stale', 'failed', 'stored draining failed'].map(
+      (traits): Row => [2, `a ${traits}, b held, c held`, unknown],
+    ),
     [1, 'a stored draining, b held', ''],
     [2, 'a held, b held, c', '', 'c'],
     [2, 'a held, b held, c', tooFew, 'b'],
@@ -61,8 +65,13 @@ describe('whether a can stop', () => {
   });
 
   it('not while the registry is frozen', () => {
-    const status = statusOfInstances(instancesOf('a held, b held', 2), true);
-    assert.equal(status?.servers[0]?.canStop, false);
+    const server = new Server(new Time(), 'reader', { count: 1, copies: 2 });
+    server.see(instancesOf('a held, b held', 2));
+    const reasons = [true, false].map((isFrozen) => {
+      server.freeze(isFrozen);
+      return server.partitions.status()?.servers[0]?.reason;
+    });
+    assert.deepEqual(reasons, ['the registry is frozen', '']);
   });
 });
 
