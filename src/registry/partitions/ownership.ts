@@ -224,14 +224,20 @@ export class Ownership {
       one?.drain({ graceMs: 0, signal: deadline }),
     );
     await Promise.allSettled(drains);
-    const { toHandOver: partitions, abandoned } = this.reconciler;
+    const { toHandOver: partitions, abandoned, hasLastCopy } = this.reconciler;
     if (partitions.length > 0) {
       log.warn({ service, partitions }, 'stopping without having handed all partitions over');
     }
     if (abandoned.length === 0) return;
-    const message = `This server has stopped with data of ${abandoned.length} partitions of ${service} that the remaining servers may lack. Keep its disk, start it again, and drain it before the next stop.`;
+    const what = `${abandoned.length} partitions of ${service}`;
+    const message = hasLastCopy
+      ? `This server has stopped with data of ${what} that the remaining servers may lack. Keep its disk, start it again, and drain it before the next stop.`
+      : `This server has stopped before it had synced ${what}. Other servers hold them, but may lack its latest writes. Keep its disk, and start it again.`;
     const err = new FolkmootError('ERR_TIMEOUT', message, { service, partitions: abandoned });
-    log.error({ service, err }, 'stopping with the last copy of partitions');
+    log.error(
+      { service, err },
+      `stopping with ${hasLastCopy ? 'the last copy of' : 'unsynced'} partitions`,
+    );
     fail(err);
   }
 }

@@ -180,11 +180,12 @@ export class Policy {
     const { partition, copy } = replica;
     // Without `sync`, the data can be rebuilt or lies elsewhere.
     if (!this.#options.hasSync || copy === undefined) return false;
-    const goesOn = ({ key, instance }: Peer): boolean =>
-      key !== this.#self.key && instance.mode !== 'draining';
-    if (![...this.#view.holders.peers.values()].some(goesOn)) return false;
-    if (!peersOf(this.others(partition)).some(goesOn)) return true;
-    return copy !== 'bad' && this.owesSync(replica);
+    if (![...this.#view.holders.peers.values()].some((peer) => this.#goesOn(peer))) return false;
+    return !this.hasRemainingHolder(partition) || (copy !== 'bad' && this.owesSync(replica));
+  }
+
+  hasRemainingHolder(partition: number): boolean {
+    return this.others(partition).some(({ peer }) => this.#goesOn(peer));
   }
 
   /** Whether as many other instances hold a partition as a planned restart of this one needs. */
@@ -229,6 +230,10 @@ export class Policy {
 
   #staying(partition: number): readonly Copy[] {
     return this.#view.holders.copiesOf(partition).filter(({ isSurplus }) => !isSurplus);
+  }
+
+  #goesOn({ key, instance }: Peer): boolean {
+    return key !== this.#self.key && instance.mode !== 'draining';
   }
 
   #isAmong(all: readonly { readonly peer: Peer }[]): boolean {

@@ -128,6 +128,11 @@ export class Reconciler {
     return this.#where((replica) => this.#latestPolicy?.wouldAbandon(replica));
   }
 
+  /** Whether one of those has no holder among the remaining servers. */
+  get hasLastCopy(): boolean {
+    return this.abandoned.some((one) => !this.#latestPolicy?.hasRemainingHolder(one));
+  }
+
   /** The partitions that a planned restart would leave with too few holders. */
   neededFrom(self: Self): readonly number[] {
     const policy = new Policy(this.#rules, self);

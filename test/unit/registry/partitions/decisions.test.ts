@@ -277,3 +277,15 @@ describe('readiness', () => {
     assert.equal((await play(steps)).server.readiness, readiness);
   });
 });
+
+it.each([
+  ['a held, b held', 'stopping with unsynced partitions'],
+  ['a wanted, b wanted', 'stopping with the last copy of partitions'],
+])('a planned stop that runs out of time beside %s logs: %s', async (see, text) => {
+  const { server } = await play([
+    { copies: 3, see },
+    { act: ({ partitions }) => partitions.planRestart() },
+    { sync: 'hangs', stop: true },
+  ]);
+  assert.equal(server.warnings.at(-1), text);
+});
