@@ -1,4 +1,4 @@
-// A write needs two holders, and a read all but one. So each read meets each confirmed write, and no server holds either up.
+// A write needs two holders, and a read all but one, at least two. So each read meets each confirmed write.
 import { Appends } from './appends.mjs';
 import { processOf } from './copies.mjs';
 import { encode, linesOf, recordsOf } from './record.mjs';
@@ -53,8 +53,8 @@ export class Replication {
     let round = new Round(readFrom);
     for (const waitMs of waits()) {
       const holders = holdersNow();
-      // If a holder is away, only one of the other two may have a record.
-      const needed = holders.length > 2 ? holders.length - 1 : Math.max(1, holders.length);
+      // If a holder is away, only one of the other two may have a record. So one holder alone is never enough.
+      const needed = Math.max(2, holders.length - 1);
       round.ask(holders);
       const isEnough = await round.until(() => round.answered(holders).length >= needed, waitMs);
       // Right after a crash, the last answer may have the only copy that is left of a record.
@@ -65,7 +65,7 @@ export class Replication {
       else if (isEnough)
         return recordsOf(holders.flatMap((holder) => round.answerOf(holder) ?? []));
     }
-    throw round.error ?? new Error(`partition ${partition} has no holder`);
+    throw round.error ?? new Error(`partition ${partition} has ${holdersNow().length} holders`);
   }
 
   async #replicate(partition, body) {

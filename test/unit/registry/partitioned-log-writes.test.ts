@@ -131,6 +131,11 @@ describe('a read of the partitioned log', () => {
     expect(await finished(logWith(answers).log.read('k'))).toEqual([record]);
   });
 
+  it('fails with one holder, which may have missed writes while it was away', async () => {
+    const { log } = logWith({ a: () => [lineOf('r', 1)] });
+    await expect(finished(log.read('k'))).rejects.toThrow('partition 0 has 1 holders');
+  });
+
   it('orders by time, and keeps the first place of a record that was sent twice', async () => {
     const { log } = logWith({
       a: () => [lineOf('y', 2), lineOf('z', 4), lineOf('x', 3)],
