@@ -54,6 +54,7 @@ export function handlerOf({ registry, partitions, copies, replication }) {
       partitions.requestSync(partitionOf(query));
       return [200, 'requested'];
     },
+    'POST /copy/digest': async (query) => [200, await heldFile(query).digest()],
     'POST /copy/names': async (query) => [200, [...(await heldFile(query).names())]],
     'POST /copy/read': (query) => copies.read(partitionOf(query), keyOf(query)),
     'POST /copy/missing': async (query, request) => {

@@ -1,6 +1,6 @@
 // The file of one partition. Records are only ever appended, and an append returns when they are on the disk.
 import { dirname } from 'node:path';
-import { isIntact, linesOf, nameOf } from './record.mjs';
+import { hashOf, isIntact, linesOf, nameOf } from './record.mjs';
 
 const chunkBytes = 256 * 1024;
 const hangMs = 30_000;
@@ -15,6 +15,8 @@ export class PartitionFile {
   #size;
   /** How many bytes before that belong to damaged records. */
   #damagedBytes = 0;
+  /** The sum of the hashes of all records, and of those that a scan has found to repeat another. */
+  #sums = { all: 0n, repeats: 0n };
   /** The size of the latest append, unless it has succeeded. */
   #refusedBytes = 0;
   #isChecking = false;
@@ -45,6 +47,9 @@ export class PartitionFile {
       // On macOS, O_SYNC leaves the data in the drive's cache.
       if (process.platform === 'darwin') await this.#handle.datasync();
       this.#size += batch.length;
+      for await (const line of linesOf([batch])) {
+        if (isIntact(line)) this.#sums.all += hashOf(nameOf(line));
+      }
       this.#refusedBytes = 0;
     });
     return this.#appended;
@@ -98,27 +103,50 @@ export class PartitionFile {
     if (missingBytes > 0) await this.#inOrder(() => Promise.reject(this.#damage()));
   }
 
+  /** Two files with the same digest have the same records. It needs no scan, and includes the appends that have begun. */
+  digest() {
+    return this.#inOrder(async () => {
+      await this.#checkedSize();
+      await this.#demandWhole();
+      return (this.#sums.all - this.#sums.repeats).toString(16);
+    });
+  }
+
   async names() {
     const names = new Set();
-    for await (const line of this.lines()) names.add(nameOf(line));
+    for await (const [name] of this.#distinct()) names.add(name);
     return names;
   }
 
   /** The records that are not among `names`, each once. */
   async *linesExcept(names) {
-    const seen = new Set(names);
+    const known = new Set(names);
+    for await (const [name, line] of this.#distinct()) if (!known.has(name)) yield line;
+  }
+
+  /** An append cannot tell a repeat, so the digest differs from the other copies' until this scan has corrected it. */
+  async *#distinct() {
+    // If the file is checked anew meanwhile, it gets new sums, which this scan must not change.
+    const sums = this.#sums;
+    const seen = new Set();
+    let repeats = 0n;
     for await (const line of this.lines()) {
       const name = nameOf(line);
-      if (seen.has(name)) continue;
+      if (seen.has(name)) repeats += hashOf(name);
+      else yield [name, line];
       seen.add(name);
-      yield line;
     }
+    sums.repeats = repeats;
+  }
+
+  async #demandWhole() {
+    if (this.#size > 0 && (await this.stat()).size < this.#size) throw this.#damage();
   }
 
   async #open() {
     if (this.#handle) return;
     // A file that has vanished since it was last open must not come back as zeros.
-    if (this.#size > 0 && (await this.stat()).size < this.#size) throw this.#damage();
+    await this.#demandWhole();
     await createDurably(this.#fs, this.#path);
     const size = await this.#checkedSize();
     // With `s` (O_SYNC), a write returns when it is on the disk. That spares a second trip to the thread pool.
@@ -146,12 +174,18 @@ export class PartitionFile {
   async #findEnd() {
     let position = 0;
     let size = 0;
+    const seen = new Set();
     this.#damagedBytes = 0;
+    this.#sums = { all: 0n, repeats: 0n };
     for await (const line of linesOf(this.#chunks(Infinity))) {
       position += line.length;
       if (!isIntact(line)) continue;
       this.#damagedBytes += position - line.length - size;
       size = position;
+      const name = nameOf(line);
+      this.#sums.all += hashOf(name);
+      if (seen.has(name)) this.#sums.repeats += hashOf(name);
+      seen.add(name);
     }
     // The earlier process may have died before it synced these records, and from now on others count on them.
     await withFile(this.#fs, this.#path, 'r+', (file) => file.datasync());

@@ -31,6 +31,7 @@ export class Peers {
 
   /** Appends the records that a holder has and the file lacks. An interrupted copy thus continues where it ended. */
   async fetchMissing(file, holder, signal) {
+    if (await this.#hasSameRecords(file, holder, signal)) return;
     const { partition } = file;
     const body = JSON.stringify([...(await file.names())]);
     const answer = await this.call(holder, 'missing', { partition }, { body, signal });
@@ -39,10 +40,24 @@ export class Peers {
 
   /** Sends a holder the records that the file has and the holder lacks. */
   async sendMissing(file, holder, signal) {
+    if (await this.#hasSameRecords(file, holder, signal)) return;
     const { partition } = file;
     const names = await json(await this.call(holder, 'names', { partition }, { signal }));
     for await (const body of batchesOf(file.linesExcept(names))) {
       await this.send(holder, 'append', { partition }, { body, signal });
+    }
+  }
+
+  /** Most syncs have nothing to send. This spares both servers a scan of their files. */
+  async #hasSameRecords(file, holder, signal) {
+    const { partition } = file;
+    try {
+      const digest = await json(await this.call(holder, 'digest', { partition }, { signal }));
+      return digest === (await file.digest());
+    } catch (error) {
+      // A server before 0.7.0 has no such route.
+      if (error.isRefusal) return false;
+      throw error;
     }
   }
 }

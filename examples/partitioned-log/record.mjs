@@ -1,5 +1,6 @@
 // A record is one line, on disk and between servers: a checksum, then key, id, body and time as JSON, with tabs between
 // them. The records of 0.5.0 have no time.
+import { hash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 
 const tab = 9;
@@ -42,6 +43,11 @@ export function nameOf(line) {
   const last = line.lastIndexOf(tab);
   const time = last === idEnd ? '' : line.toString('latin1', last, line.length - 1);
   return line.toString('utf8', checksumBytes + 1, idEnd) + time;
+}
+
+/** The sum of these numbers identifies a set of records, in any order. Sums of CRCs would collide too easily. */
+export function hashOf(name) {
+  return BigInt(`0x${hash('sha256', name)}`);
 }
 
 export function hasKey(line, key) {

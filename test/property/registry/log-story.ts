@@ -68,7 +68,7 @@ export async function tellLogStory(story: LogStory, options: StoryOptions = {}):
   };
   // A slow network widens the moments in which the servers disagree about the holders.
   const network = { delay: { kind: 'uniform', minMs: 1, maxMs: 20 } } as const;
-  // As in the example's commands, the first server has no seeds. So it begins as a cluster of its own at each start.
+  // The first server has no seeds, which is the harder case: it begins as a cluster of its own at each start.
   const node = (name: string) => (name === nodes[0] ? {} : { seeds: [...nodes] });
   const cluster = await folkmoot.startCluster({ nodes, seed, network, node }, async (started) => {
     const partitions = await startPlanted(started, diskOf(started.name), options);

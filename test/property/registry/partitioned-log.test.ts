@@ -48,6 +48,30 @@ describe('the partitioned log with any one server killed, paused, restarting or 
   });
 });
 
+it('a planned restart that misses nothing makes the other servers read no file', async () => {
+  const story = { nodes: ['a', 'b', 'c'], seed: 1, steps: [] };
+  const reads: number[] = [];
+  const confirmed = await tellLogStory(story, {
+    count,
+    async scene({ cluster, ledger, diskOf }) {
+      await cluster.run(10_000);
+      ledger.isOpen = false;
+      await cluster.run(1_000);
+      const restart = async (): Promise<number> => {
+        await cluster.call('c', (app) => app.planRestart());
+        await cluster.stop('c');
+        cluster.restart('c');
+        await cluster.run(10_000);
+        return diskOf('a').reads + diskOf('b').reads;
+      };
+      // The writes during the start may have left repeats, which cost one scan.
+      reads.push(await restart(), await restart());
+    },
+  });
+  expect(confirmed).toBeGreaterThan(count);
+  expect(reads[1]! - reads[0]!).toBe(0);
+});
+
 describe('the partitioned log under joins, stops, crashes, cuts, bad disks and restarts of all servers', () => {
   it('always has every confirmed record on a disk, and in the end on exactly three', async () => {
     const property = fc.asyncProperty(logStories(3), async (story) => {

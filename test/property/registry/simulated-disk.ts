@@ -26,6 +26,8 @@ export class SimulatedDisk {
   loadingMs = 0;
   /** A planted fault: a sync does nothing. */
   ignoresSync = false;
+  /** How often a file has been opened for reading. */
+  reads = 0;
   readonly #files = new Map<string, DiskFile>();
   readonly #removed: () => void;
 
@@ -77,6 +79,7 @@ export class SimulatedDisk {
         const name = basename(path);
         if (this.#files.has(name) && !loaded.has(name)) await pause(this.loadingMs);
         loaded.add(name);
+        if (flags === 'r') this.reads += 1;
         return this.#handleOf(this.#fileOf(name, flags), flags);
       },
     };
