@@ -70,7 +70,8 @@ export function sizeFindings(usage: NodeUsage): readonly Finding[] {
       check,
       verdict: 'warn',
       text,
-      remedy: 'register less metadata, or raise catalogueBytesMax on all nodes',
+      remedy:
+        'register less metadata, or raise catalogueBytesMax (registry_catalogue_bytes_max on an agent) on all nodes',
     });
   }
   return findings;
