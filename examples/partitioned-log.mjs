@@ -1,7 +1,8 @@
 // A log on disk, divided by key into 64 partitions. Three servers hold each partition. Start at least three:
+//   export SEEDS='127.0.0.1:7001;127.0.0.1:7002;127.0.0.1:7003'
 //   NAME=a BIND=127.0.0.1:7001 PORT=8001 node partitioned-log.mjs
-//   NAME=b BIND=127.0.0.1:7002 PORT=8002 SEEDS=127.0.0.1:7001 node partitioned-log.mjs
-//   NAME=c BIND=127.0.0.1:7003 PORT=8003 SEEDS=127.0.0.1:7001 node partitioned-log.mjs
+//   NAME=b BIND=127.0.0.1:7002 PORT=8002 node partitioned-log.mjs
+//   NAME=c BIND=127.0.0.1:7003 PORT=8003 node partitioned-log.mjs
 //   curl -d hello '127.0.0.1:8001/records?key=k'; curl '127.0.0.1:8002/records?key=k'
 // A server keeps its files in the folder DATA, by default data/<NAME>. RPC=127.0.0.1:7373 opens a port for the command line.
 // Packages: folkmoot
@@ -19,6 +20,8 @@ async function joinCluster() {
   const { BIND: bind, SEEDS, RPC, FOLKMOOT_KEY: encryptKey } = process.env;
   const seeds = SEEDS?.split(';') ?? [];
   const node = await createNode({ name, bind, seeds, label: 'log', encryptKey });
+  // A node that has failed never comes back, so let the supervisor restart the process.
+  void node.closed.then(({ kind }) => kind === 'failed' && process.exit(1));
   if (RPC) await serveRpc(node, { listen: RPC });
   return createRegistry(node);
 }

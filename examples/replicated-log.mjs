@@ -13,8 +13,16 @@ import { Store } from './replicated-log/store.mjs';
 const { NAME: name, BIND: bind, SEEDS, PORT = 8080, FOLKMOOT_KEY: encryptKey } = process.env;
 const keys = [process.env.FOLKMOOT_SPARE_KEY].filter(Boolean);
 const options = { name, bind, seeds: SEEDS?.split(';') ?? [], label: 'log', encryptKey, keys };
+
+async function joinCluster() {
+  const node = await createNode(options);
+  // A node that has failed never comes back, so let the supervisor restart the process.
+  void node.closed.then(({ kind }) => kind === 'failed' && process.exit(1));
+  return createRegistry(node);
+}
+
 // On etcd instead: await (await import('folkmoot/etcd')).connectEtcd({ url: 'http://etcd:2379' })
-const registry = await createRegistry(await createNode(options));
+const registry = await joinCluster();
 stopOnSignals(registry);
 
 const store = new Store();

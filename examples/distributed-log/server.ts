@@ -42,6 +42,8 @@ const handOverMs = 5_000;
 export async function startServer(options: LogServerOptions): Promise<LogServer> {
   const { name, directory, bind, httpPort, seeds, acks } = options;
   const node = await createNode({ name, bind, seeds, profile: 'local' });
+  // A node that has failed never comes back, so let the supervisor restart the process.
+  void node.closed.then(({ kind }) => kind === 'failed' && process.exit(1));
   const registry = await openRegistry(node);
   const [store, copies] = [new Store(directory, name), new Copies()];
   const replicator = new Replicator(store, copies);

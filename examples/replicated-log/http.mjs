@@ -1,4 +1,4 @@
-// The routes of a server: for clients, for a readiness probe, and for the other servers.
+// The routes of a server: for clients, for probes, and for the other servers.
 import { randomUUID } from 'node:crypto';
 import { json, text } from 'node:stream/consumers';
 import { readinessOf } from 'folkmoot';
@@ -7,6 +7,7 @@ export function handlerOf({ registry, store, replication }) {
   // A route returns a status and a value.
   const routes = {
     'GET /ready': () => [readinessOf(registry).statusCode],
+    'GET /live': () => [readinessOf(registry).status === 'stopping' ? 503 : 200],
     'GET /records': (query) => [200, store.read(Number(query.get('from')))],
     'POST /records': async (_query, request) => {
       // A record that is sent twice with the same id is kept once.

@@ -179,13 +179,16 @@ groups:
         annotations:
           summary: '{{ $value | humanizePercentage }} of the probes by {{ $labels.instance }} get no answer.'
 
+      # A node that has ended in a running process reports that it is not ready, and no health score.
       - alert: FolkmootNodeUnhealthy
-        expr: min_over_time(folkmoot_health_score[5m]) > 0 or changes(folkmoot_health_score[15m]) >= 5
+        expr: >
+          min_over_time(folkmoot_health_score[5m]) > 0 or changes(folkmoot_health_score[15m]) >= 5
+          or folkmoot_ready == 0 unless folkmoot_health_score
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} answers late, or loses packets: folkmoot doctor.'
+          summary: '{{ $labels.instance }} answers late, loses packets, or its node has ended: folkmoot doctor.'
 
       - alert: FolkmootEngineRestarted
         expr: increase(folkmoot_engine_restarts_total[15m]) > 0

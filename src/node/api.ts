@@ -138,13 +138,14 @@ export interface FolkmootNode extends Messaging, ObservingApi, AsyncDisposable {
    * A node is ready when two conditions are both met. First, it has joined a cluster, or has tried all seeds and found
    * that it is the first member. Second, it knows `minMembers` live members. A node with no seeds, no snapshot and no
    * `minMembers` is ready at once. The value stays `true` after the node has left, so read `state` to detect a leave.
+   * It becomes `false` if an error ends the node.
    */
   readonly isReady: boolean;
 
   /**
    * Resolves when {@link isReady} becomes `true`.
    *
-   * @throws FolkmootError `ERR_STATE` if the node shuts down first.
+   * @throws FolkmootError `ERR_STATE` if the node shuts down first, or the error that has ended the node.
    */
   ready(options?: WaitOptions): Promise<void>;
   /**

@@ -200,7 +200,7 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 
   get isReady(): boolean {
-    return this[internals].readiness.isReady;
+    return this[internals].readiness.isReady && this.#projection.lifecycle.error === undefined;
   }
 
   async ready(options: WaitOptions = {}): Promise<void> {

@@ -51,7 +51,12 @@ export class NodeMetrics {
       requests,
       lag: this.#lag.read(),
     };
-    return metrics.map(({ read, ...metric }) => ({ ...metric, samples: read(reading) }));
+    const hasEnded = this.#node.state === 'shutdown';
+    return metrics.map(({ read, readEnded, ...metric }) => ({
+      ...metric,
+      // The alerts take the maximum over all nodes, so the last gauges of an ended node would hide an outage.
+      samples: hasEnded && metric.type === 'gauge' ? (readEnded?.(reading) ?? []) : read(reading),
+    }));
   }
 }
 

@@ -17,6 +17,8 @@ export interface Metric extends MetricDescription {
   readonly isOfProcess?: true;
   /** Returns the metric's current values, or `[]` if there is no data (for example, if no registry is open). */
   readonly read: (reading: Reading) => readonly Sample[];
+  /** The values of a gauge after the node has shut down. By default, there are none. */
+  readonly readEnded?: Metric['read'];
 }
 
 export const metrics: readonly Metric[] = [
@@ -25,7 +27,8 @@ export const metrics: readonly Metric[] = [
     type: 'gauge',
     help: 'The name of the node; always 1',
     labels: ['node'],
-    read: ({ name }) => [{ labels: [name], value: 1 }],
+    read: nodeInfo,
+    readEnded: nodeInfo,
   },
   {
     name: 'folkmoot_members',
@@ -48,12 +51,15 @@ export const metrics: readonly Metric[] = [
       return [{ labels: [], value: recent.length }];
     },
   },
-  ofThread(
-    'gauge',
-    'folkmoot_ready',
-    '1 once the node has joined its cluster or has started a new one',
-    ({ isReady }) => Number(isReady),
-  ),
+  {
+    ...ofThread(
+      'gauge',
+      'folkmoot_ready',
+      '1 once the node has joined its cluster or has started a new one',
+      ({ isReady }) => Number(isReady),
+    ),
+    readEnded: () => [{ labels: [], value: 0 }],
+  },
   {
     name: 'folkmoot_seed_addresses',
     type: 'gauge',
@@ -299,6 +305,10 @@ function ofThread(
   const read = ({ stats }: Reading): readonly Sample[] =>
     stats === undefined ? [] : [{ labels: [], value: value(stats) }];
   return { name, type, help, labels: [], read };
+}
+
+function nodeInfo({ name }: Reading): readonly Sample[] {
+  return [{ labels: [name], value: 1 }];
 }
 
 function byLabel(values: Iterable<readonly [string, number]>): readonly Sample[] {

@@ -9,7 +9,8 @@ import { metrics } from '../metrics/table.ts';
 import type { FolkmootNode } from '../../node/api.ts';
 
 /**
- * Exports the metrics of a node through a meter, until the node shuts down or you call the returned function.
+ * Exports the metrics of a node through a meter, until you call the returned function. After the node has shut down, one
+ * last collection sets its gauges to 0.
  *
  * @param meter Default: a meter from the global provider.
  * @throws FolkmootError `ERR_OPTION` if `node` is not a node.
@@ -24,24 +25,35 @@ export function exportMetrics(
 ): () => void {
   const source = metricsOf(node);
   const instruments = metrics.flatMap((metric) => instrumentsOf(metric, meter));
+  let previous = new Map<string, MetricValues>();
   const collect: BatchObservableCallback = async (result) => {
+    const isLast = node.state === 'shutdown';
     const values = new Map((await source.read()).map((metric) => [metric.name, metric]));
     for (const { metric, instrument, valueOf } of instruments) {
-      const { labels, samples } = values.get(metric) as MetricValues; // `instruments` has only known metrics.
-      for (const sample of samples) {
+      const current = values.get(metric) as MetricValues; // `instruments` has only known metrics.
+      for (const sample of [...current.samples, ...vanished(previous.get(metric), current)]) {
         const attributes = Object.fromEntries(
-          labels.map((label, index) => [label, sample.labels[index]]),
+          current.labels.map((label, index) => [label, sample.labels[index]]),
         );
         result.observe(instrument, valueOf(sample), { ...attributes, 'folkmoot.node': node.name });
       }
     }
+    previous = values;
+    if (isLast) stop();
   };
   const observables = instruments.map(({ instrument }) => instrument);
   meter.addBatchObservableCallback(collect, observables);
   const stop = (): void => meter.removeBatchObservableCallback(collect, observables);
-  // `closed` never rejects, so no `catch` is needed.
-  void node.closed.then(stop);
   return stop;
+}
+
+/** The SDK repeats the last value of a gauge for ever, so a series that has gone gets a final 0. */
+function vanished(previous: MetricValues | undefined, current: MetricValues): readonly Sample[] {
+  if (previous?.type !== 'gauge') return [];
+  const keys = new Set(current.samples.map(({ labels }) => JSON.stringify(labels)));
+  return previous.samples
+    .filter(({ labels }) => !keys.has(JSON.stringify(labels)))
+    .map(({ labels }) => ({ labels, value: 0 }));
 }
 
 interface Instrument {

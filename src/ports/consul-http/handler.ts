@@ -95,6 +95,8 @@ async function answerTo(
       return await metricsAnswer(cluster.node, request.headers.accept);
     }
     if (path === undefined) return new Answer(404, '');
+    // A handler that is mounted in the application's server outlives its node.
+    if (cluster.node.state === 'shutdown') return text(503, 'The node has ended');
     demandWholeCluster(query, request.headers);
     if (path[0] === 'kv' && method === 'GET') {
       if (cluster.emptyKv) return await emptyKvAnswer({ query, signal }, cluster);

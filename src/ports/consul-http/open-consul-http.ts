@@ -62,7 +62,8 @@ export function consulHandler(
   const answer = (request: IncomingMessage, response: ServerResponse): void => {
     if (!cluster.responses.admit(response)) return;
     const isPlain = refusalOf(request, options) === undefined && !hasScopeHeader(request.headers);
-    const kept = isPlain ? cluster.cache.serve(request, response) : undefined;
+    const kept =
+      isPlain && node.state !== 'shutdown' ? cluster.cache.serve(request, response) : undefined;
     if (kept !== undefined) {
       if (kept.bytes.length > smallBodyBytes)
         cluster.responses.hold(response, kept.bytes.length, kept);

@@ -30,12 +30,12 @@ const commonHeaders = {
 
 export class UiHandler {
   readonly #feed: LiveFeed;
-  readonly #registry: UiSources['registry'];
+  readonly #sources: UiSources;
   readonly #routes: ReturnType<typeof dataRoutes>;
 
   constructor(sources: UiSources) {
     this.#feed = new LiveFeed(sources);
-    this.#registry = sources.registry;
+    this.#sources = sources;
     this.#routes = dataRoutes(sources);
   }
 
@@ -57,9 +57,11 @@ export class UiHandler {
     if (path === '/') return redirect(response, '/ui/');
     // The redirect is relative, because the handler may be mounted below another path.
     if (path === '/ui') return redirect(response, 'ui/');
-    if (path.startsWith('/ui/data/') && !this.#registry.isReady) {
+    const hasEnded = this.#sources.node.state === 'shutdown';
+    if (path.startsWith('/ui/data/') && (hasEnded || !this.#sources.registry.isReady)) {
       // When the web page gets this 503, it keeps its old data, shows the message, and retries.
       response.setHeader('Retry-After', '1');
+      if (hasEnded) return sendText(response, 503, 'The node has ended.');
       return sendText(response, 503, 'The agent is starting, and does not know its cluster yet.');
     }
     if (path === '/ui/data/live') return this.#live(request, response);

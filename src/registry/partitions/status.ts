@@ -9,6 +9,7 @@ import type {
   PartitionStatus,
 } from '../../model/partition-status.ts';
 import type { Registry, ServiceInstance } from '../api.ts';
+import { lifetimesOf } from '../serving/lifetime.ts';
 import { byNodeAndId } from '../view/instance-list.ts';
 import { holdersAmong, inSyncAmong, nodesOf, obstacleOf, sendersAmong } from './can-stop.ts';
 import type { Part } from './can-stop.ts';
@@ -26,7 +27,10 @@ export function partitionStatusOf(
   service: string,
 ): PartitionStatus | undefined {
   const instances = registry.resolve(service, { healthy: false });
-  return statusOfInstances(instances, registry.freeze.isFrozen);
+  const status = statusOfInstances(instances, registry.freeze.isFrozen);
+  if (status === undefined || lifetimesOf(registry)[0]?.hasEnded !== true) return status;
+  const reason = 'this registry has ended, so its status is out of date';
+  return { ...status, servers: status.servers.map((one) => ({ ...one, canStop: false, reason })) };
 }
 
 /** `instances` are all instances of one service, healthy or not. `canStop` assumes that the nodes `stopping` stop too. */

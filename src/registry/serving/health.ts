@@ -7,6 +7,7 @@ import type { ServiceMode } from '../../model/service.ts';
 /** What the `health` function of `serve` may return. A check function returns the same type. */
 export type Health = CheckResult;
 
+/** Reports the health of a server. */
 export type HealthFunction = () => Health | Promise<Health>;
 
 export { ownCheckHeader } from '../../model/check-kinds.ts';

@@ -69,6 +69,15 @@ export class Lifetime {
     return this.#isStopping || this.#isClosed || (state !== 'alive' && state !== 'restarting');
   }
 
+  /** Whether the registry gets no more changes from its cluster. */
+  get hasEnded(): boolean {
+    return this.#isClosed || this.hasNodeEnded;
+  }
+
+  get hasNodeEnded(): boolean {
+    return this.#parts.node?.state === 'shutdown';
+  }
+
   /** The combined status of the servers. The status is `ready` only if all servers are ready and no stop has begun. */
   get status(): ServingStatus {
     if (this.isOver) return 'stopping';

@@ -115,6 +115,11 @@ export class ServedService implements Served, RunningServer {
 
   /** The answer to a health request. Never rejects. */
   health({ isOwnCheck = false } = {}): Promise<HealthAnswer> {
+    const { lifetimes } = this.#parts;
+    // With two registries, the server still gets requests through the other one.
+    if (lifetimes.length > 0 && lifetimes.every(({ hasNodeEnded }) => hasNodeEnded)) {
+      return Promise.resolve({ code: 503, status: 'node has ended' });
+    }
     return healthAnswer({ health: this.#parts.options.health, mode: this.mode, isOwnCheck });
   }
 

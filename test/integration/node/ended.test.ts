@@ -1,0 +1,208 @@
+/** A node that has ended while its process runs: its readers say so, and the manual's programs exit. */
+
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { MeterProvider, MetricReader } from '@opentelemetry/sdk-metrics';
+import { createNode, formatAddress, readinessOf } from 'folkmoot';
+import type { FolkmootNode } from 'folkmoot';
+import { createConsulHandler } from 'folkmoot/consul-http';
+import { metricsText } from 'folkmoot/metrics';
+import { exportMetrics } from 'folkmoot/opentelemetry';
+import { createRegistry, dualRegistry } from 'folkmoot/registry';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+
+import { Child } from '../../support/child.ts';
+import { freePort } from '../../support/ports.ts';
+import { valuesIn } from '../../support/metric-lines.ts';
+import { waitFor } from '../../support/wait-for.ts';
+import { judge, promtool } from '../metrics/judge.ts';
+
+async function start(name: string, seeds: string[] = []): Promise<FolkmootNode> {
+  const node = await createNode({
+    name,
+    seeds,
+    bind: '127.0.0.1:0',
+    profile: 'local',
+    label: 'log',
+    logger: false,
+  });
+  onTestFinished(() => node.shutdown());
+  await node.ready();
+  return node;
+}
+
+/** Lets the node `web` at this address meet a cluster in which another node has its name. */
+async function takeName(address: string): Promise<void> {
+  const seeds = [formatAddress((await start('web')).address)];
+  await start('a', seeds);
+  await (await start('b', seeds)).join([address]);
+}
+
+async function urlOf(server: Server): Promise<string> {
+  onTestFinished(() => void server.close().closeAllConnections());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+class Reader extends MetricReader {
+  protected async onForceFlush(): Promise<void> {}
+  protected async onShutdown(): Promise<void> {}
+
+  async sumsOf(names: readonly string[]): Promise<number[]> {
+    const all = (await this.collect()).resourceMetrics.scopeMetrics.flatMap(
+      ({ metrics }) => metrics,
+    );
+    return names.map((name) => {
+      const { dataPoints } = all.find(({ descriptor }) => descriptor.name === name)!;
+      return dataPoints.map(({ value }) => Number(value)).reduce((a, b) => a + b);
+    });
+  }
+}
+
+it('every reader shows that a node has lost its name', async () => {
+  const node = await start('web');
+  const registry = await createRegistry(node);
+  const server = createServer();
+  const health = `${await urlOf(server)}/health`;
+  await registry.serve('web', server, { health: () => true, eventLoopCheck: false });
+  const partitions = registry.partitions('log', { count: 1 });
+  await partitions.own({ acquire() {}, release() {} });
+  await registry.register({ service: 'log', port: 80, weight: 0 });
+  const consul = await urlOf(createServer(await createConsulHandler(node)));
+  const paths = ['/ready', '/v1/health/service/web', '/v1/agent/members', '/ui/data/live'];
+  const reader = new Reader();
+  exportMetrics(node, new MeterProvider({ readers: [reader] }).getMeter('test'));
+  const read = async () => {
+    const values = valuesIn((await metricsText(node)).text);
+    const responses = await Promise.all(
+      [health, ...paths.map((path) => consul + path)].map((url) => fetch(url)),
+    );
+    return {
+      isReady: [node, registry, readinessOf(registry)].map(({ isReady }) => isReady),
+      prometheus: [
+        'node_info{node="web"}',
+        'ready',
+        'members{status="alive"}',
+        'service_instances{service="web",status="passing"}',
+      ].map((name) => values.get(`folkmoot_${name}`)),
+      openTelemetry: await reader.sumsOf(['folkmoot.ready', 'folkmoot.service_instances']),
+      statuses: responses.map(({ status }) => status),
+      canStop: partitions.status()?.servers[0]?.canStop,
+    };
+  };
+  await waitFor(() => registry.resolve('web').length === 1 && readinessOf(registry).isReady);
+  expect(await read()).toEqual({
+    isReady: [true, true, true],
+    prometheus: [1, 1, 1, 1],
+    openTelemetry: [1, 2],
+    statuses: [200, 200, 200, 200, 200],
+    canStop: true,
+  });
+
+  await takeName(formatAddress(node.address));
+  await node.closed;
+  expect(await read()).toEqual({
+    isReady: [false, false, false],
+    prometheus: [1, 0, undefined, undefined],
+    openTelemetry: [0, 0],
+    statuses: [503, 503, 503, 503, 503],
+    canStop: false,
+  });
+  await expect(registry.ready()).rejects.toMatchObject({ code: 'ERR_NAME_CONFLICT' });
+  using stats = vi.spyOn(node, 'stats');
+  await reader.collect();
+  expect(stats).not.toHaveBeenCalled();
+});
+
+describe('a node that its program has shut down', () => {
+  it.each(['/v1/catalog/nodes', '/ui/data/live'])(
+    'repeats no earlier answer at %s',
+    async (path) => {
+      const node = await start('web');
+      const url = (await urlOf(createServer(await createConsulHandler(node)))) + path;
+      expect((await fetch(url)).status).toBe(200);
+      await node.shutdown();
+      const response = await fetch(url);
+      expect(response.status).toBe(503);
+      expect(await response.text()).toContain('node has ended');
+    },
+  );
+
+  it("fails the liveness probe of the Deployment's program", async () => {
+    const root = new URL('../../../', import.meta.url);
+    const manifest = readFileSync(new URL('packaging/kubernetes/deployment.yaml', root), 'utf8');
+    const [, path] = /livenessProbe:\s+httpGet: \{ path: (\S+),/.exec(manifest)!;
+    const { handlerOf } = await import(new URL('examples/replicated-log/http.mjs', root).href);
+    const node = await start('web');
+    const url =
+      (await urlOf(createServer(handlerOf({ registry: await createRegistry(node) })))) + path;
+    expect((await fetch(url)).status).toBe(200);
+    await node.shutdown();
+    expect((await fetch(url)).status).toBe(503);
+  });
+
+  it('fails the health route only if no other registry lists the server', async () => {
+    const nodes = [await start('one'), await start('other')] as const;
+    const registry = dualRegistry({
+      read: await createRegistry(nodes[0]),
+      shadow: await createRegistry(nodes[1]),
+    });
+    const server = createServer();
+    const url = `${await urlOf(server)}/health`;
+    await registry.serve('web', server, { health: () => true });
+    const statuses = [];
+    for (const node of nodes) {
+      await node.shutdown();
+      statuses.push((await fetch(url)).status);
+    }
+    expect(statuses).toEqual([200, 503]);
+  });
+
+  it.skipIf(promtool?.status !== 'ready')('raises an alert, and hides no outage', async () => {
+    const node = await start('web');
+    await (await createRegistry(node)).register({ service: 'web', port: 80 });
+    const before = valuesIn((await metricsText(node)).text);
+    await node.shutdown();
+    const after = valuesIn((await metricsText(node)).text);
+    const input = Array.from(before, ([series, value]) => ({
+      series,
+      values: `${value}x2 ${after.has(series) ? `${after.get(series)}x40` : 'stale'}`,
+    }));
+    const firing = ['NodeUnhealthy', 'ServiceDown'].map((name) => ({
+      labels: `{alertname="Folkmoot${name}"}`,
+      value: 1,
+    }));
+    expect(judge(input, 9, { 'count by (alertname) (ALERTS{alertstate="firing"})': firing })).toBe(
+      '',
+    );
+  });
+});
+
+it.each(['replicated-log', 'partitioned-log'])(
+  'the example %s exits when its node fails',
+  { tags: 'long' },
+  async (example) => {
+    const DATA = mkdtempSync(join(tmpdir(), 'folkmoot-ended-'));
+    onTestFinished(() => rmSync(DATA, { recursive: true }));
+    const env = {
+      NAME: 'web',
+      DATA,
+      BIND: `127.0.0.1:${await freePort('127.0.0.1')}`,
+      PORT: `${await freePort('0.0.0.0')}`,
+    };
+    const args = [fileURLToPath(new URL(`../../../examples/${example}.mjs`, import.meta.url))];
+    await using child = new Child({ command: process.execPath, args, env });
+    await waitFor(async () => (await fetch(`http://127.0.0.1:${env.PORT}/ready`)).ok);
+    await takeName(env.BIND);
+    await child.ended;
+    expect(child.process.exitCode).toBe(1);
+    expect(child.text()).toContain('lost the name');
+  },
+);
