@@ -37,6 +37,8 @@ services:
         - -e
         - "fetch('http://127.0.0.1:8080/ready').then(({ ok }) => process.exit(ok ? 0 : 1))"
       interval: 5s
+      # Without it, `up --wait` fails if the start takes longer than three intervals.
+      start_period: 2m
 
   agent:
     <<: *member
@@ -61,6 +63,7 @@ services:
     healthcheck:
       test: [CMD, folkmoot, ready]
       interval: 5s
+      start_period: 2m
 
 volumes:
   agent-data:

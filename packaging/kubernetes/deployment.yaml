@@ -48,10 +48,15 @@ spec:
           readinessProbe:
             httpGet: { path: /ready, port: http }
             periodSeconds: 2
-          # Not /ready: a restart does not help a pod that waits for its peers.
+          # Fails when the node has ended. Not /ready: a restart does not help a pod that waits for its peers.
           livenessProbe:
+            httpGet: { path: /live, port: http }
+            timeoutSeconds: 10
+          # Delays the liveness probe until the program listens, for up to five minutes.
+          startupProbe:
             tcpSocket: { port: http }
-            initialDelaySeconds: 10
+            periodSeconds: 2
+            failureThreshold: 150
           lifecycle:
             # For callers of the Service below, which kube-proxy may still send here. The registry's clients need no pause.
             preStop:
