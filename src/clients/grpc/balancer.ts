@@ -8,8 +8,8 @@ import { experimental, Metadata } from '@grpc/grpc-js';
 
 import { addressOf } from '../address-of.ts';
 import { shuffle } from '../../model/random.ts';
+import { rendezvousHasher } from '../../model/rendezvous-hash.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { ownersOf } from '../../registry/lookup/rendezvous.ts';
 import type { ChannelInstances } from './channel-instances.ts';
 import { Connections, endpointOf } from './connections.ts';
 import { withCreateCall } from './grpc-internals.ts';
@@ -187,11 +187,10 @@ class LossBalancer implements experimental.LoadBalancer {
       const message = `A gRPC channel uses only ${innerEndpointsMax} of ${instances.length} instances. To use all, name no load balancer, or round_robin.`;
       process.emitWarning(message, { type: 'FolkmootWarning', code: 'FOLKMOOT_GRPC_SUBSET' });
     }
-    const subset: experimental.Endpoint[] = [];
-    for (const instance of ownersOf(instances, this.#subsetKey)) {
-      if (subset.push(endpointOf(instance)) === innerEndpointsMax) break;
-    }
-    return subset;
+    const hash = rendezvousHasher(this.#subsetKey);
+    const hashes = new Float64Array(instances.map(({ node, id }) => hash([node, id])));
+    const limit = hashes.toSorted()[innerEndpointsMax] ?? Infinity;
+    return instances.filter((_, at) => (hashes[at] as number) < limit).map(endpointOf);
   }
 
   /** Wraps a subchannel to monitor its calls. `chosen` tells apart the instances that share an address. */
