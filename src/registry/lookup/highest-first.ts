@@ -1,7 +1,7 @@
 /** A lazy heapsort. The first item costs one pass, and each further one a logarithm. */
 
 /** Yields the items by descending score. Items with equal scores keep their order. */
-export function* highestFirst<T>(items: readonly T[], scores: readonly number[]): Generator<T> {
+export function* highestFirst<T>(items: readonly T[], scores: Float64Array): Generator<T> {
   const heap = items.map((_, index) => index);
   for (let at = (heap.length >> 1) - 1; at >= 0; at -= 1) siftDown(heap, scores, at);
   while (heap.length > 0) {
@@ -12,7 +12,7 @@ export function* highestFirst<T>(items: readonly T[], scores: readonly number[])
   }
 }
 
-function siftDown(heap: number[], scores: readonly number[], from: number): void {
+function siftDown(heap: number[], scores: Float64Array, from: number): void {
   const moved = heap[from] as number;
   let at = from;
   for (let child = 2 * at + 1; child < heap.length; child = 2 * at + 1) {
@@ -26,6 +26,6 @@ function siftDown(heap: number[], scores: readonly number[], from: number): void
   heap[at] = moved;
 }
 
-function precedes(scores: readonly number[], a: number, b: number): boolean {
+function precedes(scores: Float64Array, a: number, b: number): boolean {
   return scores[a] === scores[b] ? a < b : (scores[a] as number) > (scores[b] as number);
 }

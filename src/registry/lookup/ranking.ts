@@ -1,6 +1,5 @@
 /** Filters a service's instances and groups them by reliability. Caches the result until the service changes. */
 
-import { withoutLongGone } from '../../model/long-gone.ts';
 import type { ServiceInstance } from '../api.ts';
 import type { ResolveRequest } from './resolve-request.ts';
 import { healthRank, healthRankForKey, isFit, isMeant, mayFillUp } from './selection.ts';
@@ -46,22 +45,22 @@ function rank<T extends ServiceInstance<unknown>>(
   selection: Selection,
   rate: typeof healthRank,
 ): Ranking<T> {
-  const meant = instances.filter((instance) => isMeant(instance, selection));
-  const fit = meant.filter((instance) => isFit(instance, selection));
-  // Members that are long gone may only have lost gossip. So they are the last resort once all others have failed too.
-  const hasLive = meant.some(({ nodeStatus }) => nodeStatus !== 'failed');
-  const others = (hasLive ? withoutLongGone(meant) : meant).filter(
-    (instance) => !isFit(instance, selection) && mayFillUp(instance),
-  );
-  return { fit: byHealthRank(fit, rate), fitCount: fit.length, others: byHealthRank(others, rate) };
-}
-
-function byHealthRank<T extends ServiceInstance<unknown>>(
-  instances: readonly T[],
-  rate: typeof healthRank,
-): Levels<T> {
-  const levels: T[][] = [];
-  for (const instance of instances) (levels[rate(instance)] ??= []).push(instance);
+  const fit: T[][] = [];
+  const unfit: T[] = [];
+  let [fitCount, hasLive] = [0, false];
+  for (const instance of instances) {
+    if (!isMeant(instance, selection)) continue;
+    hasLive ||= instance.nodeStatus !== 'failed';
+    if (isFit(instance, selection)) {
+      (fit[rate(instance)] ??= []).push(instance);
+      fitCount += 1;
+    } else if (mayFillUp(instance)) unfit.push(instance);
+  }
+  const others: T[][] = [];
+  for (const instance of unfit) {
+    // Members that are long gone may only have lost gossip. So they are the last resort once all others have failed too.
+    if (!hasLive || instance.isLongGone !== true) (others[rate(instance)] ??= []).push(instance);
+  }
   // A level without instances is a hole in the array. `flat(0)` removes the holes.
-  return levels.flat(0);
+  return { fit: fit.flat(0), fitCount, others: others.flat(0) };
 }

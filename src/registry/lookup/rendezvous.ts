@@ -32,9 +32,10 @@ export function byRendezvous<T extends Weighted>(
 /** Yields the order of {@link byRendezvous}, and sorts only as far as the caller reads. */
 export function ownersOf<T extends Weighted>(instances: readonly T[], key: string): Iterable<T> {
   const hash = rendezvousHasher(key);
-  const scores = contendersOf(instances).map(({ identity, weight }) =>
-    score(hash(identity), weight),
-  );
+  const scores = new Float64Array(instances.length);
+  contendersOf(instances).forEach(({ identity, weight }, at) => {
+    scores[at] = score(hash(identity), weight);
+  });
   return highestFirst(instances, scores);
 }
 

@@ -148,7 +148,7 @@ function byWeight<T extends ServiceInstance<unknown>>(
   // Shuffle before sorting, so that instances with the same sort key end up in random order.
   // This matters for instances of weight 0, which all have the sort key `Infinity`.
   const shuffled = atRandom(instances, random);
-  const scores = shuffled.map((instance) => -timeOf(weightOf(instance)));
+  const scores = new Float64Array(shuffled.map((instance) => -timeOf(weightOf(instance))));
   return [...highestFirst(shuffled, scores)];
 }
 

@@ -42,7 +42,7 @@ it('the lazy heapsort gives the order of a stable sort', () => {
       (scores) => {
         const items = scores.map((score, at) => ({ score, at }));
         const sorted = items.toSorted((a, b) => b.score - a.score || 0);
-        expect([...highestFirst(items, scores)]).toEqual(sorted);
+        expect([...highestFirst(items, new Float64Array(scores))]).toEqual(sorted);
       },
     ),
   );
