@@ -3,7 +3,7 @@
 import type { Member } from '../../model/member.ts';
 import { nameKey } from '../../model/service.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { filterAndSort, filterOf } from './filter-and-sort.ts';
+import { filterOf, listOfTexts } from './filter-and-sort.ts';
 import type { ConsulCluster } from './cluster.ts';
 import { wanted } from './consul-request.ts';
 import { filterFields } from './filter/filter-fields.ts';
@@ -12,14 +12,10 @@ import { catalogServiceShape, metaOf, nodeServiceShape, nodeShape } from './shap
 
 export const catalogRoutes: Routes<ReadRoute> = {
   'catalog/nodes': (_, query, cluster) => {
-    const arrange = filterAndSort(query, cluster, filterFields.node);
+    const list = listOfTexts(query, cluster, filterFields.node);
     return {
       key: 'nodes',
-      read: () => {
-        const members = cluster.members.filter(({ tags }) => hasMeta(tags, query));
-        const nodes = members.map((member) => nodeShape(member, cluster.context));
-        return arrange(nodes, ({ Node }) => Node);
-      },
+      read: () => cluster.texts.nodes.of(() => membersIn(cluster, query)).then(list),
     };
   },
   'catalog/services': (_, query, cluster) => {
@@ -43,14 +39,13 @@ export const catalogRoutes: Routes<ReadRoute> = {
     };
   },
   'catalog/service': (name, query, cluster) => {
-    const arrange = filterAndSort(query, cluster, filterFields.catalogService);
+    const list = listOfTexts(query, cluster, filterFields.catalogService);
     return {
       key: `service/${wanted(name, 'service name')}`,
-      read: () => {
-        const instances = cluster.instances(name).filter(isIn(cluster, query));
-        const shown = instances.map((instance) => catalogServiceShape(instance, cluster.context));
-        return arrange(shown, ({ Node }) => Node);
-      },
+      read: () =>
+        cluster.texts.catalog
+          .of(() => cluster.instances(name).filter(isIn(cluster, query)))
+          .then(list),
     };
   },
   'catalog/node': (name, query, cluster) => {
@@ -95,6 +90,11 @@ export function isIn(cluster: ConsulCluster, query: URLSearchParams) {
   return (instance: ServiceInstance): boolean =>
     tags.every((tag) => instance.tags.some((each) => nameKey(each) === tag)) &&
     (isAnyNode || hasMeta(cluster.node.members.get(instance.node)?.tags ?? new Map(), query));
+}
+
+/** The members that match the URL parameter `node-meta`. */
+export function membersIn({ members }: ConsulCluster, query: URLSearchParams): readonly Member[] {
+  return query.has('node-meta') ? members.filter(({ tags }) => hasMeta(tags, query)) : members;
 }
 
 /** Whether a member's tags contain every key-value pair from the URL parameter `node-meta`. */

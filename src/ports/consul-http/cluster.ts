@@ -15,10 +15,11 @@ import type { AgentActions } from './agent-actions.ts';
 import { consulHttpLimits } from './consul-http-limits.ts';
 import { ConsulError } from './consul-request.ts';
 import type { Wait } from './consul-request.ts';
-import { EntryTexts } from './entry-texts.ts';
 import { EventLog } from './event-log.ts';
 import { Indexes } from './indexes.ts';
 import { keysOfChange, keysOfHealth, keysOfOffer } from './keys-of-change.ts';
+import { listTexts } from './list-texts.ts';
+import type { ListTexts } from './list-texts.ts';
 import { OpenResponses } from './open-responses.ts';
 import { OwnServices } from './own-services.ts';
 import { ResponseCache } from './response-cache.ts';
@@ -43,7 +44,7 @@ export class ConsulCluster {
   readonly datacenter: string;
   readonly indexes: Indexes;
   readonly context: ShapeContext;
-  readonly entryTexts: EntryTexts;
+  readonly texts: ListTexts;
   readonly cache: ResponseCache;
   readonly events = new EventLog();
   readonly responses = new OpenResponses();
@@ -82,7 +83,7 @@ export class ConsulCluster {
       },
       own: new OwnServices(node.name, registry),
     };
-    this.entryTexts = new EntryTexts(this.context);
+    this.texts = listTexts(this.context);
     this.cache = new ResponseCache(this.indexes, this.context.own);
     for (const member of node.members.values()) this.#note(member, member.status);
     this.#serviceList = new ServiceList(registry);

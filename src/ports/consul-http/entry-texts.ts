@@ -1,106 +1,110 @@
 /**
- * Caches the JSON of each instance for `health/service`. When one of a thousand instances changes, only that instance
- * is serialised again.
+ * Caches the JSON of each entry of a list, such as `health/service`. When one of a thousand instances changes, only that
+ * instance is serialised again.
  */
 
+import type { Member } from '../../model/member.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { SlicedQueue } from '../../system/sliced-queue.ts';
 import { ReadyBody } from './answer.ts';
-import { entryOf, isPassing } from './service-entry.ts';
 import type { ShapeContext } from './shapes.ts';
 
 const closing = Buffer.from(']');
 
-/** Number of instances to serialise before yielding to the event loop. */
+/** Number of sources to serialise before yielding to the event loop. */
 const textsPerStep = 50;
 
-interface EntryText {
-  /** The instance's JSON with a leading comma. The comma lets the server build a list by concatenation. */
+export interface EntryText {
+  /** The entry's JSON with a leading comma. The comma lets the server build a list by concatenation. */
   readonly bytes: Buffer;
-  readonly isPassing: boolean;
-  // The instance is immutable, but its JSON also contains node data and check outputs. `basis` tracks the node data,
-  // and `revision` tracks the check outputs. If either changes, the cached JSON is stale.
-  readonly basis: NodeBasis;
-  readonly revision: number;
-}
-
-/** The node data that is repeated in the JSON of every instance on that node. */
-interface NodeBasis {
   readonly node: string;
-  readonly member: unknown;
+  readonly status: string | undefined;
+  /** The entry as an object. Only a filter needs it, so it takes no memory until then. */
+  parsed: unknown;
+}
+
+/** A source is immutable, but its JSON also contains node data and check outputs. The other fields track those. */
+interface Cached {
+  readonly texts: readonly EntryText[];
+  readonly member: Member | undefined;
+  readonly indexKey: string;
   readonly index: number;
-  /** A number that increases when the output of a node-level check might have changed. */
   readonly revision: number;
 }
 
-export class EntryTexts {
+export class EntryTexts<Source extends ServiceInstance | Member, Shape> {
   readonly #context: ShapeContext;
-  readonly #texts = new WeakMap<ServiceInstance, EntryText>();
+  readonly #shapesOf: (source: Source) => readonly Shape[];
+  readonly #statusOf: ((shape: Shape) => string) | undefined;
+  readonly #cached = new WeakMap<Source, Cached>();
   readonly #queue = new SlicedQueue();
-  /** The number of instances that have been serialised so far. */
+  /** The number of sources that have been serialised so far. */
   #made = 0;
 
-  constructor(context: ShapeContext) {
+  constructor(
+    context: ShapeContext,
+    shapesOf: (source: Source) => readonly Shape[],
+    statusOf?: (shape: Shape) => string,
+  ) {
     this.#context = context;
+    this.#shapesOf = shapesOf;
+    this.#statusOf = statusOf;
   }
 
-  /** Returns the current service instances as a JSON array. If `passing` is set, only healthy instances are listed. */
-  async listOf(current: () => readonly ServiceInstance[], passing: boolean): Promise<ReadyBody> {
-    const entries = await this.#queue.resultOf(this.#read(current));
-    return joined(entries.filter((entry) => entry.isPassing || !passing));
+  /** Returns the entries of the current instances or members. */
+  async of(current: () => readonly Source[]): Promise<readonly EntryText[]> {
+    return this.#queue.resultOf(this.#read(current));
   }
 
-  /**
-   * Returns the JSON of all instances. The loop pauses regularly to let other tasks run. Instances can change during a
-   * pause, so the method then reads all instances again without pausing.
-   */
-  *#read(current: () => readonly ServiceInstance[]): Generator<void, readonly EntryText[], void> {
+  /** Pauses regularly to let other tasks run. Sources can change during a pause, so it then reads all again at once. */
+  *#read(current: () => readonly Source[]): Generator<void, readonly EntryText[], void> {
     const entries: EntryText[] = [];
     const first = this.#made;
     let pauses = 0;
-    for (const entry of this.#entriesOf(current())) {
-      entries.push(entry);
+    for (const source of current()) {
+      for (const text of this.#textsOf(source)) entries.push(text);
       if (this.#made - first < (pauses + 1) * textsPerStep) continue;
       pauses += 1;
       yield;
     }
-    return pauses === 0 ? entries : [...this.#entriesOf(current())];
+    return pauses === 0 ? entries : current().flatMap((source) => this.#textsOf(source));
   }
 
-  *#entriesOf(instances: readonly ServiceInstance[]): Generator<EntryText, void, void> {
-    let basis: NodeBasis | undefined;
-    for (const instance of instances) {
-      if (basis?.node !== instance.node) basis = this.#basisOf(instance.node);
-      yield this.#of(instance, basis);
-    }
-  }
-
-  #of(instance: ServiceInstance, basis: NodeBasis): EntryText {
-    const { own } = this.#context;
-    const revision = instance.node === own.node ? own.revisionOf(instance.id) : 0;
-    const known = this.#texts.get(instance);
-    if (known?.revision === revision && isSame(known.basis, basis)) return known;
-    const entry = entryOf(instance, this.#context);
-    const made = {
-      bytes: Buffer.from(`,${JSON.stringify(entry)}`),
-      isPassing: isPassing(entry),
-      basis,
-      revision,
-    };
-    this.#texts.set(instance, made);
+  #textsOf(source: Source): readonly EntryText[] {
+    const node = isInstance(source) ? source.node : source.name;
+    const known = this.#cached.get(source);
+    const member = this.#context.member(node);
+    const indexKey = known?.indexKey ?? `node/${node}`;
+    const index = this.#context.index(indexKey);
+    const revision = this.#revisionOf(source, node);
+    if (known?.revision === revision && known.index === index && known.member === member)
+      return known.texts;
+    const texts = this.#shapesOf(source).map((shape) => ({
+      bytes: Buffer.from(`,${JSON.stringify(shape)}`),
+      node,
+      status: this.#statusOf?.(shape),
+      parsed: undefined,
+    }));
+    this.#cached.set(source, { texts, member, indexKey, index, revision });
     this.#made += 1;
-    return made;
+    return texts;
   }
 
-  #basisOf(node: string): NodeBasis {
-    const { member, nodeRecord, index, own } = this.#context;
-    const record = node === own.node ? nodeRecord(node) : undefined;
-    const revision = record === undefined ? 0 : own.revisionOf(record.id);
-    return { node, member: member(node), index: index(`node/${node}`), revision };
+  /** A number that changes with what no index shows: local check outputs, and whether a failed member still serves. */
+  #revisionOf(source: ServiceInstance | Member, node: string): number {
+    const { own, nodeRecord, isKept } = this.#context;
+    if (node !== own.node) return Number(source.status === 'failed' && isKept(node));
+    const record = nodeRecord(node);
+    const ofNode = record === undefined ? 0 : own.revisionOf(record.id);
+    return ofNode + (isInstance(source) ? own.revisionOf(source.id) : 0);
   }
 }
 
-function joined(entries: readonly EntryText[]): ReadyBody {
+export function parsedEntry(entry: EntryText): unknown {
+  return (entry.parsed ??= JSON.parse(entry.bytes.toString('utf8', 1)));
+}
+
+export function joined(entries: readonly EntryText[]): ReadyBody {
   if (entries.length === 0) return new ReadyBody(Buffer.from('[]'));
   const list = Buffer.concat([...entries.map(({ bytes }) => bytes), closing]);
   // Each entry begins with a comma. Overwrite the first comma with the opening bracket.
@@ -108,8 +112,6 @@ function joined(entries: readonly EntryText[]): ReadyBody {
   return new ReadyBody(list);
 }
 
-function isSame(one: NodeBasis, other: NodeBasis): boolean {
-  return (
-    one.member === other.member && one.index === other.index && one.revision === other.revision
-  );
+function isInstance(source: ServiceInstance | Member): source is ServiceInstance {
+  return 'service' in source;
 }

@@ -1,7 +1,9 @@
 import { afterEach, expect, it, vi } from 'vitest';
 
-import type { ReadyBody } from '../../../src/ports/consul-http/answer.ts';
-import { EntryTexts } from '../../../src/ports/consul-http/entry-texts.ts';
+import type { Member } from '../../../src/model/member.ts';
+import { joined } from '../../../src/ports/consul-http/entry-texts.ts';
+import type { EntryText } from '../../../src/ports/consul-http/entry-texts.ts';
+import { listTexts } from '../../../src/ports/consul-http/list-texts.ts';
 import type { ShapeContext } from '../../../src/ports/consul-http/shapes.ts';
 import { FakeNode } from '../registry/fake-node.ts';
 
@@ -26,14 +28,15 @@ async function crowded() {
     own: { node: 'self' },
   } as unknown as ShapeContext;
   const instances = () => registry.resolve('log', { healthy: false });
-  return { node, made, instances, texts: new EntryTexts(context) };
+  return { node, made, instances, context, texts: listTexts(context).health };
 }
 
-const lengthOf = ({ bytes }: ReadyBody): number => JSON.parse(bytes.toString()).length;
+const lengthOf = (entries: readonly EntryText[]): number =>
+  JSON.parse(joined(entries).bytes.toString()).length;
 
 it('makes a long list in slices, and answers with the instances of one moment', async () => {
   const { node, made, instances, texts } = await crowded();
-  const list = texts.listOf(instances, false);
+  const list = texts.of(instances);
   expect(new Set(made).size).toBe(100);
   node.setMember('m100', 'left');
   node.setMember('m399', 'left');
@@ -42,20 +45,43 @@ it('makes a long list in slices, and answers with the instances of one moment', 
 
 it('makes each text once for requests that come meanwhile', async () => {
   const { made, instances, texts } = await crowded();
-  await texts.listOf(() => instances().slice(0, 1), false);
+  await texts.of(() => instances().slice(0, 1));
   const callsPerText = made.length;
-  const lists = await Promise.all([1, 2, 3].map(() => texts.listOf(instances, false)));
+  const lists = await Promise.all([1, 2, 3].map(() => texts.of(instances)));
   expect(lists.map(lengthOf)).toEqual([300, 300, 300]);
   expect(made).toHaveLength(300 * callsPerText);
 });
 
+it.each(['health', 'catalog'] as const)(
+  'serialises only the changed entry of the list %s',
+  async (list) => {
+    const { node, made, instances, context } = await crowded();
+    const texts = listTexts(context)[list];
+    await texts.of(instances);
+    made.length = 0;
+    node.setMember('m200', 'suspect');
+    expect(lengthOf(await texts.of(instances))).toBe(300);
+    expect(new Set(made)).toEqual(new Set(['m200']));
+  },
+);
+
+it('shows a failed member as critical once its services are no longer listed', async () => {
+  const { context } = await crowded();
+  let isStale = true;
+  const { checks } = listTexts({ ...context, nodeRecord: () => undefined, isKept: () => isStale });
+  const failed = [{ name: 'm100', status: 'failed' } as Member];
+  expect(await checks.of(() => failed)).toMatchObject([{ status: 'passing' }]);
+  isStale = false;
+  expect(await checks.of(() => failed)).toMatchObject([{ status: 'critical' }]);
+});
+
 it('rejects the request that fails, and answers the next', async () => {
   const { instances, texts } = await crowded();
-  const before = texts.listOf(instances, false);
-  const failing = texts.listOf(() => {
+  const before = texts.of(instances);
+  const failing = texts.of(() => {
     throw new Error('no registry');
-  }, false);
-  const after = texts.listOf(instances, false);
+  });
+  const after = texts.of(instances);
   await expect(failing).rejects.toThrow('no registry');
   expect((await Promise.all([before, after])).map(lengthOf)).toEqual([300, 300]);
 });
