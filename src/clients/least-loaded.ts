@@ -8,7 +8,7 @@
 import { randomInteger } from '../model/random.ts';
 import type { Random } from '../model/random.ts';
 import type { InstanceRecord } from './instance-records.ts';
-import { latencyGain, logOf, never, rateGain } from './load.ts';
+import { logOf, never } from './load.ts';
 import type { Load, Moment } from './load.ts';
 import { isFailure } from './trial.ts';
 import type { Trial, TrialResult } from './trial.ts';
@@ -19,12 +19,10 @@ const comparedMax = 8;
 const usualQuantile = 0.3;
 /** A few instances that answer prove that errors are avoidable, whatever their weight. */
 const errorQuantile = 0.1;
-/** Latencies count as equal within this logarithm, plus this many standard errors. */
-const tolerance = 0.1;
-const standardErrors = 1.5;
-/** The penalty is this power of the ratio to the usual latency. From `slowPenalty` on, an instance is called slow. */
-const penaltyPower = 3;
-const slowPenalty = 3;
+/** Latencies count as equal within this logarithm: a ratio of 1.5. */
+const tolerance = 0.4;
+/** Beyond this logarithm, a ratio of 2.7, an instance is called slow. */
+const slowExcess = 1;
 /** An instance is failing if its error rate is this far above twice the usual: after four errors, if others have none. */
 const errorMargin = 0.1;
 /** A request is long after this multiple of the usual latency. */
@@ -34,8 +32,6 @@ const probeMs = 5_000;
 const probeCalls = 160;
 /** Maximum number of turns that an instance can owe or be owed. */
 const leadMax = 32;
-/** A debt of more turns than this outweighs one open request. */
-const leadSlack = 8;
 
 export class LeastLoaded {
   readonly #now: () => number;
@@ -44,9 +40,8 @@ export class LeastLoaded {
   #choicesLeft = 0;
   #comparedAt = -Infinity;
   #usualLatency = Infinity;
+  #usualFirstByte = Infinity;
   #longMs = Infinity;
-  /** The mean squared difference between two successive latencies of one instance. */
-  #variance = tolerance;
   #errorRateMax = errorMargin;
   /** Whether the instances that do not fail can take more requests. */
   #hasRoom = true;
@@ -69,20 +64,16 @@ export class LeastLoaded {
     this.#comparedAt = now;
     this.#choicesLeft = all.length;
     const isKnown = (one: InstanceRecord): boolean => this.#isRecent(one, one.load.lastSent, now);
-    // If the latest requests of all have failed, the fault is shared, although the averages may not show that yet.
-    const errorsOf = (one: InstanceRecord): number =>
-      isKnown(one) ? Math.max(one.load.errorRate, Number(one.load.last === 'error')) : 0;
-    const errorRates = new Float64Array(all.map(errorsOf)).sort();
-    this.#errorRateMax =
-      errorMargin + 2 * (errorRates[Math.floor(errorQuantile * (all.length - 1))] ?? 0);
+    this.#errorRateMax = errorMargin + 2 * sharedErrorRate(all.filter(isKnown), all.length);
     const sound = all.filter((one) => !isKnown(one) || one.load.errorRate <= this.#errorRateMax);
     // The latency of a failing instance is out of date.
-    const timed = sound.filter((one) => one.load.hasLatency && isKnown(one));
-    this.#usualLatency = usual(timed, ({ load }) => load.latency);
+    const current = sound.filter(isKnown);
+    this.#usualLatency = baselineOf(current, 'lastByte');
+    this.#usualFirstByte = baselineOf(current, 'firstByte');
     this.#longMs = longFactor * Math.exp(this.#usualLatency);
     const isFull = (one: InstanceRecord): boolean =>
       isKnown(one) && (one.load.hasBacklog || !one.load.hasRoom(now));
-    this.#hasRoom = usual(sound, (one) => Number(isFull(one))) === 0;
+    this.#hasRoom = weightOf(sound.filter(isFull)) <= (1 - usualQuantile) * weightOf(sound);
   }
 
   /** Returns the instance that takes the turn of `due`, or `undefined` if the turn is left out. */
@@ -98,30 +89,30 @@ export class LeastLoaded {
     let bestCost = this.#costOf(due, due.weight, now);
     // Nothing costs less than an idle instance. This saves most comparisons in a large fleet.
     if (bestCost === 1 && due.load.lead <= 0) return reserve(due);
-    let isLighterCheaper = false;
+    const isSlow = this.isSlow(due, now);
+    let isCappedCheaper = false;
     let at = randomInteger(this.#random, pool.length);
     for (let left = Math.min(pool.length, comparedMax); left > 0; left -= 1) {
       const other = pool[at] as InstanceRecord;
       at = at + 1 === pool.length ? 0 : at + 1;
       const { load } = other;
-      // At equal cost, turns go back to those who passed them on, which keeps the shares equal.
-      const owed = best.load.lead - load.lead;
-      if (load.last !== 'success' || (bestCost === 1 && owed <= 1)) continue;
       const cost = this.#costOf(other, due.weight, now);
-      const isOverdue = Math.abs(owed) > leadSlack && !(owed > 0 ? load : best.load).mayHang;
-      const isTie = cost === bestCost || (isOverdue && Math.abs(cost - bestCost) === 1);
-      const isBetter = isTie ? owed > 1 : cost < bestCost;
-      if (!isBetter || (needsRoom && !load.hasRoom(now)) || !isFine(other)) continue;
-      // A canary gets no more than its weight.
-      if (other.weight < due.weight && load.lead >= 0) isLighterCheaper = true;
+      // At equal cost, turns go back to those who passed them on, which keeps the shares equal.
+      const isBetter = cost === bestCost ? best.load.lead - load.lead > 1 : cost < bestCost;
+      if (!isBetter || load.last !== 'success') continue;
+      if ((needsRoom && !load.hasRoom(now)) || !isFine(other)) continue;
+      // A canary gets no more than its share. Nor does a fast instance, which may answer without doing the work.
+      const isFast = load.lastByte.excessOver(this.#usualLatency) < -tolerance;
+      const isCapped = other.weight < due.weight || (isFast && !due.load.hasBacklog);
+      if (isCapped && load.lead >= 0) isCappedCheaper = true;
       else {
         best = other;
         bestCost = cost;
       }
     }
-    if (best === due) return isLighterCheaper && this.isSlow(due, now) ? undefined : reserve(due);
+    if (best === due) return isCappedCheaper && isSlow ? undefined : reserve(due);
     // An instance that is slow or hangs is owed nothing. Otherwise it would be flooded when it recovers.
-    if (!this.isSlow(due, now) && !due.load.hasOpen(2, now - this.#longMs)) {
+    if (!isSlow && !due.load.hasOverdue(1, now - this.#longMs)) {
       due.load.lead = Math.max(due.load.lead - 1, -leadMax);
       best.load.lead = Math.min(best.load.lead + 1, leadMax);
     }
@@ -137,12 +128,10 @@ export class LeastLoaded {
     return isProbed || this.#isRecent(record, lastFailed, now);
   }
 
-  /** Whether the instance answers much later than usual, or has left three requests in a row unanswered for long. */
+  /** Whether the instance answers much later than usual, or not at all. */
   isSlow(record: InstanceRecord, now: number): boolean {
     const { load } = record;
-    const longAgo = now - this.#longMs;
-    const isHanging = load.countOpen(longAgo) > 0 && load.hasOpen(3, longAgo);
-    const isLate = isHanging || this.#penaltyOf(load) > slowPenalty;
+    const isLate = load.hasOverdue(2, now - this.#longMs) || this.#excessOf(load) > slowExcess;
     return isLate && this.#isRecent(record, load.lastSent, now);
   }
 
@@ -155,6 +144,7 @@ export class LeastLoaded {
     load.opened(sentAt, service.calls);
     return {
       answered: () => {
+        load.firstByte.add(logOf(this.#now() - sentAt), isProbe);
         load.answeredUpTo = Math.max(load.answeredUpTo, sentAt);
       },
       end: (result) => {
@@ -170,24 +160,20 @@ export class LeastLoaded {
     const latency = logOf(now - sentAt);
     load.closed(sentAt);
     // A quick error must not make the instance look fast.
-    if (result === 'success' || latency > (load.samples > 0 ? load.latency : this.#usualLatency)) {
-      if (load.samples > 0)
-        this.#variance += ((latency - load.latest) ** 2 - this.#variance) * rateGain;
-      load.addLatency(latency, isProbe);
-    }
+    const expected = load.lastByte.samples > 0 ? load.lastByte.average : this.#usualLatency;
+    if (result === 'success' || latency > expected) load.lastByte.add(latency, isProbe);
     // Many callers cancel a request with a timer of their own, so only the wait shows that it is a timeout.
     const isTimeout =
       (result === 'unanswered' || result === 'unknown') &&
       load.answeredUpTo < sentAt &&
-      latency > this.#usualLatency - tolerance;
+      latency > this.#usualLatency;
     if (result === 'success' || result === 'rejected') load.completed(sentAt, now);
     else if (isTimeout) load.timedOut(sentAt, now);
     else if (result === 'shed' || result === 'unavailable')
       load.dropped(now, result === 'unavailable');
     const isError = isTimeout || isFailure(result) || result === 'shed';
     if (!isError && result === 'unknown') return;
-    load.last = isError ? 'error' : result;
-    load.errorRate += (Number(isError) - load.errorRate) * rateGain;
+    load.addResult(isError ? 'error' : result);
     // An error that all shared must not count later, against the instances that are last to recover.
     if (load.errorRate <= this.#errorRateMax) load.lastFailed = never;
     else if (isError) load.lastFailed = { at: now, call: service.calls };
@@ -197,21 +183,26 @@ export class LeastLoaded {
   #costOf(record: InstanceRecord, weight: number, now: number): number {
     const { load } = record;
     const open = load.countOpen(now - this.#longMs) + reservedOf(record);
-    const share = weight === record.weight ? open : (open * weight) / record.weight;
-    return (share + 1) * this.#penaltyOf(load);
+    return ((open * weight) / record.weight + 1) * this.#penaltyOf(load);
   }
 
+  /** The square of the ratio, because a server with many workers is hardly slowed by one more open request. */
   #penaltyOf(load: Load): number {
-    const excess = load.latency - this.#usualLatency - tolerance;
-    if (excess <= 0 || !load.hasLatency) return 1;
-    const error = Math.sqrt(this.#variance / Math.min(load.samples, 2 / latencyGain));
-    return Math.max(1, Math.exp(penaltyPower * (excess - standardErrors * error)));
+    const excess = this.#excessOf(load);
+    return excess > tolerance ? Math.exp(2 * excess) : 1;
+  }
+
+  #excessOf({ firstByte, lastByte }: Load): number {
+    return Math.max(
+      firstByte.excessOver(this.#usualFirstByte),
+      lastByte.excessOver(this.#usualLatency),
+    );
   }
 
   /** If the others have become clearly faster, the cause was shared, and may have ended for this instance too. */
   #needsProbe(record: InstanceRecord, now: number): boolean {
     const { lastSent, usualThen } = record.load;
-    const hasEased = usualThen < Infinity && usualThen - this.#usualLatency > 3 * tolerance;
+    const hasEased = usualThen < Infinity && usualThen - this.#usualLatency > tolerance;
     return hasEased || !this.#isRecent(record, lastSent, now);
   }
 
@@ -234,18 +225,27 @@ function reservedOf({ load, service }: InstanceRecord): number {
   return load.reservedAt === service.calls ? load.reserved : 0;
 }
 
-/** The quantile is by weight, so that a small canary does not set the standard. It is `Infinity` without records. */
-function usual(
-  records: readonly InstanceRecord[],
-  valueOf: (record: InstanceRecord) => number,
-): number {
-  // With equal weights, the much faster sort of a typed array is enough.
-  if (records.every(({ weight }) => weight === records[0]?.weight)) {
-    const sorted = new Float64Array(records.map(valueOf)).sort();
-    return sorted[Math.ceil(usualQuantile * records.length) - 1] ?? Infinity;
-  }
-  let left = usualQuantile * records.reduce((sum, { weight }) => sum + weight, 0);
-  const values = records.map((record) => ({ value: valueOf(record), weight: record.weight }));
-  values.sort((a, b) => a.value - b.value);
-  return values.find(({ weight }) => (left -= weight) <= 0)?.value ?? Infinity;
+/** The error rate that no choice avoids. `used` holds those of the `count` instances that have had recent requests. */
+function sharedErrorRate(used: readonly InstanceRecord[], count: number): number {
+  // If the latest requests of all have failed, the fault is shared, although the averages may not show that yet.
+  const rates = used.map(({ load }) => (load.last === 'error' ? 1 : load.unbiasedErrorRate));
+  // The unused instances are mostly far away. They are presumed to work only once most of the used ones fail.
+  const isMostFailing = 2 * rates.filter((rate) => rate === 1).length > used.length;
+  const compared = new Float64Array(isMostFailing ? count : used.length);
+  compared.set(rates);
+  return compared.sort()[Math.floor(errorQuantile * (compared.length - 1))] ?? 0;
+}
+
+function weightOf(records: readonly InstanceRecord[]): number {
+  return records.reduce((sum, { weight }) => sum + weight, 0);
+}
+
+/** The quantile is by weight, so that a small canary does not set the standard. It is `Infinity` without measurements. */
+function baselineOf(records: readonly InstanceRecord[], time: 'firstByte' | 'lastByte'): number {
+  const timed = records.filter(({ load }) => load[time].isKnown);
+  timed.sort((a, b) => a.load[time].average - b.load[time].average);
+  let left = usualQuantile * weightOf(timed);
+  const at = timed.findIndex(({ weight }) => (left -= weight) <= 0);
+  // The fastest instance may be broken, so two others outvote it.
+  return timed[timed.length < 3 ? at : Math.max(at, 1)]?.load[time].average ?? Infinity;
 }

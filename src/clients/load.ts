@@ -4,9 +4,9 @@ import type { TrialResult } from './trial.ts';
 
 /** Added to each latency, so that differences of a few milliseconds do not count. */
 const latencyFloorMs = 5;
-/** The weight of one request in the moving average of the latency, and in those of the error rate and the variance. */
-export const latencyGain = 0.1;
-export const rateGain = 0.03;
+/** The weight of one request in the moving average of the latency, and in those of errors and long polls. */
+const latencyGain = 0.1;
+const rateGain = 0.03;
 /** A response counts as at most this much slower than the average, as a logarithm. So a long poll hardly moves it. */
 const latencyStepMax = 0.5;
 /** The latency is known after this many responses. The first ones are slow, because they open connections. */
@@ -35,22 +35,46 @@ export function logOf(ms: number): number {
   return Math.log(ms + latencyFloorMs);
 }
 
+/** A moving average of latencies, as a logarithm. */
+export class Latency {
+  average = 0;
+  samples = 0;
+
+  get isKnown(): boolean {
+    return this.samples >= samplesMin;
+  }
+
+  /** A quick response to a probe replaces the average, so that an instance that has recovered returns at once. */
+  add(sample: number, isProbe: boolean): void {
+    this.samples += 1;
+    const step = Math.min(sample - this.average, latencyStepMax);
+    if (this.samples === 1 || (step < 0 && (isProbe || this.samples <= samplesMin)))
+      this.average = sample;
+    else this.average += step * latencyGain;
+  }
+
+  excessOver(baseline: number): number {
+    return this.isKnown && baseline < Infinity ? this.average - baseline : 0;
+  }
+}
+
 export class Load {
-  /** When the requests that count as load were sent, oldest first. The array never shrinks, which saves allocations. */
+  /** When the requests that count as load were sent, oldest first. */
   readonly #open: number[] = [];
-  #openCount = 0;
-  readonly lastSent = { at: never.at, call: never.call };
+  /** How many of the recent requests were long polls or streams. */
+  #longPolls = 0;
+  lastSent = never;
   /** The usual latency of the service at that time. */
   usualThen = Infinity;
   /** The latest error. It is forgotten when the error rate is near the usual. */
   lastFailed = never;
   /** When the newest request that the instance has begun to answer was sent. */
   answeredUpTo = -Infinity;
-  /** The moving average of the latency, and its latest sample, as logarithms. */
-  latency = 0;
-  latest = 0;
-  samples = 0;
+  /** The time until a response begins, and until it ends. A long stream hides a late start, and early headers a slow body. */
+  readonly firstByte = new Latency();
+  readonly lastByte = new Latency();
   errorRate = 0;
+  #results = 0;
   /** How the latest request has ended. An instance that fails fast is idle, and must not attract requests. */
   last: TrialResult | 'error' = 'unknown';
   /** How many more turns the instance has taken over than it has passed on. */
@@ -68,47 +92,49 @@ export class Load {
   #limitMs = Infinity;
   #limitedAt = 0;
 
-  get hasLatency(): boolean {
-    return this.samples >= samplesMin;
-  }
-
-  /** Whether the instance has answered nothing that was sent since its oldest open request. */
-  get mayHang(): boolean {
-    return this.#openCount > 0 && this.answeredUpTo < (this.#open[0] as number);
+  /** `errorRate` starts at 0, so it flatters an instance that has had few requests. */
+  get unbiasedErrorRate(): number {
+    return this.#results === 0 ? 0 : this.errorRate / (1 - (1 - rateGain) ** this.#results);
   }
 
   get hasBacklog(): boolean {
     return this.#waitMs >= backlogMsMin && this.#waitMs >= backlogFactor * Math.exp(this.#calm);
   }
 
-  /** Whether `count` open requests were sent before that time. */
-  hasOpen(count: number, before: number): boolean {
-    return this.#openCount >= count && (this.#open[count - 1] as number) < before;
+  /** Counts the open requests, without those that may be long polls. */
+  countOpen(longAgo: number): number {
+    const open = this.#open;
+    // A long request is no load once the instance has begun to answer it, or a later one.
+    while (this.#isLong(0, longAgo) && (open[0] as number) <= this.answeredUpTo) {
+      open.shift();
+      this.#longPolls += 1;
+    }
+    // Only a further request can tell a run of long polls from an instance that hangs.
+    let polls = 0;
+    while (polls <= this.#longPolls && this.#isLong(polls, longAgo)) polls += 1;
+    return open.length - polls;
   }
 
-  /** A long request is no load once the instance has begun to answer it, or a later one. It is a stream or a long poll. */
-  countOpen(longAgo: number): number {
-    while (this.hasOpen(1, longAgo)) {
-      // One long request may be a long poll. Only a further request can show that.
-      if (this.mayHang) return this.#openCount - 1;
-      this.closed(this.#open[0] as number);
-    }
-    return this.#openCount;
+  /** Whether `count` more long requests in a row are unanswered than long polls explain. */
+  hasOverdue(count: number, longAgo: number): boolean {
+    return (
+      this.countOpen(longAgo) > 0 && this.#isLong(Math.floor(this.#longPolls) + count, longAgo)
+    );
+  }
+
+  #isLong(position: number, longAgo: number): boolean {
+    return (this.#open[position] ?? Infinity) < longAgo;
   }
 
   opened(at: number, call: number): void {
-    this.#open[this.#openCount++] = at;
-    this.lastSent.at = at;
-    this.lastSent.call = call;
+    this.#open.push(at);
+    this.#longPolls *= 1 - rateGain;
+    this.lastSent = { at, call };
   }
 
   closed(at: number): void {
-    const open = this.#open;
-    let position = 0;
-    while (position < this.#openCount && open[position] !== at) position += 1;
-    if (position === this.#openCount) return;
-    this.#openCount -= 1;
-    for (; position < this.#openCount; position += 1) open[position] = open[position + 1] as number;
+    const position = this.#open.indexOf(at);
+    if (position !== -1) this.#open.splice(position, 1);
   }
 
   /** Whether the instance's queue is well below the length at which it has dropped requests. */
@@ -118,14 +144,10 @@ export class Load {
     );
   }
 
-  /** A quick response to a probe replaces the average, so that an instance that has recovered returns at once. */
-  addLatency(sample: number, isProbe: boolean): void {
-    this.samples += 1;
-    const step = Math.min(sample - this.latency, latencyStepMax);
-    if (this.samples === 1 || (step < 0 && (isProbe || this.samples <= samplesMin)))
-      this.latency = sample;
-    else this.latency += step * Math.max(latencyGain, 1 / this.samples);
-    this.latest = sample;
+  addResult(result: Load['last']): void {
+    this.last = result;
+    this.#results += 1;
+    this.errorRate += (Number(result === 'error') - this.errorRate) * rateGain;
   }
 
   completed(at: number, now: number): void {
@@ -136,7 +158,7 @@ export class Load {
     this.drops = 0;
     if (!this.hasBacklog) this.#calmAt = now;
     if (now - this.#calmAt > relaxMs / 2) this.#calm = Infinity;
-    if (this.hasLatency) this.#calm = Math.min(this.#calm, this.latency);
+    if (this.lastByte.isKnown) this.#calm = Math.min(this.#calm, this.lastByte.average);
   }
 
   timedOut(at: number, now: number): void {

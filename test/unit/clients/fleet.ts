@@ -26,6 +26,8 @@ export interface Scene {
   readonly cost?: (random: Random, index: number) => number;
   /** How long the instance takes for a request of this cost. */
   readonly takes?: (instance: number, cost: number, now: number) => number;
+  /** How long the body of a response streams after that. */
+  readonly streams?: (instance: number, random: Random) => number;
   /** The status of an answer that comes at once, or `undefined` if the instance does the work. */
   readonly refuses?: (instance: number, now: number, random: Random) => number | undefined;
   /** Whether the instance refuses the connection. The call then has the status 502. */
@@ -114,7 +116,7 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
       if (isOver) return;
       isOver = true;
       if (status === 504) trial?.end(scene.isAborted ? 'unknown' : 'unanswered');
-      else reportStatus(trial, status);
+      else if (status !== 200) reportStatus(trial, status);
       trial?.end('success');
       if (status === 502) router.ejections.add(chosen);
       else router.ejections.delete(chosen);
@@ -122,8 +124,13 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
       if (scene.isOneAtATime)
         after(Math.max(0, at + 1_000 / perSecond - now), () => send(index + 1));
     };
+    const answer = (status: number): void => {
+      if (status === 200 && !isOver) reportStatus(trial, status);
+      if (status === 200 && scene.streams) after(scene.streams(instance, costs), () => end(status));
+      else end(status);
+    };
     if (scene.isClosed?.(instance, now)) end(502);
-    else serve(instance, scene.cost?.(costs, index) ?? 10 + 20 * costs(), end);
+    else serve(instance, scene.cost?.(costs, index) ?? 10 + 20 * costs(), answer);
     const { timeoutMs } = scene;
     if (timeoutMs !== undefined)
       after(typeof timeoutMs === 'number' ? timeoutMs : timeoutMs(costs), () => end(504));

@@ -1,0 +1,107 @@
+/** Quick wrong answers, streams, long polls and shared errors do not mislead the balancer. Time is virtual. */
+
+import { describe, expect, it } from 'vitest';
+
+import type { ClientOptions } from '../../../src/clients/client-options.ts';
+import { errorsOf, latencyOf, percent, play, shareOf, since } from './fleet.ts';
+import type { Call, Scene } from './fleet.ts';
+
+const weighing = (weights: readonly number[]) => weights.map((weight) => ({ weight }));
+
+describe.each([20, 400])('at %i calls a second', (perSecond) => {
+  it.each([
+    { weights: [1, 1, 1], ms: 40, share: 100 / 3 },
+    { weights: [1, 1, 1], ms: 10, share: 100 / 3 },
+    { weights: [1, 1, 1, 1, 1], ms: 40, share: 20 },
+    { weights: [3, 2, 1], ms: 40, share: 50 },
+    { weights: [1, 4], ms: 40, share: 20 },
+  ])(
+    'the first of $weights keeps its share if it answers at once instead of in $ms ms',
+    async ({ weights, ms, share }) => {
+      const calls = await play({
+        seconds: 2_000 / perSecond,
+        perSecond,
+        instances: weighing(weights),
+        takes: (instance, cost, now) => (instance === 0 && now > 500 ? 1 : (cost * ms) / 20),
+      });
+      expect(shareOf(calls, 0)).toBeCloseTo(share, 0);
+    },
+  );
+
+  it.each([[[1, 1]], [[1, 1, 1]], [[3, 2, 1]]])(
+    'the first of %j is avoided if its streams begin late',
+    async (weights) => {
+      const calls = await play({
+        seconds: 30,
+        perSecond,
+        instances: weighing(weights),
+        takes: (instance) => (instance === 0 ? 1_500 : 20),
+        streams: (_, random) => 2_000 + 20_000 * random(),
+      });
+      expect(shareOf(since(calls, 3_000), 0)).toBeLessThan(5);
+    },
+  );
+});
+
+it('an instance whose headers come at once is avoided if its bodies are slow', async () => {
+  const calls = await play({
+    seconds: 20,
+    takes: () => 1,
+    streams: (instance) => (instance === 0 ? 200 : 20),
+  });
+  expect(shareOf(calls, 0)).toBeLessThan(1);
+});
+
+it('a fast instance takes the calls that the others cannot carry', async () => {
+  const calls = await play({
+    seconds: 60,
+    perSecond: 50,
+    instances: [{}, {}, {}],
+    workers: () => 1,
+    takes: (instance, cost) => (instance === 0 ? 1 : 4) * cost,
+  });
+  expect(latencyOf(calls, 99)).toBeLessThan(1_500);
+});
+
+describe.each<[string, ClientOptions, string]>([
+  ['zone-first', { strategy: 'zone-first' }, ''],
+  ['preferZone', { preferZone: 'a' }, 'a'],
+  ['an order by distance', { strategy: 'zone-first', near: 'n0' }, ''],
+])('with %s', (_, options, zone) => {
+  const regions: Scene = {
+    seconds: 150,
+    perSecond: 10,
+    instances: [zone, zone, 'b', 'b', 'b'].map((name) => ({ zone: name })),
+    takes: (instance, cost) => cost + (instance < 2 ? 0 : 80),
+  };
+  const farShare = (calls: readonly Call[]) => percent(calls, ({ instance }) => instance >= 2);
+  const polls = (share: number): Partial<Scene> => ({
+    cost: (random) => (random() < share ? 5_000 : 20),
+  });
+  const errors = (share: number): Partial<Scene> => ({
+    refuses: (_instance, _now, random) => (random() < share ? 500 : undefined),
+  });
+
+  it.each([
+    ['some are long polls', polls(0.3)],
+    ['most are long polls', polls(0.6)],
+    ['a few fail everywhere', errors(0.08)],
+    ['many fail everywhere', errors(0.3)],
+    ['all fail everywhere', errors(1)],
+  ])('calls stay near if %s', async (__, scene) => {
+    expect(farShare(await play({ ...regions, ...scene }, options))).toBeLessThan(4);
+  });
+
+  it('calls leave a zone that hangs, although some are long polls', async () => {
+    const takes: Scene['takes'] = (instance, cost, now) =>
+      instance < 2 && now > 60_000 ? 1e6 : cost;
+    const calls = await play({ ...regions, ...polls(0.3), takes }, options);
+    expect(farShare(since(calls, 65_000))).toBeGreaterThan(95);
+  });
+
+  it('calls leave a zone that fails half of them', async () => {
+    const refuses: Scene['refuses'] = (instance, now, random) =>
+      instance < 2 && now > 20_000 && random() < 0.5 ? 500 : undefined;
+    expect(errorsOf(since(await play({ ...regions, refuses }, options), 30_000))).toBeLessThan(3);
+  });
+});
