@@ -64,7 +64,7 @@ function cheapestOf(choices: number, costOf: (host: Host, now: number) => number
         const leastMs = result === 'success' || result === 'rejected' ? 0 : 1_000;
         observe(host, Math.max(now() - at, leastMs), now());
       };
-      return [host.instance, { answered: () => undefined, end }];
+      return [host.instance, { answered: () => undefined, timedOut: () => undefined, end }];
     };
   };
 }

@@ -140,15 +140,23 @@ export class LeastLoaded {
     service.calls += 1;
     const isProbe = this.#needsProbe(record, sentAt);
     let isOver = false;
+    let ifCancelled: TrialResult = 'unknown';
     load.usualThen = this.#usualLatency;
     load.opened(sentAt, service.calls);
     return {
       answered: () => {
+        ifCancelled = 'unknown';
+        // A stream may never end.
+        if (load.last === 'unknown') load.last = 'success';
         load.firstByte.add(logOf(this.#now() - sentAt), isProbe);
         load.answeredUpTo = Math.max(load.answeredUpTo, sentAt);
       },
+      timedOut: () => {
+        ifCancelled = 'unanswered';
+      },
       end: (result) => {
-        if (!isOver) this.#end(record, sentAt, result, isProbe);
+        if (!isOver)
+          this.#end(record, sentAt, result === 'unknown' ? ifCancelled : result, isProbe);
         isOver = true;
       },
     };

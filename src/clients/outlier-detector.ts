@@ -69,11 +69,12 @@ export class OutlierDetector {
     const running = { host, startedAt: this.#now(), isTimed: false, position: -1 };
     this.#running.add(running);
     let isAnswered = false;
-    return {
+    const trial: Trial = {
       answered: () => {
         isAnswered = true;
         this.#time(running);
       },
+      timedOut: () => trial.end('unanswered'),
       end: (verdict) => {
         if (!this.#running.delete(running)) return;
         // Do not record the latency of a failure, because quick errors would make the instance look fast.
@@ -82,6 +83,7 @@ export class OutlierDetector {
         this.#note(host, verdict === 'unknown' && isAnswered ? 'success' : verdict);
       },
     };
+    return trial;
   }
 
   #time(running: Running): void {

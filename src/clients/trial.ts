@@ -13,6 +13,8 @@ export type TrialResult =
 export interface Trial {
   /** Called when the response begins. The request may still fail afterwards. */
   answered(): void;
+  /** Called at a timeout that does not end the request, as in `node:http`. The response may still come. */
+  timedOut(): void;
   /** Records the result. Only the first call has an effect. */
   end(result: TrialResult): void;
 }
@@ -35,6 +37,10 @@ export function bothTrials(one: Trial | undefined, other: Trial | undefined): Tr
     answered: () => {
       one.answered();
       other.answered();
+    },
+    timedOut: () => {
+      one.timedOut();
+      other.timedOut();
     },
     end: (result) => {
       one.end(result);

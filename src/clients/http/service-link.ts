@@ -105,7 +105,7 @@ export class ServiceLink implements ConnectionOwner {
 
   /** Most programs destroy the request at its event `timeout`, which would look like a cancellation. */
   requestTimedOut(): void {
-    if (this.#response === undefined) this.#trial?.end('unanswered');
+    if (this.#response === undefined) this.#trial?.timedOut();
   }
 
   /** Called when a request is over. After an upgrade the user owns the socket, and long silences on it are normal. */

@@ -64,6 +64,21 @@ it('a long poll does not starve its instance', async () => {
   expect(send(100)[0]).toBe(25);
 });
 
+it.each([
+  { isAnswered: true, count: 10 },
+  { isAnswered: false, count: 0 },
+])('a timeout event is an error unless a response follows (%j)', async ({ isAnswered, count }) => {
+  const { chooser, at, send } = await clientOf();
+  send(40);
+  for (let call = 0; call < 4; call += 1) {
+    const trial = chooser.balancer.begin(at(0));
+    trial?.timedOut();
+    if (isAnswered) trial?.answered();
+    trial?.end('unknown');
+  }
+  expect(send(40)[0]).toBe(count);
+});
+
 it('a burst that is chosen before any of it is sent does not all go to the idle instance', async () => {
   const { chooser, at, send } = await clientOf();
   send(40);

@@ -83,13 +83,13 @@ describe.each<[string, ClientOptions, string]>([
   });
 
   it.each([
-    ['some are long polls', polls(0.3)],
-    ['most are long polls', polls(0.6)],
-    ['a few fail everywhere', errors(0.08)],
-    ['many fail everywhere', errors(0.3)],
-    ['all fail everywhere', errors(1)],
-  ])('calls stay near if %s', async (__, scene) => {
-    expect(farShare(await play({ ...regions, ...scene }, options))).toBeLessThan(4);
+    ['some are long polls', polls(0.3), 1],
+    ['most are long polls', polls(0.6), 4],
+    ['a few fail everywhere', errors(0.08), 1],
+    ['many fail everywhere', errors(0.3), 6],
+    ['all fail everywhere', errors(1), 4],
+  ])('calls stay near if %s', async (__, scene, percentMax) => {
+    expect(farShare(await play({ ...regions, ...scene }, options))).toBeLessThan(percentMax);
   });
 
   it('calls leave a zone that hangs, although some are long polls', async () => {
