@@ -15,7 +15,7 @@ import type { Random } from '../model/random.ts';
 import { Awareness } from './detection/awareness.ts';
 import { BroadcastQueue } from './gossip/broadcast-queue.ts';
 import { SentEvents } from './gossip/sent-events.ts';
-import { NeighbourCache, Ring } from './gossip/ring.ts';
+import { Ring } from './gossip/ring.ts';
 import type { ContestedAlive, HeldAlive, Origin } from './membership/held-alive.ts';
 import type { Codec, DropReason } from './codec.ts';
 import { DelegateCalls } from './membership/delegate-calls.ts';
@@ -81,7 +81,6 @@ export class Context implements StepScope {
   readonly members: Members = new Map();
   readonly roster = new Roster();
   readonly #ring = new Ring();
-  readonly neighbours = new NeighbourCache();
   readonly earlySync = new EarlySync();
   readonly finalSync = new FinalSync();
   readonly heldEvents = new HeldEvents();

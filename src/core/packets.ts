@@ -45,8 +45,7 @@ export function receivePacket(
   const origin: Origin = { kind: 'gossip', from };
   // Handles dead messages after all leave intents. A leaving node is then marked as left instead of failed.
   const deaths: Dead[] = [];
-  for (let index = 0; index < messages.length; index += 1) {
-    const message = messages[index] as PacketMessage;
+  for (const message of messages) {
     if (message.kind === 'dead') deaths.push(message);
     else if (message.kind === 'user') {
       ctx.tally.messageBytesReceived.add(message.payload.length);
@@ -54,7 +53,7 @@ export function receivePacket(
       else receiveSerf(ctx, receivers, message.payload, origin);
     } else receive(ctx, receivers, message, origin);
   }
-  deaths.forEach((dead) => receive(ctx, receivers, dead, origin));
+  for (const dead of deaths) receive(ctx, receivers, dead, origin);
   if (ctx.staleAnswers.length > 0) sendInPackets(ctx, from, ctx.staleAnswers.splice(0));
   return copies < messages.length;
 }

@@ -273,7 +273,7 @@ export class Driver {
     if (this.#engine === undefined) return;
     try {
       const { messages, drops } = this.#packets.open(bytes);
-      drops.forEach((reason) => this.#drops.count(reason, from));
+      for (const reason of drops) this.#drops.count(reason, from);
       if (messages.length > 0) this.#step({ kind: 'packet', from, messages });
     } catch (error) {
       this.#crash(error);

@@ -42,8 +42,6 @@ type Tier = Shelf[];
 
 export class BroadcastQueue {
   readonly #tiers: Tier[] = [];
-  /** The newest unsent messages. They usually all leave in the next packet, so they enter the tiers only on demand. */
-  readonly #newest: Broadcast[] = [];
   readonly #byKey = new Map<string, Broadcast>();
   readonly #sizeMax: number;
   readonly #wrap: ((message: Uint8Array) => Uint8Array) | undefined;
@@ -136,7 +134,6 @@ export class BroadcastQueue {
     let free = space.bytesFree;
     let extra = space.extraForFirst ?? 0;
     if (this.#size === 0 || free + extra < this.#bytesMin + space.overhead) return free;
-    if (space.isForSent !== true) this.#shelveNewest();
     const taken: Broadcast[] = [];
     for (let tier = space.isForSent === true ? 1 : 0; tier < this.#tiers.length; tier += 1) {
       for (const { bytes, broadcasts } of this.#tiers[tier] as Tier) {
@@ -164,39 +161,19 @@ export class BroadcastQueue {
    */
   takeUnsent(parts: Uint8Array[], space: PacketSpace, copies: number): number {
     let free = space.bytesFree;
-    const unsent = this.#unsent;
-    if (unsent === 0) return free;
-    const countMax = space.partsMax - parts.length;
-    const allFit = unsent <= countMax && this.#unsentBytes + unsent * space.overhead <= free;
-    const taken =
-      allFit && this.#newest.length === unsent
-        ? this.#newest.splice(0)
-        : this.#unshelveOldest(space, countMax);
-    for (let index = 0; index < taken.length; index += 1) {
-      const broadcast = taken[index] as Broadcast;
-      this.#count(broadcast, -1);
+    if (this.#unsent === 0) return free;
+    const taken: Broadcast[] = [];
+    while (parts.length < space.partsMax) {
+      const extra = taken.length === 0 ? (space.extraForFirst ?? 0) : 0;
+      const broadcast = oldestOf(this.#tiers[0] as Tier, free + extra - space.overhead);
+      if (broadcast === undefined) break;
+      this.#remove(broadcast);
+      taken.push(broadcast);
       parts.push(broadcast.message);
       free -= broadcast.bytes + space.overhead;
     }
     this.#sent(taken, space.transmitsMax ?? Infinity, copies);
     return free;
-  }
-
-  /** Removes the oldest unsent messages that fit into `space` from their tier. */
-  #unshelveOldest(space: PacketSpace, countMax: number): Broadcast[] {
-    this.#shelveNewest();
-    const tier = this.#tiers[0] as Tier;
-    const taken: Broadcast[] = [];
-    let free = space.bytesFree;
-    while (taken.length < countMax) {
-      const extra = taken.length === 0 ? (space.extraForFirst ?? 0) : 0;
-      const shelf = shelfOfOldest(tier, free + extra - space.overhead);
-      if (shelf === undefined) break;
-      taken.push(shelf.broadcasts.shift() as Broadcast);
-      if (shelf.broadcasts.length === 0) tier.splice(tier.indexOf(shelf), 1);
-      free -= shelf.bytes + space.overhead;
-    }
-    return taken;
   }
 
   /**
@@ -206,8 +183,7 @@ export class BroadcastQueue {
   #sent(taken: readonly Broadcast[], transmitsMax: number, copies: number): void {
     const finished: Broadcast[] = [];
     // The messages come oldest first. The lists are sorted by age, so each insertion is a cheap append.
-    for (let index = 0; index < taken.length; index += 1) {
-      const broadcast = taken[index] as Broadcast;
+    for (const broadcast of taken) {
       broadcast.transmits += copies;
       if (broadcast.onSent !== undefined) broadcast.onSent(broadcast.message, broadcast.transmits);
       else if (broadcast.transmits < transmitsMax) this.#insert(broadcast);
@@ -216,30 +192,20 @@ export class BroadcastQueue {
         if (broadcast.onFinished !== undefined) finished.push(broadcast);
       }
     }
-    finished.forEach((broadcast) => broadcast.onFinished?.());
+    for (const broadcast of finished) broadcast.onFinished?.();
   }
 
   #insert(broadcast: Broadcast): void {
-    if (broadcast.transmits === 0) this.#newest.push(broadcast);
-    else this.#shelve(broadcast);
-    this.#count(broadcast, 1);
-  }
-
-  #shelveNewest(): void {
-    for (const broadcast of this.#newest.splice(0)) this.#shelve(broadcast);
-  }
-
-  #shelve(broadcast: Broadcast): void {
     while (this.#tiers.length <= broadcast.transmits) this.#tiers.push([]);
     const tier = this.#tiers[broadcast.transmits] as Tier;
     const { broadcasts } = shelfFor(tier, broadcast.bytes);
     const last = broadcasts.at(-1);
     if (last === undefined || last.order < broadcast.order) broadcasts.push(broadcast);
     else broadcasts.splice(position(broadcasts, broadcast.order), 0, broadcast);
+    this.#count(broadcast, 1);
   }
 
   #remove(broadcast: Broadcast): void {
-    if (broadcast.transmits === 0) this.#shelveNewest();
     const tier = this.#tiers[broadcast.transmits] as Tier;
     const index = shelfIndex(tier, broadcast.bytes);
     const { broadcasts } = tier[index] as Shelf;
@@ -263,7 +229,6 @@ export class BroadcastQueue {
   }
 
   #dropMostSent(): void {
-    this.#shelveNewest();
     for (let transmits = this.#tiers.length - 1; transmits >= 0; transmits -= 1) {
       const tier = this.#tiers[transmits] as Tier;
       const shelf = tier.at(-1);
@@ -278,17 +243,12 @@ export class BroadcastQueue {
   }
 }
 
-/** Returns the group that begins with the oldest message that fits into `bytesFree`. */
-function shelfOfOldest(tier: Tier, bytesFree: number): Shelf | undefined {
-  let oldest: Shelf | undefined;
-  let orderMin = Infinity;
-  for (let index = tier.length - 1; index >= 0; index -= 1) {
-    const shelf = tier[index] as Shelf;
-    if (shelf.bytes > bytesFree) break;
-    const { order } = shelf.broadcasts[0] as Broadcast;
-    if (order > orderMin) continue;
-    oldest = shelf;
-    orderMin = order;
+/** Returns the oldest message that fits into `bytesFree`. */
+function oldestOf(tier: Tier, bytesFree: number): Broadcast | undefined {
+  let oldest: Broadcast | undefined;
+  for (const { bytes, broadcasts } of tier) {
+    const first = broadcasts[0] as Broadcast;
+    if (bytes <= bytesFree && (oldest === undefined || first.order < oldest.order)) oldest = first;
   }
   return oldest;
 }

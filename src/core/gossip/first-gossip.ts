@@ -6,7 +6,7 @@
 
 import type { Member } from '../../model/member.ts';
 import { sample } from '../../model/random.ts';
-import { robustDegree, withSpares } from './ring.ts';
+import { neighboursOf, robustDegree, withSpares } from './ring.ts';
 import type { Context } from '../context.ts';
 import { isLive } from '../context.ts';
 import { retransmitLimit } from '../scaling.ts';
@@ -128,16 +128,16 @@ function roundEveryMs(ctx: Context): number {
 
 /** The receivers of a first round. They are chosen by their position in the ring, or at random if there is no ring. */
 function targets(ctx: Context): readonly Member[] {
-  const { ring, options } = ctx;
+  const { ring = [], options } = ctx;
   const { gossipNodes, retransmitMult, name } = options;
   const degree = Math.min(gossipNodes, retransmitLimit(retransmitMult, ctx.liveNodes));
   const names =
-    ctx.neighbours.of(name, ring, degree)?.successors ??
+    neighboursOf(name, ring, degree)?.successors ??
     sample(ctx.roster.names, degree, ctx.random, (other) => isTarget(ctx, other));
   // A low limit leaves no retransmissions to random nodes. A node that misses a refutation reports a false failure.
   const needsSpares =
     degree < robustDegree && gossipNodes >= robustDegree && ctx.nodeBroadcasts.unsent > 0;
-  return (needsSpares ? withSpares(names, ring ?? [], name) : names)
+  return (needsSpares ? withSpares(names, ring, name) : names)
     .filter((other) => isTarget(ctx, other))
     .map((other) => ctx.members.get(other) as Member);
 }

@@ -13,7 +13,7 @@ import { shuffle } from '../../model/random.ts';
 import type { Context } from '../context.ts';
 import { retransmitLimit } from '../scaling.ts';
 import { intoPackets, sendMessages } from './gossip.ts';
-import { rebuiltAtOnceMax } from './ring.ts';
+import { neighboursOf, rebuiltAtOnceMax } from './ring.ts';
 import type { SentEvent } from './sent-events.ts';
 
 /** Queues a new event. In a stream, the event waits for acknowledgements after its first round. */
@@ -38,7 +38,8 @@ export function retransmitUnacknowledged(ctx: Context, isSteady: boolean): numbe
   const due = ctx.sentEvents.takeSentBy(ctx.now - ctx.options.gossipIntervalMs);
   if (due.length === 0) return 0;
   const predecessors = predecessorsOf(ctx);
-  const kept = isSteady && predecessors.length > 0 ? missedOf(due, predecessors) : due;
+  const isMissed = (event: SentEvent): boolean => predecessors.some((one) => lacks(one, event));
+  const kept = isSteady && predecessors.length > 0 ? due.filter(isMissed) : due;
   if (kept.length === 0) return 0;
   const packets = sendToLacking(ctx, kept, predecessors);
   for (const event of kept) requeue(ctx, event, predecessors);
@@ -73,25 +74,9 @@ function transmitsMax(ctx: Context): number {
 /** Returns no members if the membership has changed so much that acknowledgements prove nothing. */
 function predecessorsOf(ctx: Context): readonly Member[] {
   const { name, gossipNodes } = ctx.options;
-  const neighbours = ctx.neighbours.of(name, ctx.ring, gossipNodes);
+  const neighbours = neighboursOf(name, ctx.ring ?? [], gossipNodes);
   if (neighbours === undefined || !isApplicable(ctx)) return [];
   return neighbours.predecessors.map((other) => ctx.members.get(other) as Member);
-}
-
-/** Returns the events that some member lacks. Successive events with the same senders are checked only once. */
-function missedOf(events: readonly SentEvent[], members: readonly Member[]): SentEvent[] {
-  let seen: readonly Address[] | undefined;
-  let isMissed = false;
-  return events.filter((event) => {
-    const { senders } = event;
-    let same = 0;
-    while (same < senders.length && senders[same] === seen?.[same]) same += 1;
-    if (same < senders.length || same !== seen?.length) {
-      isMissed = members.some((one) => lacks(one, event));
-      seen = senders;
-    }
-    return isMissed;
-  });
 }
 
 function lacks(member: Member, { senders }: SentEvent): boolean {

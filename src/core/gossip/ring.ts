@@ -51,23 +51,19 @@ export interface Neighbours {
   readonly predecessors: readonly string[];
 }
 
-/** Finds the neighbours of one node. Each gossip round needs them, so they are kept until the ring is rebuilt. */
-export class NeighbourCache {
-  #last: (Neighbours & { readonly ring: readonly string[]; readonly degree: number }) | undefined;
-
-  /** Returns `undefined` if the node is not in the ring. `name` must be the same in all calls. */
-  of(name: string, ring: readonly string[] | undefined, degree: number): Neighbours | undefined {
-    if (ring === undefined) return undefined;
-    if (this.#last?.ring === ring && this.#last.degree === degree) return this.#last;
-    const index = indexOnRing(ring, name);
-    if (index < 0) return undefined;
-    const successors = relayIndexes(index, ring.length, degree).map((at) => ring[at] as string);
-    const predecessors = predecessorIndexes(index, ring.length, degree).map(
-      (at) => ring[at] as string,
-    );
-    this.#last = { ring, degree, successors, predecessors };
-    return this.#last;
-  }
+/** Returns `undefined` if the node is not in the ring. */
+export function neighboursOf(
+  name: string,
+  ring: readonly string[],
+  degree: number,
+): Neighbours | undefined {
+  const index = indexOnRing(ring, name);
+  if (index < 0) return undefined;
+  const nameAt = (at: number): string => ring[at] as string;
+  return {
+    successors: relayIndexes(index, ring.length, degree).map(nameAt),
+    predecessors: predecessorIndexes(index, ring.length, degree).map(nameAt),
+  };
 }
 
 /** Returns the index of `name` in a sorted list of names, or −1 if the list does not contain `name`. */

@@ -45,8 +45,7 @@ export class SentEvents {
 
   /** Removes and returns the events that were sent at `time` or earlier. */
   takeSentBy(time: number): readonly SentEvent[] {
-    let due = 0;
-    while ((this.#events[due]?.sentAt ?? Infinity) <= time) due += 1;
-    return this.#events.splice(0, due);
+    const later = this.#events.findIndex(({ sentAt }) => sentAt > time);
+    return this.#events.splice(0, later < 0 ? Infinity : later);
   }
 }

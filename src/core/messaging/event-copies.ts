@@ -46,13 +46,10 @@ export class EventCopies {
     const hash = hashOf(encoded);
     const slot = this.#slots[hash % timesMax];
     if (slot?.hash !== hash) return false;
-    for (let index = slot.events.length - 1; index >= 0; index -= 1) {
-      const known = slot.events[index] as KnownEvent;
-      if (!sameBytes(known.encoded, encoded)) continue;
-      if (known.senders.length < sendersMax) known.senders.push(from);
-      return true;
-    }
-    return false;
+    const known = slot.events.find((event) => sameBytes(event.encoded, encoded));
+    if (known === undefined) return false;
+    if (known.senders.length < sendersMax) known.senders.push(from);
+    return true;
   }
 }
 
@@ -60,6 +57,6 @@ export class EventCopies {
 function hashOf(encoded: Uint8Array): number {
   const tag = encoded[timeStart] ?? 0;
   // A tag below 0x80 is the value itself. The tags 0xcc to 0xcf announce 1, 2, 4 and 8 bytes.
-  const last = timeStart + ((tag >> 7) << (tag & 3));
+  const last = timeStart + (tag >= 0xcc && tag <= 0xcf ? 2 ** (tag - 0xcc) : 0);
   return (encoded[last - 1] ?? 0) * 256 + (encoded[last] ?? 0);
 }

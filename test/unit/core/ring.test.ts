@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
-  NeighbourCache,
+  neighboursOf,
   Ring,
   rebuiltAtOnceMax,
   indexOnRing,
@@ -120,16 +120,18 @@ describe('the nodes that forward a broadcast', () => {
 });
 
 it('the neighbours of a node follow the ring and the fan-out', () => {
-  const cache = new NeighbourCache();
   const ring = ['a', 'b', 'c', 'd', 'e'];
-  expect(cache.of('a', ring, 2)).toMatchObject({
+  expect(neighboursOf('a', ring, 2)).toMatchObject({
     successors: ['e', 'd'],
     predecessors: ['c', 'e'],
   });
-  expect(cache.of('a', ring, 1)).toMatchObject({ successors: ['e'], predecessors: ['e'] });
-  expect(cache.of('a', ['a', 'b'], 1)).toMatchObject({ successors: ['b'], predecessors: ['b'] });
-  expect(cache.of('a', ['b', 'c'], 1)).toBeUndefined();
-  expect(cache.of('a', undefined, 1)).toBeUndefined();
+  expect(neighboursOf('a', ring, 1)).toMatchObject({ successors: ['e'], predecessors: ['e'] });
+  expect(neighboursOf('a', ['a', 'b'], 1)).toMatchObject({
+    successors: ['b'],
+    predecessors: ['b'],
+  });
+  expect(neighboursOf('a', ['b', 'c'], 1)).toBeUndefined();
+  expect(neighboursOf('a', [], 1)).toBeUndefined();
 });
 
 it('with spares, a fan-out of two keeps its receivers, and reaches all although any one node is silent', () => {
@@ -137,7 +139,7 @@ it('with spares, a fan-out of two keeps its receivers, and reaches all although 
     const ring = Array.from({ length: size }, (_, at) => `n${100 + at}`);
     const receivers = new Map<string, readonly string[]>();
     for (const name of ring) {
-      const { successors } = new NeighbourCache().of(name, ring, 2)!;
+      const { successors } = neighboursOf(name, ring, 2)!;
       receivers.set(name, withSpares(successors, ring, name));
       expect(receivers.get(name)).toEqual(expect.arrayContaining([...successors]));
       expect(receivers.get(name)).toHaveLength(Math.min(3, size - 1));
