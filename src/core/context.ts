@@ -13,10 +13,10 @@ import { LamportClock } from '../model/lamport.ts';
 import type { Member, Tags } from '../model/member.ts';
 import type { Random } from '../model/random.ts';
 import { Awareness } from './detection/awareness.ts';
-import { BroadcastQueue } from './gossip/broadcast-queue.ts';
+import { Broadcasts } from './gossip/broadcasts.ts';
 import { SentEvents } from './gossip/sent-events.ts';
 import { Ring } from './gossip/ring.ts';
-import type { ContestedAlive, HeldAlive, Origin } from './membership/held-alive.ts';
+import type { ContestedAlive, Origin } from './membership/held-alive.ts';
 import type { Codec, DropReason } from './codec.ts';
 import { DelegateCalls } from './membership/delegate-calls.ts';
 import { DeadlineQueue } from './deadline-queue.ts';
@@ -35,6 +35,8 @@ import { gossipBytesMax } from './bounds.ts';
 import { EventCopies } from './messaging/event-copies.ts';
 import { EventWindow } from './messaging/event-window.ts';
 import { RecentIntents } from './membership/recent-intents.ts';
+import { Census, isLive } from './membership/census.ts';
+import { ReconnectHints } from './membership/reconnect-hints.ts';
 import { Roster } from './membership/roster.ts';
 import { Tombstones } from './membership/tombstones.ts';
 import { ignoredBefore, startTimes } from './start-times.ts';
@@ -79,6 +81,7 @@ export class Context implements StepScope {
   readonly pings = new PendingPings();
 
   readonly members: Members = new Map();
+  readonly census: Readonly<Census> = new Census();
   readonly roster = new Roster();
   readonly #ring = new Ring();
   readonly earlySync = new EarlySync();
@@ -88,30 +91,16 @@ export class Context implements StepScope {
   readonly roundTrips = new RoundTrips();
   readonly flapDamping = new FlapDamping();
   readonly #throttle = new LogThrottle();
-  readonly staleAnsweredAt = new Map<string, number>();
-  /** The replies to outdated suspect and dead messages. They are sent together after each received packet. */
-  readonly staleAnswers: Uint8Array[] = [];
   readonly delegateCalls = new DelegateCalls();
-  readonly heldAlives = new Map<string, HeldAlive>();
   /** The alive messages that give a different address for a known node name. Collected during one engine step. */
   readonly contested: ContestedAlive[] = [];
   readonly recentIntents = new RecentIntents();
   readonly tombstones = new Tombstones();
-  /** The members whose last answer to a probe came only by TCP. A reconnect by UDP would not find them. */
-  readonly tcpOnly = new Set<string>();
-  /** For each failed member, the number of live nodes before its failure. With that many again, it has been replaced. */
-  readonly sizeBeforeFailure = new Map<string, number>();
+  readonly reconnectHints = new ReconnectHints();
   /** The members whose removal was requested. The removal waits until SWIM reports the member as failed or left. */
   readonly pendingPrunes = new Set<string>();
   /** How long a failed or left member stays listed, in ms, keyed by member name. Overrides the general timeouts. */
   readonly keepGoneMs = new Map<string, number>();
-  /** The number of nodes that SWIM counts as alive or suspect. `emit` updates this count and the counts below. */
-  liveNodes = 0;
-  /** Total number of times that any node came up or went down. */
-  liveChanges = 0;
-  knownMembers = 0;
-  failedMembers = 0;
-  leftMembers = 0;
 
   localState: LocalState = 'idle';
   reach: Reach = 'most';
@@ -124,14 +113,8 @@ export class Context implements StepScope {
   capability: string | undefined;
   /** Called after each fact is applied. The service catalogue sets this callback when it opens. */
   onFact: ((fact: Fact) => void) | undefined;
-  /** Whether the unsent user events include events of other nodes ({@link ./gossip/first-gossip.ts}). */
-  hasEventsToForward = false;
   /** The other address at which a message of the current step has placed this node's name. */
   rival: Address | undefined;
-  /** The last node that pinged this node by name while this node knew nobody. The `rejoin` timer clears the field. */
-  pinger: { readonly name: string; readonly to: Address } | undefined;
-  /** The number of push/pulls that were scheduled with a pinger since this node last knew another member. */
-  rejoinAttempts = 0;
   /** The end of the burst of joins in which this node has joined ({@link ./joining/join-batch.ts}). */
   burstEndsAt = -Infinity;
   /** Whether this node has ever merged another node's state in a push/pull. */
@@ -153,14 +136,8 @@ export class Context implements StepScope {
   readonly awareness: Awareness;
   /** Network coordinates of the members; `undefined` if turned off. */
   readonly coordinates: Coordinates | undefined;
-  readonly nodeBroadcasts: BroadcastQueue;
-  readonly intentBroadcasts: BroadcastQueue;
-  readonly queryBroadcasts: BroadcastQueue;
-  readonly eventBroadcasts: BroadcastQueue;
+  readonly broadcasts: Broadcasts;
 
-  readonly drops: Partial<Record<DropReason, number>> = {};
-  probes = 0;
-  probesFailed = 0;
   refutations = 0;
   readonly tally = new Tally();
 
@@ -187,11 +164,7 @@ export class Context implements StepScope {
     this.coordinates = options.coordinates
       ? new Coordinates({ ownName: name, peersMax: membersMax, random: this.random })
       : undefined;
-    this.nodeBroadcasts = new BroadcastQueue(options.broadcastQueueMax);
-    const wrap = (payload: Uint8Array): Uint8Array => this.codec.encode({ kind: 'user', payload });
-    this.intentBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);
-    this.queryBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);
-    this.eventBroadcasts = new BroadcastQueue(options.broadcastQueueMax, wrap);
+    this.broadcasts = new Broadcasts(options.broadcastQueueMax, this.codec);
   }
 
   /** The member record of this node. It exists once the engine has handled the `start` input. */
@@ -205,7 +178,7 @@ export class Context implements StepScope {
 
   /** Whether any other node is alive or suspect. If not, there is nobody to broadcast to. */
   get hasPeers(): boolean {
-    return this.liveNodes > Number(isLive(this.members.get(this.options.name)));
+    return this.census.live > Number(isLive(this.members.get(this.options.name)));
   }
 
   /**
@@ -214,7 +187,7 @@ export class Context implements StepScope {
    */
   get ring(): readonly string[] | undefined {
     return this.#ring.names(this.now, {
-      count: this.liveNodes,
+      count: this.census.live,
       list: () =>
         Array.from(this.members.values())
           .filter(isLive)
@@ -231,20 +204,10 @@ export class Context implements StepScope {
     const before = this.members.get(fact.name);
     evolve(this.members, fact);
     const after = this.members.get(fact.name);
-    if (before !== after) {
-      this.count(before, -1);
-      this.count(after, 1);
-      if (isLive(before) !== isLive(after)) {
-        this.#ring.changed(this.now);
-        this.liveChanges += 1;
-      }
-    }
-    if (fact.kind === 'member-reaped') {
-      this.coordinates?.forget(fact.name);
-      this.tcpOnly.delete(fact.name);
-      this.sizeBeforeFailure.delete(fact.name);
-    }
-    if (fact.kind === 'member-failed') this.sizeBeforeFailure.set(fact.name, this.liveNodes + 1);
+    this.census.replace(before, after);
+    if (isLive(before) !== isLive(after)) this.#ring.changed(this.now);
+    if (fact.kind === 'member-reaped') this.coordinates?.forget(fact.name);
+    this.reconnectHints.fact(fact, this.census.live);
     this.tombstones.fact(fact, before);
     if (!isLive(after)) this.roundTrips.forget(fact.name);
     this.tally.fact(fact);
@@ -252,18 +215,9 @@ export class Context implements StepScope {
     this.onFact?.(fact);
   }
 
-  /** Updates the member counters. `by` is 1 to add `member`, or -1 to subtract `member`. */
-  count(member: Member | undefined, by: 1 | -1): void {
-    if (member === undefined) return;
-    if (isLive(member)) this.liveNodes += by;
-    if (member.memberState !== 'none') this.knownMembers += by;
-    if (member.memberState === 'failed') this.failedMembers += by;
-    if (member.memberState === 'left') this.leftMembers += by;
-  }
-
   /** Records that this node has dropped incoming data. Each reason has its own counter. */
   drop(reason: DropReason): void {
-    this.drops[reason] = (this.drops[reason] ?? 0) + 1;
+    this.tally.drops[reason] = (this.tally.drops[reason] ?? 0) + 1;
   }
 
   note(
@@ -288,10 +242,6 @@ export class Context implements StepScope {
     if (suppressed === undefined) return;
     this.note(level, text, suppressed === 0 ? fields : { ...fields, unsaid: suppressed });
   }
-}
-
-export function isLive(member: Member | undefined): boolean {
-  return member?.nodeState === 'alive' || member?.nodeState === 'suspect';
 }
 
 /** Returns the cause to record when a message from another node triggers a change. */

@@ -50,9 +50,9 @@ export interface EngineStats extends QueueSizes {
 export function engineStats(ctx: Context, tethers: Tethers, catalogue: CatalogueSync): EngineStats {
   const { memberClock, eventClock, queryClock } = ctx;
   return {
-    members: ctx.knownMembers,
-    failed: ctx.failedMembers,
-    left: ctx.leftMembers,
+    members: ctx.census.known,
+    failed: ctx.census.failed,
+    left: ctx.census.left,
     healthScore: ctx.awareness.score,
     ...(ctx.reach !== 'most' && { isCutOff: true }),
     incarnation: ctx.members.get(ctx.options.name)?.incarnation ?? 0,
@@ -63,22 +63,22 @@ export function engineStats(ctx: Context, tethers: Tethers, catalogue: Catalogue
     timers: ctx.deadlines.size,
     exchanges: ctx.exchanges.size,
     tethers: tethers.size,
-    probes: ctx.probes,
-    probesFailed: ctx.probesFailed,
+    probes: ctx.tally.probes,
+    probesFailed: ctx.tally.probesFailed,
     refutations: ctx.refutations,
     coordinateResets: ctx.coordinates?.resets ?? 0,
     coordinatesRejected: ctx.coordinates?.rejected ?? 0,
     ...catalogue.stats(),
     measures: ctx.tally.measures,
-    drops: { ...ctx.drops },
+    drops: { ...ctx.tally.drops },
   };
 }
 
 export function queueSizes(ctx: Context): QueueSizes {
   return {
-    nodeQueue: ctx.nodeBroadcasts.size,
-    intentQueue: ctx.intentBroadcasts.size,
-    eventQueue: ctx.eventBroadcasts.size + ctx.sentEvents.size,
-    queryQueue: ctx.queryBroadcasts.size,
+    nodeQueue: ctx.broadcasts.nodes.size,
+    intentQueue: ctx.broadcasts.intents.size,
+    eventQueue: ctx.broadcasts.events.size + ctx.sentEvents.size,
+    queryQueue: ctx.broadcasts.queries.size,
   };
 }

@@ -8,6 +8,7 @@ import type { CoordinateView } from '../coordinates/proximity.ts';
 import type { Member } from '../model/member.ts';
 import type { StreamMessage } from '../model/message.ts';
 import type { CatalogueView } from '../catalogue/view.ts';
+import { AccusationReplies } from './membership/accusation-replies.ts';
 import { Announcements } from './membership/announcements.ts';
 import { CatalogueSync } from './catalogue/sync.ts';
 import { Commands, wrongState } from './commands.ts';
@@ -41,7 +42,7 @@ import {
   extraPushPull,
   startPushPull,
 } from './joining/push-pull.ts';
-import { oldEventsOf, rejoin } from './joining/rejoin.ts';
+import { oldEventsOf, Rejoin } from './joining/rejoin.ts';
 import { Queries } from './messaging/queries.ts';
 import { reap } from './membership/reaper.ts';
 import { resume } from './resume.ts';
@@ -67,6 +68,7 @@ export class Engine {
   readonly #queries: Queries;
   readonly #conflict = new NameVote();
   readonly #joins = new Joins();
+  readonly #rejoin = new Rejoin();
   readonly #joinBatch = new JoinBatch();
   readonly #gossipRounds = new GossipRounds();
   readonly #ownEvents = new OwnEvents();
@@ -84,6 +86,9 @@ export class Engine {
     this.#receivers = {
       deathChecks: this.#deathChecks,
       verifications: this.#verifications,
+      accusationReplies: new AccusationReplies(),
+      rejoin: this.#rejoin,
+      gossipRounds: this.#gossipRounds,
       queries: this.#queries,
       catalogue: this.#catalogue,
     };
@@ -103,7 +108,7 @@ export class Engine {
     const ctx = this.#ctx;
     ctx.now = Math.max(ctx.now, now);
     ctx.outputs = [];
-    const { liveChanges } = ctx;
+    const { liveChanges } = ctx.census;
     const eventTime = ctx.eventClock.time;
     const { unsent } = ctx.earlyEvents;
     if (input.kind !== 'packet') this.#take(input);
@@ -113,7 +118,7 @@ export class Engine {
     this.#nameContests.consider(ctx);
     challengeReturned(ctx);
     // Most packets are probes or repeated broadcasts, which change no member.
-    if (input.kind !== 'packet' || ctx.liveChanges > liveChanges) {
+    if (input.kind !== 'packet' || ctx.census.liveChanges > liveChanges) {
       ctx.earlySync.consider(ctx);
       ctx.finalSync.consider(ctx);
     }
@@ -274,7 +279,7 @@ export class Engine {
       case 'event-gap':
         return extraPushPull(ctx, timer.kind);
       case 'rejoin':
-        return rejoin(ctx);
+        return this.#rejoin.due(ctx);
       case 'reap':
         return reap(ctx);
       case 'reconnect':

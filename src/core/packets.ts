@@ -1,35 +1,38 @@
 /** Dispatches the messages from packets and one-way streams to the engine's components. */
 
 import type { Address } from '../model/address.ts';
-import { formatAddress, ipFromBytes, isIpAllowed } from '../model/address.ts';
+import { ipFromBytes, isIpAllowed } from '../model/address.ts';
 import type { Dead, PacketMessage, Ping, Suspect } from '../model/message.ts';
 import type { Relay, SerfMessage } from '../model/serf-message.ts';
 import type { BroadcastQueue } from './gossip/broadcast-queue.ts';
 import type { CatalogueSync } from './catalogue/sync.ts';
 import type { Context } from './context.ts';
 import type { Origin } from './membership/held-alive.ts';
-import { causeOf, isLive } from './context.ts';
+import { causeOf } from './context.ts';
+import { isLive } from './membership/census.ts';
 import type { DeathChecks } from './detection/death-checks.ts';
-import { sendInPackets, sendParts, sendWithBroadcasts, wrapUserMessage } from './gossip/gossip.ts';
+import { sendParts, sendWithBroadcasts, wrapUserMessage } from './gossip/gossip.ts';
 import { broadcastEvent } from './gossip/passive-acks.ts';
 import { sendDeath } from './membership/failed-members.ts';
-import { notePinger } from './joining/rejoin.ts';
+import type { GossipRounds } from './gossip/gossip-rounds.ts';
+import type { AccusationReplies } from './membership/accusation-replies.ts';
+import type { Rejoin } from './joining/rejoin.ts';
 import { joinKey } from './gossip/backlog.ts';
 import { handleJoinIntent, handleLeaveIntent } from './membership/members.ts';
-import { aliveOf, applyAlive, applySuspect } from './membership/nodes.ts';
+import { applyAlive, applySuspect } from './membership/nodes.ts';
 import { ackPayload } from './detection/ping-payload.ts';
 import type { Queries } from './messaging/queries.ts';
 import { relayPing, replyAddress } from './detection/relays.ts';
 import { receiveUserEvent } from './messaging/user-events.ts';
 import type { Verifications } from './detection/verifications.ts';
 
-/** Maximum size of `ctx.staleAnsweredAt`, which rate-limits the replies to outdated suspect and dead messages. */
-const staleNamesMax = 1024;
-
 /** The engine's components that receive messages. */
 export interface Receivers {
   readonly deathChecks: DeathChecks;
   readonly verifications: Verifications;
+  readonly accusationReplies: AccusationReplies;
+  readonly rejoin: Rejoin;
+  readonly gossipRounds: GossipRounds;
   readonly queries: Queries;
   readonly catalogue: CatalogueSync;
 }
@@ -54,7 +57,7 @@ export function receivePacket(
     } else receive(ctx, receivers, message, origin);
   }
   for (const dead of deaths) receive(ctx, receivers, dead, origin);
-  if (ctx.staleAnswers.length > 0) sendInPackets(ctx, from, ctx.staleAnswers.splice(0));
+  receivers.accusationReplies.send(ctx, from);
   return copies < messages.length;
 }
 
@@ -67,7 +70,7 @@ function receive(
   const { from } = origin;
   switch (message.kind) {
     case 'ping':
-      return answerPing(ctx, message, from);
+      return answerPing(ctx, receivers, message, from);
     case 'indirect-ping':
       return relayPing(ctx, message, from);
     case 'ack':
@@ -94,10 +97,8 @@ function receiveAccusation(
   const { refutations } = ctx;
   if (accusation.kind === 'suspect') applySuspect(ctx, accusation, causeOf(origin));
   else receivers.verifications.heard(ctx, accusation, causeOf(origin));
-  // The sender gets a refutation directly, because it might be the only member that this node can reach.
-  if (ctx.refutations > refutations)
-    ctx.staleAnswers.push(ctx.codec.encode(aliveOf(ctx, ctx.self)));
-  else answerStale(ctx, accusation, origin.from);
+  if (ctx.refutations > refutations) receivers.accusationReplies.addRefutation(ctx);
+  else receivers.accusationReplies.addIfStale(ctx, accusation, origin.from);
 }
 
 function receiveSerf(
@@ -159,24 +160,25 @@ function takeSerf(
   switch (message.kind) {
     case 'join-intent':
       if (handleJoinIntent(ctx, message, origin)) {
-        rebroadcast(ctx, ctx.intentBroadcasts, payload, joinKey(message.node, message.time));
+        rebroadcast(ctx, ctx.broadcasts.intents, payload, joinKey(message.node, message.time));
       }
       return;
     case 'leave-intent':
-      if (handleLeaveIntent(ctx, message, origin)) rebroadcast(ctx, ctx.intentBroadcasts, payload);
+      if (handleLeaveIntent(ctx, message, origin))
+        rebroadcast(ctx, ctx.broadcasts.intents, payload);
       return;
     case 'user-event':
       if (payload.length > ctx.broadcastBytesMax) return ctx.drop('too-large');
       return receiveUserEvent(ctx, message, (isNew) => {
         if (!isNew) return;
         const senders = ctx.eventCopies.remember(payload, origin.from);
-        ctx.hasEventsToForward = true;
+        receivers.gossipRounds.eventReceived();
         if (payload.length > ctx.gossipBytesMax) ctx.drop('too-large');
         else broadcastEvent(ctx, payload, senders);
       });
     case 'query':
       if (payload.length > ctx.broadcastBytesMax) return ctx.drop('too-large');
-      if (receivers.queries.handle(ctx, message)) rebroadcast(ctx, ctx.queryBroadcasts, payload);
+      if (receivers.queries.handle(ctx, message)) rebroadcast(ctx, ctx.broadcasts.queries, payload);
       return;
     case 'query-response':
       return receivers.queries.respond(ctx, message);
@@ -207,14 +209,14 @@ export function isPingForUs(ctx: Context, ping: Ping): boolean {
   return ping.node === '' || ctx.isSelf(ping.node);
 }
 
-function answerPing(ctx: Context, ping: Ping, from: Address): void {
+function answerPing(ctx: Context, receivers: Receivers, ping: Ping, from: Address): void {
   // Ignores a ping that is meant for another node, such as an earlier owner of this address. An ack would make the
   // other node seem alive.
   if (!isPingForUs(ctx, ping)) return ctx.drop('bad-name');
   const ack = { kind: 'ack', sequence: ping.sequence, payload: ackPayload(ctx) } as const;
   const to = replyAddress(ping, from);
   sendWithBroadcasts(ctx, to, ctx.codec.encode(ack));
-  notePinger(ctx, ping, to);
+  receivers.rejoin.pinged(ctx, ping, to);
   answerGone(ctx, ping, from);
 }
 
@@ -227,24 +229,6 @@ export function answerGone(ctx: Context, ping: Ping, from: Address): void {
   if (member === undefined || isLive(member)) return;
   if (member.nodeState === 'unknown' && member.memberState !== 'left') return;
   sendDeath(ctx, member, replyAddress(ping, from));
-}
-
-/**
- * Answers an outdated `suspect` or `dead` message with the member's newer `alive` message. Without this answer, the
- * sender would stay out of date until its next push/pull.
- */
-function answerStale(ctx: Context, accusation: Suspect | Dead, from: Address): void {
-  const member = ctx.members.get(accusation.node);
-  if (member?.nodeState !== 'alive' || accusation.incarnation >= member.incarnation) return;
-  if (ctx.isSelf(member.name) && ctx.flapDamping.isHolding) return;
-  // Rate limit: one reply per gossip interval for each accused member. If the accused member is this node, the limit
-  // applies to each sender separately.
-  const about = ctx.isSelf(member.name) ? formatAddress(from) : member.name;
-  const last = ctx.staleAnsweredAt.get(about) ?? -Infinity;
-  if (ctx.now - last < ctx.options.gossipIntervalMs) return;
-  if (ctx.staleAnsweredAt.size >= staleNamesMax) ctx.staleAnsweredAt.clear();
-  ctx.staleAnsweredAt.set(about, ctx.now);
-  ctx.staleAnswers.push(ctx.codec.encode(aliveOf(ctx, member)));
 }
 
 function forwardRelayed(ctx: Context, relay: Relay): void {

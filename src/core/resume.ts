@@ -21,8 +21,7 @@ export function resume(ctx: Context): boolean {
   ctx.tags = self.tags;
   ctx.meta = self.meta;
   restore(ctx, { ...self, nodeState: 'alive', memberState: 'alive', status: 'alive' });
-  // Counts the restart as a membership change, so that the engine opens its tethers.
-  ctx.liveChanges += 1;
+  ctx.census.restore(ctx.members.values());
   ctx.hasMerged = members.length > 1;
   if (ctx.options.resume?.isCurrent === true) ctx.earlySync.synced(ctx, 0);
   else {
@@ -35,7 +34,6 @@ export function resume(ctx: Context): boolean {
 function restore(ctx: Context, member: Member): void {
   const { name, incarnation } = member;
   ctx.members.set(name, member);
-  ctx.count(member, 1);
   if (member.nodeState === 'unknown') return;
   ctx.roster.add(name, ctx.random);
   if (member.nodeState === 'suspect') {

@@ -5,6 +5,7 @@ import { Histogram } from '../model/histogram.ts';
 import type { HistogramCounts } from '../model/histogram.ts';
 import { Sampler } from '../model/samples.ts';
 import type { Samples } from '../model/samples.ts';
+import type { DropReason } from './codec.ts';
 
 /** The Serf and memberlist metrics that have no field of their own in `stats()`. */
 export interface EngineMeasures {
@@ -48,6 +49,9 @@ export class Tally {
   readonly #probeMs = new Sampler();
   readonly #probeTimes = new Histogram(probeLimitsMs);
   #suspicionsRefuted = 0;
+  readonly drops: Partial<Record<DropReason, number>> = {};
+  probes = 0;
+  probesFailed = 0;
   gossipRounds = 0;
   queryAcks = 0;
   queryResponses = 0;

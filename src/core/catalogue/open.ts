@@ -22,7 +22,7 @@ import { CataloguePush } from './push.ts';
 import { CatalogueState } from './state.ts';
 import { StreamFallback } from './stream-fallback.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import type { Timer } from '../timer.ts';
 
 /** Interval at which old tombstones are removed, and members that are long gone leave the digest. */

@@ -4,7 +4,7 @@ import type { ErrorRecord } from '../../model/error.ts';
 import type { StreamMessage } from '../../model/message.ts';
 import { carriedOutputs, epochOfMember, idRefusal } from './bounds.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import type { ExchangeFailure } from '../input.ts';
 import type { CommandResult } from '../output.ts';
 

@@ -10,7 +10,7 @@ import type { Cause } from '../../model/fact.ts';
 import { secondAttemptMs } from '../../model/refusal-report.ts';
 import type { RefusalReport } from '../../model/refusal-report.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import type { ExchangeFailure } from '../input.ts';
 import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';
 import { applyDead, applySuspect } from '../membership/nodes.ts';

@@ -11,7 +11,7 @@
 import { TokenBucket } from '../../catalogue/token-bucket.ts';
 import type { Member } from '../../model/member.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { applySuspect } from '../membership/nodes.ts';
 import {

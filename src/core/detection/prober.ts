@@ -10,7 +10,7 @@ import type { Member } from '../../model/member.ts';
 import type { Ack, IndirectPing, Ping } from '../../model/message.ts';
 import { sample } from '../../model/random.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import { sendMessages, sendWithBroadcasts } from '../gossip/gossip.ts';
 import { applySuspect, forgetNode } from '../membership/nodes.ts';
 import { takeAckPayload } from './ping-payload.ts';
@@ -79,8 +79,8 @@ export class Prober {
       const { name: member } = probe.target;
       const text = 'a member answered a probe by TCP only: is UDP blocked?';
       ctx.noteThrottled('warn', text, { member }, member);
-      ctx.tcpOnly.add(member);
-    } else ctx.tcpOnly.delete(probe.target.name);
+      ctx.reconnectHints.tcpOnly.add(member);
+    } else ctx.reconnectHints.tcpOnly.delete(probe.target.name);
     if (by === 'packet' && !probe.isLate) {
       ctx.roundTrips.measured(probe.target.name, ctx.now - probe.startedAt);
       takeAckPayload(ctx, probe.target.name, ack.payload, ctx.now - probe.startedAt);
@@ -100,7 +100,7 @@ export class Prober {
     // Each missing nack worsens this node's health score. If the relay nodes are silent too, the fault is probably at
     // this node and not at the target.
     ctx.awareness.apply(expected > 0 ? Math.max(0, expected - received) : 1);
-    ctx.probesFailed += 1;
+    ctx.tally.probesFailed += 1;
     ctx.tally.probed(ctx.now - probe.startedAt);
     // Uses the incarnation from the start of the probe, so that any newer alive message overrides the suspicion.
     const { name, incarnation } = probe.target;
@@ -133,7 +133,7 @@ export class Prober {
   #start(ctx: Context): void {
     const target = nextTarget(ctx);
     if (target === undefined) return;
-    ctx.probes += 1;
+    ctx.tally.probes += 1;
     if (ctx.awareness.score > 0) ctx.tally.probesDegraded += 1;
     const sequence = ctx.pings.open('probe', {
       acked: (ack, by) => this.#acked(ctx, probe, ack, by),

@@ -9,7 +9,7 @@ import type { Member } from '../../model/member.ts';
 import type { Ack } from '../../model/message.ts';
 import { sample } from '../../model/random.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { announceSelf } from '../membership/nodes.ts';
 import { accuse, pingFor } from './prober.ts';

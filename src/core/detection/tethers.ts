@@ -14,7 +14,7 @@ import type { Ack, Ping, StreamMessage } from '../../model/message.ts';
 import type { Member } from '../../model/member.ts';
 import { indexAfter } from '../gossip/ring.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { aliveOf } from '../membership/nodes.ts';
 import { addressOf, pingFor } from './prober.ts';
@@ -85,8 +85,8 @@ export class Tethers {
    */
   consider(ctx: Context): void {
     const hasLeft = ctx.localState === 'left';
-    if (ctx.liveChanges === this.#changesSeen && !(hasLeft && this.#held.size > 0)) return;
-    this.#changesSeen = ctx.liveChanges;
+    if (ctx.census.liveChanges === this.#changesSeen && !(hasLeft && this.#held.size > 0)) return;
+    this.#changesSeen = ctx.census.liveChanges;
     this.#changedAt = ctx.now;
     for (const [tether, { name }] of this.#held) {
       if (hasLeft || !isLive(ctx.members.get(name))) this.#release(ctx, tether);

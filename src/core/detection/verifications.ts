@@ -13,7 +13,7 @@ import type { Member } from '../../model/member.ts';
 import type { Dead } from '../../model/message.ts';
 import { nodeNameLengthMax } from '../bounds.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { applyDead, broadcastMessage, expireSuspicion } from '../membership/nodes.ts';
 import { pingFor, pingOverTcp } from './prober.ts';

@@ -16,18 +16,18 @@ import { smallClusterNodes } from '../joining/final-sync.ts';
  * merging the partner's state. Suspect and dead messages stay queued, because they must spread by gossip.
  */
 export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): void {
-  if (!isInStartingFleet(ctx) || !hasBacklog(ctx, ctx.nodeBroadcasts)) return;
-  const { size } = ctx.nodeBroadcasts;
+  if (!isInStartingFleet(ctx) || !hasBacklog(ctx, ctx.broadcasts.nodes)) return;
+  const { size } = ctx.broadcasts.nodes;
   for (const { name, state, incarnation } of nodes) {
-    if (state !== nodeStateNumbers.alive || !ctx.nodeBroadcasts.has(name) || ctx.isSelf(name))
+    if (state !== nodeStateNumbers.alive || !ctx.broadcasts.nodes.has(name) || ctx.isSelf(name))
       continue;
     const member = ctx.members.get(name);
     if (member?.nodeState === 'alive' && member.incarnation === incarnation)
-      ctx.nodeBroadcasts.retire(name);
+      ctx.broadcasts.nodes.retire(name);
   }
   // This node has dropped some retransmissions, and other nodes probably do the same. So this node might miss some
   // joins. An extra push/pull finds those joins.
-  if (ctx.nodeBroadcasts.size < size) ctx.finalSync.require();
+  if (ctx.broadcasts.nodes.size < size) ctx.finalSync.require();
 }
 
 /** Returns the gossip queue key of a join intent. The key includes the time, so a later intent gets its own entry. */
@@ -36,8 +36,8 @@ export function joinKey(name: string, time: Uint64): string {
 }
 
 export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, Uint64>): void {
-  if (!hasBacklog(ctx, ctx.intentBroadcasts)) return;
-  for (const [name, time] of statusTimes) ctx.intentBroadcasts.retire(joinKey(name, time));
+  if (!hasBacklog(ctx, ctx.broadcasts.intents)) return;
+  for (const [name, time] of statusTimes) ctx.broadcasts.intents.retire(joinKey(name, time));
 }
 
 /**

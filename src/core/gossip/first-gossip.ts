@@ -8,14 +8,9 @@ import type { Member } from '../../model/member.ts';
 import { sample } from '../../model/random.ts';
 import { neighboursOf, robustDegree, withSpares } from './ring.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import { retransmitLimit } from '../scaling.ts';
-import {
-  hasFirstRounds,
-  hasRoomForMore,
-  sendUnsentBroadcasts,
-  unsentBroadcasts,
-} from './gossip.ts';
+import { hasFirstRounds, hasRoomForMore, sendUnsentBroadcasts } from './gossip.ts';
 
 /** Maximum number of gossip rounds that are sent in one burst, without a pause. */
 const burstRoundsMax = 4;
@@ -56,11 +51,17 @@ export class FirstGossip {
   #armedFor = Infinity;
   /** The time until which sending is paused. The pause starts if a gossip round could not send any broadcast. */
   #quietUntil = -Infinity;
+  /** Whether the unsent user events include events of other nodes. */
+  #hasEventsToForward = false;
+
+  eventReceived(): void {
+    this.#hasEventsToForward = true;
+  }
 
   /** Sends new broadcasts, or sets a timer to send them later. */
   consider(ctx: Context): void {
     if (ctx.localState === 'leaving') flushEvents(ctx);
-    if (!hasFirstRounds(ctx) || unsentBroadcasts(ctx) === 0) return;
+    if (!hasFirstRounds(ctx) || ctx.broadcasts.unsent === 0) return;
     if (!ctx.hasPeers || ctx.now < this.#quietUntil) return;
     const everyMs = roundEveryMs(ctx);
     const burstMs = ((burstRoundsMax - 1) * ctx.options.gossipIntervalMs) / batchesPerInterval.own;
@@ -70,12 +71,12 @@ export class FirstGossip {
     );
     if (ctx.now < nextAt) return this.#wakeBy(ctx, nextAt);
     this.#restedAt = Math.max(this.#restedAt, ctx.now) + everyMs;
-    if (ctx.eventBroadcasts.unsent > 0) {
-      const batches = batchesPerInterval[ctx.hasEventsToForward ? 'forwarded' : 'own'];
+    if (ctx.broadcasts.events.unsent > 0) {
+      const batches = batchesPerInterval[this.#hasEventsToForward ? 'forwarded' : 'own'];
       // Rounds that were sent ahead of this limit build up no debt.
       const restedAt = Math.min(Math.max(this.#eventsRestedAt, ctx.now), ctx.now + burstMs);
       this.#eventsRestedAt = restedAt + ctx.options.gossipIntervalMs / batches;
-      ctx.hasEventsToForward = false;
+      this.#hasEventsToForward = false;
       this.#streamRounds = ctx.now < this.#streamEndsAt ? this.#streamRounds + 1 : 1;
       this.#streamEndsAt = ctx.now + streamGapIntervals * ctx.options.gossipIntervalMs;
       ctx.sentEvents.roundSent(ctx.now, ctx.options.gossipIntervalMs);
@@ -110,19 +111,19 @@ export class FirstGossip {
 /** Ignores the rate limits, because the process is about to end. No push/pull can repair an event that was never sent. */
 function flushEvents(ctx: Context): void {
   let hasSent = true;
-  while (hasSent && ctx.eventBroadcasts.unsent > 0)
+  while (hasSent && ctx.broadcasts.events.unsent > 0)
     hasSent = sendUnsentBroadcasts(ctx, targets(ctx));
 }
 
 /** Whether all new broadcasts are user events, and their packet has room for more. */
 function isPartialBatch(ctx: Context): boolean {
-  const events = ctx.eventBroadcasts;
-  if (events.unsent < unsentBroadcasts(ctx)) return false;
+  const events = ctx.broadcasts.events;
+  if (events.unsent < ctx.broadcasts.unsent) return false;
   return hasRoomForMore(ctx, events.unsent, events.unsentBytes);
 }
 
 function roundEveryMs(ctx: Context): number {
-  const share = Math.max(1 / roundsPerInterval, ctx.liveNodes / largeClusterNodes);
+  const share = Math.max(1 / roundsPerInterval, ctx.census.live / largeClusterNodes);
   return ctx.options.gossipIntervalMs * Math.min(1, share);
 }
 
@@ -130,13 +131,13 @@ function roundEveryMs(ctx: Context): number {
 function targets(ctx: Context): readonly Member[] {
   const { ring = [], options } = ctx;
   const { gossipNodes, retransmitMult, name } = options;
-  const degree = Math.min(gossipNodes, retransmitLimit(retransmitMult, ctx.liveNodes));
+  const degree = Math.min(gossipNodes, retransmitLimit(retransmitMult, ctx.census.live));
   const names =
     neighboursOf(name, ring, degree)?.successors ??
     sample(ctx.roster.names, degree, ctx.random, (other) => isTarget(ctx, other));
   // A low limit leaves no retransmissions to random nodes. A node that misses a refutation reports a false failure.
   const needsSpares =
-    degree < robustDegree && gossipNodes >= robustDegree && ctx.nodeBroadcasts.unsent > 0;
+    degree < robustDegree && gossipNodes >= robustDegree && ctx.broadcasts.nodes.unsent > 0;
   return (needsSpares ? withSpares(names, ring, name) : names)
     .filter((other) => isTarget(ctx, other))
     .map((other) => ctx.members.get(other) as Member);

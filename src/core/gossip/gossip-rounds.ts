@@ -22,6 +22,10 @@ export class GossipRounds {
     if (hasWork(ctx)) this.#ticker.arm(ctx);
   }
 
+  eventReceived(): void {
+    this.#first.eventReceived();
+  }
+
   fire(ctx: Context, timer: 'gossip' | 'first-gossip'): void {
     if (timer === 'first-gossip') return this.#first.due();
     this.#ticker.fired(ctx);

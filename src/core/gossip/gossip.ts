@@ -7,7 +7,7 @@ import { batchBytesMax } from '../../model/batch-size.ts';
 import type { BroadcastQueue, PacketSpace } from './broadcast-queue.ts';
 import { compoundHeaderBytes, compoundPartBytes } from '../bounds.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import { retransmitLimit } from '../scaling.ts';
 import { compoundPartsMax } from '../../model/message-bounds.ts';
 
@@ -58,16 +58,6 @@ export function hasFirstRounds(ctx: Context): boolean {
   return ctx.options.gossipAtOnce && ctx.options.gossipNodes > 0;
 }
 
-/** Number of broadcasts that were never sent. */
-export function unsentBroadcasts(ctx: Context): number {
-  return (
-    ctx.nodeBroadcasts.unsent +
-    ctx.intentBroadcasts.unsent +
-    ctx.queryBroadcasts.unsent +
-    ctx.eventBroadcasts.unsent
-  );
-}
-
 /**
  * Sends the new broadcasts to each of `targets`, in at most `packetsPerRoundMax` packets per target.
  * @returns whether at least one broadcast was sent
@@ -81,7 +71,7 @@ export function sendUnsentBroadcasts(ctx: Context, targets: readonly Member[]): 
     if (parts.length === 0) return packet > 0;
     const joined = [joinParts(ctx, parts)];
     for (const member of targets) sendMessages(ctx, member, joined);
-    if (unsentBroadcasts(ctx) === 0) break;
+    if (ctx.broadcasts.unsent === 0) break;
   }
   return true;
 }
@@ -155,26 +145,17 @@ export function hasRoomForMore(ctx: Context, count: number, bytes: number): bool
 
 /** Whether any broadcast is still queued. */
 export function hasBroadcasts(ctx: Context): boolean {
-  return queuedBroadcasts(ctx) > 0;
-}
-
-function queuedBroadcasts(ctx: Context): number {
-  return (
-    ctx.nodeBroadcasts.size +
-    ctx.intentBroadcasts.size +
-    ctx.queryBroadcasts.size +
-    ctx.eventBroadcasts.size
-  );
+  return ctx.broadcasts.size > 0;
 }
 
 /** Whether all queued broadcasts are user events. */
 export function hasOnlyEvents(ctx: Context): boolean {
-  return ctx.eventBroadcasts.size === queuedBroadcasts(ctx);
+  return ctx.broadcasts.events.size === ctx.broadcasts.size;
 }
 
 /** Whether only user events are queued, and those that wait for a retransmission do not fill a packet. */
 function hasOnlyFewEvents(ctx: Context): boolean {
-  const { size, unsent, bytes, unsentBytes } = ctx.eventBroadcasts;
+  const { size, unsent, bytes, unsentBytes } = ctx.broadcasts.events;
   return hasOnlyEvents(ctx) && hasRoomForMore(ctx, size - unsent, bytes - unsentBytes);
 }
 
@@ -230,12 +211,12 @@ function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling)
     bytesFree =
       copies === undefined ? queue.take(parts, space) : queue.takeUnsent(parts, space, copies);
   };
-  take(ctx.nodeBroadcasts);
+  take(ctx.broadcasts.nodes);
   const firstIntent = parts.length;
-  take(ctx.intentBroadcasts);
+  take(ctx.broadcasts.intents);
   const intents = parts.length - firstIntent;
-  take(ctx.queryBroadcasts);
-  take(ctx.eventBroadcasts);
+  take(ctx.broadcasts.queries);
+  take(ctx.broadcasts.events);
   ctx.tally.gossiped(parts, firstIntent, copies ?? 1);
   if (intents > 0 && firstIntent > firstBroadcast) {
     parts.splice(firstBroadcast, 0, ...parts.splice(firstIntent, intents));

@@ -22,9 +22,9 @@ export function broadcastEvent(
   encoded: Uint8Array,
   senders: readonly Address[],
 ): void {
-  const { eventBroadcasts, sentEvents } = ctx;
-  if (!sentEvents.isWatching(ctx.now) || !isApplicable(ctx)) return eventBroadcasts.add(encoded);
-  eventBroadcasts.addForOneRound(encoded, (message, transmits) => {
+  const { broadcasts, sentEvents } = ctx;
+  if (!sentEvents.isWatching(ctx.now) || !isApplicable(ctx)) return broadcasts.events.add(encoded);
+  broadcasts.events.addForOneRound(encoded, (message, transmits) => {
     sentEvents.add({ message, senders, sentAt: ctx.now, isSecondTry: false, transmits });
   });
 }
@@ -53,7 +53,7 @@ export function retransmitUnacknowledged(ctx: Context, isSteady: boolean): numbe
 function requeue(ctx: Context, event: SentEvent, predecessors: readonly Member[]): void {
   if (event.transmits >= transmitsMax(ctx)) return;
   if (event.isSecondTry || predecessors.filter((one) => lacks(one, event)).length !== 1) {
-    return ctx.eventBroadcasts.putBack(event.message, event.transmits);
+    return ctx.broadcasts.events.putBack(event.message, event.transmits);
   }
   ctx.sentEvents.add({ ...event, sentAt: ctx.now, isSecondTry: true });
 }
@@ -64,7 +64,7 @@ function requeue(ctx: Context, event: SentEvent, predecessors: readonly Member[]
  */
 function isApplicable(ctx: Context): boolean {
   const { gossipNodes } = ctx.options;
-  return ctx.liveNodes <= rebuiltAtOnceMax && gossipNodes > 1 && transmitsMax(ctx) > gossipNodes;
+  return ctx.census.live <= rebuiltAtOnceMax && gossipNodes > 1 && transmitsMax(ctx) > gossipNodes;
 }
 
 function transmitsMax(ctx: Context): number {

@@ -20,7 +20,7 @@ const shortestDelayMs = 2_000;
 
 interface Scope extends StepScope {
   /** Total number of times that any node came up or went down. */
-  readonly liveChanges: number;
+  readonly census: { readonly liveChanges: number };
 }
 
 export class FinalSync {
@@ -43,13 +43,13 @@ export class FinalSync {
     if (isFirst) this.#hasEntered = ctx.roster.size > smallClusterNodes;
     // If the push/pull found changes, nodes might still be joining or failing. So the count of changes is not reset.
     // The first push/pull is the exception, and always resets the count.
-    if (revealed === 0 || isFirst) this.#changesAtSync = ctx.liveChanges;
+    if (revealed === 0 || isFirst) this.#changesAtSync = ctx.census.liveChanges;
   }
 
   /** Sets the timer if an extra push/pull is needed. */
   consider(ctx: Scope): void {
     if (this.#changesAtArming !== undefined || !this.#hasReason(ctx)) return;
-    this.#changesAtArming = ctx.liveChanges;
+    this.#changesAtArming = ctx.census.liveChanges;
     ctx.arm(shortestDelayMs + ctx.random() * delayMsPerNode * ctx.roster.size, {
       kind: 'final-sync',
     });
@@ -57,22 +57,24 @@ export class FinalSync {
 
   /** Called when the timer fires; returns whether to make the push/pull now. */
   isDue(ctx: Scope): boolean {
-    const isQuiet = this.#changesAtArming === ctx.liveChanges;
+    const isQuiet = this.#changesAtArming === ctx.census.liveChanges;
     this.#changesAtArming = undefined;
     if (!this.#hasReason(ctx) || !(isQuiet || this.#hasEntered)) return false;
     // Marks the push/pull as done before it starts. So a push/pull that fails is not repeated.
     this.#hasEntered = false;
     if (isQuiet) {
-      this.#changesAtSync = ctx.liveChanges;
+      this.#changesAtSync = ctx.census.liveChanges;
       this.#isRequired = false;
     }
     return true;
   }
 
-  #hasReason({ roster: { size }, options, liveChanges }: Scope): boolean {
+  #hasReason({ roster: { size }, options, census }: Scope): boolean {
     if (size <= smallClusterNodes || options.pushPullIntervalMs === 0) return false;
     return (
-      this.#hasEntered || this.#isRequired || liveChanges - this.#changesAtSync >= size * massShare
+      this.#hasEntered ||
+      this.#isRequired ||
+      census.liveChanges - this.#changesAtSync >= size * massShare
     );
   }
 }

@@ -6,7 +6,7 @@
 import { nodeStateNumbers } from '../../model/member.ts';
 import type { PushPull } from '../../model/message.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import { smallClusterNodes } from './final-sync.ts';
 import { sendInPackets } from '../gossip/gossip.ts';
 import { aliveOf } from '../membership/nodes.ts';

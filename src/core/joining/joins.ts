@@ -86,7 +86,7 @@ export class Joins {
     if (isBatchReply(ctx, message)) {
       ctx.burstEndsAt = ctx.now + burstMs;
       // The seed has announced this node already.
-      ctx.nodeBroadcasts.cancel(ctx.options.name);
+      ctx.broadcasts.nodes.cancel(ctx.options.name);
     }
     const oldEvents = running.ignoreOld ? 'ignore' : 'deliver';
     mergeState(ctx, message, join.target, { oldEvents, isEntering: true }, (refusal) => {

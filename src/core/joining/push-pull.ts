@@ -10,7 +10,8 @@ import { versionsToBytes } from '../../model/versions.ts';
 import { retireKnownAlives } from '../gossip/backlog.ts';
 import type { Context } from '../context.ts';
 import type { Origin } from '../membership/held-alive.ts';
-import { causeOf, isLive } from '../context.ts';
+import { causeOf } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import type { PushPullPurpose } from './exchanges.ts';
 import { smallClusterNodes } from './final-sync.ts';
 import { applyAlive, applyDead, applySuspect, isStaleAlive } from '../membership/nodes.ts';
@@ -113,7 +114,7 @@ export function answerPushPull(ctx: Context, { stream, message, from }: PushPull
  * with a higher incarnation. The entry says `failed`, because any other receiver then only suspects the member.
  */
 function tombstonesFor(ctx: Context, remote: PushPull): readonly NodeEntry[] {
-  if (ctx.leftMembers === 0) return [];
+  if (ctx.census.left === 0) return [];
   const entries = new Map<string, NodeEntry>();
   for (const { name, state, incarnation } of remote.nodes) {
     const member = ctx.members.get(name);
@@ -170,13 +171,13 @@ export function mergeState(
       isCommonKnowledge: isCommonKnowledge(ctx, remote),
     };
     const nodes = ctx.roster.size;
-    const { liveChanges } = ctx;
+    const { liveChanges } = ctx.census;
     retireKnownAlives(ctx, remote.nodes);
     for (const entry of remote.nodes) mergeEntry(ctx, entry, origin);
     const isNewCluster = !ctx.hasMerged || (options.isEntering && ctx.roster.size > nodes);
     if (remote.userState.length > 0)
       mergeSerfState(ctx, remote, origin, { ...options, isNewCluster });
-    ctx.finalSync.synced(ctx, ctx.liveChanges - liveChanges, !ctx.hasMerged);
+    ctx.finalSync.synced(ctx, ctx.census.liveChanges - liveChanges, !ctx.hasMerged);
     ctx.hasMerged = true;
     ctx.earlySync.synced(ctx, ctx.roster.size - nodes);
     return done(undefined);

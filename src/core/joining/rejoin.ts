@@ -11,32 +11,39 @@ import type { PushPullPurpose } from './exchanges.ts';
 import { startPushPull } from './push-pull.ts';
 import type { OldEvents } from './serf-state.ts';
 
-/**
- * Schedules a push/pull with the sender of a ping. The delay lets a node that has seeds join through them. It grows with
- * each attempt, because the sender may be unreachable or refused for good, and a state is costly to encode.
- */
-export function notePinger(ctx: Context, ping: Ping, to: Address): void {
-  if (ctx.knownMembers > 1) {
-    ctx.rejoinAttempts = 0;
-    return;
-  }
-  const { probeIntervalMs: firstMs, pushPullIntervalMs: maxMs } = ctx.options;
-  // A member's ping has both names.
-  if (ping.node === '' || ping.sourceNode === '' || maxMs === 0) return;
-  // A process with the same name only checks whether that name is taken.
-  if (ctx.isSelf(ping.sourceNode)) return;
-  if (ctx.pinger === undefined) {
-    ctx.rejoinAttempts += 1;
-    ctx.arm(backOffMs(ctx.rejoinAttempts, { firstMs, maxMs }), { kind: 'rejoin' });
-  }
-  ctx.pinger = { name: ping.sourceNode, to };
-}
+export class Rejoin {
+  /** The last node that pinged this node by name while this node knew nobody. */
+  #pinger: { readonly name: string; readonly to: Address } | undefined;
+  /** The number of push/pulls that were scheduled since this node last knew another member. */
+  #attempts = 0;
 
-export function rejoin(ctx: Context): void {
-  const { pinger } = ctx;
-  ctx.pinger = undefined;
-  if (pinger === undefined || ctx.hasPeers || ctx.localState !== 'alive') return;
-  startPushPull(ctx, pinger.to, { kind: 'rejoin', ...pinger });
+  /**
+   * Schedules a push/pull with the sender of a ping. The delay lets a node that has seeds join through them. It grows with
+   * each attempt, because the sender may be unreachable or refused for good, and a state is costly to encode.
+   */
+  pinged(ctx: Context, ping: Ping, to: Address): void {
+    if (ctx.census.known > 1) {
+      this.#attempts = 0;
+      return;
+    }
+    const { probeIntervalMs: firstMs, pushPullIntervalMs: maxMs } = ctx.options;
+    // A member's ping has both names.
+    if (ping.node === '' || ping.sourceNode === '' || maxMs === 0) return;
+    // A process with the same name only checks whether that name is taken.
+    if (ctx.isSelf(ping.sourceNode)) return;
+    if (this.#pinger === undefined) {
+      this.#attempts += 1;
+      ctx.arm(backOffMs(this.#attempts, { firstMs, maxMs }), { kind: 'rejoin' });
+    }
+    this.#pinger = { name: ping.sourceNode, to };
+  }
+
+  due(ctx: Context): void {
+    const pinger = this.#pinger;
+    this.#pinger = undefined;
+    if (pinger === undefined || ctx.hasPeers || ctx.localState !== 'alive') return;
+    startPushPull(ctx, pinger.to, { kind: 'rejoin', ...pinger });
+  }
 }
 
 /** A rejoin delivers no old events, because the program might still call `join` with `ignoreOld`. */

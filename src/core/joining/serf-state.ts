@@ -56,7 +56,7 @@ export function localSerfState(ctx: Context): Uint8Array {
 }
 
 function membersToName(ctx: Context): Iterable<Member> {
-  if (ctx.failedMembers + ctx.leftMembers <= departedMax) return ctx.members.values();
+  if (ctx.census.failed + ctx.census.left <= departedMax) return ctx.members.values();
   const [known, recent, longGone]: [Member[], Member[], Member[]] = [[], [], []];
   for (const member of ctx.members.values()) {
     if (member.nodeState !== 'unknown') known.push(member);

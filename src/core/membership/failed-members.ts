@@ -9,7 +9,7 @@ import { isLongGone } from '../../model/long-gone.ts';
 import type { Member } from '../../model/member.ts';
 import { randomInteger, sample } from '../../model/random.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from './census.ts';
 import { gossipTo, sendParts } from '../gossip/gossip.ts';
 import { addressOf, pingFor } from '../detection/prober.ts';
 import type { ExchangeFailure } from '../input.ts';
@@ -50,8 +50,9 @@ export function reconnect(ctx: Context): void {
     const purpose = { kind: 'reconnect', name, to } as const;
     const isLikely = rank === 0 && !isLongGone(member, ctx.now);
     if (isLikely) ctx.note('info', 'trying to reconnect to a failed member', { member: name });
-    const isMissed = rank === 0 && ctx.liveNodes < (ctx.sizeBeforeFailure.get(name) ?? 0);
-    if (isLikely || isMissed || ctx.tcpOnly.has(name)) startPushPullByName(ctx, member, purpose);
+    const isMissed = rank === 0 && !ctx.reconnectHints.isReplaced(name, ctx.census.live);
+    if (isLikely || isMissed || ctx.reconnectHints.tcpOnly.has(name))
+      startPushPullByName(ctx, member, purpose);
     else ping(ctx, member, () => startPushPull(ctx, to, purpose));
   }
 }
@@ -62,7 +63,8 @@ export function reconnectFailed(
   { name }: { readonly name: string },
   { reason }: ExchangeFailure,
 ): void {
-  if (reason === 'undecryptable' || reason === 'remote-error') ctx.sizeBeforeFailure.delete(name);
+  if (reason === 'undecryptable' || reason === 'remote-error')
+    ctx.reconnectHints.markReplaced(name);
 }
 
 function ping(ctx: Context, target: Target, onAck: (member: Member) => void): void {
@@ -91,10 +93,10 @@ export function sendDeath(ctx: Context, member: Member, to: Address): void {
  * start. The cluster thus tries each about once, and earlier failures take no attempt from later ones.
  */
 function shareOfFailed(ctx: Context): readonly Member[] {
-  if (ctx.failedMembers === 0) return [];
-  const stride = Math.max(1, ctx.liveNodes);
+  if (ctx.census.failed === 0) return [];
+  const stride = Math.max(1, ctx.census.live);
   const start = randomInteger(ctx.random, stride);
-  if (start >= ctx.failedMembers) return [];
+  if (start >= ctx.census.failed) return [];
   const members = [...ctx.members.values()];
   const share = members
     .filter(({ memberState }) => memberState === 'failed')

@@ -6,7 +6,7 @@
 import type { Cause } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from './census.ts';
 import { sendMessages, wrapUserMessage } from '../gossip/gossip.ts';
 import { handleLeaveIntent, nodeGone } from './members.ts';
 import { broadcastMessage } from './nodes.ts';
@@ -70,7 +70,7 @@ export class Leaving {
     const acksMs = isQuick ? quickAcksMs : ctx.options.gossipIntervalMs;
     if (sendToEach(ctx, intentAndPing)) this.#enter(ctx, 'intent-acks', acksMs);
     else this.#enter(ctx, 'intent', ctx.options.broadcastTimeoutMs);
-    ctx.intentBroadcasts.add(encoded, undefined, () => this.#proceed(ctx, 'intent', true));
+    ctx.broadcasts.intents.add(encoded, undefined, () => this.#proceed(ctx, 'intent', true));
   }
 
   /** Called when a stage of leaving the cluster has timed out. Ends that stage. */
@@ -153,7 +153,7 @@ export class Leaving {
  * @returns whether the cluster was small enough
  */
 function sendToEach(ctx: Context, messagesFor: (member: Member) => readonly Uint8Array[]): boolean {
-  if (ctx.liveNodes > farewellsMax) return false;
+  if (ctx.census.live > farewellsMax) return false;
   for (const member of ctx.members.values()) {
     if (isLive(member) && !ctx.isSelf(member.name)) sendMessages(ctx, member, messagesFor(member));
   }

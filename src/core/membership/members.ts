@@ -15,7 +15,8 @@ import type { DropReason } from '../codec.ts';
 import type { Context } from '../context.ts';
 import type { Origin } from './held-alive.ts';
 import type { RecentIntent } from './recent-intents.ts';
-import { causeOf, consequence, isLive } from '../context.ts';
+import { causeOf, consequence } from '../context.ts';
+import { isLive } from './census.ts';
 
 /** Called when SWIM reports that a node is up, for the first time or again. */
 export function nodeJoined(ctx: Context, name: string): void {
@@ -124,7 +125,7 @@ export function broadcastJoinIntent(ctx: Context): void {
     node: ctx.options.name,
   };
   handleJoinIntent(ctx, intent, { kind: 'command', command: 'join' });
-  ctx.intentBroadcasts.add(ctx.codec.encodeSerf(intent));
+  ctx.broadcasts.intents.add(ctx.codec.encodeSerf(intent));
 }
 
 /** Removes the record of a member that has been gone for `afterMs`. */

@@ -8,7 +8,7 @@ import { sameAddress } from '../../model/address.ts';
 import type { ProbeReport } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from './census.ts';
 import type { DeathChecks } from '../detection/death-checks.ts';
 import { checkAddress } from '../detection/address-checks.ts';
 import type { AddressCheckOutcome } from '../detection/address-checks.ts';

@@ -248,7 +248,7 @@ export function broadcastMessage(
   message: Alive | Suspect | Dead,
   onFinished?: () => void,
 ): void {
-  ctx.nodeBroadcasts.add(ctx.codec.encode(message), message.node, onFinished);
+  ctx.broadcasts.nodes.add(ctx.codec.encode(message), message.node, onFinished);
 }
 
 function applyAliveAboutSelf(ctx: Context, alive: Alive, origin: Origin): void {

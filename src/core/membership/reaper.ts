@@ -2,7 +2,7 @@
 
 import type { Member } from '../../model/member.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from './census.ts';
 import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';
 import { reapMember } from './members.ts';
 

@@ -11,7 +11,7 @@ import type { Candidate, Verdict } from './delegate-request.ts';
 import { foreignPool } from '../joining/consul-pool.ts';
 import type { HeldAlive } from './held-alive.ts';
 import type { Context } from '../context.ts';
-import { isLive } from '../context.ts';
+import { isLive } from './census.ts';
 
 /**
  * Passes an alive message to `take`, unless the user's delegate rejects the message. The delegate is asked only about a
@@ -27,17 +27,18 @@ export function vetAlive(
   const { alive, origin } = received;
   if (!ctx.options.consults.alive || ctx.isSelf(alive.node)) return take(received);
   if (!changesMember(alive, about.member, about.address)) return take(received);
-  const held = ctx.heldAlives.get(alive.node);
+  const held = ctx.delegateCalls.pendingAlives.get(alive.node);
   if (held !== undefined) {
-    if (alive.incarnation > held.alive.incarnation) ctx.heldAlives.set(alive.node, received);
+    if (alive.incarnation > held.alive.incarnation)
+      ctx.delegateCalls.pendingAlives.set(alive.node, received);
     return;
   }
-  ctx.heldAlives.set(alive.node, received);
+  ctx.delegateCalls.pendingAlives.set(alive.node, received);
   const candidate = candidateOf(ctx, { ...alive, name: alive.node }, about.address);
   const via = formatAddress(origin.from);
   ctx.delegateCalls.ask(ctx, { kind: 'alive', candidate, via }, nodeBytes, (verdict) => {
-    const latest = ctx.heldAlives.get(alive.node) ?? received;
-    ctx.heldAlives.delete(alive.node);
+    const latest = ctx.delegateCalls.pendingAlives.get(alive.node) ?? received;
+    ctx.delegateCalls.pendingAlives.delete(alive.node);
     const isCovered = hasSameTagsAndAddress(alive, latest.alive);
     if (verdict.accept) take(isCovered ? latest : received);
     else ctx.drop('vetoed');

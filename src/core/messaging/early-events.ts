@@ -61,12 +61,12 @@ export class EarlyEvents {
    * then leaps beyond the window, and unlike after a cut, unknown members appear.
    */
   takeAgain(
-    ctx: StepScope & { readonly knownMembers: number },
+    ctx: StepScope & { readonly census: { readonly known: number } },
     time: LamportTime,
     leap: number,
   ): readonly UserEventMessage[] {
-    if (ctx.knownMembers > this.#members) this.#grewAt = ctx.now;
-    this.#members = ctx.knownMembers;
+    if (ctx.census.known > this.#members) this.#grewAt = ctx.now;
+    this.#members = ctx.census.known;
     const { eventSlots, streamTimeoutMs } = ctx.options;
     // A clock that has passed a whole window step by step is not that of a few new nodes.
     if (ctx.now > this.#expiresAt || (!this.#hasLeapt && time - leap > eventSlots))

@@ -60,7 +60,7 @@ export class OwnEvents {
 }
 
 function isCongested(ctx: Context): boolean {
-  return ctx.hasPeers && ctx.eventBroadcasts.unsent >= eventsUnsentMax;
+  return ctx.hasPeers && ctx.broadcasts.events.unsent >= eventsUnsentMax;
 }
 
 function sent(ctx: Context, request: UserEventRequest): CommandValue | ErrorRecord {

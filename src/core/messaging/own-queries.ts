@@ -6,7 +6,7 @@ import type { Query, QueryResponse } from '../../model/serf-message.ts';
 import { nodeNameLengthMax } from '../bounds.ts';
 import type { Context } from '../context.ts';
 import type { QueryOutcome } from './query-summary.ts';
-import { isLive } from '../context.ts';
+import { isLive } from '../membership/census.ts';
 import { internalQueries } from './internal-query-names.ts';
 import { queryTimeoutMs } from '../scaling.ts';
 
@@ -47,7 +47,7 @@ export interface PreparedQuery {
 export function prepareQuery(ctx: Context, request: QueryRequest): PreparedQuery {
   const { gossipIntervalMs, queryTimeoutMult, advertise, name: sourceNode } = ctx.options;
   const timeoutMs =
-    request.timeoutMs ?? queryTimeoutMs(gossipIntervalMs, queryTimeoutMult, ctx.liveNodes);
+    request.timeoutMs ?? queryTimeoutMs(gossipIntervalMs, queryTimeoutMult, ctx.census.live);
   const query: Query = {
     kind: 'query',
     time: ctx.queryClock.time,

@@ -53,7 +53,7 @@ export class Queries {
     const bytesMax = Math.min(ctx.options.queryBytesMax, ctx.gossipBytesMax);
     if (encoded.length > bytesMax) return queryTooLarge(ctx, encoded.length, bytesMax);
     this.#own.register(ctx, prepared, handlers);
-    if (this.handle(ctx, query)) ctx.queryBroadcasts.add(encoded);
+    if (this.handle(ctx, query)) ctx.broadcasts.queries.add(encoded);
     return query.time as number;
   }
 

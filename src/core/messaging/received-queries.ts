@@ -116,7 +116,7 @@ export function sendResponse(
 
 /** Sends copies of a query response through other members, in case the direct path loses packets. */
 function relay(ctx: Context, query: Query, message: Uint8Array): void {
-  if (query.relayFactor === 0 || ctx.knownMembers < query.relayFactor + 1) return;
+  if (query.relayFactor === 0 || ctx.census.known < query.relayFactor + 1) return;
   const wrapped = ctx.codec.encodeSerf({
     kind: 'relay',
     destinationAddress: query.address,
