@@ -3,7 +3,7 @@
 import type { ErrorRecord } from '../model/error.ts';
 import type { Announcements } from './membership/announcements.ts';
 import type { CatalogueSync } from './catalogue/sync.ts';
-import type { Context } from './context.ts';
+import type { EngineScope, ViewScope } from './scopes.ts';
 import type { DemandProbes } from './detection/demand-probes.ts';
 import type { Command } from './input.ts';
 import { internalQueries, isInternalQuery } from './messaging/internal-query-names.ts';
@@ -35,7 +35,7 @@ export class Commands {
     this.#parts = parts;
   }
 
-  run(ctx: Context, id: number, command: Command): void {
+  run(ctx: EngineScope, id: number, command: Command): void {
     if (ctx.localState !== 'alive' && command.kind !== 'leave') {
       return finish(ctx, id, wrongState(ctx, command.kind));
     }
@@ -85,7 +85,7 @@ export class Commands {
     }
   }
 
-  #ask(ctx: Context, id: number, command: Extract<Command, { kind: 'query' }>): void {
+  #ask(ctx: EngineScope, id: number, command: Extract<Command, { kind: 'query' }>): void {
     const { name, payload } = command;
     if (isInternalQuery(name) && !(name === internalQueries.ping && payload.length === 0)) {
       return finish(ctx, id, reservedName(name));
@@ -112,7 +112,7 @@ export class Commands {
     return undefined;
   }
 
-  #keys(ctx: Context, id: number, command: Extract<Command, { kind: 'keys' }>): void {
+  #keys(ctx: EngineScope, id: number, command: Extract<Command, { kind: 'keys' }>): void {
     const query = runKeyOperation(ctx, this.#parts.queries, command, (report) => {
       finish(ctx, id, report);
     });
@@ -120,7 +120,7 @@ export class Commands {
   }
 }
 
-function finish(ctx: Context, id: number, result: CommandValue | ErrorRecord): void {
+function finish(ctx: EngineScope, id: number, result: CommandValue | ErrorRecord): void {
   ctx.outputs.push({
     kind: 'answered',
     id,
@@ -134,7 +134,7 @@ function reservedName(name: string): ErrorRecord {
 }
 
 /** The error that a command gets while the node is leaving or has left. */
-export function wrongState(ctx: Context, kind: Command['kind']): ErrorRecord {
+export function wrongState(ctx: ViewScope, kind: Command['kind']): ErrorRecord {
   const { localState: state } = ctx;
   return {
     code: 'ERR_STATE',

@@ -1,6 +1,6 @@
 /**
  * The state that the components of one engine share: options, members, clocks, queues and the current step's outputs.
- * Each component receives this context as an argument, and writes only the fields that belong to that component.
+ * A rule receives it as an argument, typed as the part that the rule needs ({@link ./scopes.ts}).
  */
 
 import { Coordinates } from '../coordinates/coordinates.ts';

@@ -3,7 +3,7 @@
 import type { CatalogueStats } from '../catalogue/view.ts';
 import type { CatalogueSync } from './catalogue/sync.ts';
 import type { DropReason } from './codec.ts';
-import type { Context } from './context.ts';
+import type { EngineScope } from './scopes.ts';
 import type { EngineMeasures } from './tally.ts';
 import type { Tethers } from './detection/tethers.ts';
 
@@ -47,7 +47,11 @@ export interface EngineStats extends QueueSizes {
   readonly drops: Readonly<Partial<Record<DropReason, number>>>;
 }
 
-export function engineStats(ctx: Context, tethers: Tethers, catalogue: CatalogueSync): EngineStats {
+export function engineStats(
+  ctx: EngineScope,
+  tethers: Tethers,
+  catalogue: CatalogueSync,
+): EngineStats {
   const { memberClock, eventClock, queryClock } = ctx;
   return {
     members: ctx.census.known,
@@ -74,7 +78,7 @@ export function engineStats(ctx: Context, tethers: Tethers, catalogue: Catalogue
   };
 }
 
-export function queueSizes(ctx: Context): QueueSizes {
+export function queueSizes(ctx: EngineScope): QueueSizes {
   return {
     nodeQueue: ctx.broadcasts.nodes.size,
     intentQueue: ctx.broadcasts.intents.size,

@@ -6,7 +6,7 @@ import type { Dead, PacketMessage, Ping, Suspect } from '../model/message.ts';
 import type { Relay, SerfMessage } from '../model/serf-message.ts';
 import type { BroadcastQueue } from './gossip/broadcast-queue.ts';
 import type { CatalogueSync } from './catalogue/sync.ts';
-import type { Context } from './context.ts';
+import type { EngineScope } from './scopes.ts';
 import type { Origin } from './membership/held-alive.ts';
 import { causeOf } from './context.ts';
 import { isLive } from './membership/census.ts';
@@ -39,7 +39,7 @@ export interface Receivers {
 
 /** Returns false if the packet held only copies of known events, which leave the engine nothing to do. */
 export function receivePacket(
-  ctx: Context,
+  ctx: EngineScope,
   receivers: Receivers,
   messages: readonly PacketMessage[],
   from: Address,
@@ -62,7 +62,7 @@ export function receivePacket(
 }
 
 function receive(
-  ctx: Context,
+  ctx: EngineScope,
   receivers: Receivers,
   message: Exclude<PacketMessage, { kind: 'user' }>,
   origin: Origin,
@@ -89,7 +89,7 @@ function receive(
 }
 
 function receiveAccusation(
-  ctx: Context,
+  ctx: EngineScope,
   receivers: Receivers,
   accusation: Suspect | Dead,
   origin: Origin,
@@ -102,7 +102,7 @@ function receiveAccusation(
 }
 
 function receiveSerf(
-  ctx: Context,
+  ctx: EngineScope,
   receivers: Receivers,
   payload: Uint8Array,
   origin: Origin,
@@ -117,7 +117,7 @@ function receiveSerf(
  * @returns whether the message is a request; if so, the catalogue sends the reply
  */
 export function receiveSerfStream(
-  ctx: Context,
+  ctx: EngineScope,
   receivers: Receivers,
   request: { readonly stream: number; readonly payload: Uint8Array; readonly from: Address },
 ): boolean {
@@ -141,14 +141,19 @@ export function receiveSerfStream(
 }
 
 /** Rebroadcasts a message byte for byte, as Serf does. */
-function rebroadcast(ctx: Context, queue: BroadcastQueue, payload: Uint8Array, key?: string): void {
+function rebroadcast(
+  ctx: EngineScope,
+  queue: BroadcastQueue,
+  payload: Uint8Array,
+  key?: string,
+): void {
   // A message that is too large for a packet would stay in the queue forever.
   if (payload.length > ctx.gossipBytesMax) ctx.drop('too-large');
   else queue.add(payload, key);
 }
 
 function takeSerf(
-  ctx: Context,
+  ctx: EngineScope,
   receivers: Receivers,
   taken: {
     readonly message: SerfMessage;
@@ -205,11 +210,11 @@ function takeSerf(
 }
 
 /** Whether a ping is for this node. A ping without a name is for any node. */
-export function isPingForUs(ctx: Context, ping: Ping): boolean {
+export function isPingForUs(ctx: EngineScope, ping: Ping): boolean {
   return ping.node === '' || ctx.isSelf(ping.node);
 }
 
-function answerPing(ctx: Context, receivers: Receivers, ping: Ping, from: Address): void {
+function answerPing(ctx: EngineScope, receivers: Receivers, ping: Ping, from: Address): void {
   // Ignores a ping that is meant for another node, such as an earlier owner of this address. An ack would make the
   // other node seem alive.
   if (!isPingForUs(ctx, ping)) return ctx.drop('bad-name');
@@ -224,14 +229,14 @@ function answerPing(ctx: Context, receivers: Receivers, ping: Ping, from: Addres
  * Sends a `dead` message in reply to a ping from a member that is listed as failed or left. A restarted member thus
  * learns that its old process was declared dead. The member can then refute the message immediately.
  */
-export function answerGone(ctx: Context, ping: Ping, from: Address): void {
+export function answerGone(ctx: EngineScope, ping: Ping, from: Address): void {
   const member = ctx.members.get(ping.sourceNode);
   if (member === undefined || isLive(member)) return;
   if (member.nodeState === 'unknown' && member.memberState !== 'left') return;
   sendDeath(ctx, member, replyAddress(ping, from));
 }
 
-function forwardRelayed(ctx: Context, relay: Relay): void {
+function forwardRelayed(ctx: EngineScope, relay: Relay): void {
   const ip = relay.destinationAddress === null ? undefined : ipFromBytes(relay.destinationAddress);
   if (ip === undefined || relay.destinationPort === 0) return ctx.drop('bad-address');
   if (relay.message.length === 0) return ctx.drop('empty');

@@ -1,7 +1,7 @@
 /** Restarts a crashed engine from a checkpoint. The checkpoint holds the members and the clocks. */
 
 import type { Member } from '../model/member.ts';
-import type { Context } from './context.ts';
+import type { EngineScope, Writes } from './scopes.ts';
 import { broadcastJoinIntent } from './membership/members.ts';
 import { announceSelf } from './membership/nodes.ts';
 
@@ -10,7 +10,7 @@ import { announceSelf } from './membership/nodes.ts';
  * incarnation. Suspicion timeouts start again, because the crashed engine's confirmations are lost.
  * @returns whether there was a checkpoint that includes this node
  */
-export function resume(ctx: Context): boolean {
+export function resume(ctx: EngineScope & Writes<'hasMerged' | 'meta' | 'tags'>): boolean {
   const members = ctx.options.resume?.members ?? [];
   const self = members.find(({ name }) => ctx.isSelf(name));
   if (self === undefined) return false;
@@ -31,7 +31,7 @@ export function resume(ctx: Context): boolean {
   return true;
 }
 
-function restore(ctx: Context, member: Member): void {
+function restore(ctx: EngineScope, member: Member): void {
   const { name, incarnation } = member;
   ctx.members.set(name, member);
   if (member.nodeState === 'unknown') return;

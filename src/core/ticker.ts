@@ -1,6 +1,6 @@
 /** A periodic timer that is armed only while there is work. An idle process thus saves over half its CPU time. */
 
-import type { Context } from './context.ts';
+import type { StepScope } from './step-scope.ts';
 import type { Timer } from './timer.ts';
 
 /** A timer that fires once per gossip interval. */
@@ -14,12 +14,12 @@ export class Ticker {
     this.#timer = timer;
   }
 
-  start(ctx: Context): void {
+  start(ctx: StepScope): void {
     this.#nextAt = ctx.now + ctx.random() * ctx.options.gossipIntervalMs;
   }
 
   /** Arms the next tick, unless it is armed already. */
-  arm(ctx: Context): void {
+  arm(ctx: StepScope): void {
     if (this.#isArmed) return;
     this.#advance(ctx);
     this.#isArmed = true;
@@ -27,13 +27,13 @@ export class Ticker {
   }
 
   /** Called when the timer fires. */
-  fired(ctx: Context): void {
+  fired(ctx: StepScope): void {
     this.#isArmed = false;
     this.#advance(ctx);
   }
 
   /** Moves on to the first tick in the future. */
-  #advance(ctx: Context): void {
+  #advance(ctx: StepScope): void {
     if (ctx.now < this.#nextAt) return;
     const { gossipIntervalMs } = ctx.options;
     this.#nextAt += Math.floor((ctx.now - this.#nextAt) / gossipIntervalMs) * gossipIntervalMs;

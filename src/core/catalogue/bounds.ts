@@ -7,7 +7,7 @@ import { catalogueBounds } from '../../model/catalogue-message.ts';
 import type { OwnerHead } from '../../model/catalogue-message.ts';
 import type { ErrorRecord } from '../../model/error.ts';
 import type { Member } from '../../model/member.ts';
-import type { Context } from '../context.ts';
+import type { ViewScope } from '../scopes.ts';
 
 const { nameBytesMax, outputsBytesMax } = catalogueBounds;
 
@@ -25,14 +25,14 @@ export function carriedLimits(limits: CatalogueLimits): CatalogueLimits {
  * Returns the epoch of a member's catalogue. Returns `undefined` if the member has no catalogue, or if the member's
  * name is too long for catalogue messages.
  */
-export function epochOfMember(ctx: Context, member: Member): number | undefined {
+export function epochOfMember(ctx: ViewScope, member: Member): number | undefined {
   const epoch = capableEpoch(member.tags);
   return epoch !== undefined && isCarried(ctx, member.name) ? epoch : undefined;
 }
 
 /** Returns an error if this node's name or its catalogue epoch does not fit the wire format. */
 export function openingRefusal(
-  ctx: Context,
+  ctx: ViewScope,
   { epoch }: Pick<OwnerHead, 'epoch'>,
 ): ErrorRecord | undefined {
   const { name } = ctx.options;
@@ -42,7 +42,7 @@ export function openingRefusal(
 }
 
 /** Returns an error if an instance id does not fit the wire format. */
-export function idRefusal(ctx: Context, id: string): ErrorRecord | undefined {
+export function idRefusal(ctx: ViewScope, id: string): ErrorRecord | undefined {
   return isCarried(ctx, id) ? undefined : wrong('id', id, `1 to ${nameBytesMax} bytes`);
 }
 
@@ -51,7 +51,7 @@ export function carriedOutputs(body: Uint8Array | null): Uint8Array | null {
   return (body?.length ?? 0) <= outputsBytesMax ? body : null;
 }
 
-function isCarried(ctx: Context, name: string): boolean {
+function isCarried(ctx: ViewScope, name: string): boolean {
   // UTF-8 takes at most three bytes per UTF-16 code unit, so a short name can be accepted without encoding it.
   if (3 * name.length <= nameBytesMax) return name !== '';
   return ctx.codec.encodeText(name).length <= nameBytesMax;

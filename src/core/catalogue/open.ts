@@ -21,7 +21,7 @@ import { CataloguePulls } from './pulls.ts';
 import { CataloguePush } from './push.ts';
 import { CatalogueState } from './state.ts';
 import { StreamFallback } from './stream-fallback.ts';
-import type { Context } from '../context.ts';
+import type { CatalogueScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import type { Timer } from '../timer.ts';
 
@@ -41,7 +41,7 @@ export class OpenCatalogue implements CatalogueView {
   readonly #streamFallback: StreamFallback;
   #notifiedAt = -Infinity;
 
-  constructor(ctx: Context, start: CatalogueStart) {
+  constructor(ctx: CatalogueScope, start: CatalogueStart) {
     this.#state = new CatalogueState(ctx, {
       ...start,
       epoch: epochOf(ctx, start),
@@ -370,7 +370,7 @@ export class OpenCatalogue implements CatalogueView {
 }
 
 /** The epoch with which the catalogue starts. It is never lower than the last announced or saved epoch. */
-function epochOf(ctx: Context, { epoch, resume }: CatalogueStart): number {
+function epochOf(ctx: CatalogueScope, { epoch, resume }: CatalogueStart): number {
   if (resume === undefined) return epoch;
   const own = resume.find(({ owner }) => ctx.isSelf(owner));
   return Math.max(epoch, own?.epoch ?? 0, capableEpoch(ctx.tags) ?? 0);

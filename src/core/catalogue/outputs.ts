@@ -3,7 +3,7 @@
 import type { ErrorRecord } from '../../model/error.ts';
 import type { StreamMessage } from '../../model/message.ts';
 import { carriedOutputs, epochOfMember, idRefusal } from './bounds.ts';
-import type { Context } from '../context.ts';
+import type { ViewScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import type { ExchangeFailure } from '../input.ts';
 import type { CommandResult } from '../output.ts';
@@ -12,11 +12,11 @@ import type { CommandResult } from '../output.ts';
 const requestsMax = 256;
 
 export class CatalogueOutputs {
-  readonly #ctx: Context;
+  readonly #ctx: ViewScope;
   /** The ids of the pending requests: the stream id of a remote request, or the negated id of a local command. */
   readonly #requests = new Set<number>();
 
-  constructor(ctx: Context) {
+  constructor(ctx: ViewScope) {
     this.#ctx = ctx;
   }
 

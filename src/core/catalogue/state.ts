@@ -7,7 +7,7 @@ import { TokenBucket } from '../../catalogue/token-bucket.ts';
 import type { Address } from '../../model/address.ts';
 import type { CatalogueMessage } from '../../model/catalogue-message.ts';
 import { CataloguePeers } from './peers.ts';
-import type { Context } from '../context.ts';
+import type { CatalogueScope } from '../scopes.ts';
 import { compoundPartBytes } from '../bounds.ts';
 import { packetBudget, sendParts } from '../gossip/gossip.ts';
 import { retransmitLimit } from '../scaling.ts';
@@ -17,7 +17,7 @@ import type { CatalogueTask } from '../timer.ts';
 export const partBytes = compoundPartBytes + 1;
 
 export class CatalogueState {
-  readonly ctx: Context;
+  readonly ctx: CatalogueScope;
   readonly catalogue: Catalogue;
   readonly peers: CataloguePeers;
   readonly pendingPushes = new PendingPushes();
@@ -29,7 +29,7 @@ export class CatalogueState {
   epochRaises = 0;
   gaps = 0;
 
-  constructor(ctx: Context, start: CatalogueStart) {
+  constructor(ctx: CatalogueScope, start: CatalogueStart) {
     this.ctx = ctx;
     this.catalogue = new Catalogue(ctx.options.name, start);
     this.peers = new CataloguePeers(ctx.options.name);

@@ -10,7 +10,7 @@ import type { CatalogueMessage } from '../../model/catalogue-message.ts';
 import type { ErrorRecord } from '../../model/error.ts';
 import type { StreamMessage } from '../../model/message.ts';
 import { CatalogueOutputs } from './outputs.ts';
-import type { Context } from '../context.ts';
+import type { CatalogueScope } from '../scopes.ts';
 import type { ExchangePurpose } from '../joining/exchanges.ts';
 import type { Command, ExchangeFailure } from '../input.ts';
 import { OpenCatalogue } from './open.ts';
@@ -35,11 +35,11 @@ export type CatalogueExchange = Extract<
 >;
 
 export class CatalogueSync {
-  readonly #ctx: Context;
+  readonly #ctx: CatalogueScope;
   readonly #outputs: CatalogueOutputs;
   #open: OpenCatalogue | undefined;
 
-  constructor(ctx: Context) {
+  constructor(ctx: CatalogueScope) {
     this.#ctx = ctx;
     this.#outputs = new CatalogueOutputs(ctx);
   }

@@ -4,7 +4,7 @@
  */
 
 import type { Address } from '../../model/address.ts';
-import type { Context } from '../context.ts';
+import type { PingScope } from '../scopes.ts';
 import { sendParts } from '../gossip/gossip.ts';
 import { pingFor, pingOverTcp } from './prober.ts';
 
@@ -25,7 +25,7 @@ const graceMsMin = 20;
  * @returns false if too many checks are running
  */
 export function checkAddress(
-  ctx: Context,
+  ctx: PingScope,
   target: Address & { readonly name: string },
   done: (outcome: AddressCheckOutcome) => void,
 ): boolean {

@@ -9,7 +9,7 @@ import { TokenBucket } from '../../catalogue/token-bucket.ts';
 import type { Cause } from '../../model/fact.ts';
 import { secondAttemptMs } from '../../model/refusal-report.ts';
 import type { RefusalReport } from '../../model/refusal-report.ts';
-import type { Context } from '../context.ts';
+import type { DetectionScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import type { ExchangeFailure } from '../input.ts';
 import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';
@@ -67,13 +67,13 @@ export class DeathChecks {
   }
 
   /** Starts to check whether a process is alive, usually because its tether has closed. */
-  begin(ctx: Context, name: string): void {
+  begin(ctx: DetectionScope, name: string): void {
     const check = this.#running.get(name) ?? this.#start(ctx, name);
     if (check !== undefined) check.hadTether = true;
   }
 
   /** Called when another node reports that a process refuses connections. This node then checks that process too. */
-  reported(ctx: Context, { from, node, refusals }: RefusalReport): void {
+  reported(ctx: DetectionScope, { from, node, refusals }: RefusalReport): void {
     // Only a node that has a tether to this node may request a check.
     if (!this.#tethers.names.has(from)) return ctx.drop('not-allowed');
     if (!this.#running.has(node)) {
@@ -91,7 +91,7 @@ export class DeathChecks {
   }
 
   /** Called when a connection has failed. Only a refusal suggests that no process listens at the address. */
-  #failed(ctx: Context, check: Check, { reason }: ExchangeFailure): void {
+  #failed(ctx: DetectionScope, check: Check, { reason }: ExchangeFailure): void {
     const { name, sequence } = check;
     if (reason === 'closed' && check.hadTether && check.refusals === 0 && !check.wasDropped) {
       // The connection was accepted and then closed. The process may be dying, with its listening socket still open.
@@ -114,19 +114,19 @@ export class DeathChecks {
    * Called by the timer. Tries to connect again. If this node has already reported the death `reportsMax` times without
    * a confirmation, the method marks the member as suspect instead.
    */
-  #due(ctx: Context, check: Check): void {
+  #due(ctx: DetectionScope, check: Check): void {
     if (!isLive(ctx.members.get(check.name))) this.#end(ctx, check);
     else if (check.reportsSent < reportsMax) this.#attempt(ctx, check);
     else this.#suspect(ctx, check);
   }
 
   /** Restarts all death checks, because this process was suspended and the results so far are outdated. */
-  paused(ctx: Context): void {
+  paused(ctx: DetectionScope): void {
     // Iterates over a copy, because restarting a check changes the map.
     for (const check of Array.from(this.#running.values())) this.#again(ctx, check);
   }
 
-  #start(ctx: Context, name: string): Check | undefined {
+  #start(ctx: DetectionScope, name: string): Check | undefined {
     if (ctx.localState !== 'alive' || ctx.isSelf(name) || !isLive(ctx.members.get(name))) {
       return undefined;
     }
@@ -153,18 +153,18 @@ export class DeathChecks {
     return check;
   }
 
-  #end(ctx: Context, { name, sequence }: Check): void {
+  #end(ctx: DetectionScope, { name, sequence }: Check): void {
     this.#running.delete(name);
     ctx.pings.close(sequence);
   }
 
-  #again(ctx: Context, outdated: Check): void {
+  #again(ctx: DetectionScope, outdated: Check): void {
     this.#end(ctx, outdated);
     const check = this.#start(ctx, outdated.name);
     if (check !== undefined) check.hadTether = outdated.hadTether;
   }
 
-  #attempt(ctx: Context, check: Check): void {
+  #attempt(ctx: DetectionScope, check: Check): void {
     const member = ctx.members.get(check.name);
     if (member === undefined) return;
     check.attemptedAt = ctx.now;
@@ -175,7 +175,7 @@ export class DeathChecks {
   }
 
   /** Tells other nodes how many connections the checked node has refused. `#others` chooses the recipients. */
-  #report(ctx: Context, check: Check): void {
+  #report(ctx: DetectionScope, check: Check): void {
     const { refusals, name: node } = check;
     if (refusals >= refusalsWanted) check.reportsSent += 1;
     const report = { kind: 'refusal-report', from: ctx.options.name, node, refusals } as const;
@@ -202,7 +202,7 @@ export class DeathChecks {
    * Called after two refused connections. Declares the checked node failed if another node confirms the death. If this
    * node started the check and has nobody else to ask, no confirmation is needed.
    */
-  #judge(ctx: Context, check: Check): void {
+  #judge(ctx: DetectionScope, check: Check): void {
     const { name, incarnation, witnesses, sequence } = check;
     if (ctx.members.get(name)?.incarnation !== incarnation) {
       // The checked node has sent an alive message since the last attempt. The node might have restarted.
@@ -217,7 +217,7 @@ export class DeathChecks {
   }
 
   /** Marks the node as suspect instead of failed, because no other node has confirmed its death. */
-  #suspect(ctx: Context, check: Check): void {
+  #suspect(ctx: DetectionScope, check: Check): void {
     const { name, incarnation } = check;
     this.#end(ctx, check);
     const from = ctx.options.name;
@@ -225,7 +225,7 @@ export class DeathChecks {
   }
 }
 
-function causeOf(ctx: Context, { witnesses, startedAt }: Check): Cause {
+function causeOf(ctx: DetectionScope, { witnesses, startedAt }: Check): Cause {
   return {
     kind: 'process-gone',
     witnesses: [ctx.options.name, ...witnesses],

@@ -10,7 +10,7 @@
 
 import { TokenBucket } from '../../catalogue/token-bucket.ts';
 import type { Member } from '../../model/member.ts';
-import type { Context } from '../context.ts';
+import type { DetectionScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { applySuspect } from '../membership/nodes.ts';
@@ -52,14 +52,14 @@ export class DemandProbes {
   #budget: TokenBucket | undefined;
 
   /** Probes the member `name`. Completes the command as soon as it is known whether the member answers. */
-  ask(ctx: Context, command: number, name: string): void {
+  ask(ctx: DetectionScope, command: number, name: string): void {
     const probe = this.#byName.get(name) ?? this.#start(ctx, name);
     if (probe === undefined || probe.isAcked) answer(ctx, [command], false);
     else probe.commands.push(command);
   }
 
   /** Takes the next step of a probe. */
-  #due(ctx: Context, probe: DemandProbe): void {
+  #due(ctx: DetectionScope, probe: DemandProbe): void {
     if (probe.isAcked) return this.#end(ctx, probe);
     if (probe.pings < pingsMax) return ping(ctx, probe);
     // Do not report a member that has left as silent. Such a member ignores pings, but might still serve requests.
@@ -71,14 +71,14 @@ export class DemandProbes {
   }
 
   /** Cancels all probes, because this process was suspended and might have missed acks. */
-  abandon(ctx: Context): void {
+  abandon(ctx: DetectionScope): void {
     for (const probe of this.#byName.values()) {
       answer(ctx, probe.commands, false);
       this.#end(ctx, probe);
     }
   }
 
-  #start(ctx: Context, name: string): DemandProbe | undefined {
+  #start(ctx: DetectionScope, name: string): DemandProbe | undefined {
     const target = ctx.members.get(name);
     if (target === undefined || !isLive(target) || ctx.isSelf(name)) return undefined;
     this.#budget ??= new TokenBucket(demandProbes, ctx.now);
@@ -101,13 +101,13 @@ export class DemandProbes {
     return probe;
   }
 
-  #end(ctx: Context, probe: DemandProbe): void {
+  #end(ctx: DetectionScope, probe: DemandProbe): void {
     closeProbe(ctx, probe);
     this.#byName.delete(probe.target.name);
   }
 }
 
-function newDemandProbe(ctx: Context, target: Member, sequence: number): DemandProbe {
+function newDemandProbe(ctx: DetectionScope, target: Member, sequence: number): DemandProbe {
   const probe = newProbe(ctx, target, sequence);
   // A ping through a relay or by TCP takes two round trips.
   const extraMs = Math.max(0, 2 * ctx.roundTrips.ackMs(target.name) - usualSilenceMs(ctx));
@@ -115,12 +115,12 @@ function newDemandProbe(ctx: Context, target: Member, sequence: number): DemandP
   return { ...probe, deadlineAt, extraMs, commands: [], pings: 0, isAcked: false };
 }
 
-function usualSilenceMs(ctx: Context): number {
+function usualSilenceMs(ctx: DetectionScope): number {
   return ctx.awareness.scale(silenceShare * ctx.options.probeTimeoutMs);
 }
 
 /** Sends the next ping. The first ping usually gets an ack, so indirect probes start only with the second ping. */
-function ping(ctx: Context, probe: DemandProbe): void {
+function ping(ctx: DetectionScope, probe: DemandProbe): void {
   const { target, sequence } = probe;
   // No gossip is piggybacked on this ping. The target might be gone, and the gossip would then be lost.
   sendMessages(ctx, target, [ctx.codec.encode(pingFor(ctx, target, sequence))]);
@@ -130,7 +130,7 @@ function ping(ctx: Context, probe: DemandProbe): void {
   ctx.arm(silenceMs / pingsMax, { kind: 'ping', sequence });
 }
 
-function suspect(ctx: Context, probe: DemandProbe): void {
+function suspect(ctx: DetectionScope, probe: DemandProbe): void {
   const nacks = probe.relays.filter(({ sendsNacks }) => sendsNacks);
   // If no relay node has sent a nack, this node itself is probably cut off. So do not suspect the target.
   if (nacks.length > 0 && !nacks.some(({ nacked }) => nacked)) return;
@@ -142,7 +142,7 @@ function suspect(ctx: Context, probe: DemandProbe): void {
   );
 }
 
-function answer(ctx: Context, commands: readonly number[], isSilent: boolean): void {
+function answer(ctx: DetectionScope, commands: readonly number[], isSilent: boolean): void {
   const result = { ok: true, value: { kind: 'probe', isSilent } } as const;
   for (const id of commands) ctx.outputs.push({ kind: 'answered', id, result });
 }

@@ -1,10 +1,12 @@
 /** The payload of acks: the network coordinate of the answering node. */
 
 import { distance } from '../../coordinates/coordinate.ts';
-import type { Context } from '../context.ts';
+import type { Reads, ViewScope } from '../scopes.ts';
+
+type Scope = ViewScope & Reads<'coordinates'>;
 
 /** The payload of this node's acks. `null` if coordinates are turned off. */
-export function ackPayload(ctx: Context): Uint8Array | null {
+export function ackPayload(ctx: Scope): Uint8Array | null {
   return ctx.coordinates === undefined ? null : ctx.codec.encodeCoordinate(ctx.coordinates.own);
 }
 
@@ -13,7 +15,7 @@ export function ackPayload(ctx: Context): Uint8Array | null {
  * proves that the node is alive.
  */
 export function takeAckPayload(
-  ctx: Context,
+  ctx: Scope,
   name: string,
   payload: Uint8Array | null,
   rttMs: number,

@@ -9,7 +9,7 @@ import type { ProbeReport } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 import type { Ack, IndirectPing, Ping } from '../../model/message.ts';
 import { sample } from '../../model/random.ts';
-import type { Context } from '../context.ts';
+import type { DetectionScope, PingScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { sendMessages, sendWithBroadcasts } from '../gossip/gossip.ts';
 import { applySuspect, forgetNode } from '../membership/nodes.ts';
@@ -46,15 +46,15 @@ export class Prober {
   #probe: Probe | undefined;
   /** Whether the next probe is overdue. An overdue probe starts as soon as the running probe ends. */
   #isOverdue = false;
-  readonly #onSilence: (ctx: Context) => void;
+  readonly #onSilence: (ctx: DetectionScope) => void;
 
   /** `onSilence` is called when neither the target of a probe nor most of its relays have answered. */
-  constructor(onSilence: (ctx: Context) => void) {
+  constructor(onSilence: (ctx: DetectionScope) => void) {
     this.#onSilence = onSilence;
   }
 
   /** Starts the next probe, or postpones it until the running one has ended. */
-  tick(ctx: Context): void {
+  tick(ctx: DetectionScope): void {
     ctx.arm(ctx.options.probeIntervalMs, { kind: 'probe' });
     const probe = this.#probe;
     if (probe === undefined) return this.#start(ctx);
@@ -65,7 +65,7 @@ export class Prober {
   }
 
   /** Pings the target through other members and over TCP, because the direct ack is overdue. */
-  directTimeout(ctx: Context, sequence: number): void {
+  directTimeout(ctx: DetectionScope, sequence: number): void {
     const probe = this.#probe;
     if (probe?.sequence !== sequence) return;
     probe.isLate = true;
@@ -74,7 +74,7 @@ export class Prober {
   }
 
   /** Handles an ack that arrived directly, through a relay or over TCP. */
-  #acked(ctx: Context, probe: Probe, ack: Ack, by: 'packet' | 'stream'): void {
+  #acked(ctx: DetectionScope, probe: Probe, ack: Ack, by: 'packet' | 'stream'): void {
     if (by === 'stream') {
       const { name: member } = probe.target;
       const text = 'a member answered a probe by TCP only: is UDP blocked?';
@@ -91,7 +91,7 @@ export class Prober {
   }
 
   /** Marks the target of the probe as suspect, because no ack came in time. */
-  deadline(ctx: Context, sequence: number): void {
+  deadline(ctx: DetectionScope, sequence: number): void {
     const probe = this.#probe;
     if (probe?.sequence !== sequence) return;
     const expected = probe.relays.filter(({ sendsNacks }) => sendsNacks).length;
@@ -115,7 +115,7 @@ export class Prober {
   }
 
   /** Cancels the running probe, because this process was suspended and might have missed the ack. */
-  abandon(ctx: Context): void {
+  abandon(ctx: DetectionScope): void {
     if (this.#probe !== undefined) this.#finish(ctx);
   }
 
@@ -130,7 +130,7 @@ export class Prober {
     return isOfProbe && timer.sequence !== this.#probe?.sequence;
   }
 
-  #start(ctx: Context): void {
+  #start(ctx: DetectionScope): void {
     const target = nextTarget(ctx);
     if (target === undefined) return;
     ctx.tally.probes += 1;
@@ -146,7 +146,7 @@ export class Prober {
     ctx.arm(ctx.options.probeTimeoutMs, { kind: 'probe-timeout', sequence });
   }
 
-  #finish(ctx: Context): void {
+  #finish(ctx: DetectionScope): void {
     if (this.#probe !== undefined) closeProbe(ctx, this.#probe);
     this.#probe = undefined;
     if (!this.#isOverdue) return;
@@ -161,7 +161,7 @@ function missesMostNacks({ relays }: Probe): boolean {
 }
 
 /** Creates the state for a probe that starts now. */
-export function newProbe(ctx: Context, target: Member, sequence: number): Probe {
+export function newProbe(ctx: DetectionScope, target: Member, sequence: number): Probe {
   return {
     sequence,
     target,
@@ -173,13 +173,13 @@ export function newProbe(ctx: Context, target: Member, sequence: number): Probe 
   };
 }
 
-export function closeProbe(ctx: Context, { sequence, exchange }: Probe): void {
+export function closeProbe(ctx: DetectionScope, { sequence, exchange }: Probe): void {
   ctx.pings.close(sequence);
   if (exchange !== undefined) ctx.exchanges.close(exchange);
 }
 
 /** Pings the target of a probe through other members and over TCP. */
-export function probeIndirectly(ctx: Context, probe: Probe): void {
+export function probeIndirectly(ctx: DetectionScope, probe: Probe): void {
   const { sequence } = probe;
   askRelays(ctx, probe);
   const { streamProbes } = ctx.options;
@@ -190,7 +190,7 @@ export function probeIndirectly(ctx: Context, probe: Probe): void {
 
 /** Sends a pending ping over TCP, and returns the id of the exchange. */
 export function pingOverTcp(
-  ctx: Context,
+  ctx: PingScope,
   { ip, port }: Address,
   request: Ping,
   timeoutMs: number,
@@ -211,7 +211,7 @@ export function takeNack(probe: Probe, from: Address): void {
 }
 
 /** Builds a ping that asks for the ack to be sent to this node's advertised address. */
-export function pingFor(ctx: Context, target: { readonly name: string }, sequence: number): Ping {
+export function pingFor(ctx: PingScope, target: { readonly name: string }, sequence: number): Ping {
   return {
     kind: 'ping',
     sequence,
@@ -224,7 +224,7 @@ export function pingFor(ctx: Context, target: { readonly name: string }, sequenc
 
 /** Builds the request that a relay node pings `target` on behalf of this node. */
 function indirectPingFor(
-  ctx: Context,
+  ctx: DetectionScope,
   target: Member,
   { sequence, nack }: Pick<IndirectPing, 'sequence' | 'nack'>,
 ): IndirectPing {
@@ -245,7 +245,7 @@ export function addressOf(member: Member): Address {
  * Returns the next live node to probe. After a full round through the list, starts a new round and forgets the nodes
  * that have been gone for a long time.
  */
-function nextTarget(ctx: Context): Member | undefined {
+function nextTarget(ctx: DetectionScope): Member | undefined {
   for (let checked = 0; checked <= ctx.roster.size; checked += 1) {
     const name = ctx.roster.next();
     if (name === undefined) {
@@ -258,7 +258,7 @@ function nextTarget(ctx: Context): Member | undefined {
   return undefined;
 }
 
-function startRound(ctx: Context): void {
+function startRound(ctx: DetectionScope): void {
   for (const name of ctx.roster.names) {
     const member = ctx.members.get(name);
     if (member === undefined || isLive(member)) continue;
@@ -271,7 +271,7 @@ function startRound(ctx: Context): void {
   ctx.roster.restart(isKept, ctx.random);
 }
 
-function sendPing(ctx: Context, target: Member, sequence: number): void {
+function sendPing(ctx: DetectionScope, target: Member, sequence: number): void {
   const ping = ctx.codec.encode(pingFor(ctx, target, sequence));
   if (target.nodeState !== 'suspect') return sendWithBroadcasts(ctx, target, ping);
   // Sends the suspect message along with the ping, so that the target can refute at once (Lifeguard's buddy system).
@@ -279,16 +279,16 @@ function sendPing(ctx: Context, target: Member, sequence: number): void {
 }
 
 /** Sends a suspect message directly to the suspected node, so that the node can refute it. */
-export function accuse(ctx: Context, { name }: { readonly name: string }): void {
+export function accuse(ctx: DetectionScope, { name }: { readonly name: string }): void {
   const target = ctx.members.get(name);
   if (target !== undefined) sendMessages(ctx, target, [accusationOf(ctx, target)]);
 }
 
-function accusationOf(ctx: Context, { name: node, incarnation }: Member): Uint8Array {
+function accusationOf(ctx: DetectionScope, { name: node, incarnation }: Member): Uint8Array {
   return ctx.codec.encode({ kind: 'suspect', incarnation, node, from: ctx.options.name });
 }
 
-function askRelays(ctx: Context, probe: Probe): void {
+function askRelays(ctx: DetectionScope, probe: Probe): void {
   const { target, sequence } = probe;
   const names = sample(ctx.roster.names, ctx.options.indirectChecks, ctx.random, (name) => {
     const isOther = name !== target.name && !ctx.isSelf(name);
@@ -304,7 +304,7 @@ function askRelays(ctx: Context, probe: Probe): void {
   }
 }
 
-export function reportOf(ctx: Context, probe: Probe): ProbeReport {
+export function reportOf(ctx: DetectionScope, probe: Probe): ProbeReport {
   return {
     sequence: probe.sequence,
     startedAt: probe.startedAt,

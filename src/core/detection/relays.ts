@@ -3,7 +3,7 @@
 import type { Address } from '../../model/address.ts';
 import { ipFromBytes } from '../../model/address.ts';
 import type { IndirectPing, PacketMessage, ReplyTo } from '../../model/message.ts';
-import type { Context } from '../context.ts';
+import type { GossipScope, PingScope } from '../scopes.ts';
 import { sendWithBroadcasts } from '../gossip/gossip.ts';
 import { pingFor } from './prober.ts';
 
@@ -17,7 +17,11 @@ export const relaysMax = 1024;
 const nackShare = 0.8;
 
 /** Pings the target of `request` with a sequence number of this node, and reports the outcome to the requester. */
-export function relayPing(ctx: Context, request: IndirectPing, from: Address): void {
+export function relayPing(
+  ctx: GossipScope & PingScope,
+  request: IndirectPing,
+  from: Address,
+): void {
   const ip = ipFromBytes(request.target);
   if (ip === undefined) return ctx.drop('bad-address');
   if (ctx.pings.of('relay').size >= relaysMax) return ctx.drop('overload');

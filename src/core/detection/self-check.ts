@@ -8,7 +8,7 @@
 import type { Member } from '../../model/member.ts';
 import type { Ack } from '../../model/message.ts';
 import { sample } from '../../model/random.ts';
-import type { Context } from '../context.ts';
+import type { DetectionScope, Writes } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { announceSelf } from '../membership/nodes.ts';
@@ -44,13 +44,13 @@ export class SelfCheck {
   #lastHeard: string | undefined;
 
   /** Starts the check, unless it is running. */
-  start(ctx: Context): void {
+  start(ctx: DetectionScope): void {
     if (this.#round !== undefined || ctx.localState !== 'alive') return;
     this.#connectedAt = ctx.now;
     this.#startRound(ctx);
   }
 
-  #acked(ctx: Context, member: Member, sequence: number): void {
+  #acked(ctx: DetectionScope, member: Member, sequence: number): void {
     ctx.pings.close(sequence);
     this.#round?.silent.delete(sequence);
     this.#lastHeard = member.name;
@@ -60,7 +60,7 @@ export class SelfCheck {
   }
 
   /** Called by the timer, in the middle and at the end of each round. */
-  due(ctx: Context): void {
+  due(ctx: DetectionScope): void {
     const round = this.#round;
     if (round === undefined) return;
     if (!round.isSecondHalf) {
@@ -77,7 +77,7 @@ export class SelfCheck {
     }
   }
 
-  #returnIfDue(ctx: Context): void {
+  #returnIfDue(ctx: DetectionScope & Writes<'refutations'>): void {
     const accusation = ctx.flapDamping.dueToRefute(ctx, this.#isolatedAt);
     if (accusation === undefined) return;
     const { incarnation, from: accuser } = accusation;
@@ -85,7 +85,7 @@ export class SelfCheck {
     announceSelf(ctx, incarnation, { kind: 'refutation', accuser, claim: 'failed' });
   }
 
-  #startRound(ctx: Context): void {
+  #startRound(ctx: DetectionScope): void {
     const isAsked = (name: string): boolean => {
       const member = ctx.members.get(name);
       if (member === undefined || ctx.isSelf(name)) return false;
@@ -107,7 +107,7 @@ export class SelfCheck {
     pingSilent(ctx, this.#round);
   }
 
-  #judge(ctx: Context, { asked, silent }: Round): void {
+  #judge(ctx: DetectionScope & Writes<'reach'>, { asked, silent }: Round): void {
     const answered = asked - silent.size;
     // If a single member is silent, the fault is as likely to be that member's.
     this.#badRounds = asked > 1 && answered < badShare * asked ? this.#badRounds + 1 : 0;
@@ -121,7 +121,7 @@ export class SelfCheck {
     if (answered === 0) this.#isolatedAt = ctx.now;
   }
 
-  #reconnected(ctx: Context, answered: number): void {
+  #reconnected(ctx: DetectionScope & Writes<'reach'>, answered: number): void {
     ctx.reach = 'most';
     this.#connectedAt = ctx.now;
     if (answered > 0)
@@ -129,7 +129,7 @@ export class SelfCheck {
   }
 }
 
-function pingSilent(ctx: Context, { silent }: Round): void {
+function pingSilent(ctx: DetectionScope, { silent }: Round): void {
   for (const [sequence, member] of silent) {
     sendMessages(ctx, member, [ctx.codec.encode(pingFor(ctx, member, sequence))]);
   }

@@ -13,7 +13,7 @@ import { holdsTether } from '../../model/message.ts';
 import type { Ack, Ping, StreamMessage } from '../../model/message.ts';
 import type { Member } from '../../model/member.ts';
 import { indexAfter } from '../gossip/ring.ts';
-import type { Context } from '../context.ts';
+import type { DetectionScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { aliveOf } from '../membership/nodes.ts';
@@ -75,7 +75,7 @@ export class Tethers {
   }
 
   /** Called before a join reply is merged. Marks this node as a newcomer if it has no peers yet. */
-  joining(ctx: Context): void {
+  joining(ctx: DetectionScope): void {
     if (!ctx.hasPeers) this.#isNewcomer = true;
   }
 
@@ -83,7 +83,7 @@ export class Tethers {
    * Called after each engine step. Updates the tethers after a membership change. Closes all tethers once this node has
    * left.
    */
-  consider(ctx: Context): void {
+  consider(ctx: DetectionScope): void {
     const hasLeft = ctx.localState === 'left';
     if (ctx.census.liveChanges === this.#changesSeen && !(hasLeft && this.#held.size > 0)) return;
     this.#changesSeen = ctx.census.liveChanges;
@@ -95,7 +95,7 @@ export class Tethers {
   }
 
   /** Called by the timer. Opens missing tethers, and closes those that are no longer needed. */
-  review(ctx: Context): void {
+  review(ctx: DetectionScope): void {
     if (ctx.now < this.#reviewAt) return;
     this.#reviewAt = Infinity;
     if (ctx.localState !== 'alive') return;
@@ -121,7 +121,7 @@ export class Tethers {
 
   /** Handles the reply of a node that was asked for a tether. */
   replied(
-    ctx: Context,
+    ctx: DetectionScope,
     asked: { readonly name: string; readonly tether: number },
     reply: StreamMessage,
   ): void {
@@ -139,7 +139,7 @@ export class Tethers {
   }
 
   /** Called when a dialled node could not be reached. */
-  failed(ctx: Context, name: string): void {
+  failed(ctx: DetectionScope, name: string): void {
     this.#dialling.delete(name);
     this.#retryLater(ctx, name);
     this.#reviewIn(ctx, nextDelayMs);
@@ -149,7 +149,10 @@ export class Tethers {
    * Answers a TCP ping. Some pings ask this node to keep the connection open as a tether. If this node agrees, the
    * result includes the id of the new tether.
    */
-  answer(ctx: Context, ping: Ping): { readonly ack: Ack; readonly tether: number | undefined } {
+  answer(
+    ctx: DetectionScope,
+    ping: Ping,
+  ): { readonly ack: Ack; readonly tether: number | undefined } {
     const ack: Ack = { kind: 'ack', sequence: ping.sequence, payload: null };
     if (ping.tethers === undefined || !ctx.options.tethers) return { ack, tether: undefined };
     const name = ping.sourceNode;
@@ -168,7 +171,7 @@ export class Tethers {
   /**
    * Handles a tether that has closed. Returns the peer's name, or `undefined` if this node closed the tether itself.
    */
-  closed(ctx: Context, tether: number): string | undefined {
+  closed(ctx: DetectionScope, tether: number): string | undefined {
     const closed = this.#held.get(tether);
     if (closed === undefined) return undefined;
     this.#held.delete(tether);
@@ -192,7 +195,7 @@ export class Tethers {
   }
 
   /** Returns the nodes to dial. These nodes follow this node in `ring`. Nodes in a back-off period are skipped. */
-  #next(ctx: Context, ring: readonly string[]): readonly Member[] {
+  #next(ctx: DetectionScope, ring: readonly string[]): readonly Member[] {
     const next: Member[] = [];
     const first = indexAfter(ring, ctx.options.name);
     let retryAt = Infinity;
@@ -213,7 +216,7 @@ export class Tethers {
     return passed === undefined || passed.incarnation !== incarnation ? 0 : passed.until;
   }
 
-  #dial(ctx: Context, member: Member): void {
+  #dial(ctx: DetectionScope, member: Member): void {
     const { name } = member;
     if (this.#dialling.has(name)) return;
     this.#dialling.set(name, ctx.now);
@@ -235,12 +238,12 @@ export class Tethers {
     });
   }
 
-  #retryLater(ctx: Context, name: string): void {
+  #retryLater(ctx: DetectionScope, name: string): void {
     this.#passOver(ctx, name, (this.#passedOver.get(name)?.failures ?? 0) + 1);
   }
 
   /** Stops dialling a node for a back-off period. `failures` is `Infinity` if the node does not support tethers. */
-  #passOver(ctx: Context, name: string, failures: number): void {
+  #passOver(ctx: DetectionScope, name: string, failures: number): void {
     const member = ctx.members.get(name);
     if (member === undefined) return;
     const { incarnation } = member;
@@ -248,18 +251,18 @@ export class Tethers {
     this.#passedOver.set(name, { incarnation, failures, until });
   }
 
-  #release(ctx: Context, tether: number): void {
+  #release(ctx: DetectionScope, tether: number): void {
     this.#held.delete(tether);
     ctx.outputs.push({ kind: 'release-tether', tether });
   }
 
-  #reviewSoon(ctx: Context): void {
+  #reviewSoon(ctx: DetectionScope): void {
     // Processes often die while they start, so a new node does not wait.
     const usualMs = this.#lacking > 0 ? firstDelayMs : reviewDelayMs;
     this.#reviewIn(ctx, this.#isNewcomer ? 0 : usualMs);
   }
 
-  #reviewIn(ctx: Context, delayMs: number): void {
+  #reviewIn(ctx: DetectionScope, delayMs: number): void {
     if (!ctx.options.tethers || ctx.now + delayMs >= this.#reviewAt) return;
     this.#reviewAt = ctx.now + delayMs;
     ctx.arm(delayMs, { kind: 'tethers' });

@@ -5,7 +5,7 @@
 
 import type { ErrorRecord } from '../../model/error.ts';
 import type { Bytes } from '../../model/message.ts';
-import type { Context } from '../context.ts';
+import type { PingScope } from '../scopes.ts';
 import { sendParts } from '../gossip/gossip.ts';
 import type { Command, ExchangeFailure } from '../input.ts';
 import { pingFor, pingOverTcp } from './prober.ts';
@@ -20,7 +20,7 @@ type Request = Extract<Command, { kind: 'ping' }>;
 
 /** Starts a ping to a member. `command` is the id of the command to answer. Returns an error if no ping was sent. */
 export function startUserPing(
-  ctx: Context,
+  ctx: PingScope,
   command: number,
   request: Request,
 ): ErrorRecord | undefined {
@@ -54,7 +54,7 @@ export function startUserPing(
 }
 
 /** Random padding, which cannot be compressed. */
-function randomBytes(ctx: Context, count: number): Bytes {
+function randomBytes(ctx: PingScope, count: number): Bytes {
   return Uint8Array.from({ length: count }, () => Math.floor(ctx.random() * 256));
 }
 

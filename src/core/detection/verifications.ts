@@ -12,7 +12,7 @@ import type { Cause } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
 import type { Dead } from '../../model/message.ts';
 import { nodeNameLengthMax } from '../bounds.ts';
-import type { Context } from '../context.ts';
+import type { DetectionScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { sendMessages } from '../gossip/gossip.ts';
 import { applyDead, broadcastMessage, expireSuspicion } from '../membership/nodes.ts';
@@ -49,7 +49,7 @@ export class Verifications {
   readonly #waiting = new Set<Verification>();
 
   /** Handles a dead message from another node. */
-  heard(ctx: Context, dead: Dead, cause: Cause): void {
+  heard(ctx: DetectionScope, dead: Dead, cause: Cause): void {
     const member = ctx.members.get(dead.node);
     if (member === undefined || !needsVerification(ctx, dead, member)) {
       return applyDead(ctx, dead, cause);
@@ -62,7 +62,7 @@ export class Verifications {
   }
 
   /** Handles an ack that arrived by UDP or TCP. The member is alive, so the accusation has no effect. */
-  #acked(ctx: Context, verification: Verification): void {
+  #acked(ctx: DetectionScope, verification: Verification): void {
     this.#remove(ctx, verification);
     // Only an alive message ends a suspicion. The member gets another timeout to send one.
     if (verification.expired !== undefined) ctx.suspicions.renew(ctx, verification.expired);
@@ -70,7 +70,7 @@ export class Verifications {
   }
 
   /** Called halfway through the shortest timeout of a suspicion. */
-  suspected(ctx: Context, name: string, incarnation: number): void {
+  suspected(ctx: DetectionScope, name: string, incarnation: number): void {
     const suspicion = ctx.suspicions.get(name);
     if (suspicion?.incarnation !== incarnation) return;
     // An accuser may be unable to hear the refutation. If it repeats the accusation, those who have heard it answer.
@@ -82,7 +82,7 @@ export class Verifications {
   }
 
   /** Called when a suspicion has timed out. */
-  expired(ctx: Context, name: string, token: number): void {
+  expired(ctx: DetectionScope, name: string, token: number): void {
     const suspicion = ctx.suspicions.due(name, token);
     if (suspicion === undefined) return;
     const { incarnation } = suspicion;
@@ -93,7 +93,7 @@ export class Verifications {
   }
 
   /** Sends the next ping, or ends the verification. */
-  #due(ctx: Context, verification: Verification, sequence: number): void {
+  #due(ctx: DetectionScope, verification: Verification, sequence: number): void {
     if (verification.progress < 1 && isCurrent(ctx, verification))
       ping(ctx, verification, sequence);
     else if (ctx.now >= verification.ackDueAt) this.#confirm(ctx, verification);
@@ -101,7 +101,7 @@ export class Verifications {
   }
 
   /** Returns the verification of a member. Queues a new one if there is none for this accusation. */
-  #of(ctx: Context, target: Member, incarnation: number): Verification {
+  #of(ctx: DetectionScope, target: Member, incarnation: number): Verification {
     const known = this.#byName.get(target.name);
     if (known !== undefined) {
       if (isCurrent(ctx, known) && known.incarnation >= incarnation) return known;
@@ -121,7 +121,7 @@ export class Verifications {
     return verification;
   }
 
-  #startWaiting(ctx: Context): void {
+  #startWaiting(ctx: DetectionScope): void {
     for (const verification of this.#waiting) {
       if (ctx.pings.of('verification').size >= verificationsMax) return;
       this.#waiting.delete(verification);
@@ -130,7 +130,7 @@ export class Verifications {
     }
   }
 
-  #start(ctx: Context, verification: Verification): void {
+  #start(ctx: DetectionScope, verification: Verification): void {
     const sequence: number = ctx.pings.open('verification', {
       acked: () => this.#acked(ctx, verification),
       failed: ({ reason }) => {
@@ -148,7 +148,7 @@ export class Verifications {
   }
 
   /** Lets the accusation take effect, unless the member has refuted it in the meantime. */
-  #confirm(ctx: Context, verification: Verification): void {
+  #confirm(ctx: DetectionScope, verification: Verification): void {
     this.#remove(ctx, verification);
     const { target, verdict, expired } = verification;
     if (isCurrent(ctx, verification)) {
@@ -160,7 +160,7 @@ export class Verifications {
     this.#startWaiting(ctx);
   }
 
-  #remove(ctx: Context, verification: Verification): void {
+  #remove(ctx: DetectionScope, verification: Verification): void {
     this.#byName.delete(verification.target.name);
     this.#waiting.delete(verification);
     if (verification.sequence !== undefined) ctx.pings.close(verification.sequence);
@@ -168,7 +168,7 @@ export class Verifications {
 }
 
 /** Whether a dead message would make a member fail that has not yet ignored this node's own pings. */
-function needsVerification(ctx: Context, dead: Dead, member: Member): boolean {
+function needsVerification(ctx: DetectionScope, dead: Dead, member: Member): boolean {
   const { node, from, incarnation } = dead;
   if (ctx.options.actsAtOnce === true || from.length > nodeNameLengthMax) return false;
   if (from === node || ctx.isSelf(node)) return false;
@@ -177,18 +177,18 @@ function needsVerification(ctx: Context, dead: Dead, member: Member): boolean {
 }
 
 /** Only a recent silence counts. A suspicion that nobody confirms lasts so long that the cut might have ended. */
-function isVerified(ctx: Context, suspicion: Suspicion | undefined): boolean {
+function isVerified(ctx: DetectionScope, suspicion: Suspicion | undefined): boolean {
   return suspicion !== undefined && ctx.now - suspicion.verifiedAt <= suspicion.minMs;
 }
 
 /** Whether the accusation still applies: the member has not refuted it, moved, failed or left. */
-function isCurrent(ctx: Context, { target, incarnation }: Verification): boolean {
+function isCurrent(ctx: DetectionScope, { target, incarnation }: Verification): boolean {
   const member = ctx.members.get(target.name);
   if (member === undefined || !isLive(member)) return false;
   return member.incarnation <= incarnation && sameAddress(member, target);
 }
 
-function ping(ctx: Context, verification: Verification, sequence: number): void {
+function ping(ctx: DetectionScope, verification: Verification, sequence: number): void {
   const { target, incarnation, verdict } = verification;
   const from = ctx.options.name;
   const accusation = verdict?.dead ?? { kind: 'suspect', incarnation, node: target.name, from };
@@ -199,6 +199,6 @@ function ping(ctx: Context, verification: Verification, sequence: number): void 
   ctx.arm(share * ctx.options.probeIntervalMs, { kind: 'ping', sequence });
 }
 
-function dial(ctx: Context, target: Member, sequence: number): void {
+function dial(ctx: DetectionScope, target: Member, sequence: number): void {
   pingOverTcp(ctx, target, pingFor(ctx, target, sequence), ctx.options.probeIntervalMs);
 }

@@ -8,14 +8,16 @@
 import { nodeStateNumbers } from '../../model/member.ts';
 import type { NodeEntry, Uint64 } from '../../model/message.ts';
 import type { BroadcastQueue } from './broadcast-queue.ts';
-import type { Context } from '../context.ts';
+import type { GossipScope, Reads } from '../scopes.ts';
 import { smallClusterNodes } from '../joining/final-sync.ts';
+
+type Scope = GossipScope & Reads<'earlySync' | 'finalSync' | 'refutations'>;
 
 /**
  * Stops retransmitting an alive message if the push/pull partner already has the same information. Call this before
  * merging the partner's state. Suspect and dead messages stay queued, because they must spread by gossip.
  */
-export function retireKnownAlives(ctx: Context, nodes: readonly NodeEntry[]): void {
+export function retireKnownAlives(ctx: Scope, nodes: readonly NodeEntry[]): void {
   if (!isInStartingFleet(ctx) || !hasBacklog(ctx, ctx.broadcasts.nodes)) return;
   const { size } = ctx.broadcasts.nodes;
   for (const { name, state, incarnation } of nodes) {
@@ -35,7 +37,7 @@ export function joinKey(name: string, time: Uint64): string {
   return `${time} ${name}`;
 }
 
-export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, Uint64>): void {
+export function retireKnownJoins(ctx: Scope, statusTimes: ReadonlyMap<string, Uint64>): void {
   if (!hasBacklog(ctx, ctx.broadcasts.intents)) return;
   for (const [name, time] of statusTimes) ctx.broadcasts.intents.retire(joinKey(name, time));
 }
@@ -45,11 +47,11 @@ export function retireKnownJoins(ctx: Context, statusTimes: ReadonlyMap<string, 
  * gossip about joins must continue. This node assumes a partition if it has ever refuted a message about itself,
  * because partitions cause false suspicions.
  */
-function isInStartingFleet(ctx: Context): boolean {
+function isInStartingFleet(ctx: Scope): boolean {
   return ctx.refutations === 0 && ctx.earlySync.isGrowing(ctx);
 }
 
-function hasBacklog(ctx: Context, queue: BroadcastQueue): boolean {
+function hasBacklog(ctx: Scope, queue: BroadcastQueue): boolean {
   // If push/pulls are turned off, only gossip spreads the joins. So every retransmission is needed.
   if (ctx.options.pushPullIntervalMs === 0) return false;
   return ctx.roster.size > smallClusterNodes && queue.size > smallClusterNodes;

@@ -7,7 +7,7 @@
 import type { Member } from '../../model/member.ts';
 import { sample } from '../../model/random.ts';
 import { neighboursOf, robustDegree, withSpares } from './ring.ts';
-import type { Context } from '../context.ts';
+import type { GossipScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { retransmitLimit } from '../scaling.ts';
 import { hasFirstRounds, hasRoomForMore, sendUnsentBroadcasts } from './gossip.ts';
@@ -59,7 +59,7 @@ export class FirstGossip {
   }
 
   /** Sends new broadcasts, or sets a timer to send them later. */
-  consider(ctx: Context): void {
+  consider(ctx: GossipScope): void {
     if (ctx.localState === 'leaving') flushEvents(ctx);
     if (!hasFirstRounds(ctx) || ctx.broadcasts.unsent === 0) return;
     if (!ctx.hasPeers || ctx.now < this.#quietUntil) return;
@@ -86,19 +86,19 @@ export class FirstGossip {
   }
 
   /** Makes sure that the engine takes a step no later than `at`. */
-  #wakeBy(ctx: Context, at: number): void {
+  #wakeBy(ctx: GossipScope, at: number): void {
     if (at >= this.#armedFor) return;
     this.#armedFor = at;
     ctx.deadlines.arm(at, { kind: 'first-gossip' });
   }
 
   /** Whether user events keep arriving, so that a packet that waits will soon be fuller. */
-  isStreaming(ctx: Context): boolean {
+  isStreaming(ctx: GossipScope): boolean {
     return this.#streamRounds > burstRoundsMax && ctx.now < this.#streamEndsAt;
   }
 
   /** Whether the stream has lasted so long that the other nodes watch for acknowledgements too. */
-  isSteady(ctx: Context): boolean {
+  isSteady(ctx: GossipScope): boolean {
     return this.#streamRounds > steadyRounds && ctx.now < this.#streamEndsAt;
   }
 
@@ -109,26 +109,26 @@ export class FirstGossip {
 }
 
 /** Ignores the rate limits, because the process is about to end. No push/pull can repair an event that was never sent. */
-function flushEvents(ctx: Context): void {
+function flushEvents(ctx: GossipScope): void {
   let hasSent = true;
   while (hasSent && ctx.broadcasts.events.unsent > 0)
     hasSent = sendUnsentBroadcasts(ctx, targets(ctx));
 }
 
 /** Whether all new broadcasts are user events, and their packet has room for more. */
-function isPartialBatch(ctx: Context): boolean {
+function isPartialBatch(ctx: GossipScope): boolean {
   const events = ctx.broadcasts.events;
   if (events.unsent < ctx.broadcasts.unsent) return false;
   return hasRoomForMore(ctx, events.unsent, events.unsentBytes);
 }
 
-function roundEveryMs(ctx: Context): number {
+function roundEveryMs(ctx: GossipScope): number {
   const share = Math.max(1 / roundsPerInterval, ctx.census.live / largeClusterNodes);
   return ctx.options.gossipIntervalMs * Math.min(1, share);
 }
 
 /** The receivers of a first round. They are chosen by their position in the ring, or at random if there is no ring. */
-function targets(ctx: Context): readonly Member[] {
+function targets(ctx: GossipScope): readonly Member[] {
   const { ring = [], options } = ctx;
   const { gossipNodes, retransmitMult, name } = options;
   const degree = Math.min(gossipNodes, retransmitLimit(retransmitMult, ctx.census.live));
@@ -143,6 +143,6 @@ function targets(ctx: Context): readonly Member[] {
     .map((other) => ctx.members.get(other) as Member);
 }
 
-function isTarget(ctx: Context, name: string): boolean {
+function isTarget(ctx: GossipScope, name: string): boolean {
   return !ctx.isSelf(name) && isLive(ctx.members.get(name));
 }

@@ -6,7 +6,7 @@ import { sample } from '../../model/random.ts';
 import { batchBytesMax } from '../../model/batch-size.ts';
 import type { BroadcastQueue, PacketSpace } from './broadcast-queue.ts';
 import { compoundHeaderBytes, compoundPartBytes } from '../bounds.ts';
-import type { Context } from '../context.ts';
+import type { GossipScope, ViewScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { retransmitLimit } from '../scaling.ts';
 import { compoundPartsMax } from '../../model/message-bounds.ts';
@@ -30,7 +30,7 @@ export function wrapUserMessage(message: Uint8Array): Uint8Array {
  * During a stream of user events, the retransmissions of events wait until they fill a packet.
  */
 export function gossip(
-  ctx: Context,
+  ctx: GossipScope,
   { receivers, isStreaming }: { readonly receivers: number; readonly isStreaming: boolean },
   greet: (member: Member) => void,
 ): void {
@@ -45,7 +45,7 @@ export function gossip(
 }
 
 /** Sends one packet of broadcasts to a member. Returns whether there were any broadcasts to send. */
-export function gossipTo(ctx: Context, member: Member): boolean {
+export function gossipTo(ctx: GossipScope, member: Member): boolean {
   const parts: Uint8Array[] = [];
   // A packet to a failed member is probably lost, so that packet does not count towards the retransmission limit.
   fillWithBroadcasts(ctx, parts, { bytesFree: packetBudget(ctx), counts: isLive(member) });
@@ -54,7 +54,7 @@ export function gossipTo(ctx: Context, member: Member): boolean {
 }
 
 /** Whether new broadcasts are sent at once, without waiting for the next gossip interval. */
-export function hasFirstRounds(ctx: Context): boolean {
+export function hasFirstRounds(ctx: GossipScope): boolean {
   return ctx.options.gossipAtOnce && ctx.options.gossipNodes > 0;
 }
 
@@ -62,7 +62,7 @@ export function hasFirstRounds(ctx: Context): boolean {
  * Sends the new broadcasts to each of `targets`, in at most `packetsPerRoundMax` packets per target.
  * @returns whether at least one broadcast was sent
  */
-export function sendUnsentBroadcasts(ctx: Context, targets: readonly Member[]): boolean {
+export function sendUnsentBroadcasts(ctx: GossipScope, targets: readonly Member[]): boolean {
   if (targets.length === 0) return false;
   for (let packet = 0; packet < packetsPerRoundMax; packet += 1) {
     const parts: Uint8Array[] = [];
@@ -77,7 +77,7 @@ export function sendUnsentBroadcasts(ctx: Context, targets: readonly Member[]): 
 }
 
 /** Sends `message`, and fills the rest of the packet with broadcasts. Used by the failure detector. */
-export function sendWithBroadcasts(ctx: Context, to: Address, message: Uint8Array): void {
+export function sendWithBroadcasts(ctx: GossipScope, to: Address, message: Uint8Array): void {
   const parts = [message];
   if (hasBroadcasts(ctx)) {
     const bytesFree = packetBudget(ctx) - message.length - compoundPartBytes;
@@ -88,7 +88,7 @@ export function sendWithBroadcasts(ctx: Context, to: Address, message: Uint8Arra
 
 /** Sends messages in one packet. Several messages are wrapped in a compound message. */
 export function sendParts(
-  ctx: Context,
+  ctx: ViewScope,
   to: Address,
   parts: readonly Uint8Array[],
   checksum: boolean,
@@ -97,17 +97,17 @@ export function sendParts(
   ctx.outputs.push({ kind: 'send', to: { ip: to.ip, port: to.port }, message, checksum });
 }
 
-function joinParts(ctx: Context, parts: readonly Uint8Array[]): Uint8Array {
+function joinParts(ctx: ViewScope, parts: readonly Uint8Array[]): Uint8Array {
   return (parts.length === 1 ? parts[0] : undefined) ?? ctx.codec.compound(parts);
 }
 
 /** Sends messages in the given order. Uses as many packets as needed. */
-export function sendInPackets(ctx: Context, to: Address, messages: readonly Uint8Array[]): void {
+export function sendInPackets(ctx: ViewScope, to: Address, messages: readonly Uint8Array[]): void {
   for (const parts of intoPackets(ctx, messages)) sendParts(ctx, to, parts, false);
 }
 
 /** Splits messages into groups that each fit into a packet, and keeps their order. */
-export function intoPackets(ctx: Context, messages: readonly Uint8Array[]): Uint8Array[][] {
+export function intoPackets(ctx: ViewScope, messages: readonly Uint8Array[]): Uint8Array[][] {
   const packets: Uint8Array[][] = [];
   let free = 0;
   for (const message of messages) {
@@ -123,43 +123,43 @@ export function intoPackets(ctx: Context, messages: readonly Uint8Array[]): Uint
 }
 
 /** By how much a packet with a single broadcast may exceed {@link packetBudget}. */
-function oversizeBytes({ options }: Context): number {
+function oversizeBytes({ options }: ViewScope): number {
   return options.packetBytesMax - batchBytesMax(options.packetBytesMax);
 }
 
 /** The bytes available for the parts of a compound message. Each part costs {@link compoundPartBytes} extra. */
-export function packetBudget(ctx: Context): number {
+export function packetBudget(ctx: ViewScope): number {
   const { packetBytesMax, packetOverheadBytes } = ctx.options;
   return batchBytesMax(packetBytesMax) - compoundHeaderBytes - packetOverheadBytes;
 }
 
 /** Sends a packet to a member. Adds a checksum if the member supports memberlist protocol 5 or later. */
-export function sendMessages(ctx: Context, to: Member, parts: readonly Uint8Array[]): void {
+export function sendMessages(ctx: ViewScope, to: Member, parts: readonly Uint8Array[]): void {
   sendParts(ctx, to, parts, to.versions.protocolMax >= 5);
 }
 
 /** Whether a packet with `count` messages of `bytes` in total has room for another message of their average length. */
-export function hasRoomForMore(ctx: Context, count: number, bytes: number): boolean {
+export function hasRoomForMore(ctx: ViewScope, count: number, bytes: number): boolean {
   return (bytes / count + compoundPartBytes) * (count + 1) <= packetBudget(ctx);
 }
 
 /** Whether any broadcast is still queued. */
-export function hasBroadcasts(ctx: Context): boolean {
+export function hasBroadcasts(ctx: GossipScope): boolean {
   return ctx.broadcasts.size > 0;
 }
 
 /** Whether all queued broadcasts are user events. */
-export function hasOnlyEvents(ctx: Context): boolean {
+export function hasOnlyEvents(ctx: GossipScope): boolean {
   return ctx.broadcasts.events.size === ctx.broadcasts.size;
 }
 
 /** Whether only user events are queued, and those that wait for a retransmission do not fill a packet. */
-function hasOnlyFewEvents(ctx: Context): boolean {
+function hasOnlyFewEvents(ctx: GossipScope): boolean {
   const { size, unsent, bytes, unsentBytes } = ctx.broadcasts.events;
   return hasOnlyEvents(ctx) && hasRoomForMore(ctx, size - unsent, bytes - unsentBytes);
 }
 
-function isTarget(ctx: Context): (name: string) => boolean {
+function isTarget(ctx: GossipScope): (name: string) => boolean {
   return (name) => {
     const member = ctx.members.get(name);
     if (member === undefined || ctx.isSelf(name)) return false;
@@ -185,7 +185,7 @@ interface Filling {
  * Within the packet, the intents are placed before the other broadcasts. A Go agent must read a leave intent before the
  * dead message. Otherwise the agent marks the member as failed instead of left.
  */
-function fillWithBroadcasts(ctx: Context, parts: Uint8Array[], filling: Filling): void {
+function fillWithBroadcasts(ctx: GossipScope, parts: Uint8Array[], filling: Filling): void {
   const { counts, copies } = filling;
   // Serf also counts the members that went hours ago, and so sends each event several times as often in an old cluster.
   const transmitsMax = counts

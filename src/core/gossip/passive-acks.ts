@@ -10,7 +10,7 @@ import type { Address } from '../../model/address.ts';
 import { unmapIp } from '../../model/address.ts';
 import type { Member } from '../../model/member.ts';
 import { shuffle } from '../../model/random.ts';
-import type { Context } from '../context.ts';
+import type { GossipScope } from '../scopes.ts';
 import { retransmitLimit } from '../scaling.ts';
 import { intoPackets, sendMessages } from './gossip.ts';
 import { neighboursOf, rebuiltAtOnceMax } from './ring.ts';
@@ -18,7 +18,7 @@ import type { SentEvent } from './sent-events.ts';
 
 /** Queues a new event. In a stream, the event waits for acknowledgements after its first round. */
 export function broadcastEvent(
-  ctx: Context,
+  ctx: GossipScope,
   encoded: Uint8Array,
   senders: readonly Address[],
 ): void {
@@ -34,7 +34,7 @@ export function broadcastEvent(
  * return to the gossip queue for their remaining transmissions. In a steady stream, acknowledged events do not.
  * @returns the number of packets that were sent, at most `gossipNodes`
  */
-export function retransmitUnacknowledged(ctx: Context, isSteady: boolean): number {
+export function retransmitUnacknowledged(ctx: GossipScope, isSteady: boolean): number {
   const due = ctx.sentEvents.takeSentBy(ctx.now - ctx.options.gossipIntervalMs);
   if (due.length === 0) return 0;
   const predecessors = predecessorsOf(ctx);
@@ -50,7 +50,7 @@ export function retransmitUnacknowledged(ctx: Context, isSteady: boolean): numbe
  * A single silent predecessor probably loses packets, so it gets a second try. If several are silent, the fault is
  * wider, and random targets help more.
  */
-function requeue(ctx: Context, event: SentEvent, predecessors: readonly Member[]): void {
+function requeue(ctx: GossipScope, event: SentEvent, predecessors: readonly Member[]): void {
   if (event.transmits >= transmitsMax(ctx)) return;
   if (event.isSecondTry || predecessors.filter((one) => lacks(one, event)).length !== 1) {
     return ctx.broadcasts.events.putBack(event.message, event.transmits);
@@ -62,17 +62,17 @@ function requeue(ctx: Context, event: SentEvent, predecessors: readonly Member[]
  * The ring of a large cluster can lack the newest members, and a fan-out of one does not connect the ring. A node that
  * is configured to send only first rounds does not retransmit at all.
  */
-function isApplicable(ctx: Context): boolean {
+function isApplicable(ctx: GossipScope): boolean {
   const { gossipNodes } = ctx.options;
   return ctx.census.live <= rebuiltAtOnceMax && gossipNodes > 1 && transmitsMax(ctx) > gossipNodes;
 }
 
-function transmitsMax(ctx: Context): number {
+function transmitsMax(ctx: GossipScope): number {
   return retransmitLimit(ctx.options.retransmitMult, ctx.roster.size);
 }
 
 /** Returns no members if the membership has changed so much that acknowledgements prove nothing. */
-function predecessorsOf(ctx: Context): readonly Member[] {
+function predecessorsOf(ctx: GossipScope): readonly Member[] {
   const { name, gossipNodes } = ctx.options;
   const neighbours = neighboursOf(name, ctx.ring ?? [], gossipNodes);
   if (neighbours === undefined || !isApplicable(ctx)) return [];
@@ -84,7 +84,7 @@ function lacks(member: Member, { senders }: SentEvent): boolean {
 }
 
 function sendToLacking(
-  ctx: Context,
+  ctx: GossipScope,
   events: readonly SentEvent[],
   members: readonly Member[],
 ): number {

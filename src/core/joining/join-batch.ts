@@ -5,7 +5,7 @@
 
 import { nodeStateNumbers } from '../../model/member.ts';
 import type { PushPull } from '../../model/message.ts';
-import type { Context } from '../context.ts';
+import type { EngineScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { smallClusterNodes } from './final-sync.ts';
 import { sendInPackets } from '../gossip/gossip.ts';
@@ -47,7 +47,7 @@ export class JoinBatch {
   #isArmed = false;
 
   /** Answers a push/pull, either at once or with the next batch. */
-  take(ctx: Context, request: PushPullRequest & { readonly isMoreComing?: boolean }): void {
+  take(ctx: EngineScope, request: PushPullRequest & { readonly isMoreComing?: boolean }): void {
     const { stream, message, from, isMoreComing = false } = request;
     if (ctx.localState !== 'alive' || !isFromNewcomer(ctx, message)) {
       return answerPushPull(ctx, request);
@@ -69,7 +69,7 @@ export class JoinBatch {
     else this.#answerEach(ctx);
   }
 
-  due(ctx: Context): void {
+  due(ctx: EngineScope): void {
     this.#isArmed = false;
     if (this.#waiting.length > 0) this.#proceed(ctx);
   }
@@ -78,7 +78,7 @@ export class JoinBatch {
     return this.#joinsInBurst > promptJoins;
   }
 
-  #proceed(ctx: Context): void {
+  #proceed(ctx: EngineScope): void {
     const isSmall = ctx.roster.size + this.#waiting.length <= smallClusterNodes;
     const dueAt = Math.min(this.#lastJoinAt + (isSmall ? smallGapMs : gapMs), this.#answerBy);
     if (ctx.now >= dueAt || this.#waiting.length === batchJoinsMax) {
@@ -88,14 +88,14 @@ export class JoinBatch {
     this.#isArmed = true;
   }
 
-  #answerEach(ctx: Context): void {
+  #answerEach(ctx: EngineScope): void {
     for (const request of this.#waiting.splice(0)) {
       this.#prompt.push(...namesIn(request.message));
       answerPushPull(ctx, request);
     }
   }
 
-  #answerTogether(ctx: Context): void {
+  #answerTogether(ctx: EngineScope): void {
     const requests = this.#waiting.splice(0);
     for (const { message, from } of requests) mergeQuietly(ctx, message, from);
     const message = localState(ctx, true);
@@ -117,7 +117,11 @@ function namesIn({ nodes }: PushPull): readonly string[] {
  * Sends the alive messages of the new nodes directly to all members that are not in the batch. Gossip alone would often
  * miss a member: the new nodes already know each other, so they do not forward these messages.
  */
-function introduce(ctx: Context, newcomers: readonly string[], batch: ReadonlySet<string>): void {
+function introduce(
+  ctx: EngineScope,
+  newcomers: readonly string[],
+  batch: ReadonlySet<string>,
+): void {
   const alives = newcomers.flatMap((name) => {
     const member = ctx.members.get(name);
     return member?.nodeState === 'alive' ? [ctx.codec.encode(aliveOf(ctx, member))] : [];
@@ -132,7 +136,7 @@ function introduce(ctx: Context, newcomers: readonly string[], batch: ReadonlySe
  * Whether a join request comes from a node that is new to the cluster. Only such requests are batched. A returning node
  * needs its reply at once, to refute suspect and dead messages about its earlier process.
  */
-function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boolean {
+function isFromNewcomer(ctx: EngineScope, { join, nodes, userState }: PushPull): boolean {
   return (
     join &&
     nodes.length === 1 &&
@@ -148,7 +152,7 @@ function isFromNewcomer(ctx: Context, { join, nodes, userState }: PushPull): boo
  * A false positive occurs if this node has restarted at its old address and is still listed as alive. This case is
  * harmless, because the cluster already knows all nodes in the reply.
  */
-export function isBatchReply(ctx: Context, { nodes }: PushPull): boolean {
+export function isBatchReply(ctx: EngineScope, { nodes }: PushPull): boolean {
   if (ctx.hasMerged || nodes.length > smallClusterNodes) return false;
   const own = nodes.find(({ name }) => ctx.isSelf(name));
   return own?.state === nodeStateNumbers.alive && own.incarnation === ctx.self.incarnation;

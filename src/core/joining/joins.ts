@@ -4,7 +4,7 @@ import type { Address } from '../../model/address.ts';
 import { formatAddress, ipFromBytes, sameAddress } from '../../model/address.ts';
 import { nodeStateNumbers } from '../../model/member.ts';
 import type { NodeEntry, PushPull, StreamMessage } from '../../model/message.ts';
-import type { Context } from '../context.ts';
+import type { EngineScope, Writes } from '../scopes.ts';
 import type { Command, ExchangeFailure, JoinTarget } from '../input.ts';
 import { burstMs, isBatchReply } from './join-batch.ts';
 import { broadcastJoinIntent } from '../membership/members.ts';
@@ -42,7 +42,7 @@ const againMsPerNode = 3;
 export class Joins {
   readonly #running = new Map<number, Join>();
 
-  start(ctx: Context, command: number, request: Extract<Command, { kind: 'join' }>): void {
+  start(ctx: EngineScope, command: number, request: Extract<Command, { kind: 'join' }>): void {
     const join = {
       waiting: request.targets.toReversed(),
       joined: [],
@@ -60,7 +60,7 @@ export class Joins {
   }
 
   /** Doubles the number of targets that are dialled concurrently, so that unreachable targets do not delay the join. */
-  widen(ctx: Context, command: number): void {
+  widen(ctx: EngineScope, command: number): void {
     const join = this.#running.get(command);
     if (join === undefined || join.joined.length > 0 || join.waiting.length === 0) return;
     if (join.concurrency >= joinConcurrencyMax) return;
@@ -71,7 +71,7 @@ export class Joins {
 
   /** Handles the reply of a join target. */
   replied(
-    ctx: Context,
+    ctx: EngineScope & Writes<'burstEndsAt'>,
     join: { readonly command: number; readonly target: JoinTarget },
     message: StreamMessage,
   ): void {
@@ -98,7 +98,7 @@ export class Joins {
 
   /** Records that a target could not be reached, or that this node refused the target's reply. */
   failed(
-    ctx: Context,
+    ctx: EngineScope,
     join: { readonly command: number; readonly target: JoinTarget },
     failure: ExchangeFailure,
   ): void {
@@ -110,14 +110,14 @@ export class Joins {
    * Broadcasts the join intent. The broadcast is delayed during a burst of joins. The delay leaves more room in the
    * packets for alive messages, which are more urgent.
    */
-  announce(ctx: Context): void {
+  announce(ctx: EngineScope): void {
     if (ctx.localState !== 'alive') return;
     if (ctx.now < ctx.burstEndsAt) ctx.deadlines.arm(ctx.burstEndsAt, { kind: 'join-intent' });
     else broadcastJoinIntent(ctx);
   }
 
   /** Sends the join request to `join.target` again. */
-  again(ctx: Context, join: { readonly command: number; readonly target: JoinTarget }): void {
+  again(ctx: EngineScope, join: { readonly command: number; readonly target: JoinTarget }): void {
     const { command, target } = join;
     if (this.#running.has(command)) startPushPull(ctx, target, { kind: 'join', command, target });
   }
@@ -128,7 +128,7 @@ export class Joins {
    * so the join is retried.
    */
   #handleNameHolder(
-    ctx: Context,
+    ctx: EngineScope,
     join: { readonly command: number; readonly target: JoinTarget },
     holder: Address,
     nodes: number,
@@ -158,14 +158,14 @@ export class Joins {
     if (!isChecking) taken(`the name ${name} belongs to a member at ${formatAddress(holder)}`);
   }
 
-  #ended(ctx: Context, command: number): void {
+  #ended(ctx: EngineScope, command: number): void {
     const join = this.#running.get(command);
     if (join === undefined) return;
     join.running -= 1;
     this.#proceed(ctx, command, join);
   }
 
-  #proceed(ctx: Context, command: number, join: Join): void {
+  #proceed(ctx: EngineScope, command: number, join: Join): void {
     while (join.running < join.concurrency) {
       const target = join.waiting.pop();
       if (target === undefined) break;
@@ -191,7 +191,7 @@ export class Joins {
  * cluster, or this node has dialled itself, for example through a load balancer or a translated address.
  */
 function emptyStateFailure(
-  ctx: Context,
+  ctx: EngineScope,
   { nodes }: PushPull,
   target: Address,
 ): ExchangeFailure | undefined {
@@ -216,7 +216,7 @@ export function unexpectedReply(message: StreamMessage): ExchangeFailure {
  * This node must not merge that state, because the name conflict would spread. A later vote might not resolve the
  * conflict: in a two-node cluster, nobody can vote.
  */
-function nameHolder(ctx: Context, remote: PushPull): Address | undefined {
+function nameHolder(ctx: EngineScope, remote: PushPull): Address | undefined {
   const entry = remote.nodes.find(({ name }) => ctx.isSelf(name));
   if (entry === undefined || entry.state > nodeStateNumbers.suspect) return undefined;
   const ip = ipFromBytes(entry.address);

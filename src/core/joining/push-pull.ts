@@ -8,7 +8,7 @@ import type { NodeEntry, PushPull } from '../../model/message.ts';
 import { sample } from '../../model/random.ts';
 import { versionsToBytes } from '../../model/versions.ts';
 import { retireKnownAlives } from '../gossip/backlog.ts';
-import type { Context } from '../context.ts';
+import type { EngineScope, Writes } from '../scopes.ts';
 import type { Origin } from '../membership/held-alive.ts';
 import { causeOf } from '../context.ts';
 import { isLive } from '../membership/census.ts';
@@ -24,14 +24,14 @@ import { versionConflict } from '../membership/version-check.ts';
 import { foreignTo, vetMerge } from '../membership/vetting.ts';
 
 /** Schedules the first push/pull at a random time, or at once if the engine has missed membership changes. */
-export function armFirstPushPull(ctx: Context, hasMissedChanges: boolean): void {
+export function armFirstPushPull(ctx: EngineScope, hasMissedChanges: boolean): void {
   const intervalMs = pushPullIntervalMs(ctx.options.pushPullIntervalMs, ctx.roster.size);
   if (intervalMs === 0) return;
   ctx.arm(hasMissedChanges ? 0 : ctx.random() * intervalMs, { kind: 'push-pull' });
 }
 
 /** Runs the periodic push/pull with a random member. */
-export function pushPullTick(ctx: Context): void {
+export function pushPullTick(ctx: EngineScope): void {
   const { pushPullIntervalMs: baseMs } = ctx.options;
   ctx.arm(pushPullIntervalMs(baseMs, ctx.roster.size), { kind: 'push-pull' });
   pushPullWithAnyone(ctx);
@@ -39,7 +39,7 @@ export function pushPullTick(ctx: Context): void {
 
 /** Runs an extra push/pull, if the reason for its timer still holds. */
 export function extraPushPull(
-  ctx: Context,
+  ctx: EngineScope,
   timer: 'early-sync' | 'final-sync' | 'event-gap',
 ): void {
   if (timer === 'event-gap' && ctx.localState !== 'alive') return;
@@ -51,7 +51,7 @@ export function extraPushPull(
   if (owners[timer].isDue(ctx)) pushPullWithAnyone(ctx);
 }
 
-function pushPullWithAnyone(ctx: Context): void {
+function pushPullWithAnyone(ctx: EngineScope): void {
   // Unlike in memberlist, a suspect can be chosen. One that answers pings but never refutes would stay suspect for ever.
   const [name] = sample(ctx.roster.names, 1, ctx.random, (candidate) => {
     return !ctx.isSelf(candidate) && isLive(ctx.members.get(candidate));
@@ -62,7 +62,7 @@ function pushPullWithAnyone(ctx: Context): void {
 }
 
 /** Opens a stream and sends this node's state. The reply arrives as an `exchange-replied` input. */
-export function startPushPull(ctx: Context, to: Address, purpose: PushPullPurpose): void {
+export function startPushPull(ctx: EngineScope, to: Address, purpose: PushPullPurpose): void {
   ctx.outputs.push({
     kind: 'exchange',
     exchange: ctx.exchanges.open(purpose),
@@ -78,7 +78,7 @@ export function startPushPull(ctx: Context, to: Address, purpose: PushPullPurpos
  * the address, because all nodes (including Go agents) ignore a ping for another name.
  */
 export function startPushPullByName(
-  ctx: Context,
+  ctx: EngineScope,
   target: Address & { readonly name: string },
   next: PushPullPurpose,
 ): void {
@@ -101,7 +101,7 @@ export interface PushPullRequest {
 }
 
 /** Sends the reply before the merge, as memberlist does. So the reply cannot report a refused merge. */
-export function answerPushPull(ctx: Context, { stream, message, from }: PushPullRequest): void {
+export function answerPushPull(ctx: EngineScope, { stream, message, from }: PushPullRequest): void {
   offerEarlyEvents(ctx, message);
   const state = localState(ctx, message.join);
   const nodes = state.nodes.concat(tombstonesFor(ctx, message));
@@ -113,7 +113,7 @@ export function answerPushPull(ctx: Context, { stream, message, from }: PushPull
  * The members that left long ago, but that `remote` lists as alive. A member that has really returned refutes its entry
  * with a higher incarnation. The entry says `failed`, because any other receiver then only suspects the member.
  */
-function tombstonesFor(ctx: Context, remote: PushPull): readonly NodeEntry[] {
+function tombstonesFor(ctx: EngineScope, remote: PushPull): readonly NodeEntry[] {
   if (ctx.census.left === 0) return [];
   const entries = new Map<string, NodeEntry>();
   for (const { name, state, incarnation } of remote.nodes) {
@@ -127,7 +127,7 @@ function tombstonesFor(ctx: Context, remote: PushPull): readonly NodeEntry[] {
 }
 
 /** The state of all known nodes, including the local node. */
-export function localState(ctx: Context, join: boolean): PushPull {
+export function localState(ctx: EngineScope, join: boolean): PushPull {
   const nodes: NodeEntry[] = [];
   for (const member of ctx.members.values()) {
     const { name, nodeState } = member;
@@ -150,7 +150,7 @@ export interface MergeRefusal {
 
 /** Merges a remote state and then calls `done`. If the state is refused, `done` gets the reason. */
 export function mergeState(
-  ctx: Context,
+  ctx: EngineScope & Writes<'hasMerged'>,
   offered: PushPull,
   from: Address,
   options: MergeOptions,
@@ -193,14 +193,14 @@ export function mergeState(
  * In a small cluster, new Go agents rely on the gossip. So a node in a small cluster skips the gossip only in a burst
  * of joins. The seed node then informs the other members directly ({@link ./join-batch.ts}).
  */
-function isCommonKnowledge(ctx: Context, { nodes, join }: PushPull): boolean {
+function isCommonKnowledge(ctx: EngineScope, { nodes, join }: PushPull): boolean {
   if (nodes.length <= smallClusterNodes) return !ctx.hasMerged && ctx.now < ctx.burstEndsAt;
   return !ctx.hasMerged || (!join && ctx.earlySync.isGrowing(ctx));
 }
 
 /** Merges a remote state. If the state is refused, the refusal is logged and not reported to the caller. */
 export function mergeQuietly(
-  ctx: Context,
+  ctx: EngineScope,
   remote: PushPull,
   from: Address,
   oldEvents: OldEvents = 'deliver',
@@ -214,7 +214,7 @@ export function mergeQuietly(
   });
 }
 
-function mergeEntry(ctx: Context, entry: NodeEntry, origin: Origin): void {
+function mergeEntry(ctx: EngineScope, entry: NodeEntry, origin: Origin): void {
   const { name: node, incarnation } = entry;
   switch (entry.state) {
     case nodeStateNumbers.alive: {
@@ -241,7 +241,7 @@ function mergeEntry(ctx: Context, entry: NodeEntry, origin: Origin): void {
 }
 
 function entryOf(
-  ctx: Context,
+  ctx: EngineScope,
   member: Member,
   state: Exclude<Member['nodeState'], 'unknown'>,
 ): NodeEntry {

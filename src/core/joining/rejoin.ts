@@ -6,7 +6,7 @@
 import type { Address } from '../../model/address.ts';
 import { backOffMs } from '../../model/back-off.ts';
 import type { Ping } from '../../model/message.ts';
-import type { Context } from '../context.ts';
+import type { EngineScope } from '../scopes.ts';
 import type { PushPullPurpose } from './exchanges.ts';
 import { startPushPull } from './push-pull.ts';
 import type { OldEvents } from './serf-state.ts';
@@ -21,7 +21,7 @@ export class Rejoin {
    * Schedules a push/pull with the sender of a ping. The delay lets a node that has seeds join through them. It grows with
    * each attempt, because the sender may be unreachable or refused for good, and a state is costly to encode.
    */
-  pinged(ctx: Context, ping: Ping, to: Address): void {
+  pinged(ctx: EngineScope, ping: Ping, to: Address): void {
     if (ctx.census.known > 1) {
       this.#attempts = 0;
       return;
@@ -38,7 +38,7 @@ export class Rejoin {
     this.#pinger = { name: ping.sourceNode, to };
   }
 
-  due(ctx: Context): void {
+  due(ctx: EngineScope): void {
     const pinger = this.#pinger;
     this.#pinger = undefined;
     if (pinger === undefined || ctx.hasPeers || ctx.localState !== 'alive') return;
@@ -47,7 +47,7 @@ export class Rejoin {
 }
 
 /** A rejoin delivers no old events, because the program might still call `join` with `ignoreOld`. */
-export function oldEventsOf(ctx: Context, { kind }: PushPullPurpose): OldEvents {
+export function oldEventsOf(ctx: EngineScope, { kind }: PushPullPurpose): OldEvents {
   if (kind !== 'rejoin') return 'deliver';
   return ctx.options.rejoinIgnoresOld === true ? 'ignore' : 'defer';
 }

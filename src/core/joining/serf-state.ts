@@ -12,12 +12,16 @@ import type { LamportClock } from '../../model/lamport.ts';
 import { randomInteger } from '../../model/random.ts';
 import type { SerfState } from '../../model/serf-message.ts';
 import { retireKnownJoins } from '../gossip/backlog.ts';
-import type { Context } from '../context.ts';
+import type { EventScope, Reads, SerfScope } from '../scopes.ts';
 import type { Origin } from '../membership/held-alive.ts';
 import { handleJoinIntent, handleLeaveIntent } from '../membership/members.ts';
 import { mergeEvents } from '../messaging/merge-events.ts';
 import type { EventMerge, OldEvents } from '../messaging/merge-events.ts';
 import { publicEventTime } from '../messaging/user-events.ts';
+
+type Scope = SerfScope &
+  EventScope &
+  Reads<'earlySync' | 'finalSync' | 'refutations' | 'queryClock'>;
 
 export type { OldEvents };
 
@@ -34,7 +38,7 @@ export interface MergeOptions {
 const departedMax = 512;
 
 /** This node's Serf state, encoded. */
-export function localSerfState(ctx: Context): Uint8Array {
+export function localSerfState(ctx: Scope): Uint8Array {
   const statusTimes = new Map<string, Uint64>();
   const leftMembers: string[] = [];
   for (const member of membersToName(ctx)) {
@@ -55,7 +59,7 @@ export function localSerfState(ctx: Context): Uint8Array {
   });
 }
 
-function membersToName(ctx: Context): Iterable<Member> {
+function membersToName(ctx: Scope): Iterable<Member> {
   if (ctx.census.failed + ctx.census.left <= departedMax) return ctx.members.values();
   const [known, recent, longGone]: [Member[], Member[], Member[]] = [[], [], []];
   for (const member of ctx.members.values()) {
@@ -71,7 +75,7 @@ function membersToName(ctx: Context): Iterable<Member> {
 
 /** Merges a remote Serf state. Intents are not rebroadcast, because the other nodes already know them. */
 export function mergeSerfState(
-  ctx: Context,
+  ctx: Scope,
   { userState, nodes }: PushPull,
   origin: Origin,
   options: MergeOptions & EventMerge,
@@ -88,7 +92,7 @@ export function mergeSerfState(
 }
 
 /** The members that a remote state lists as gone, but that have since returned with a higher incarnation. */
-function returnedOf(ctx: Context, nodes: readonly NodeEntry[]): ReadonlySet<string> {
+function returnedOf(ctx: Scope, nodes: readonly NodeEntry[]): ReadonlySet<string> {
   const returned = nodes.filter(({ name, state, incarnation }) => {
     if (state < nodeStateNumbers.failed || ctx.isSelf(name)) return false;
     const member = ctx.members.get(name);
@@ -98,7 +102,7 @@ function returnedOf(ctx: Context, nodes: readonly NodeEntry[]): ReadonlySet<stri
 }
 
 function mergeIntents(
-  ctx: Context,
+  ctx: Scope,
   state: SerfState,
   origin: Origin,
   returned: ReadonlySet<string>,
@@ -123,7 +127,7 @@ function mergeIntents(
 
 /** Advances a local Lamport clock to a remote `time`. Passes `time - 1`, because `clock.witness` adds 1. */
 function witnessClock(
-  ctx: Context,
+  ctx: Scope,
   clock: LamportClock,
   time: Uint64,
   { isEntering }: MergeOptions,

@@ -3,7 +3,7 @@
 import type { Address } from '../../model/address.ts';
 import { formatAddress } from '../../model/address.ts';
 import type { Dead, Suspect } from '../../model/message.ts';
-import type { Context } from '../context.ts';
+import type { SwimScope } from '../scopes.ts';
 import { sendInPackets } from '../gossip/gossip.ts';
 import { aliveOf } from './nodes.ts';
 
@@ -15,12 +15,12 @@ export class AccusationReplies {
   readonly #replies: Uint8Array[] = [];
 
   /** The sender gets a refutation directly, because it might be the only member that this node can reach. */
-  addRefutation(ctx: Context): void {
+  addRefutation(ctx: SwimScope): void {
     this.#replies.push(ctx.codec.encode(aliveOf(ctx, ctx.self)));
   }
 
   /** Without this answer, the sender of an outdated accusation would stay out of date until its next push/pull. */
-  addIfStale(ctx: Context, accusation: Suspect | Dead, from: Address): void {
+  addIfStale(ctx: SwimScope, accusation: Suspect | Dead, from: Address): void {
     const member = ctx.members.get(accusation.node);
     if (member?.nodeState !== 'alive' || accusation.incarnation >= member.incarnation) return;
     if (ctx.isSelf(member.name) && ctx.flapDamping.isHolding) return;
@@ -34,7 +34,7 @@ export class AccusationReplies {
     this.#replies.push(ctx.codec.encode(aliveOf(ctx, member)));
   }
 
-  send(ctx: Context, to: Address): void {
+  send(ctx: SwimScope, to: Address): void {
     if (this.#replies.length > 0) sendInPackets(ctx, to, this.#replies.splice(0));
   }
 }

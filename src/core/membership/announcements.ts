@@ -4,7 +4,7 @@ import { capabilityKey } from '../../catalogue/capability.ts';
 import type { ErrorRecord } from '../../model/error.ts';
 import type { Tags } from '../../model/member.ts';
 import { metaBytesMax } from '../../model/message-bounds.ts';
-import type { Context } from '../context.ts';
+import type { SwimScope, Writes } from '../scopes.ts';
 import { isLive } from './census.ts';
 import { handleLeaveIntent } from './members.ts';
 import { announceSelf } from './nodes.ts';
@@ -16,7 +16,7 @@ export class Announcements {
 
   /** Marks a failed member as left. With `prune`, removes the member instead. */
   forceLeave(
-    ctx: Context,
+    ctx: SwimScope,
     command: number,
     request: { readonly name: string; readonly prune: boolean },
   ): void {
@@ -37,7 +37,7 @@ export class Announcements {
   }
 
   /** Replaces this node's tags. */
-  setTags(ctx: Context, command: number, tags: Tags): void {
+  setTags(ctx: SwimScope, command: number, tags: Tags): void {
     const error = replaceTags(ctx, withCapability(ctx, tags), () =>
       this.#wait(ctx, command, { kind: 'set-tags' }),
     );
@@ -45,14 +45,14 @@ export class Announcements {
   }
 
   /** Called after each engine step. Completes all pending commands if there are no peers left to broadcast to. */
-  consider(ctx: Context): void {
+  consider(ctx: SwimScope): void {
     if (this.#waiting.size === 0 || ctx.hasPeers) return;
     for (const [command, value] of this.#waiting) finish(ctx, command, { ok: true, value });
     this.#waiting.clear();
   }
 
   /** Fails a command whose broadcast has timed out. The change stays in effect, and the broadcast continues. */
-  deadline(ctx: Context, command: number): void {
+  deadline(ctx: SwimScope, command: number): void {
     const value = this.#waiting.get(command);
     if (value === undefined) return;
     this.#waiting.delete(command);
@@ -66,7 +66,7 @@ export class Announcements {
   }
 
   /** Returns a callback that completes the command. If there are no peers, completes the command at once instead. */
-  #wait(ctx: Context, command: number, value: CommandValue): (() => void) | undefined {
+  #wait(ctx: SwimScope, command: number, value: CommandValue): (() => void) | undefined {
     if (!ctx.hasPeers) {
       finish(ctx, command, { ok: true, value });
       return undefined;
@@ -85,7 +85,7 @@ export class Announcements {
  * @returns an error if the tags are too large
  */
 export function replaceTags(
-  ctx: Context,
+  ctx: SwimScope & Writes<'meta' | 'tags'>,
   tags: Tags,
   onFinished: () => (() => void) | undefined = () => undefined,
 ): ErrorRecord | undefined {
@@ -101,7 +101,7 @@ export function replaceTags(
 }
 
 /** Returns the user's tags, plus the tag that announces this node's service catalogue. */
-function withCapability(ctx: Context, tags: Tags): Tags {
+function withCapability(ctx: SwimScope, tags: Tags): Tags {
   if (ctx.capability === undefined) return tags;
   return new Map([...tags, [capabilityKey, ctx.capability]]);
 }
@@ -114,6 +114,6 @@ function tagsTooLarge(bytes: number): ErrorRecord {
   };
 }
 
-function finish(ctx: Context, id: number, result: CommandResult): void {
+function finish(ctx: SwimScope, id: number, result: CommandResult): void {
   ctx.outputs.push({ kind: 'answered', id, result });
 }

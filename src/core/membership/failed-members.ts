@@ -8,7 +8,7 @@ import { sameAddress } from '../../model/address.ts';
 import { isLongGone } from '../../model/long-gone.ts';
 import type { Member } from '../../model/member.ts';
 import { randomInteger, sample } from '../../model/random.ts';
-import type { Context } from '../context.ts';
+import type { EngineScope, GossipScope, PingScope } from '../scopes.ts';
 import { isLive } from './census.ts';
 import { gossipTo, sendParts } from '../gossip/gossip.ts';
 import { addressOf, pingFor } from '../detection/prober.ts';
@@ -24,12 +24,12 @@ const attemptsMax = { latest: 4, earlier: 12 } as const;
 type Target = Address & { readonly name: string };
 
 /** Sends gossip to a recently failed member if it answers. The member thus learns that it was declared failed. */
-export function greetFailed(ctx: Context, failed: Member): void {
+export function greetFailed(ctx: GossipScope & PingScope, failed: Member): void {
   ping(ctx, failed, (member) => gossipTo(ctx, member));
 }
 
 /** Shows its tombstone to each member that has returned through a node that never knew of its leave. */
-export function challengeReturned(ctx: Context): void {
+export function challengeReturned(ctx: EngineScope): void {
   if (ctx.tombstones.challenges.length === 0) return;
   for (const target of ctx.tombstones.challenges.splice(0)) {
     ping(ctx, target, (member) => {
@@ -43,7 +43,7 @@ export function challengeReturned(ctx: Context): void {
  * others cost one datagram each, and so do those to members that are long gone and replaced. Their addresses may now
  * belong to another cluster, which takes a connection with a foreign key for a failed join.
  */
-export function reconnect(ctx: Context): void {
+export function reconnect(ctx: EngineScope): void {
   ctx.arm(ctx.options.reconnectIntervalMs, { kind: 'reconnect' });
   for (const [rank, member] of shareOfFailed(ctx).entries()) {
     const [{ name }, to] = [member, addressOf(member)];
@@ -59,7 +59,7 @@ export function reconnect(ctx: Context): void {
 
 /** A member also counts as replaced once a node with another key has answered at its address. */
 export function reconnectFailed(
-  ctx: Context,
+  ctx: EngineScope,
   { name }: { readonly name: string },
   { reason }: ExchangeFailure,
 ): void {
@@ -67,7 +67,7 @@ export function reconnectFailed(
     ctx.reconnectHints.markReplaced(name);
 }
 
-function ping(ctx: Context, target: Target, onAck: (member: Member) => void): void {
+function ping(ctx: PingScope, target: Target, onAck: (member: Member) => void): void {
   const pending = ctx.pings.of('gone-member');
   const [oldest] = pending;
   if (oldest !== undefined && pending.size >= pendingMax) ctx.pings.close(oldest);
@@ -82,7 +82,7 @@ function ping(ctx: Context, target: Target, onAck: (member: Member) => void): vo
 }
 
 /** Tells a running member that it is listed as gone. The member refutes that with a higher incarnation. */
-export function sendDeath(ctx: Context, member: Member, to: Address): void {
+export function sendDeath(ctx: EngineScope, member: Member, to: Address): void {
   const [node, incarnation] = [member.name, ctx.tombstones.incarnationOf(member)];
   const dead = { kind: 'dead', incarnation, node, from: ctx.options.name } as const;
   sendParts(ctx, to, [ctx.codec.encode(dead)], false);
@@ -92,7 +92,7 @@ export function sendDeath(ctx: Context, member: Member, to: Address): void {
  * A systematic sample of the failed members, latest failure first: each of n live nodes takes every n-th, from a random
  * start. The cluster thus tries each about once, and earlier failures take no attempt from later ones.
  */
-function shareOfFailed(ctx: Context): readonly Member[] {
+function shareOfFailed(ctx: EngineScope): readonly Member[] {
   if (ctx.census.failed === 0) return [];
   const stride = Math.max(1, ctx.census.live);
   const start = randomInteger(ctx.random, stride);

@@ -5,12 +5,14 @@
 
 import type { Cause } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
-import type { Context } from '../context.ts';
+import type { PingScope, SerfScope, Writes } from '../scopes.ts';
 import { isLive } from './census.ts';
 import { sendMessages, wrapUserMessage } from '../gossip/gossip.ts';
 import { handleLeaveIntent, nodeGone } from './members.ts';
 import { broadcastMessage } from './nodes.ts';
 import { pingFor } from '../detection/prober.ts';
+
+type Scope = SerfScope & PingScope;
 
 /** Maximum cluster size at which a leaving node notifies every live node directly, in addition to gossip. */
 const farewellsMax = 64;
@@ -42,7 +44,7 @@ export class Leaving {
   #repeatsLeft = farewellRepeats;
 
   /** Starts to leave the cluster. A second call while the node is leaving waits for the same result. */
-  start(ctx: Context, command: number, isQuick: boolean): void {
+  start(ctx: Scope & Writes<'localState'>, command: number, isQuick: boolean): void {
     this.#commands.push(command);
     if (ctx.localState === 'left') return this.#finish(ctx);
     if (ctx.localState === 'leaving') return;
@@ -74,17 +76,17 @@ export class Leaving {
   }
 
   /** Called when a stage of leaving the cluster has timed out. Ends that stage. */
-  deadline(ctx: Context, stage: string): void {
+  deadline(ctx: Scope, stage: string): void {
     this.#proceed(ctx, stage, stage !== 'intent' && stage !== 'dead');
   }
 
   /** Called after each engine step. Stops waiting for the leave broadcasts if all other nodes are gone. */
-  consider(ctx: Context): void {
+  consider(ctx: Scope): void {
     if (this.#stage === 'propagate' || this.#stage === undefined || ctx.hasPeers) return;
     this.#proceed(ctx, this.#stage, true);
   }
 
-  #proceed(ctx: Context, stage: string, isComplete: boolean): void {
+  #proceed(ctx: Scope, stage: string, isComplete: boolean): void {
     if (stage !== this.#stage) return;
     this.#isComplete &&= isComplete;
     switch (this.#stage) {
@@ -115,7 +117,7 @@ export class Leaving {
     }
   }
 
-  #broadcastDead(ctx: Context): void {
+  #broadcastDead(ctx: Scope): void {
     const { name, incarnation } = ctx.self;
     const dead = { kind: 'dead', incarnation, node: name, from: name } as const;
     const { hasPeers } = ctx;
@@ -131,12 +133,12 @@ export class Leaving {
     broadcastMessage(ctx, dead, () => this.#proceed(ctx, 'dead', true));
   }
 
-  #enter(ctx: Context, stage: Stage, delayMs: number): void {
+  #enter(ctx: Scope, stage: Stage, delayMs: number): void {
     this.#stage = stage;
     ctx.arm(delayMs, { kind: 'command-deadline', command: 0, stage });
   }
 
-  #finish(ctx: Context): void {
+  #finish(ctx: Scope & Writes<'localState'>): void {
     ctx.localState = 'left';
     this.#stage = undefined;
     const value = { kind: 'leave', complete: this.#isComplete } as const;
@@ -152,7 +154,7 @@ export class Leaving {
  * order. Gossip can change the order, because a Go agent forwards `dead` messages first and leave intents second.
  * @returns whether the cluster was small enough
  */
-function sendToEach(ctx: Context, messagesFor: (member: Member) => readonly Uint8Array[]): boolean {
+function sendToEach(ctx: Scope, messagesFor: (member: Member) => readonly Uint8Array[]): boolean {
   if (ctx.census.live > farewellsMax) return false;
   for (const member of ctx.members.values()) {
     if (isLive(member) && !ctx.isSelf(member.name)) sendMessages(ctx, member, messagesFor(member));

@@ -12,14 +12,14 @@ import type { Member, Tags } from '../../model/member.ts';
 import type { JoinIntent, LeaveIntent } from '../../model/serf-message.ts';
 import { nodeNameLengthMax } from '../bounds.ts';
 import type { DropReason } from '../codec.ts';
-import type { Context } from '../context.ts';
+import type { SerfScope, Writes } from '../scopes.ts';
 import type { Origin } from './held-alive.ts';
 import type { RecentIntent } from './recent-intents.ts';
 import { causeOf, consequence } from '../context.ts';
 import { isLive } from './census.ts';
 
 /** Called when SWIM reports that a node is up, for the first time or again. */
-export function nodeJoined(ctx: Context, name: string): void {
+export function nodeJoined(ctx: SerfScope, name: string): void {
   const intent = ctx.recentIntents.get(name);
   const event = {
     type: 'node-joined',
@@ -32,12 +32,12 @@ export function nodeJoined(ctx: Context, name: string): void {
 }
 
 /** Called when SWIM reports new tags of a node. */
-export function nodeUpdated(ctx: Context, name: string, previousTags: Tags): void {
+export function nodeUpdated(ctx: SerfScope, name: string, previousTags: Tags): void {
   step(ctx, name, { type: 'node-updated' }, { cause: consequence, previousTags });
 }
 
 /** Called when SWIM reports a node as gone. A `leaving` member becomes `left`. An `alive` member becomes `failed`. */
-export function nodeGone(ctx: Context, name: string): void {
+export function nodeGone(ctx: SerfScope, name: string): void {
   step(ctx, name, { type: 'node-gone' }, { cause: consequence });
   if (ctx.pendingPrunes.delete(name)) {
     step(ctx, name, { type: 'prune' }, { cause: consequence, reason: 'prune' });
@@ -49,7 +49,7 @@ export function nodeGone(ctx: Context, name: string): void {
  * @returns whether the intent is new and must be rebroadcast
  */
 export function handleJoinIntent(
-  ctx: Context,
+  ctx: SerfScope,
   intent: JoinIntent,
   origin: Origin | Cause,
 ): boolean {
@@ -76,7 +76,7 @@ export function handleJoinIntent(
  * @returns whether the intent is new and must be rebroadcast
  */
 export function handleLeaveIntent(
-  ctx: Context,
+  ctx: SerfScope,
   intent: LeaveIntent,
   origin: Origin | Cause,
 ): boolean {
@@ -104,7 +104,7 @@ export function handleLeaveIntent(
  * Refutes a leave intent about this node. A gossiped intent is refuted after a delay, because it often comes from a
  * program that has just told this process to end. A refutation in the last moment would turn `left` into `failed`.
  */
-function refuteLeaveIntent(ctx: Context, origin: Origin | Cause): void {
+function refuteLeaveIntent(ctx: SerfScope & Writes<'isStayPending'>, origin: Origin | Cause): void {
   if (origin.kind !== 'gossip' || ctx.options.actsAtOnce === true) return broadcastJoinIntent(ctx);
   if (ctx.isStayPending) return;
   ctx.isStayPending = true;
@@ -112,13 +112,13 @@ function refuteLeaveIntent(ctx: Context, origin: Origin | Cause): void {
 }
 
 /** Called by the timer. Sends the delayed refutation of a leave intent, unless this node has begun to leave. */
-export function stay(ctx: Context): void {
+export function stay(ctx: SerfScope & Writes<'isStayPending'>): void {
   ctx.isStayPending = false;
   if (ctx.localState === 'alive') broadcastJoinIntent(ctx);
 }
 
 /** Broadcasts a join intent for this node, with the current Lamport time. */
-export function broadcastJoinIntent(ctx: Context): void {
+export function broadcastJoinIntent(ctx: SerfScope): void {
   const intent: JoinIntent = {
     kind: 'join-intent',
     time: ctx.memberClock.time,
@@ -130,7 +130,7 @@ export function broadcastJoinIntent(ctx: Context): void {
 
 /** Removes the record of a member that has been gone for `afterMs`. */
 export function reapMember(
-  ctx: Context,
+  ctx: SerfScope,
   name: string,
   reason: 'failed-timeout' | 'tombstone-timeout',
   afterMs: number,
@@ -143,7 +143,7 @@ export function reapMember(
  * Removes a member on request. If the member is still running, the removal waits until the member is gone.
  * After an immediate removal, a running member would never be listed again, because SWIM reports each join only once.
  */
-function pruneMember(ctx: Context, name: string): void {
+function pruneMember(ctx: SerfScope, name: string): void {
   if (isLive(ctx.members.get(name))) ctx.pendingPrunes.add(name);
   else step(ctx, name, { type: 'prune' }, { cause: consequence, reason: 'prune' });
 }
@@ -154,7 +154,7 @@ interface Details {
   readonly reason?: 'failed-timeout' | 'tombstone-timeout' | 'prune';
 }
 
-function step(ctx: Context, name: string, event: MemberMachineEvent, details: Details): void {
+function step(ctx: SerfScope, name: string, event: MemberMachineEvent, details: Details): void {
   const member = ctx.members.get(name);
   if (member === undefined) return;
   const taken = memberTable.step(member.memberState, event, member);
@@ -167,7 +167,7 @@ function step(ctx: Context, name: string, event: MemberMachineEvent, details: De
 function memberFact(
   kind: MemberFactKind,
   about: {
-    readonly ctx: Context;
+    readonly ctx: SerfScope;
     readonly member: Member;
     readonly event: MemberMachineEvent;
     readonly details: Details;
@@ -208,13 +208,13 @@ function memberFact(
   }
 }
 
-function knownMember(ctx: Context, name: string): Member | undefined {
+function knownMember(ctx: SerfScope, name: string): Member | undefined {
   const member = ctx.members.get(name);
   return member?.memberState === 'none' ? undefined : member;
 }
 
 function buffer(
-  ctx: Context,
+  ctx: SerfScope,
   name: string,
   { kind, time }: Omit<RecentIntent, 'receivedAt'>,
   origin: Origin | Cause,
@@ -224,7 +224,7 @@ function buffer(
   return ctx.recentIntents.upsert(name, { kind, time, receivedAt: ctx.now });
 }
 
-function refuse(ctx: Context, reason: DropReason): false {
+function refuse(ctx: SerfScope, reason: DropReason): false {
   ctx.drop(reason);
   return false;
 }

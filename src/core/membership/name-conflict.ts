@@ -5,17 +5,19 @@
  */
 
 import { ipFromBytes } from '../../model/address.ts';
-import type { Context } from '../context.ts';
+import type { PingScope, QueryScope, Writes } from '../scopes.ts';
 import { checkAddress } from '../detection/address-checks.ts';
 import { internalQueries } from '../messaging/internal-query-names.ts';
 import type { Queries } from '../messaging/queries.ts';
+
+type Scope = QueryScope & PingScope;
 
 export class NameVote {
   #isChecking = false;
   #isVoting = false;
 
   /** Called after each engine step. Checks whether a node answers at another address that is said to have this name. */
-  consider(ctx: Context, queries: Queries): void {
+  consider(ctx: Scope & Writes<'rival'>, queries: Queries): void {
     const { rival } = ctx;
     ctx.rival = undefined;
     if (rival === undefined || this.#isChecking || this.#isVoting) return;
@@ -27,7 +29,7 @@ export class NameVote {
     });
   }
 
-  #dispute(ctx: Context, queries: Queries): void {
+  #dispute(ctx: Scope, queries: Queries): void {
     ctx.noteThrottled('error', 'another node uses the name of this node', {
       member: ctx.options.name,
     });
@@ -56,7 +58,7 @@ export class NameVote {
   }
 }
 
-function isForThisNode(ctx: Context, payload: Uint8Array): boolean {
+function isForThisNode(ctx: Scope, payload: Uint8Array): boolean {
   const decoded = ctx.codec.decodeSerf(payload);
   if (!decoded.ok || decoded.value.kind !== 'conflict-response') return false;
   const { member } = decoded.value;
@@ -65,7 +67,7 @@ function isForThisNode(ctx: Context, payload: Uint8Array): boolean {
   return ipFromBytes(member.address) === ip && member.port === port;
 }
 
-function judge(ctx: Context, matching: number, responses: number): void {
+function judge(ctx: Scope, matching: number, responses: number): void {
   // If nobody voted, this node keeps running. In Serf, both nodes of a two-node cluster shut down in this case.
   const isMajority = responses === 0 || matching >= Math.floor(responses / 2) + 1;
   ctx.note(isMajority ? 'info' : 'error', 'name conflict settled', {

@@ -7,7 +7,7 @@
 import { sameAddress } from '../../model/address.ts';
 import type { ProbeReport } from '../../model/fact.ts';
 import type { Member } from '../../model/member.ts';
-import type { Context } from '../context.ts';
+import type { DetectionScope } from '../scopes.ts';
 import { isLive } from './census.ts';
 import type { DeathChecks } from '../detection/death-checks.ts';
 import { checkAddress } from '../detection/address-checks.ts';
@@ -70,7 +70,7 @@ export class NameContests {
   }
 
   /** Called after each engine step. Starts new contests, and ends the contests that are decided. */
-  consider(ctx: Context): void {
+  consider(ctx: DetectionScope): void {
     if (ctx.contested.length > 0) {
       for (const contested of ctx.contested.splice(0)) this.#contest(ctx, contested);
     }
@@ -79,7 +79,7 @@ export class NameContests {
   }
 
   /** Handles the `name-contest` timer. Checks the old address, unless the old process is known to be dead. */
-  due(ctx: Context, name: string, token: number): void {
+  due(ctx: DetectionScope, name: string, token: number): void {
     const contest = this.#contests.get(name);
     const member = ctx.members.get(name);
     if (contest?.token !== token || contest.isOver || member === undefined) return;
@@ -91,7 +91,7 @@ export class NameContests {
     if (!isChecking) this.#contests.delete(name);
   }
 
-  #contest(ctx: Context, contested: ContestedAlive): void {
+  #contest(ctx: DetectionScope, contested: ContestedAlive): void {
     const { node: name } = contested.alive;
     const member = ctx.members.get(name);
     // Another message in the same engine step might have changed the member's address already.
@@ -127,7 +127,7 @@ export class NameContests {
   }
 
   /** Accepts the member's new address once the process at the old address is dead. */
-  #judge(ctx: Context, name: string, contest: Contest): void {
+  #judge(ctx: DetectionScope, name: string, contest: Contest): void {
     const { latest, incarnation, since } = contest;
     const member = ctx.members.get(name);
     if (member === undefined || ctx.now - since > contestMsMax) {
@@ -146,20 +146,20 @@ export class NameContests {
     this.#move(ctx, latest);
   }
 
-  #move(ctx: Context, contested: ContestedAlive): void {
+  #move(ctx: DetectionScope, contested: ContestedAlive): void {
     this.#contests.delete(contested.alive.node);
     this.#movesInRow = ctx.now - this.#movedAt > contestMsMax ? 1 : this.#movesInRow + 1;
     this.#movedAt = ctx.now;
     moveNode(ctx, contested);
   }
 
-  #isMassMove(ctx: Context): boolean {
+  #isMassMove(ctx: DetectionScope): boolean {
     if (this.#contests.size >= contestsMax) return true;
     return this.#movesInRow >= massMoveNames && ctx.now - this.#movedAt <= contestMsMax;
   }
 
   #checked(
-    ctx: Context,
+    ctx: DetectionScope,
     check: {
       readonly name: string;
       readonly token: number;
@@ -193,7 +193,7 @@ export class NameContests {
    * process faster than a suspicion does.
    */
   #accuse(
-    ctx: Context,
+    ctx: DetectionScope,
     { name, incarnation }: Member,
     { outcome, startedAt }: { readonly outcome: AddressCheckOutcome; readonly startedAt: number },
   ): void {
@@ -216,7 +216,11 @@ export class NameContests {
  * Shortens the suspicion of a member that has already restarted at a new address with a higher incarnation. The other
  * nodes already use the new address, so they will never confirm the suspicion of the old process.
  */
-function shortenIfMoved(ctx: Context, member: Member, { latest, isUnanswered }: Contest): void {
+function shortenIfMoved(
+  ctx: DetectionScope,
+  member: Member,
+  { latest, isUnanswered }: Contest,
+): void {
   if (isUnanswered && latest.alive.incarnation > member.incarnation)
     ctx.suspicions.shorten(ctx, member.name);
 }

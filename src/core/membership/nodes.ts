@@ -22,7 +22,7 @@ import { metaBytesMax } from '../../model/message-bounds.ts';
 import { optionName } from '../../model/option-name.ts';
 import { ownVersions, versionsFromBytes, versionsToBytes } from '../../model/versions.ts';
 import { nodeNameLengthMax } from '../bounds.ts';
-import type { Context } from '../context.ts';
+import type { GossipScope, SwimScope, ViewScope, Writes } from '../scopes.ts';
 import type { ContestedAlive, HeldAlive, Origin } from './held-alive.ts';
 import { causeOf } from '../context.ts';
 import { nodeGone, nodeJoined, nodeUpdated } from './members.ts';
@@ -36,7 +36,7 @@ export const incarnationMax = 0xffff_ffff;
 const versionBytes = 6;
 
 /** Handles an alive message. */
-export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
+export function applyAlive(ctx: SwimScope, alive: Alive, origin: Origin): void {
   const isOwn = ctx.isSelf(alive.node);
   if (isOwn && ctx.localState !== 'alive') return;
   // Most alive messages are duplicates. Dropping the duplicates here avoids the costlier checks below.
@@ -72,7 +72,7 @@ export function applyAlive(ctx: Context, alive: Alive, origin: Origin): void {
 
 /** Whether an alive message says nothing new: its incarnation is old, and the member has neither left nor moved. */
 export function isStaleAlive(
-  ctx: Context,
+  ctx: SwimScope,
   name: string,
   alive: Pick<Alive, 'incarnation' | 'port' | 'address'>,
 ): boolean {
@@ -86,12 +86,12 @@ export function isStaleAlive(
   );
 }
 
-function hasTombstone(ctx: Context, member: Member, incarnation: number): boolean {
+function hasTombstone(ctx: SwimScope, member: Member, incarnation: number): boolean {
   return ctx.tombstones.covers(member, incarnation) && ctx.options.actsAtOnce !== true;
 }
 
 /** Returns the port in an alive message. Port 0 stands for this node's own port. */
-function portOf(ctx: Context, { port }: Pick<Alive, 'port'>): number {
+function portOf(ctx: SwimScope, { port }: Pick<Alive, 'port'>): number {
   return port === 0 ? ctx.options.advertise.port : port;
 }
 
@@ -99,7 +99,7 @@ function portOf(ctx: Context, { port }: Pick<Alive, 'port'>): number {
  * Applies an accepted alive message. Looks up the member again, because the member might have changed while a user's
  * callback was checking the message.
  */
-function takeAlive(ctx: Context, { alive, origin }: HeldAlive, address: Address): void {
+function takeAlive(ctx: SwimScope, { alive, origin }: HeldAlive, address: Address): void {
   const member = ctx.members.get(alive.node);
   const isKnown = member !== undefined && member.nodeState !== 'unknown';
   const addressChanged = isKnown && !sameAddress(member, address);
@@ -111,17 +111,17 @@ function takeAlive(ctx: Context, { alive, origin }: HeldAlive, address: Address)
 }
 
 /** Reports a name conflict. The existing member keeps its name and address. */
-export function disputeName(ctx: Context, contested: ContestedAlive): void {
+export function disputeName(ctx: SwimScope, contested: ContestedAlive): void {
   stepAlive(ctx, contested, { addressChanged: true, mayMove: false });
 }
 
 /** Accepts the new address of a node whose earlier process has died. */
-export function moveNode(ctx: Context, contested: ContestedAlive): void {
+export function moveNode(ctx: SwimScope, contested: ContestedAlive): void {
   stepAlive(ctx, contested, { addressChanged: true, mayMove: true });
 }
 
 function stepAlive(
-  ctx: Context,
+  ctx: SwimScope & Writes<'rival'>,
   { alive, origin, address }: ContestedAlive,
   { addressChanged, mayMove }: { readonly addressChanged: boolean; readonly mayMove: boolean },
 ): void {
@@ -138,7 +138,7 @@ function stepAlive(
 }
 
 /** Handles a suspect message, which starts or confirms a suspicion. */
-export function applySuspect(ctx: Context, suspect: Suspect, cause: Cause): void {
+export function applySuspect(ctx: SwimScope, suspect: Suspect, cause: Cause): void {
   const { node, incarnation, from } = suspect;
   if (from.length > nodeNameLengthMax) return ctx.drop('bad-name');
   if (ctx.isSelf(node)) return refuteAccusation(ctx, suspect, 'suspect');
@@ -156,7 +156,7 @@ export function applySuspect(ctx: Context, suspect: Suspect, cause: Cause): void
 }
 
 /** Handles a dead message. Such a message says that a node was declared failed, or that the node is leaving. */
-export function applyDead(ctx: Context, dead: Dead, cause: Cause): void {
+export function applyDead(ctx: SwimScope, dead: Dead, cause: Cause): void {
   const { node, incarnation, from } = dead;
   if (from.length > nodeNameLengthMax) return ctx.drop('bad-name');
   if (ctx.isSelf(node)) return refuteAccusation(ctx, dead, from === node ? 'left' : 'failed');
@@ -166,7 +166,7 @@ export function applyDead(ctx: Context, dead: Dead, cause: Cause): void {
 }
 
 /** Declares a node failed, because nobody refuted the suspicion in time. */
-export function expireSuspicion(ctx: Context, suspicion: Suspicion): void {
+export function expireSuspicion(ctx: SwimScope, suspicion: Suspicion): void {
   const { name, incarnation, accusers, wanted } = suspicion;
   const cause: Cause = {
     kind: 'suspicion-timeout',
@@ -188,14 +188,14 @@ export function expireSuspicion(ctx: Context, suspicion: Suspicion): void {
 }
 
 /** Removes a node from SWIM's list, because the node has been gone for a long time. Serf might still list the node. */
-export function forgetNode(ctx: Context, name: string): void {
+export function forgetNode(ctx: SwimScope, name: string): void {
   const cause: Cause = { kind: 'expiry', afterMs: ctx.options.gossipToTheDeadMs };
   stepNode(ctx, name, { type: 'forget' }, { cause });
 }
 
 /** Announces this node with an incarnation above `seenIncarnation`. Calls `onFinished` when the broadcast ends. */
 export function announceSelf(
-  ctx: Context,
+  ctx: SwimScope,
   seenIncarnation: number,
   cause: Cause,
   onFinished?: () => void,
@@ -219,18 +219,18 @@ export function announceSelf(
 }
 
 /** Queues this node's current alive message. */
-export function broadcastSelf(ctx: Context, onFinished?: () => void): void {
+export function broadcastSelf(ctx: SwimScope, onFinished?: () => void): void {
   broadcastMessage(ctx, aliveOf(ctx, ctx.self), onFinished);
 }
 
 /** The data of this node's alive message. */
-export function ownDescription(ctx: Context, incarnation: number): NodeDescription {
+export function ownDescription(ctx: SwimScope, incarnation: number): NodeDescription {
   const { advertise } = ctx.options;
   return { incarnation, address: advertise, meta: ctx.meta, tags: ctx.tags, versions: ownVersions };
 }
 
 /** Builds an alive message from the current record of a member. */
-export function aliveOf(ctx: Context, member: Member): Alive {
+export function aliveOf(ctx: ViewScope, member: Member): Alive {
   return {
     kind: 'alive',
     incarnation: member.incarnation,
@@ -244,14 +244,14 @@ export function aliveOf(ctx: Context, member: Member): Alive {
 
 /** Queues a message for gossip. The new message replaces any queued message about the same node. */
 export function broadcastMessage(
-  ctx: Context,
+  ctx: GossipScope,
   message: Alive | Suspect | Dead,
   onFinished?: () => void,
 ): void {
   ctx.broadcasts.nodes.add(ctx.codec.encode(message), message.node, onFinished);
 }
 
-function applyAliveAboutSelf(ctx: Context, alive: Alive, origin: Origin): void {
+function applyAliveAboutSelf(ctx: SwimScope, alive: Alive, origin: Origin): void {
   const { self } = ctx;
   if (alive.incarnation < self.incarnation) return;
   const isOwnAlive =
@@ -261,7 +261,7 @@ function applyAliveAboutSelf(ctx: Context, alive: Alive, origin: Origin): void {
   if (!isOwnAlive) refute(ctx, alive.incarnation, 'alive', formatAddress(origin.from));
 }
 
-function refuteAccusation(ctx: Context, accusation: Suspect | Dead, state: NodeState): void {
+function refuteAccusation(ctx: SwimScope, accusation: Suspect | Dead, state: NodeState): void {
   if (ctx.localState !== 'alive') return;
   if (state === 'failed' && ctx.reach === 'none') ctx.flapDamping.declaredFailed(ctx, accusation);
   if (accusation.incarnation < ctx.self.incarnation) return;
@@ -269,7 +269,12 @@ function refuteAccusation(ctx: Context, accusation: Suspect | Dead, state: NodeS
   refute(ctx, accusation.incarnation, state, accusation.from);
 }
 
-function refute(ctx: Context, seenIncarnation: number, state: NodeState, accuser: string): void {
+function refute(
+  ctx: SwimScope & Writes<'refutations'>,
+  seenIncarnation: number,
+  state: NodeState,
+  accuser: string,
+): void {
   // Being suspected is a sign that this node answers too slowly, so its health score gets worse (Lifeguard).
   ctx.awareness.apply(1);
   ctx.refutations += 1;
@@ -305,14 +310,14 @@ function understands(one: Versions, other: Versions): boolean {
 }
 
 /** Whether a member may change its address without a check of its old address. */
-function mayMoveNow(ctx: Context, member: Member): boolean {
+function mayMoveNow(ctx: SwimScope, member: Member): boolean {
   const { deadNodeReclaimMs } = ctx.options;
   const isReclaimable =
     deadNodeReclaimMs > 0 && ctx.now - member.nodeStateSince > deadNodeReclaimMs;
   return mayTakeAddress(member.nodeState, isReclaimable);
 }
 
-function descriptionOf(ctx: Context, alive: Alive, address: Address): NodeDescription {
+function descriptionOf(ctx: SwimScope, alive: Alive, address: Address): NodeDescription {
   const meta = ctx.codec.readMeta(alive.meta);
   return {
     incarnation: alive.incarnation,
@@ -337,7 +342,7 @@ const nothing: readonly NodeFactKind[] = [];
  * Serf's membership rules. Returns the kinds of these changes.
  */
 function stepNode(
-  ctx: Context,
+  ctx: SwimScope,
   name: string,
   event: NodeMachineEvent,
   details: Details,
@@ -358,7 +363,7 @@ function stepNode(
 function nodeFact(
   kind: NodeFactKind,
   about: {
-    readonly ctx: Context;
+    readonly ctx: SwimScope;
     readonly name: string;
     readonly member: Member | undefined;
     readonly event: NodeMachineEvent;
@@ -394,7 +399,7 @@ function nodeFact(
   }
 }
 
-function notifySerf(ctx: Context, fact: NodeFact, before: Member | undefined): void {
+function notifySerf(ctx: SwimScope, fact: NodeFact, before: Member | undefined): void {
   switch (fact.kind) {
     case 'node-joined':
       if (before === undefined || before.nodeState === 'unknown') {
@@ -422,7 +427,7 @@ function notifySerf(ctx: Context, fact: NodeFact, before: Member | undefined): v
 }
 
 /** Logs a name conflict. The log is rate-limited, but every conflict is still emitted as `name-conflicted`. */
-function warnOfConflict(ctx: Context, fact: NameConflicted): void {
+function warnOfConflict(ctx: SwimScope, fact: NameConflicted): void {
   const { name } = fact;
   const existing = formatAddress(fact.existing);
   const other = formatAddress(fact.other);
@@ -435,7 +440,7 @@ function changesState(kinds: readonly NodeFactKind[]): boolean {
 }
 
 /** Adds this node to its own member list, and announces this node to the cluster. */
-export function enrolSelf(ctx: Context): void {
+export function enrolSelf(ctx: SwimScope): void {
   const cause: Cause = { kind: 'command', command: 'create' };
   const name = ctx.options.name;
   ctx.emit({ kind: 'node-joined', name, at: ctx.now, cause, ...ownDescription(ctx, 1) });

@@ -1,13 +1,13 @@
 /** Removes members from Serf's list after they have been gone for a long time. */
 
 import type { Member } from '../../model/member.ts';
-import type { Context } from '../context.ts';
+import type { SerfScope } from '../scopes.ts';
 import { isLive } from './census.ts';
 import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';
 import { reapMember } from './members.ts';
 
 /** Removes old intents, and the records of members that failed or left long ago. */
-export function reap(ctx: Context): void {
+export function reap(ctx: SerfScope): void {
   const { options, now } = ctx;
   ctx.arm(options.reapIntervalMs, { kind: 'reap' });
   for (const member of ctx.members.values()) {
@@ -30,7 +30,7 @@ export function reap(ctx: Context): void {
  * `forceLeave` without the member's knowledge. In that case the member refutes the intent, and is listed as `alive`
  * again. A member that is really leaving ignores the intent.
  */
-function askWhetherLeaving(ctx: Context, member: Member): void {
+function askWhetherLeaving(ctx: SerfScope, member: Member): void {
   const { name: node, statusTime: time } = member;
   if (ctx.isSelf(node)) return;
   const intent = { kind: 'leave-intent', node, time, prune: false } as const;

@@ -10,7 +10,7 @@ import { nodeStateNumbers } from '../../model/member.ts';
 import type { Versions } from '../../model/member.ts';
 import type { NodeEntry } from '../../model/message.ts';
 import { ownVersions, versionsFromBytes } from '../../model/versions.ts';
-import type { Context } from '../context.ts';
+import type { ViewScope } from '../scopes.ts';
 
 /** Number of version bytes needed to read a node's version ranges. With fewer bytes, the ranges are ignored. */
 const rangeBytesMin = 5;
@@ -26,7 +26,7 @@ interface Speaker {
  * node, alive or not, must be in that range.
  * @returns why the nodes are incompatible, or `undefined` if they are compatible
  */
-export function versionConflict(ctx: Context, remote: readonly NodeEntry[]): string | undefined {
+export function versionConflict(ctx: ViewScope, remote: readonly NodeEntry[]): string | undefined {
   // Both arrays already contain this node's versions. So the loops can skip other nodes with the same versions.
   const speakers: Speaker[] = [{ name: ctx.options.name, versions: ownVersions }];
   const ranges: Versions[] = [ownVersions];

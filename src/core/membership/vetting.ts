@@ -10,8 +10,10 @@ import { versionsFromBytes } from '../../model/versions.ts';
 import type { Candidate, Verdict } from './delegate-request.ts';
 import { foreignPool } from '../joining/consul-pool.ts';
 import type { HeldAlive } from './held-alive.ts';
-import type { Context } from '../context.ts';
+import type { Reads, ViewScope } from '../scopes.ts';
 import { isLive } from './census.ts';
+
+type Scope = ViewScope & Reads<'delegateCalls'>;
 
 /**
  * Passes an alive message to `take`, unless the user's delegate rejects the message. The delegate is asked only about a
@@ -19,7 +21,7 @@ import { isLive } from './census.ts';
  * address during the call, the verdict does not cover them, so that message goes to `handleAgain`.
  */
 export function vetAlive(
-  ctx: Context,
+  ctx: Scope,
   received: HeldAlive,
   about: { readonly member: Member | undefined; readonly address: Address },
   { take, handleAgain }: Record<'take' | 'handleAgain', (alive: HeldAlive) => void>,
@@ -50,7 +52,7 @@ export function vetAlive(
  * During a join, checks that the remote member list belongs to this node's Consul gossip pool. Returns the reason for a
  * mismatch, or `undefined` if the list is acceptable. Without the option `consul`, every list is acceptable.
  */
-export function foreignTo(ctx: Context, { join, nodes }: PushPull): string | undefined {
+export function foreignTo(ctx: Scope, { join, nodes }: PushPull): string | undefined {
   const { consulPool } = ctx.options;
   if (consulPool === undefined || !join) return undefined;
   const found = nodes
@@ -69,7 +71,7 @@ const nodeBytes = 1024;
  * `settle` gets a copy of `remote`, because the receive buffer is reused before the delegate answers.
  */
 export function vetMerge(
-  ctx: Context,
+  ctx: Scope,
   remote: PushPull,
   from: Address,
   settle: (verdict: Verdict, remote: PushPull) => void,
@@ -104,7 +106,7 @@ function hasSameTagsAndAddress(one: Alive, other: Alive): boolean {
 }
 
 function candidateOf(
-  ctx: Context,
+  ctx: Scope,
   entry: Pick<NodeEntry, 'name' | 'meta' | 'versions' | 'incarnation'>,
   address: Address,
 ): Candidate {

@@ -5,7 +5,7 @@ import type { Member, MemberState } from '../../model/member.ts';
 import type { ConflictMember, KeyResponse, Query } from '../../model/serf-message.ts';
 import { responseTo, sendResponse } from './received-queries.ts';
 import type { ReceivedQueries } from './received-queries.ts';
-import type { Context } from '../context.ts';
+import type { QueryScope } from '../scopes.ts';
 import { internalQueries } from './internal-query-names.ts';
 import { keysBeingSaved } from './keyring.ts';
 
@@ -18,7 +18,7 @@ const memberStateNumbers: Readonly<Record<MemberState, number>> = {
   failed: 4,
 };
 
-export function answerInternal(ctx: Context, query: Query, received: ReceivedQueries): void {
+export function answerInternal(ctx: QueryScope, query: Query, received: ReceivedQueries): void {
   switch (query.name) {
     case internalQueries.ping:
       // A ping query needs only the ack, which has already been sent.
@@ -40,7 +40,7 @@ export function answerInternal(ctx: Context, query: Query, received: ReceivedQue
   }
 }
 
-function answerConflict(ctx: Context, query: Query): void {
+function answerConflict(ctx: QueryScope, query: Query): void {
   const disputed = ctx.codec.decodeText(query.payload);
   // The node whose name is disputed does not vote.
   if (ctx.isSelf(disputed)) return;
@@ -67,7 +67,7 @@ type KeyChange =
   | typeof internalQueries.removeKey;
 
 /** Changes the keyring as the query asks; returns an error message, or `undefined`. */
-function changeKeys(ctx: Context, query: Query, change: KeyChange): string | undefined {
+function changeKeys(ctx: QueryScope, query: Query, change: KeyChange): string | undefined {
   const { keyring } = ctx;
   if (keyring === undefined) return 'No keyring to modify (encryption not enabled)';
   const request = query.payload === null ? undefined : ctx.codec.decodeSerf(query.payload);
@@ -92,7 +92,7 @@ function changeKeys(ctx: Context, query: Query, change: KeyChange): string | und
 const listedKeyBytesMin = 25;
 
 /** Responds with the list of keys. A list that is too long is truncated, and the response's `message` says so. */
-function answerListKeys(ctx: Context, query: Query): void {
+function answerListKeys(ctx: QueryScope, query: Query): void {
   const { keyring } = ctx;
   if (keyring === undefined) {
     const message = 'Keyring is empty (encryption not enabled)';
@@ -115,20 +115,20 @@ function answerListKeys(ctx: Context, query: Query): void {
 
 type KeyAnswer = Pick<KeyResponse, 'result' | 'message'> & Partial<KeyResponse>;
 
-function fits(ctx: Context, query: Query, response: KeyAnswer): boolean {
+function fits(ctx: QueryScope, query: Query, response: KeyAnswer): boolean {
   const message = responseTo(ctx, query, 0, encodeKeyAnswer(ctx, response));
   return ctx.codec.encodeSerf(message).length <= ctx.options.queryResponseBytesMax;
 }
 
-function sendKeyResponse(ctx: Context, query: Query, response: KeyAnswer): void {
+function sendKeyResponse(ctx: QueryScope, query: Query, response: KeyAnswer): void {
   answer(ctx, query, encodeKeyAnswer(ctx, response));
 }
 
-function encodeKeyAnswer(ctx: Context, response: KeyAnswer): Uint8Array {
+function encodeKeyAnswer(ctx: QueryScope, response: KeyAnswer): Uint8Array {
   return ctx.codec.encodeSerf({ kind: 'key-response', keys: null, primaryKey: '', ...response });
 }
 
-function answer(ctx: Context, query: Query, payload: Uint8Array): void {
+function answer(ctx: QueryScope, query: Query, payload: Uint8Array): void {
   const error = sendResponse(ctx, query, responseTo(ctx, query, 0, payload));
   if (error === undefined) return;
   ctx.noteThrottled('warn', 'an internal query was not answered', { ...error });

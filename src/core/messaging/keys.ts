@@ -2,7 +2,7 @@
 
 import type { ErrorRecord } from '../../model/error.ts';
 import type { QueryOutcome } from './query-summary.ts';
-import type { Context } from '../context.ts';
+import type { QueryScope } from '../scopes.ts';
 import { internalQueries } from './internal-query-names.ts';
 import type { KeyOperation, KeyReport } from './keyring.ts';
 import type { Queries } from './queries.ts';
@@ -16,7 +16,7 @@ const names: Readonly<Record<KeyOperation, string>> = {
 
 /** Asks every member to run a key operation and collects the responses. */
 export function runKeyOperation(
-  ctx: Context,
+  ctx: QueryScope,
   queries: Queries,
   request: {
     readonly operation: KeyOperation;
@@ -52,7 +52,7 @@ class Gathered {
   readonly #truncated: string[] = [];
   #errors = 0;
 
-  add(ctx: Context, from: string, payload: Uint8Array): void {
+  add(ctx: QueryScope, from: string, payload: Uint8Array): void {
     const decoded = ctx.codec.decodeSerf(payload);
     if (!decoded.ok || decoded.value.kind !== 'key-response') {
       this.#errors += 1;

@@ -2,7 +2,7 @@
 
 import type { PushPull } from '../../model/message.ts';
 import type { SerfState } from '../../model/serf-message.ts';
-import type { Context } from '../context.ts';
+import type { EventScope } from '../scopes.ts';
 import { gossipEvent, handleUserEvent, receiveUserEvent, sendEarlyEvents } from './user-events.ts';
 
 /** What happens to the user events in a remote state. With `defer`, the next push/pull decides. */
@@ -15,7 +15,7 @@ export interface EventMerge {
 }
 
 /** Call this after the event clock has witnessed the remote clock. */
-export function mergeEvents(ctx: Context, state: SerfState, merge: EventMerge): void {
+export function mergeEvents(ctx: EventScope, state: SerfState, merge: EventMerge): void {
   const remoteTime = ctx.eventClock.accepts(state.eventTime) ? state.eventTime : 0;
   if (merge.oldEvents === 'ignore') ctx.events.ignoreBefore(remoteTime);
   if (merge.oldEvents !== 'defer') receiveAll(ctx, state, merge);
@@ -23,7 +23,7 @@ export function mergeEvents(ctx: Context, state: SerfState, merge: EventMerge): 
   sendEarlyEvents(ctx, remoteTime, state);
 }
 
-function receiveAll(ctx: Context, state: SerfState, merge: EventMerge): void {
+function receiveAll(ctx: EventScope, state: SerfState, merge: EventMerge): void {
   for (const { time, events } of state.events?.filter((slot) => slot !== null) ?? []) {
     // Both sides of a cut use the same Lamport times. The other members then see no gap, so they need the gossip.
     const isConcurrent = !merge.isNewCluster && ctx.events.has(Number(time));
@@ -43,7 +43,7 @@ function receiveAll(ctx: Context, state: SerfState, merge: EventMerge): void {
  * Called before the reply to a push/pull. Early events belong in the reply like any other recent events, so that a join
  * with `ignoreOld` skips them.
  */
-export function offerEarlyEvents(ctx: Context, { userState }: PushPull): void {
+export function offerEarlyEvents(ctx: EventScope, { userState }: PushPull): void {
   if (ctx.earlyEvents.unsent === 0) return;
   const remote = ctx.codec.decodeSerf(userState);
   if (!remote.ok || remote.value.kind !== 'serf-state') return;

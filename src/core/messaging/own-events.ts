@@ -4,7 +4,7 @@
  */
 
 import type { ErrorRecord } from '../../model/error.ts';
-import type { Context } from '../context.ts';
+import type { EventScope } from '../scopes.ts';
 import type { CommandValue } from '../output.ts';
 import { sendUserEvent } from './user-events.ts';
 import type { UserEventRequest } from './user-events.ts';
@@ -28,7 +28,7 @@ interface Waiting {
 export class OwnEvents {
   #waiting: Waiting[] = [];
 
-  send(ctx: Context, request: UserEventRequest, answer: Answer): void {
+  send(ctx: EventScope, request: UserEventRequest, answer: Answer): void {
     // The events that have waited for the first join come in one burst, which is not the caller's fault.
     const mayPass = request.isSeeking === true || !isCongested(ctx);
     if (this.#waiting.length === 0 && mayPass) return answer(sent(ctx, request));
@@ -42,7 +42,7 @@ export class OwnEvents {
    * rejects the events with the error that `refusal` returns.
    * @returns whether any waiting events were sent
    */
-  consider(ctx: Context, refusal: () => ErrorRecord): boolean {
+  consider(ctx: EventScope, refusal: () => ErrorRecord): boolean {
     if (this.#waiting.length === 0) return false;
     if (ctx.localState !== 'alive') {
       for (const { answer } of this.#waiting) answer(refusal());
@@ -59,11 +59,11 @@ export class OwnEvents {
   }
 }
 
-function isCongested(ctx: Context): boolean {
+function isCongested(ctx: EventScope): boolean {
   return ctx.hasPeers && ctx.broadcasts.events.unsent >= eventsUnsentMax;
 }
 
-function sent(ctx: Context, request: UserEventRequest): CommandValue | ErrorRecord {
+function sent(ctx: EventScope, request: UserEventRequest): CommandValue | ErrorRecord {
   const time = sendUserEvent(ctx, request);
   return typeof time === 'number' ? { kind: 'user-event', time } : time;
 }

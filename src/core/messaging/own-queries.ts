@@ -4,7 +4,7 @@ import { randomInteger } from '../../model/random.ts';
 import { queryFlags } from '../../model/serf-message.ts';
 import type { Query, QueryResponse } from '../../model/serf-message.ts';
 import { nodeNameLengthMax } from '../bounds.ts';
-import type { Context } from '../context.ts';
+import type { QueryScope } from '../scopes.ts';
 import type { QueryOutcome } from './query-summary.ts';
 import { isLive } from '../membership/census.ts';
 import { internalQueries } from './internal-query-names.ts';
@@ -44,7 +44,7 @@ export interface PreparedQuery {
 }
 
 /** Builds a query message, stamped with the current Lamport time of the query clock. */
-export function prepareQuery(ctx: Context, request: QueryRequest): PreparedQuery {
+export function prepareQuery(ctx: QueryScope, request: QueryRequest): PreparedQuery {
   const { gossipIntervalMs, queryTimeoutMult, advertise, name: sourceNode } = ctx.options;
   const timeoutMs =
     request.timeoutMs ?? queryTimeoutMs(gossipIntervalMs, queryTimeoutMult, ctx.census.live);
@@ -73,7 +73,7 @@ export class OwnQueries {
   }
 
   /** Registers a query before it is sent. */
-  register(ctx: Context, prepared: PreparedQuery, handlers: QueryHandlers): void {
+  register(ctx: QueryScope, prepared: PreparedQuery, handlers: QueryHandlers): void {
     const { query, timeoutMs } = prepared;
     const time = query.time as number;
     this.#running.set(time, {
@@ -91,7 +91,7 @@ export class OwnQueries {
   }
 
   /** Handles an ack or a response to a running query. Duplicates from the same member are ignored. */
-  respond(ctx: Context, response: QueryResponse): void {
+  respond(ctx: QueryScope, response: QueryResponse): void {
     const time = typeof response.time === 'number' ? response.time : -1;
     const running = this.#running.get(time);
     if (running === undefined || running.id !== response.id) return ctx.drop('late');
@@ -134,7 +134,7 @@ export class OwnQueries {
 }
 
 /** The live members that match the query's filters, according to the tags that this node knows. */
-function expectedAnswers(ctx: Context, query: Query): Set<string> {
+function expectedAnswers(ctx: QueryScope, query: Query): Set<string> {
   const names = new Set<string>();
   for (const member of ctx.members.values()) {
     if (isLive(member) && ctx.codec.matchesFilters(query.filters, member)) names.add(member.name);

@@ -10,7 +10,7 @@ import type { Query, QueryResponse } from '../../model/serf-message.ts';
 import { ReceivedQueries, acknowledge } from './received-queries.ts';
 import { OwnQueries, prepareQuery } from './own-queries.ts';
 import type { QueryHandlers, QueryRequest } from './own-queries.ts';
-import type { Context } from '../context.ts';
+import type { QueryScope } from '../scopes.ts';
 import { answerInternal } from './internal-queries.ts';
 import { isInternalQuery } from './internal-query-names.ts';
 import { LamportWindow } from './lamport-window.ts';
@@ -45,7 +45,7 @@ export class Queries {
    * Sends a query to the cluster. If this node matches the filters, it receives the query too.
    * @returns a query number to pass to {@link end}, or an error if the query was not sent
    */
-  ask(ctx: Context, request: QueryRequest, handlers: QueryHandlers): number | ErrorRecord {
+  ask(ctx: QueryScope, request: QueryRequest, handlers: QueryHandlers): number | ErrorRecord {
     if (this.#own.size >= runningQueriesMax) return tooMany();
     const prepared = prepareQuery(ctx, request);
     const { query } = prepared;
@@ -68,12 +68,12 @@ export class Queries {
   }
 
   /** Handles a response to a query of this node. */
-  respond(ctx: Context, response: QueryResponse): void {
+  respond(ctx: QueryScope, response: QueryResponse): void {
     this.#own.respond(ctx, response);
   }
 
   /** Sends the user's answer to a query; returns an error, or `undefined`. */
-  answer(ctx: Context, id: number, payload: Uint8Array): ErrorRecord | undefined {
+  answer(ctx: QueryScope, id: number, payload: Uint8Array): ErrorRecord | undefined {
     return this.#received.respond(ctx, id, payload);
   }
 
@@ -81,7 +81,7 @@ export class Queries {
    * Handles a received query.
    * @returns whether it is new and must be rebroadcast
    */
-  handle(ctx: Context, query: Query): boolean {
+  handle(ctx: QueryScope, query: Query): boolean {
     const { time } = query;
     if (!ctx.queryClock.accepts(time)) {
       ctx.drop('bad-time');
@@ -108,7 +108,7 @@ export class Queries {
   }
 }
 
-function queryTooLarge(ctx: Context, bytes: number, bytesMax: number): ErrorRecord {
+function queryTooLarge(ctx: QueryScope, bytes: number, bytesMax: number): ErrorRecord {
   const limit = bytesMax < ctx.gossipBytesMax ? 'queryBytesMax' : 'packetBytesMax';
   return {
     code: 'ERR_QUERY_SIZE',

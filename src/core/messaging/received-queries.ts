@@ -7,7 +7,7 @@ import { optionName } from '../../model/option-name.ts';
 import { sample } from '../../model/random.ts';
 import { queryFlags } from '../../model/serf-message.ts';
 import type { Query, QueryResponse } from '../../model/serf-message.ts';
-import type { Context } from '../context.ts';
+import type { ViewScope } from '../scopes.ts';
 import { sendParts, wrapUserMessage } from '../gossip/gossip.ts';
 
 /** Maximum number of queries that wait for the user's response. Above this limit, the oldest query is closed. */
@@ -26,7 +26,7 @@ export class ReceivedQueries {
   readonly #open = new Map<number, OpenQuery>();
   #last = 0;
 
-  emit(ctx: Context, query: Query): void {
+  emit(ctx: ViewScope, query: Query): void {
     this.#last += 1;
     const deadlineAt = ctx.now + Number(query.timeoutNs) / 1_000_000;
     this.#purge(ctx);
@@ -48,7 +48,7 @@ export class ReceivedQueries {
    * Sends the user's answer.
    * @returns an error if the answer could not be sent
    */
-  respond(ctx: Context, id: number, payload: Uint8Array): ErrorRecord | undefined {
+  respond(ctx: ViewScope, id: number, payload: Uint8Array): ErrorRecord | undefined {
     const open = this.#open.get(id);
     if (open === undefined || open.deadlineAt < ctx.now) {
       const message =
@@ -62,7 +62,7 @@ export class ReceivedQueries {
   }
 
   /** Drops expired queries. If there are still too many, drops the oldest queries, which come first in the map. */
-  #purge(ctx: Context): void {
+  #purge(ctx: ViewScope): void {
     for (const [id, { deadlineAt }] of this.#open) {
       if (deadlineAt >= ctx.now && this.#open.size < openQueriesMax) return;
       this.#open.delete(id);
@@ -72,7 +72,7 @@ export class ReceivedQueries {
 
 /** Builds this node's reply to a query. `flags` is `queryFlags.ack` for an ack, and 0 for a response. */
 export function responseTo(
-  ctx: Context,
+  ctx: ViewScope,
   query: Query,
   flags: number,
   payload: Uint8Array | null,
@@ -82,7 +82,7 @@ export function responseTo(
 }
 
 /** Acknowledges the receipt of a query, before it is processed. */
-export function acknowledge(ctx: Context, query: Query): void {
+export function acknowledge(ctx: ViewScope, query: Query): void {
   sendResponse(ctx, query, responseTo(ctx, query, queryFlags.ack, null));
 }
 
@@ -91,7 +91,7 @@ export function acknowledge(ctx: Context, query: Query): void {
  * @returns an error if the response could not be sent
  */
 export function sendResponse(
-  ctx: Context,
+  ctx: ViewScope,
   query: Query,
   response: QueryResponse,
 ): ErrorRecord | undefined {
@@ -115,7 +115,7 @@ export function sendResponse(
 }
 
 /** Sends copies of a query response through other members, in case the direct path loses packets. */
-function relay(ctx: Context, query: Query, message: Uint8Array): void {
+function relay(ctx: ViewScope, query: Query, message: Uint8Array): void {
   if (query.relayFactor === 0 || ctx.census.known < query.relayFactor + 1) return;
   const wrapped = ctx.codec.encodeSerf({
     kind: 'relay',

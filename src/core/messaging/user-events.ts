@@ -4,14 +4,14 @@ import type { ErrorRecord } from '../../model/error.ts';
 import { optionName } from '../../model/option-name.ts';
 import type { SerfState, UserEventMessage } from '../../model/serf-message.ts';
 import { userEventBytesHardMax } from '../../model/message-bounds.ts';
-import type { Context } from '../context.ts';
+import type { EventScope } from '../scopes.ts';
 import { broadcastEvent } from '../gossip/passive-acks.ts';
 
 /**
  * Handles a user event.
  * @returns whether the event is new and must be rebroadcast
  */
-export function handleUserEvent(ctx: Context, event: UserEventMessage): boolean {
+export function handleUserEvent(ctx: EventScope, event: UserEventMessage): boolean {
   const { time, name, payload } = event;
   if (name.length + (payload?.length ?? 0) > ctx.broadcastBytesMax) {
     ctx.drop('too-large');
@@ -27,7 +27,7 @@ export function handleUserEvent(ctx: Context, event: UserEventMessage): boolean 
   return true;
 }
 
-function deliver(ctx: Context, event: UserEventMessage): void {
+function deliver(ctx: EventScope, event: UserEventMessage): void {
   const { time, name, payload, coalesce } = event;
   const received = {
     time: Number(time),
@@ -41,7 +41,7 @@ function deliver(ctx: Context, event: UserEventMessage): void {
 
 /** Handles a user event from another node. If a join with `ignoreOld` is running, queues the event for later. */
 export function receiveUserEvent(
-  ctx: Context,
+  ctx: EventScope,
   event: UserEventMessage,
   settle: (isNew: boolean) => void,
 ): void {
@@ -50,7 +50,7 @@ export function receiveUserEvent(
 }
 
 /** Handles the user events that `receiveUserEvent` has queued during a join. Call this when the join has ended. */
-export function releaseHeldEvents(ctx: Context): void {
+export function releaseHeldEvents(ctx: EventScope): void {
   for (const { event, settle } of ctx.heldEvents.joinEnded()) settle(handleUserEvent(ctx, event));
 }
 
@@ -67,7 +67,7 @@ export interface UserEventRequest {
  * Sends a user event to all members, including this node.
  * @returns the event's Lamport time, or an error if the event was not sent
  */
-export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRecord | number {
+export function sendUserEvent(ctx: EventScope, request: UserEventRequest): ErrorRecord | number {
   const time = ctx.eventClock.time;
   const { name, payload, coalesce } = request;
   const event: UserEventMessage = { kind: 'user-event', time, name, payload, coalesce };
@@ -92,12 +92,12 @@ export function sendUserEvent(ctx: Context, request: UserEventRequest): ErrorRec
 }
 
 /** The event clock as other nodes may see it: without the times of early events that are still unsent. */
-export function publicEventTime(ctx: Context): number {
+export function publicEventTime(ctx: EventScope): number {
   return ctx.eventClock.time - ctx.earlyEvents.unsent;
 }
 
 /** Sends the early events ({@link ./early-events.ts}) to a cluster whose clock shows at least `remoteTime`. */
-export function sendEarlyEvents(ctx: Context, remoteTime: number, remote?: SerfState): void {
+export function sendEarlyEvents(ctx: EventScope, remoteTime: number, remote?: SerfState): void {
   if (ctx.earlyEvents.unsent === 0) return;
   const clusterTime = Math.max(remoteTime, publicEventTime(ctx));
   ctx.eventGaps.entered(ctx, clusterTime);
@@ -106,7 +106,7 @@ export function sendEarlyEvents(ctx: Context, remoteTime: number, remote?: SerfS
 }
 
 /** Called after each engine step, with the event clock and the number of unsent early events from before the step. */
-export function considerEvents(ctx: Context, timeBefore: number, unsentBefore: number): void {
+export function considerEvents(ctx: EventScope, timeBefore: number, unsentBefore: number): void {
   const { time } = ctx.eventClock;
   const { earlyEvents } = ctx;
   if (earlyEvents.unsent > 0) {
@@ -120,7 +120,7 @@ export function considerEvents(ctx: Context, timeBefore: number, unsentBefore: n
 }
 
 /** Stores and gossips events that this node has already delivered to its user. */
-function publish(ctx: Context, events: readonly UserEventMessage[]): void {
+function publish(ctx: EventScope, events: readonly UserEventMessage[]): void {
   for (const event of events) {
     const { name, payload } = event;
     const time = Number(event.time);
@@ -131,13 +131,13 @@ function publish(ctx: Context, events: readonly UserEventMessage[]): void {
 }
 
 /** Gossips a stored event. One that does not fit into a packet is left to push/pulls. */
-export function gossipEvent(ctx: Context, event: UserEventMessage): void {
+export function gossipEvent(ctx: EventScope, event: UserEventMessage): void {
   const encoded = ctx.codec.encodeSerf(event);
   if (encoded.length > ctx.gossipBytesMax) return;
   broadcastEvent(ctx, encoded, ctx.eventCopies.remember(encoded));
 }
 
-function eventTooLarge(ctx: Context, bytes: number, bytesMax: number): ErrorRecord {
+function eventTooLarge(ctx: EventScope, bytes: number, bytesMax: number): ErrorRecord {
   const limit = bytesMax < ctx.gossipBytesMax ? 'userEventBytesMax' : 'packetBytesMax';
   const raise =
     bytesMax < userEventBytesHardMax ? `, or raise ${optionName(limit, ctx.options)}` : '';
