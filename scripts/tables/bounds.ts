@@ -77,8 +77,8 @@ const sections: Sections = {
       seen: 'The node drops further messages of this kind (`overload`)',
       bounds: {
         'core/detection/relays.ts': ['{relaysMax} indirect probes running for other nodes'],
-        'core/messaging/held-events.ts': [
-          '{heldEventsMax} events that arrive during a join with `ignoreOld`',
+        'core/messaging/deferred-events.ts': [
+          '{deferredEventsMax} events that arrive during a join with `ignoreOld`',
         ],
         'core/catalogue/outputs.ts': ['{requestsMax} pending requests for the outputs of checks'],
       },

@@ -7,7 +7,7 @@ import type { Relay, SerfMessage } from '../model/serf-message.ts';
 import type { BroadcastQueue } from './gossip/broadcast-queue.ts';
 import type { CatalogueSync } from './catalogue/sync.ts';
 import type { EngineScope } from './scopes.ts';
-import type { Origin } from './membership/held-alive.ts';
+import type { Origin } from './membership/pending-alive.ts';
 import { causeOf } from './context.ts';
 import { isLive } from './membership/census.ts';
 import type { DeathChecks } from './detection/death-checks.ts';

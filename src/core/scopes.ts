@@ -36,7 +36,7 @@ export type EventScope = GossipScope &
     | 'eventClock'
     | 'events'
     | 'earlyEvents'
-    | 'heldEvents'
+    | 'deferredEvents'
     | 'eventGaps'
     | 'eventCopies'
     | 'broadcastBytesMax'

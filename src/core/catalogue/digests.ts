@@ -160,8 +160,8 @@ export class CatalogueDigests {
       packets.at(-1)?.push(state.encode({ kind: 'catalogue-deltas', deltas: [delta] }));
     }
     for (const messages of packets) state.send(to, messages);
-    const room = packetsMax - packets.length;
-    this.#send(to, this.#noticePackets(announced, true).slice(0, room));
+    const packetsLeft = packetsMax - packets.length;
+    this.#send(to, this.#noticePackets(announced, true).slice(0, packetsLeft));
   }
 
   /** Splits a list of catalogue versions (one per member) into messages that each fit into one packet. */

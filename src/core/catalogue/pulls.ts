@@ -21,7 +21,7 @@ const pullDelayMsMax = 50;
  * answer that was larger than a packet. A larger answer causes a longer pause. Without the pause, all nodes would keep
  * fetching from a member whose services keep changing.
  */
-const rest = { minMs: 300, maxMs: 1_000, bytesPerMs: 32 };
+const cooldown = { minMs: 300, maxMs: 1_000, bytesPerMs: 32 };
 
 /**
  * At startup, this node fetches the whole catalogue from `completePulls` peers. It tries at most `completeAttemptsMax`
@@ -67,7 +67,7 @@ export class CataloguePulls {
   readonly #running = new Map<string, Started>();
   readonly #askedForAll = new Set<string>();
   /** For each member name, the earliest time at which this node may request that member's services again. */
-  readonly #resting = new Map<string, number>();
+  readonly #cooldownEndsAt = new Map<string, number>();
   #completeLeft = completePulls;
   #isArmed = false;
 
@@ -144,8 +144,11 @@ export class CataloguePulls {
     const { ctx, packetBytesMax } = this.#state;
     const bytes = message.kind === 'user' ? message.payload.length : 0;
     if (bytes > packetBytesMax && running?.purpose === 'wanted') {
-      const restMs = Math.min(Math.max(rest.minMs, bytes / rest.bytesPerMs), rest.maxMs);
-      for (const owner of owners) this.#resting.set(owner, ctx.now + restMs);
+      const cooldownMs = Math.min(
+        Math.max(cooldown.minMs, bytes / cooldown.bytesPerMs),
+        cooldown.maxMs,
+      );
+      for (const owner of owners) this.#cooldownEndsAt.set(owner, ctx.now + cooldownMs);
     }
     const asked = running?.purpose === 'all' ? running.heads : undefined;
     if (asked !== undefined) this.#completeLeft -= 1;
@@ -188,9 +191,10 @@ export class CataloguePulls {
   #pullWanted(): void {
     const { catalogue, ctx } = this.#state;
     const byPeer = new Map<string, Wanted[]>();
-    for (const [owner, until] of this.#resting) if (until <= ctx.now) this.#resting.delete(owner);
+    for (const [owner, until] of this.#cooldownEndsAt)
+      if (until <= ctx.now) this.#cooldownEndsAt.delete(owner);
     for (const [owner, wanted] of this.#wanted) {
-      if (this.#resting.has(owner)) {
+      if (this.#cooldownEndsAt.has(owner)) {
         this.#arm();
         continue;
       }

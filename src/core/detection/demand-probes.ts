@@ -110,12 +110,12 @@ export class DemandProbes {
 function newDemandProbe(ctx: DetectionScope, target: Member, sequence: number): DemandProbe {
   const probe = newProbe(ctx, target, sequence);
   // A ping through a relay or by TCP takes two round trips.
-  const extraMs = Math.max(0, 2 * ctx.roundTrips.ackMs(target.name) - usualSilenceMs(ctx));
+  const extraMs = Math.max(0, 2 * ctx.roundTrips.ackMs(target.name) - baseSilenceMs(ctx));
   const deadlineAt = probe.deadlineAt + extraMs;
   return { ...probe, deadlineAt, extraMs, commands: [], pings: 0, isAcked: false };
 }
 
-function usualSilenceMs(ctx: DetectionScope): number {
+function baseSilenceMs(ctx: DetectionScope): number {
   return ctx.awareness.scale(silenceShare * ctx.options.probeTimeoutMs);
 }
 
@@ -126,7 +126,7 @@ function ping(ctx: DetectionScope, probe: DemandProbe): void {
   sendMessages(ctx, target, [ctx.codec.encode(pingFor(ctx, target, sequence))]);
   probe.pings += 1;
   if (probe.pings === 2) probeIndirectly(ctx, probe);
-  const silenceMs = usualSilenceMs(ctx) + probe.extraMs;
+  const silenceMs = baseSilenceMs(ctx) + probe.extraMs;
   ctx.arm(silenceMs / pingsMax, { kind: 'ping', sequence });
 }
 

@@ -23,11 +23,11 @@ export class FlapDamping {
   #failedIncarnation = 0;
   /** When this node was last declared failed, or last returned. */
   #changedAt = -Infinity;
-  #held: { readonly since: number; accusation: Accusation } | undefined;
+  #suppression: { readonly since: number; accusation: Accusation } | undefined;
 
   /** Whether this node lets the others list it as failed. */
-  get isHolding(): boolean {
-    return this.#held !== undefined;
+  get isSuppressed(): boolean {
+    return this.#suppression !== undefined;
   }
 
   /** Called when nobody has answered this node, and it learns that it was declared failed. */
@@ -37,32 +37,33 @@ export class FlapDamping {
     this.#failures += 1;
     this.#failedIncarnation = accusation.incarnation;
     this.#changedAt = ctx.now;
-    if (this.#stableMs(ctx) === 0 || this.isHolding) return;
-    this.#held = { since: ctx.now, accusation };
+    if (this.#stableMs(ctx) === 0 || this.isSuppressed) return;
+    this.#suppression = { since: ctx.now, accusation };
     const text = 'this node lets the others list it as failed until its connection is stable';
     ctx.noteThrottled('warn', text, { failures: this.#failures, stableMs: this.#stableMs(ctx) });
   }
 
   /** Whether the refutation of an accusation must wait. If so, the accusation is kept for later. */
   withholds(accusation: Accusation): boolean {
-    const held = this.#held;
-    if (held === undefined) return false;
-    if (accusation.incarnation > held.accusation.incarnation) held.accusation = accusation;
+    const suppression = this.#suppression;
+    if (suppression === undefined) return false;
+    if (accusation.incarnation > suppression.accusation.incarnation)
+      suppression.accusation = accusation;
     return true;
   }
 
   /** Returns the accusation to refute if the delay is over. `isolatedAt` is when nobody last answered this node. */
   dueToRefute(ctx: StepScope, isolatedAt: number): Accusation | undefined {
-    if (this.#held === undefined) return undefined;
+    if (this.#suppression === undefined) return undefined;
     const isStable = ctx.now - isolatedAt >= this.#stableMs(ctx);
-    const isOverdue = ctx.now - this.#held.since >= memoryMs(ctx);
-    return isStable || isOverdue ? this.#held.accusation : undefined;
+    const isOverdue = ctx.now - this.#suppression.since >= memoryMs(ctx);
+    return isStable || isOverdue ? this.#suppression.accusation : undefined;
   }
 
   /** Called when this node announces itself, for whatever reason. */
   announced(ctx: StepScope): void {
-    if (this.#held === undefined) return;
-    this.#held = undefined;
+    if (this.#suppression === undefined) return;
+    this.#suppression = undefined;
     this.#changedAt = ctx.now;
   }
 

@@ -264,11 +264,11 @@ function startRound(ctx: DetectionScope): void {
     if (member === undefined || isLive(member)) continue;
     if (ctx.now - member.nodeStateSince > ctx.options.gossipToTheDeadMs) forgetNode(ctx, name);
   }
-  const isKept = (name: string): boolean => {
+  const isKnown = (name: string): boolean => {
     const state = ctx.members.get(name)?.nodeState;
     return state !== undefined && state !== 'unknown';
   };
-  ctx.roster.restart(isKept, ctx.random);
+  ctx.roster.restart(isKnown, ctx.random);
 }
 
 function sendPing(ctx: DetectionScope, target: Member, sequence: number): void {

@@ -72,7 +72,7 @@ export class SelfCheck {
     if (ctx.localState !== 'alive') return;
     this.#judge(ctx, round);
     this.#returnIfDue(ctx);
-    if (ctx.reach !== 'most' || this.#badRounds > 0 || ctx.flapDamping.isHolding) {
+    if (ctx.reach !== 'most' || this.#badRounds > 0 || ctx.flapDamping.isSuppressed) {
       this.#startRound(ctx);
     }
   }
@@ -89,7 +89,7 @@ export class SelfCheck {
     const isAsked = (name: string): boolean => {
       const member = ctx.members.get(name);
       if (member === undefined || ctx.isSelf(name)) return false;
-      // A member that failed during the cut still counts. Otherwise this node would seem connected among the few rest.
+      // A member that failed during the cut still counts. Otherwise this node would seem connected among the few others.
       const hasJustFailed =
         member.nodeState === 'failed' && member.nodeStateSince >= this.#connectedAt;
       return isLive(member) || hasJustFailed;

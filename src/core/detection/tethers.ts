@@ -58,7 +58,7 @@ interface PassedOver {
 }
 
 export class Tethers {
-  readonly #held = new Map<number, Tether>();
+  readonly #established = new Map<number, Tether>();
   /** When each pending request for a tether began, keyed by name. */
   readonly #dialling = new Map<string, number>();
   /** The nodes that this node does not dial for now, because an earlier attempt failed. Keyed by name. */
@@ -71,7 +71,7 @@ export class Tethers {
   #isNewcomer = false;
 
   get size(): number {
-    return this.#held.size;
+    return this.#established.size;
   }
 
   /** Called before a join reply is merged. Marks this node as a newcomer if it has no peers yet. */
@@ -85,10 +85,11 @@ export class Tethers {
    */
   consider(ctx: DetectionScope): void {
     const hasLeft = ctx.localState === 'left';
-    if (ctx.census.liveChanges === this.#changesSeen && !(hasLeft && this.#held.size > 0)) return;
+    if (ctx.census.liveChanges === this.#changesSeen && !(hasLeft && this.#established.size > 0))
+      return;
     this.#changesSeen = ctx.census.liveChanges;
     this.#changedAt = ctx.now;
-    for (const [tether, { name }] of this.#held) {
+    for (const [tether, { name }] of this.#established) {
       if (hasLeft || !isLive(ctx.members.get(name))) this.#release(ctx, tether);
     }
     if (!hasLeft && ctx.hasPeers) this.#reviewSoon(ctx);
@@ -114,7 +115,7 @@ export class Tethers {
     if (!hasSettled) return this.#reviewIn(ctx, reviewDelayMs);
     if (missing.length > 0) return;
     const names = new Set(wanted.map(({ name }) => name));
-    for (const [tether, { name, isDialled }] of this.#held) {
+    for (const [tether, { name, isDialled }] of this.#established) {
       if (isDialled && !names.has(name)) this.#release(ctx, tether);
     }
   }
@@ -131,7 +132,7 @@ export class Tethers {
     if (roundTripMs < ctx.options.probeTimeoutMs) ctx.roundTrips.measured(name, roundTripMs);
     this.#dialling.delete(name);
     if (holdsTether(reply)) {
-      this.#held.set(tether, { name, isDialled: true });
+      this.#established.set(tether, { name, isDialled: true });
       this.#passedOver.delete(name);
     } else if (reply.kind === 'ack' && reply.tethers !== undefined) this.#retryLater(ctx, name);
     else this.#passOver(ctx, name, Infinity);
@@ -156,15 +157,15 @@ export class Tethers {
     const ack: Ack = { kind: 'ack', sequence: ping.sequence, payload: null };
     if (ping.tethers === undefined || !ctx.options.tethers) return { ack, tether: undefined };
     const name = ping.sourceNode;
-    const accepted = [...this.#held].filter(([, { isDialled }]) => !isDialled);
-    const hasRoom = accepted.length < tethersAcceptedMax;
-    if (!hasRoom || ctx.localState !== 'alive' || !isLive(ctx.members.get(name))) {
+    const accepted = [...this.#established].filter(([, { isDialled }]) => !isDialled);
+    const hasCapacity = accepted.length < tethersAcceptedMax;
+    if (!hasCapacity || ctx.localState !== 'alive' || !isLive(ctx.members.get(name))) {
       return { ack: { ...ack, tethers: 0 }, tether: undefined };
     }
     // A node dials again only if it has lost its tether. So close any older tether from the same node.
     for (const [tether, other] of accepted) if (other.name === name) this.#release(ctx, tether);
     this.#last += 1;
-    this.#held.set(this.#last, { name, isDialled: false });
+    this.#established.set(this.#last, { name, isDialled: false });
     return { ack: { ...ack, tethers: tetherProtocolVersion }, tether: this.#last };
   }
 
@@ -172,25 +173,25 @@ export class Tethers {
    * Handles a tether that has closed. Returns the peer's name, or `undefined` if this node closed the tether itself.
    */
   closed(ctx: DetectionScope, tether: number): string | undefined {
-    const closed = this.#held.get(tether);
+    const closed = this.#established.get(tether);
     if (closed === undefined) return undefined;
-    this.#held.delete(tether);
+    this.#established.delete(tether);
     this.#reviewSoon(ctx);
     return closed.name;
   }
 
   /** The names of the nodes to which this node has a tether. */
   get names(): ReadonlySet<string> {
-    return new Set(Array.from(this.#held.values(), ({ name }) => name));
+    return new Set(Array.from(this.#established.values(), ({ name }) => name));
   }
 
   /** How many more tethers this node needs. Pending tethers are treated as open. */
   get #lacking(): number {
-    return Math.max(0, tethersDialled - this.#held.size - this.#dialling.size);
+    return Math.max(0, tethersDialled - this.#established.size - this.#dialling.size);
   }
 
   #holds(name: string): boolean {
-    for (const tether of this.#held.values()) if (tether.name === name) return true;
+    for (const tether of this.#established.values()) if (tether.name === name) return true;
     return false;
   }
 
@@ -252,14 +253,14 @@ export class Tethers {
   }
 
   #release(ctx: DetectionScope, tether: number): void {
-    this.#held.delete(tether);
+    this.#established.delete(tether);
     ctx.outputs.push({ kind: 'release-tether', tether });
   }
 
   #reviewSoon(ctx: DetectionScope): void {
     // Processes often die while they start, so a new node does not wait.
-    const usualMs = this.#lacking > 0 ? firstDelayMs : reviewDelayMs;
-    this.#reviewIn(ctx, this.#isNewcomer ? 0 : usualMs);
+    const delayMs = this.#lacking > 0 ? firstDelayMs : reviewDelayMs;
+    this.#reviewIn(ctx, this.#isNewcomer ? 0 : delayMs);
   }
 
   #reviewIn(ctx: DetectionScope, delayMs: number): void {

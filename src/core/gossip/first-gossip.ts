@@ -10,7 +10,7 @@ import { neighboursOf, robustDegree, withSpares } from './ring.ts';
 import type { GossipScope } from '../scopes.ts';
 import { isLive } from '../membership/census.ts';
 import { retransmitLimit } from '../scaling.ts';
-import { hasFirstRounds, hasRoomForMore, sendUnsentBroadcasts } from './gossip.ts';
+import { hasFirstRounds, fitsAnother, sendUnsentBroadcasts } from './gossip.ts';
 
 /** Maximum number of gossip rounds that are sent in one burst, without a pause. */
 const burstRoundsMax = 4;
@@ -42,9 +42,9 @@ const largeClusterNodes = 320;
 
 export class FirstGossip {
   /** The time at which the rate limit will allow a full burst of gossip rounds again. */
-  #restedAt = 0;
-  /** Like `#restedAt`, for the rate limit of user events. */
-  #eventsRestedAt = 0;
+  #refilledAt = 0;
+  /** Like `#refilledAt`, for the rate limit of user events. */
+  #eventsRefilledAt = 0;
   /** The number of rounds in the current stream of user events, and the time at which that stream counts as ended. */
   #streamRounds = 0;
   #streamEndsAt = -Infinity;
@@ -66,16 +66,16 @@ export class FirstGossip {
     const everyMs = roundEveryMs(ctx);
     const burstMs = ((burstRoundsMax - 1) * ctx.options.gossipIntervalMs) / batchesPerInterval.own;
     const nextAt = Math.max(
-      this.#restedAt - (burstRoundsMax - 1) * everyMs,
-      isPartialBatch(ctx) ? this.#eventsRestedAt - burstMs : -Infinity,
+      this.#refilledAt - (burstRoundsMax - 1) * everyMs,
+      isPartialBatch(ctx) ? this.#eventsRefilledAt - burstMs : -Infinity,
     );
     if (ctx.now < nextAt) return this.#wakeBy(ctx, nextAt);
-    this.#restedAt = Math.max(this.#restedAt, ctx.now) + everyMs;
+    this.#refilledAt = Math.max(this.#refilledAt, ctx.now) + everyMs;
     if (ctx.broadcasts.events.unsent > 0) {
       const batches = batchesPerInterval[this.#hasEventsToForward ? 'forwarded' : 'own'];
       // Rounds that were sent ahead of this limit build up no debt.
-      const restedAt = Math.min(Math.max(this.#eventsRestedAt, ctx.now), ctx.now + burstMs);
-      this.#eventsRestedAt = restedAt + ctx.options.gossipIntervalMs / batches;
+      const refilledAt = Math.min(Math.max(this.#eventsRefilledAt, ctx.now), ctx.now + burstMs);
+      this.#eventsRefilledAt = refilledAt + ctx.options.gossipIntervalMs / batches;
       this.#hasEventsToForward = false;
       this.#streamRounds = ctx.now < this.#streamEndsAt ? this.#streamRounds + 1 : 1;
       this.#streamEndsAt = ctx.now + streamGapIntervals * ctx.options.gossipIntervalMs;
@@ -119,7 +119,7 @@ function flushEvents(ctx: GossipScope): void {
 function isPartialBatch(ctx: GossipScope): boolean {
   const events = ctx.broadcasts.events;
   if (events.unsent < ctx.broadcasts.unsent) return false;
-  return hasRoomForMore(ctx, events.unsent, events.unsentBytes);
+  return fitsAnother(ctx, events.unsent, events.unsentBytes);
 }
 
 function roundEveryMs(ctx: GossipScope): number {

@@ -139,7 +139,7 @@ export function sendMessages(ctx: ViewScope, to: Member, parts: readonly Uint8Ar
 }
 
 /** Whether a packet with `count` messages of `bytes` in total has room for another message of their average length. */
-export function hasRoomForMore(ctx: ViewScope, count: number, bytes: number): boolean {
+export function fitsAnother(ctx: ViewScope, count: number, bytes: number): boolean {
   return (bytes / count + compoundPartBytes) * (count + 1) <= packetBudget(ctx);
 }
 
@@ -156,7 +156,7 @@ export function hasOnlyEvents(ctx: GossipScope): boolean {
 /** Whether only user events are queued, and those that wait for a retransmission do not fill a packet. */
 function hasOnlyFewEvents(ctx: GossipScope): boolean {
   const { size, unsent, bytes, unsentBytes } = ctx.broadcasts.events;
-  return hasOnlyEvents(ctx) && hasRoomForMore(ctx, size - unsent, bytes - unsentBytes);
+  return hasOnlyEvents(ctx) && fitsAnother(ctx, size - unsent, bytes - unsentBytes);
 }
 
 function isTarget(ctx: GossipScope): (name: string) => boolean {

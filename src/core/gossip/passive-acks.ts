@@ -39,10 +39,10 @@ export function retransmitUnacknowledged(ctx: GossipScope, isSteady: boolean): n
   if (due.length === 0) return 0;
   const predecessors = predecessorsOf(ctx);
   const isMissed = (event: SentEvent): boolean => predecessors.some((one) => lacks(one, event));
-  const kept = isSteady && predecessors.length > 0 ? due.filter(isMissed) : due;
-  if (kept.length === 0) return 0;
-  const packets = sendToLacking(ctx, kept, predecessors);
-  for (const event of kept) requeue(ctx, event, predecessors);
+  const toRepeat = isSteady && predecessors.length > 0 ? due.filter(isMissed) : due;
+  if (toRepeat.length === 0) return 0;
+  const packets = sendToLacking(ctx, toRepeat, predecessors);
+  for (const event of toRepeat) requeue(ctx, event, predecessors);
   return packets;
 }
 

@@ -12,7 +12,7 @@ import { checkAddress } from '../detection/address-checks.ts';
 import { joinConcurrencyMax, widenAfterMs } from './join-pace.ts';
 import type { JoinFailure } from '../output.ts';
 import { mergeState, startPushPull, startPushPullByName } from './push-pull.ts';
-import { releaseHeldEvents } from '../messaging/user-events.ts';
+import { releaseDeferredEvents } from '../messaging/user-events.ts';
 
 /** Initial number of targets that a join dials concurrently. The number keeps doubling until a target answers. */
 const joinConcurrencyMin = 8;
@@ -53,7 +53,7 @@ export class Joins {
       concurrency: joinConcurrencyMin,
       running: 0,
     };
-    if (join.ignoreOld) ctx.heldEvents.joinStarted();
+    if (join.ignoreOld) ctx.deferredEvents.joinStarted();
     this.#running.set(command, join);
     this.#proceed(ctx, command, join);
     if (join.waiting.length > 0) ctx.arm(widenAfterMs(ctx.options), { kind: 'join-more', command });
@@ -178,7 +178,7 @@ export class Joins {
     }
     if (join.running > 0) return;
     this.#running.delete(command);
-    if (join.ignoreOld) releaseHeldEvents(ctx);
+    if (join.ignoreOld) releaseDeferredEvents(ctx);
     if (join.joined.length > 0) this.announce(ctx);
     const { joined, failures } = join;
     const value = { kind: 'join', joined, failures } as const;

@@ -9,7 +9,7 @@ import { sample } from '../../model/random.ts';
 import { versionsToBytes } from '../../model/versions.ts';
 import { retireKnownAlives } from '../gossip/backlog.ts';
 import type { EngineScope, Writes } from '../scopes.ts';
-import type { Origin } from '../membership/held-alive.ts';
+import type { Origin } from '../membership/pending-alive.ts';
 import { causeOf } from '../context.ts';
 import { isLive } from '../membership/census.ts';
 import type { PushPullPurpose } from './exchanges.ts';
@@ -136,8 +136,8 @@ export function localState(ctx: EngineScope, join: boolean): PushPull {
     const isProvisional = nodeState === 'suspect' && ctx.suspicions.get(name)?.isProvisional;
     const state = isProvisional === true ? 'alive' : nodeState;
     // A receiver that has forgotten this node would accept an `alive` entry, and so end the delay of its return.
-    const isHeldBack = ctx.flapDamping.isHolding && ctx.isSelf(name) && state === 'alive';
-    if (state !== 'unknown') nodes.push(entryOf(ctx, member, isHeldBack ? 'failed' : state));
+    const isSuppressed = ctx.flapDamping.isSuppressed && ctx.isSelf(name) && state === 'alive';
+    if (state !== 'unknown') nodes.push(entryOf(ctx, member, isSuppressed ? 'failed' : state));
   }
   return { kind: 'push-pull', join, nodes, userState: localSerfState(ctx) };
 }

@@ -13,7 +13,7 @@ import { randomInteger } from '../../model/random.ts';
 import type { SerfState } from '../../model/serf-message.ts';
 import { retireKnownJoins } from '../gossip/backlog.ts';
 import type { EventScope, Reads, SerfScope } from '../scopes.ts';
-import type { Origin } from '../membership/held-alive.ts';
+import type { Origin } from '../membership/pending-alive.ts';
 import { handleJoinIntent, handleLeaveIntent } from '../membership/members.ts';
 import { mergeEvents } from '../messaging/merge-events.ts';
 import type { EventMerge, OldEvents } from '../messaging/merge-events.ts';

@@ -23,7 +23,7 @@ export class AccusationReplies {
   addIfStale(ctx: SwimScope, accusation: Suspect | Dead, from: Address): void {
     const member = ctx.members.get(accusation.node);
     if (member?.nodeState !== 'alive' || accusation.incarnation >= member.incarnation) return;
-    if (ctx.isSelf(member.name) && ctx.flapDamping.isHolding) return;
+    if (ctx.isSelf(member.name) && ctx.flapDamping.isSuppressed) return;
     // Rate limit: one reply per gossip interval for each accused member. If the accused member is this node, the limit
     // applies to each sender separately.
     const about = ctx.isSelf(member.name) ? formatAddress(from) : member.name;

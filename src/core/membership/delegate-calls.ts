@@ -4,7 +4,7 @@
  */
 
 import type { DelegateRequest, Verdict } from './delegate-request.ts';
-import type { HeldAlive } from './held-alive.ts';
+import type { PendingAlive } from './pending-alive.ts';
 import type { StepScope } from '../step-scope.ts';
 
 /** Maximum number of pending calls to delegates. A further call gets the default decision at once. */
@@ -22,7 +22,7 @@ interface PendingCall {
 
 export class DelegateCalls {
   /** The newest alive message of each node about which a delegate is being asked. */
-  readonly pendingAlives = new Map<string, HeldAlive>();
+  readonly pendingAlives = new Map<string, PendingAlive>();
   readonly #open = new Map<number, PendingCall>();
   #last = 0;
   #bytes = 0;

@@ -13,7 +13,7 @@ import type { JoinIntent, LeaveIntent } from '../../model/serf-message.ts';
 import { nodeNameLengthMax } from '../bounds.ts';
 import type { DropReason } from '../codec.ts';
 import type { SerfScope, Writes } from '../scopes.ts';
-import type { Origin } from './held-alive.ts';
+import type { Origin } from './pending-alive.ts';
 import type { RecentIntent } from './recent-intents.ts';
 import { causeOf, consequence } from '../context.ts';
 import { isLive } from './census.ts';

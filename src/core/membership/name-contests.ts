@@ -13,7 +13,7 @@ import type { DeathChecks } from '../detection/death-checks.ts';
 import { checkAddress } from '../detection/address-checks.ts';
 import type { AddressCheckOutcome } from '../detection/address-checks.ts';
 import { applySuspect, disputeName, moveNode } from './nodes.ts';
-import type { ContestedAlive } from './held-alive.ts';
+import type { ContestedAlive } from './pending-alive.ts';
 
 /**
  * Maximum number of contests that run at the same time. At this limit, a new conflict with an alive member is reported
@@ -104,7 +104,7 @@ export class NameContests {
     const running = this.#contests.get(name);
     if (running !== undefined) {
       if (contested.alive.incarnation >= running.latest.alive.incarnation)
-        running.latest = kept(contested);
+        running.latest = copyOf(contested);
       return shortenIfMoved(ctx, member, running);
     }
     if (hasAnswered) return disputeName(ctx, contested);
@@ -115,7 +115,7 @@ export class NameContests {
     const token = this.#tokens;
     const { incarnation } = member;
     this.#contests.set(name, {
-      latest: kept(contested),
+      latest: copyOf(contested),
       since: ctx.now,
       incarnation,
       token,
@@ -226,7 +226,7 @@ function shortenIfMoved(
 }
 
 /** Copies the bytes of an alive message, because its receive buffer is reused. */
-function kept({ alive, origin, address }: ContestedAlive): ContestedAlive {
+function copyOf({ alive, origin, address }: ContestedAlive): ContestedAlive {
   const copy = (bytes: Uint8Array | null): Uint8Array | null => bytes?.slice() ?? null;
   const { meta, versions } = alive;
   const own = { address: alive.address.slice(), meta: copy(meta), versions: copy(versions) };

@@ -23,7 +23,7 @@ import { optionName } from '../../model/option-name.ts';
 import { ownVersions, versionsFromBytes, versionsToBytes } from '../../model/versions.ts';
 import { nodeNameLengthMax } from '../bounds.ts';
 import type { GossipScope, SwimScope, ViewScope, Writes } from '../scopes.ts';
-import type { ContestedAlive, HeldAlive, Origin } from './held-alive.ts';
+import type { ContestedAlive, PendingAlive, Origin } from './pending-alive.ts';
 import { causeOf } from '../context.ts';
 import { nodeGone, nodeJoined, nodeUpdated } from './members.ts';
 import type { Suspicion } from '../detection/suspicions.ts';
@@ -65,8 +65,8 @@ export function applyAlive(ctx: SwimScope, alive: Alive, origin: Origin): void {
   }
   const about = { member, address };
   vetAlive(ctx, { alive, origin }, about, {
-    take: (held) => takeAlive(ctx, held, address),
-    handleAgain: (held) => applyAlive(ctx, held.alive, held.origin),
+    take: (pending) => takeAlive(ctx, pending, address),
+    handleAgain: (pending) => applyAlive(ctx, pending.alive, pending.origin),
   });
 }
 
@@ -99,7 +99,7 @@ function portOf(ctx: SwimScope, { port }: Pick<Alive, 'port'>): number {
  * Applies an accepted alive message. Looks up the member again, because the member might have changed while a user's
  * callback was checking the message.
  */
-function takeAlive(ctx: SwimScope, { alive, origin }: HeldAlive, address: Address): void {
+function takeAlive(ctx: SwimScope, { alive, origin }: PendingAlive, address: Address): void {
   const member = ctx.members.get(alive.node);
   const isKnown = member !== undefined && member.nodeState !== 'unknown';
   const addressChanged = isKnown && !sameAddress(member, address);

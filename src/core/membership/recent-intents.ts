@@ -25,8 +25,8 @@ export class RecentIntents {
 
   /** Stores a member's join or leave intent if it is newer than the stored intent. Returns true in that case. */
   upsert(name: string, intent: RecentIntent): boolean {
-    const kept = this.#byName.get(name);
-    if (!isLatestIntent(intent, kept)) return false;
+    const known = this.#byName.get(name);
+    if (!isLatestIntent(intent, known)) return false;
     // The entry is deleted and inserted again, so that the map stays in order of arrival.
     this.#byName.delete(name);
     this.#byName.set(name, intent);

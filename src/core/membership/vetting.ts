@@ -9,7 +9,7 @@ import type { Alive, NodeEntry, PushPull } from '../../model/message.ts';
 import { versionsFromBytes } from '../../model/versions.ts';
 import type { Candidate, Verdict } from './delegate-request.ts';
 import { foreignPool } from '../joining/consul-pool.ts';
-import type { HeldAlive } from './held-alive.ts';
+import type { PendingAlive } from './pending-alive.ts';
 import type { Reads, ViewScope } from '../scopes.ts';
 import { isLive } from './census.ts';
 
@@ -22,16 +22,16 @@ type Scope = ViewScope & Reads<'delegateCalls'>;
  */
 export function vetAlive(
   ctx: Scope,
-  received: HeldAlive,
+  received: PendingAlive,
   about: { readonly member: Member | undefined; readonly address: Address },
-  { take, handleAgain }: Record<'take' | 'handleAgain', (alive: HeldAlive) => void>,
+  { take, handleAgain }: Record<'take' | 'handleAgain', (alive: PendingAlive) => void>,
 ): void {
   const { alive, origin } = received;
   if (!ctx.options.consults.alive || ctx.isSelf(alive.node)) return take(received);
   if (!changesMember(alive, about.member, about.address)) return take(received);
-  const held = ctx.delegateCalls.pendingAlives.get(alive.node);
-  if (held !== undefined) {
-    if (alive.incarnation > held.alive.incarnation)
+  const pending = ctx.delegateCalls.pendingAlives.get(alive.node);
+  if (pending !== undefined) {
+    if (alive.incarnation > pending.alive.incarnation)
       ctx.delegateCalls.pendingAlives.set(alive.node, received);
     return;
   }
@@ -84,10 +84,10 @@ export function vetMerge(
       return ip === undefined ? [] : [candidateOf(ctx, entry, { ip, port: entry.port })];
     });
   const via = formatAddress(from);
-  const kept = { ...remote, userState: remote.userState.slice() };
-  const bytes = kept.userState.length + nodeBytes * kept.nodes.length;
+  const copy = { ...remote, userState: remote.userState.slice() };
+  const bytes = copy.userState.length + nodeBytes * copy.nodes.length;
   ctx.delegateCalls.ask(ctx, { kind: 'merge', candidates, via }, bytes, (verdict) =>
-    settle(verdict, kept),
+    settle(verdict, copy),
   );
 }
 

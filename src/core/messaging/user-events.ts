@@ -45,13 +45,14 @@ export function receiveUserEvent(
   event: UserEventMessage,
   settle: (isNew: boolean) => void,
 ): void {
-  if (!ctx.heldEvents.isHolding) settle(handleUserEvent(ctx, event));
-  else if (!ctx.heldEvents.hold(event, settle)) ctx.drop('overload');
+  if (!ctx.deferredEvents.isDeferring) settle(handleUserEvent(ctx, event));
+  else if (!ctx.deferredEvents.add(event, settle)) ctx.drop('overload');
 }
 
 /** Handles the user events that `receiveUserEvent` has queued during a join. Call this when the join has ended. */
-export function releaseHeldEvents(ctx: EventScope): void {
-  for (const { event, settle } of ctx.heldEvents.joinEnded()) settle(handleUserEvent(ctx, event));
+export function releaseDeferredEvents(ctx: EventScope): void {
+  for (const { event, settle } of ctx.deferredEvents.joinEnded())
+    settle(handleUserEvent(ctx, event));
 }
 
 /** A user event that this node is asked to send. */
@@ -116,7 +117,7 @@ export function considerEvents(ctx: EventScope, timeBefore: number, unsentBefore
   }
   if (unsentBefore === 0 && !earlyEvents.isEmpty)
     publish(ctx, earlyEvents.takeAgain(ctx, time, time - timeBefore));
-  if (ctx.hasMerged && !ctx.heldEvents.isHolding) ctx.eventGaps.consider(ctx);
+  if (ctx.hasMerged && !ctx.deferredEvents.isDeferring) ctx.eventGaps.consider(ctx);
 }
 
 /** Stores and gossips events that this node has already delivered to its user. */

@@ -6,26 +6,26 @@
 import type { UserEventMessage } from '../../model/serf-message.ts';
 
 /** Maximum number of user events that wait for a join to end. Further events are dropped, like lost packets. */
-export const heldEventsMax = 1024;
+export const deferredEventsMax = 1024;
 
-interface HeldEvent {
+interface DeferredEvent {
   readonly event: UserEventMessage;
   /** Called as soon as it is known whether the event is new. */
   readonly settle: (isNew: boolean) => void;
 }
 
-export class HeldEvents {
+export class DeferredEvents {
   #joins = 0;
-  #held: HeldEvent[] = [];
+  #events: DeferredEvent[] = [];
 
-  get isHolding(): boolean {
+  get isDeferring(): boolean {
     return this.#joins > 0;
   }
 
   /** Delays an event until the join ends. Returns false if too many events are waiting already. */
-  hold(event: UserEventMessage, settle: (isNew: boolean) => void): boolean {
-    if (this.#held.length >= heldEventsMax) return false;
-    this.#held.push({ event, settle });
+  add(event: UserEventMessage, settle: (isNew: boolean) => void): boolean {
+    if (this.#events.length >= deferredEventsMax) return false;
+    this.#events.push({ event, settle });
     return true;
   }
 
@@ -34,11 +34,11 @@ export class HeldEvents {
   }
 
   /** Called when a join with `ignoreOld` ends. Returns the delayed events, unless another such join is running. */
-  joinEnded(): readonly HeldEvent[] {
+  joinEnded(): readonly DeferredEvent[] {
     this.#joins -= 1;
     if (this.#joins > 0) return [];
-    const held = this.#held;
-    this.#held = [];
-    return held;
+    const events = this.#events;
+    this.#events = [];
+    return events;
   }
 }

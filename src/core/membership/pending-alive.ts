@@ -15,12 +15,12 @@ export interface Origin {
 }
 
 /** An alive message that awaits approval by a user's callback. Only the newest message about each node is kept. */
-export interface HeldAlive {
+export interface PendingAlive {
   readonly alive: Alive;
   readonly origin: Origin;
 }
 
 /** An alive message that gives a different address for a node name that is already known. */
-export interface ContestedAlive extends HeldAlive {
+export interface ContestedAlive extends PendingAlive {
   readonly address: Address;
 }
