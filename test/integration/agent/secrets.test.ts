@@ -77,13 +77,17 @@ async function ofAgent(): Promise<Outputs> {
   await once(statsd.bind(0, ip), 'listening');
   const http = `${ip}:${await freePort(ip)}`;
   const url = `http://${ip}:${echo.port}/?key=${marked('query')}`;
-  const script = 'env | grep -E "^(FOLKMOOT|SERF|DB)_"';
+  const script = 'env | grep -E "^(FOLKMOOT|SERF|DB)_[A-Z_]*(KEY|AUTH|TOKEN|PASSWORD|JOIN)="';
   const checks = [
     { name: 'header', http: url, headers: { Authorization: `Bearer ${marked('header')}` } },
     { name: 'tls', http: url.replace('http:', 'https:'), tls },
     {
       name: 'script',
-      script: ['sh', '-c', `${script}; echo --password ${marked('argument')} ; false`],
+      script: [
+        'sh',
+        '-c',
+        `printenv FOLKMOOT_SERVICES; ${script}; echo --password ${marked('argument')} ; false`,
+      ],
       env: { DB_PASSWORD: marked('variable') },
     },
   ].map((check) => ({ ...check, intervalMs: 1_000 }));

@@ -24,5 +24,6 @@ it('decompresses an answer, unless it is empty', async () => {
 
 it('limits the size after decompression', async () => {
   const mebibyte = gzipSync(Buffer.alloc(2 ** 20));
-  await expect(read(Array.from({ length: 65 }, () => mebibyte))).rejects.toThrow(TooLargeError);
+  const length = read(Array.from({ length: 65 }, () => mebibyte)).then(({ text }) => text.length);
+  await expect(length).rejects.toThrow(TooLargeError);
 });
