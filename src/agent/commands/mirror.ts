@@ -6,6 +6,7 @@ import { Option } from 'commander';
 import { fromEvent, of } from 'rxjs';
 
 import type { MirrorState } from '../../backends/mirror/run-mirror.ts';
+import { timerDelay } from '../../model/timer.ts';
 import { badFlag, durationMs, optionWithDefault } from './flags.ts';
 import { ownFailure } from './own.ts';
 import { printable } from './printable.ts';
@@ -58,7 +59,7 @@ export const mirrorSubcommand: SubcommandSpec<MirrorFlags> = {
   isRemote: true,
   run: async (context, { flags }) => {
     const { signal, out, err } = context;
-    const ttlMs = durationMs('ttl', flags.ttl);
+    const ttlMs = timerDelay(durationMs('ttl', flags.ttl));
     if (ttlMs < ttlMsMin) throw badFlag('-ttl is too short: give 3s or more', flags.ttl);
     const names = demandSides(flags);
     const { service: services } = flags;

@@ -3,6 +3,7 @@
 import { combineLatest, concat, defer, of, switchMap, timer } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import { timerDelay } from '../../model/timer.ts';
 import { compareInstances, isComparable } from '../../registry/comparison.ts';
 import { Ledger } from './ledger.ts';
 import type { LastingDifference } from './ledger.ts';
@@ -44,7 +45,7 @@ export function followDifferences(
         const { lasting, nextAt } = ledger.judge(differences, at);
         const report$ = of({ ...facts, differences: lasting, isSettled: nextAt === undefined });
         if (nextAt === undefined) return report$;
-        return concat(report$, timer(nextAt - at).pipe(switchMap(reports)));
+        return concat(report$, timer(timerDelay(nextAt - at)).pipe(switchMap(reports)));
       };
       return defer(reports);
     }),
