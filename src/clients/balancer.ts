@@ -100,15 +100,20 @@ export class Balancer {
     const before = this.#records;
     const weights = options.isWeighted ? instances.map(weightOf) : [];
     this.#hasSpares = weights.includes(0) && weights.some((weight) => weight > 0);
-    const present = instances.map((instance, at) =>
-      Object.assign(records.of(instance), { instance, weight: weights[at] || 1 }),
-    );
     // Instances that exist when the client starts, or that end an outage, do not count as new.
-    for (const record of present) record.usableSince ??= before.length === 0 ? -Infinity : now();
-    const kept = new Set(present);
-    for (const record of before) if (!kept.has(record)) record.usableSince = undefined;
+    const since = before.length === 0 ? -Infinity : now();
+    const present = instances.map((instance, at) => {
+      const record = records.of(instance);
+      record.instance = instance;
+      record.weight = weights[at] || 1;
+      record.usableSince ??= since;
+      return record;
+    });
+    const current = new Set(present);
+    for (const record of before) if (!current.has(record)) record.usableSince = undefined;
     const service = (present[0] ?? before[0])?.service;
-    if (service && service.records.size > kept.size) records.keepOnly(service, candidates.listed());
+    if (service && service.records.size > current.size)
+      records.keepOnly(service, candidates.listed());
     this.#candidates = candidates;
     this.#records = present;
     const weighty = present.filter((record) => !this.#isSpare(record));
@@ -169,14 +174,15 @@ export class Balancer {
     this.#detector?.compareIfDue();
     if (this.#zones === undefined) return;
     // A key draws the same number each time, so that it has one owner while a part of the requests leaves the zone.
-    const drawn = key === undefined ? random() : rendezvousHash([key]);
-    this.#zones.draw(this.#now, drawn, (record) =>
-      key === undefined
-        ? this.#isSpare(record) ||
-          (this.#fitness(record, false) === ranks.fine && !this.#isSlow(record))
-        : !this.#isEjected(record) && !this.#isFailing(record, true),
-    );
+    if (key === undefined) this.#zones.draw(this.#now, random(), this.#isHealthy);
+    else this.#zones.draw(this.#now, rendezvousHash([key]), this.#isHealthyForKeys);
   }
+
+  readonly #isHealthy = (record: InstanceRecord): boolean =>
+    this.#isSpare(record) || (this.#fitness(record, false) === ranks.fine && !this.#isSlow(record));
+
+  readonly #isHealthyForKeys = (record: InstanceRecord): boolean =>
+    !this.#isEjected(record) && !this.#isFailing(record, true);
 
   #best(ordered: Iterable<ServiceInstance>, isKeyed: boolean): ServiceInstance | undefined {
     const seen: InstanceRecord[] = [];

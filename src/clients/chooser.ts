@@ -88,11 +88,8 @@ export class Chooser {
    */
   again(asked: readonly ServiceInstance[], key?: string): ServiceInstance | undefined {
     if (key !== undefined) return this.first(key);
-    const instances = this.#observed(key);
-    const without = (some: readonly ServiceInstance[]): ServiceInstance | undefined => {
-      const addresses = new Set(some.map(addressOf));
-      return this.balancer.firstOf(instances.filter((one) => !addresses.has(addressOf(one))));
-    };
+    const without = (some: readonly ServiceInstance[]): ServiceInstance | undefined =>
+      this.balancer.firstOf(where(this.#observed(key), isOutside(some)));
     return without(asked) ?? without(asked.slice(-1)) ?? without([]);
   }
 
@@ -103,20 +100,19 @@ export class Chooser {
   retry(failures: readonly FailedAttempt[], key?: string): ServiceInstance | undefined {
     if (failures.length >= this.#shared.options.attemptsMax) return undefined;
     const tried = new Map(failures.map(({ instance, failure }) => [addressOf(instance), failure]));
-    const instances = this.#observed(key);
-    const untried = instances.filter((one) => !tried.has(addressOf(one)));
-    const instance =
-      this.balancer.firstOf(untried, key) ??
-      instances.find((one) => tried.get(addressOf(one)) === 'broken');
-    return this.#withinBudget(instance);
+    const untried = where(this.#observed(key), (one) => !tried.has(addressOf(one)));
+    const instance = this.balancer.firstOf(untried, key);
+    if (instance !== undefined) return this.#withinBudget(instance);
+    const [broken] = where(this.#observed(key), (one) => tried.get(addressOf(one)) === 'broken');
+    return this.#withinBudget(broken);
   }
 
   /** Chooses an instance outside `asked` for a hedged copy of a request. The copy counts against the retry budget. */
   beside(asked: readonly ServiceInstance[], key?: string): ServiceInstance | undefined {
-    const addresses = new Set(asked.map(addressOf));
+    const isUnasked = isOutside(asked);
     const isCandidate = (instance: ServiceInstance): boolean =>
-      !addresses.has(addressOf(instance)) && !this.#shared.silences.isAvoided(instance);
-    return this.#withinBudget(this.balancer.firstOf(this.#observed(key).filter(isCandidate), key));
+      isUnasked(instance) && !this.#shared.silences.isAvoided(instance);
+    return this.#withinBudget(this.balancer.firstOf(where(this.#observed(key), isCandidate), key));
   }
 
   /**
@@ -134,13 +130,17 @@ export class Chooser {
 
   /** Whether the registry still offers the address of `instance` under this host name. */
   offers(instance: ServiceInstance): boolean {
-    return this.#resolve(undefined).map(addressOf).includes(addressOf(instance));
+    return this.#offered().some(
+      ({ address, port }) => port === instance.port && address === instance.address,
+    );
   }
 
   /** Whether the process of `instance` still has it registered, healthy or not. */
   lists(instance: ServiceInstance): boolean {
     const listed = this.#shared.registry.resolve(instance.service, { healthy: false });
-    return listed.map(processOf).includes(processOf(instance));
+    return listed.some(
+      (one) => one.node === instance.node && processOf(one) === processOf(instance),
+    );
   }
 
   /** Returns a test of whether `slow` has since been replaced. For a first attempt, an added instance counts too. */
@@ -149,7 +149,7 @@ export class Chooser {
     return () => {
       const known = new Set(this.offers(slow) ? before.map(addressOf) : []);
       if (known.size > 0 && !isFirst) return false;
-      return this.#observed(undefined).some((one) => !known.has(addressOf(one)));
+      return this.#offered().some((one) => !known.has(addressOf(one)));
     };
   }
 
@@ -237,11 +237,19 @@ export class Chooser {
     return queries.find((query) => query.isRegistered) ?? queries.at(-1);
   }
 
-  #observed(key: string | undefined): readonly ServiceInstance[] {
-    const instances = this.#resolve(key);
+  #offered(): readonly ServiceInstance[] {
+    return this.#query()?.instances ?? this.#resolve(undefined);
+  }
+
+  /** Brings the balancer up to date, and returns the instances in order. They can be read only once. */
+  #observed(key: string | undefined): Iterable<ServiceInstance> {
     const query = this.#query();
-    if (query !== undefined) this.#follow(query);
-    else if (!haveSameMembers(instances, this.#instances)) {
+    if (query !== undefined) {
+      this.#follow(query);
+      return query.ordered(key);
+    }
+    const instances = this.#resolve(key);
+    if (!haveSameMembers(instances, this.#instances)) {
       const { registry } = this.#shared;
       const listed = (): readonly ServiceInstance[] =>
         registry.resolve(meaningOf(this.target, registry).service, { healthy: false });
@@ -256,13 +264,14 @@ export class Chooser {
     if (instances === this.#instances) return;
     this.#instances = instances;
     if (instances[0] && this.#shared.options.slowStart) this.#watch(instances[0].service);
-    const preferred = new Set(query.healthiest);
+    // The healthiest come first.
+    const others = new Set(instances.slice(query.healthiest.length));
     const bestRank = (instance: ServiceInstance): number =>
-      preferred.has(instance) ? ranks.fine : ranks.suspected;
+      others.has(instance) ? ranks.suspected : ranks.fine;
     this.balancer.set({
       instances,
       listed: () => query.listed,
-      ...(preferred.size < instances.length && { bestRank }),
+      ...(others.size > 0 && { bestRank }),
     });
   }
 
@@ -282,7 +291,7 @@ export class Chooser {
       .subscribe((chooser) => chooser.#follow(chooser.#query() as PreparedQuery));
   }
 
-  readonly #ordered = (): readonly ServiceInstance[] => this.#resolve(undefined);
+  readonly #ordered = (): Iterable<ServiceInstance> => this.#observed(undefined);
 
   #resolve(key: string | undefined): readonly ServiceInstance[] {
     const { registry, options } = this.#shared;
@@ -301,6 +310,15 @@ export class Chooser {
   #withinBudget(instance: ServiceInstance | undefined): ServiceInstance | undefined {
     return instance !== undefined && (this.budget?.retry() ?? true) ? instance : undefined;
   }
+}
+
+function* where<T>(items: Iterable<T>, isMeant: (item: T) => boolean): Generator<T> {
+  for (const item of items) if (isMeant(item)) yield item;
+}
+
+function isOutside(some: readonly ServiceInstance[]): (instance: ServiceInstance) => boolean {
+  const addresses = new Set(some.map(addressOf));
+  return (instance) => !addresses.has(addressOf(instance));
 }
 
 function haveSameMembers<T>(some: readonly T[], others: readonly T[]): boolean {

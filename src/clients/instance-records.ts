@@ -57,9 +57,9 @@ export class InstanceRecords {
 
   /** Drops the records of a service, except those of `listed`, which holds all its instances, healthy or not. */
   keepOnly({ records }: ServiceRecords, listed: readonly ServiceInstance[]): void {
-    const kept = new Set(listed.map(processOf));
+    const current = new Set(listed.map((instance) => this.of(instance)));
     for (const [key, record] of records) {
-      if (kept.has(key)) continue;
+      if (current.has(record)) continue;
       record.isDropped = true;
       records.delete(key);
     }

@@ -55,6 +55,10 @@ export class Router {
     if (target === undefined) return undefined;
     // A `Chooser` may already exist for the normalised host name (lower case, without a final dot).
     const chooser = this.#choosers.get(target.host) ?? new Chooser(target, this.#shared);
+    if (this.#choosers.size === choosersMax && !this.#choosers.has(target.host)) {
+      const message = `A client calls more than ${choosersMax} service names, and forgets the turns and retry budgets of the oldest. Use several clients.`;
+      warnOnce(this.#shared.registry, message, 'FOLKMOOT_MANY_NAMES');
+    }
     this.#choosers.set(target.host, chooser);
     return chooser;
   }

@@ -32,9 +32,9 @@ export function unusedByAgent(given: object): string[] {
   ];
 }
 
-export function warnOnce(registry: object, message: string): void {
+export function warnOnce(registry: object, message: string, code = 'FOLKMOOT_UNUSED_OPTION'): void {
   const messages = warned.get(registry) ?? new Set<string>();
   if (messages.has(message)) return;
   warned.set(registry, messages.add(message));
-  process.emitWarning(message, { type: 'FolkmootWarning', code: 'FOLKMOOT_UNUSED_OPTION' });
+  process.emitWarning(message, { type: 'FolkmootWarning', code });
 }

@@ -11,6 +11,10 @@ import type { InstanceRecord } from './instance-records.ts';
 
 /** How long the number of instances in the zone is cached. */
 const countedMs = 1_000;
+/** A request pays for judging this many instances. In a larger zone, several requests share one count. */
+const judgedPerRequest = 8;
+
+type HealthTest = (record: InstanceRecord) => boolean;
 
 /** Which zone a client prefers, and when requests begin to leave it. */
 export interface ZonePreferenceOptions {
@@ -51,6 +55,7 @@ export class ZonePreference {
   /** The candidates in the preferred zone. */
   #records: readonly InstanceRecord[] = [];
   #all = 0;
+  #healthy: { readonly test: HealthTest; readonly count: number; usesLeft: number } | undefined;
   #countedAt = -Infinity;
 
   /** `countAll` returns the number of instances in a zone, healthy or not. */
@@ -66,13 +71,19 @@ export class ZonePreference {
   }
 
   /** Decides by the zone's health whether the next request stays in it. `drawn` is a number from 0 to 1. */
-  draw(now: number, drawn: number, isWell: (record: InstanceRecord) => boolean): void {
+  draw(now: number, drawn: number, test: HealthTest): void {
     if (now - this.#countedAt >= countedMs) {
       this.#countedAt = now;
+      this.#healthy = undefined;
       this.#all = Math.max(this.#records.length, this.#countAll(this.zone));
     }
-    const well = this.#records.filter(isWell).length;
-    const share = well === 0 ? 0 : ((well / this.#all) * this.#factor) / 100;
+    if (this.#healthy?.test !== test || this.#healthy.usesLeft <= 0) {
+      const usesLeft = this.#records.length / judgedPerRequest;
+      this.#healthy = { test, count: this.#records.filter(test).length, usesLeft };
+    }
+    this.#healthy.usesLeft -= 1;
+    const { count } = this.#healthy;
+    const share = count === 0 ? 0 : ((count / this.#all) * this.#factor) / 100;
     this.isStaying = drawn < share;
   }
 }

@@ -206,3 +206,48 @@ it('an instance that has failed while the others were slow is not flooded afterw
   const later = since(calls, 13_000);
   for (const instance of [0, 1, 2]) expect(shareOf(later, instance)).toBeLessThan(55);
 });
+
+const manyZones = Array.from({ length: 200 }, (_, index) => (index % 2 === 0 ? '' : 'b'));
+
+it.each<ClientOptions>([
+  {},
+  { preferZone: 'b' },
+  { strategy: 'zone-first' },
+  { strategy: 'least-rtt' },
+])('with %j, a call judges a few of many instances, and lists none', async (options) => {
+  const { registry, router, chooser } = await clientOf(options, manyZones);
+  const instance = chooser.first() as ServiceInstance;
+  const [judge, list] = [vi.spyOn(router.silences, 'isAvoided'), vi.spyOn(registry, 'resolve')];
+  for (let call = 0; call < 50; call += 1) chooser.first();
+  expect(judge.mock.calls.length / 50).toBeLessThan(10);
+  chooser.first('key');
+  chooser.retry([{ instance, failure: 'refused', error: undefined }]);
+  chooser.beside([instance]);
+  expect(list).not.toHaveBeenCalled();
+});
+
+it('calls return to a large zone at once when a quiet client finds it healthy again', async () => {
+  const { registry, clock, router, chooser } = await clientOf({ preferZone: 'b' }, manyZones);
+  for (const instance of registry.resolve('web', { zone: 'b' })) router.ejections.add(instance);
+  expect(chooser.first()?.zone).toBe('');
+  clock.now += 10_000;
+  expect(chooser.first()?.zone).toBe('b');
+});
+
+it('a change builds no keys for the instances that have stayed', async () => {
+  const { node, chooser } = await clientOf({}, manyZones);
+  chooser.first();
+  node.withdraw('n0', 'web');
+  using stringify = vi.spyOn(JSON, 'stringify');
+  chooser.first();
+  expect(stringify.mock.calls.length).toBeLessThan(5);
+});
+
+it('a client warns once when it begins to forget service names', async () => {
+  const { router } = await clientOf();
+  using warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  for (let name = 1; name < 1_024; name += 1) router.chooserOf(`s${name}.service.folkmoot`);
+  expect(warn).not.toHaveBeenCalled();
+  for (const name of 'ab') router.chooserOf(`${name}.service.folkmoot`);
+  expect(warn).toHaveBeenCalledOnce();
+});
