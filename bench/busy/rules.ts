@@ -5,14 +5,14 @@ import { resolveClientOptions } from '../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../src/clients/client-options.ts';
 import { InstanceRecords } from '../../src/clients/instance-records.ts';
 import { SilenceWatch } from '../../src/clients/silence-watch.ts';
-import type { Trial } from '../../src/clients/trial.ts';
+import type { Measurement } from '../../src/clients/measurement.ts';
 import { shuffle } from '../../src/model/random.ts';
 import type { Random } from '../../src/model/random.ts';
 import type { ServiceInstance } from '../../src/registry/api.ts';
 import { FakeRegistry } from '../../test/support/fake-registry.ts';
 
 type Instances = readonly ServiceInstance[];
-export type Client = (instances: Instances) => readonly [ServiceInstance, Trial | undefined];
+export type Client = (instances: Instances) => readonly [ServiceInstance, Measurement | undefined];
 export type Rule = (now: () => number, random: Random) => Client;
 
 interface Host {
@@ -59,7 +59,7 @@ function cheapestOf(choices: number, costOf: (host: Host, now: number) => number
         .map((instance) => (hosts[instance.port] ??= { instance, open: 0, peakMs: 30, at }))
         .reduce((best, other) => (costOf(other, at) < costOf(best, at) ? other : best));
       host.open += 1;
-      const end: Trial['end'] = (result) => {
+      const end: Measurement['end'] = (result) => {
         host.open -= 1;
         const leastMs = result === 'success' || result === 'rejected' ? 0 : 1_000;
         observe(host, Math.max(now() - at, leastMs), now());
@@ -71,7 +71,7 @@ function cheapestOf(choices: number, costOf: (host: Host, now: number) => number
 
 /** Finagle's average jumps to a peak, and decays within 10 s. */
 function observe(host: Host, ms: number, now: number): number {
-  const kept = Math.exp((host.at - now) / 10_000);
+  const decay = Math.exp((host.at - now) / 10_000);
   host.at = now;
-  return (host.peakMs = Math.max(ms, host.peakMs * kept + ms * (1 - kept)));
+  return (host.peakMs = Math.max(ms, host.peakMs * decay + ms * (1 - decay)));
 }

@@ -41,7 +41,7 @@ const slower =
   (instance: number) =>
     factors[instance] ?? 1;
 
-const usual: Scene = {
+const defaults: Scene = {
   count: 5,
   workers: 12,
   queueMax: Infinity,
@@ -164,7 +164,7 @@ const named: Readonly<Record<string, Partial<Scene>>> = {
 };
 
 export const scenes: ReadonlyMap<string, Scene> = new Map(
-  Object.entries(named).map(([name, scene]) => [name, { ...usual, ...scene }]),
+  Object.entries(named).map(([name, scene]) => [name, { ...defaults, ...scene }]),
 );
 
 /** A fleet of two machine generations. Taking turns keeps its old machines 50 to 90 % busy. */
@@ -175,7 +175,7 @@ export function drawScene(random: Random): Scene {
   const old = 1 + randomInteger(random, count - 1);
   const rate = (oneOf(50, 60, 70, 80, 90) * count * workers) / (2 * factor);
   return {
-    ...usual,
+    ...defaults,
     count,
     workers,
     rate,

@@ -1,7 +1,7 @@
 /** Plays a scene in virtual time, because queues need many requests to show their tail. */
 
-import { reportStatus } from '../../src/clients/trial.ts';
-import type { TrialResult } from '../../src/clients/trial.ts';
+import { reportStatus } from '../../src/clients/measurement.ts';
+import type { AttemptResult } from '../../src/clients/measurement.ts';
 import { DeadlineQueue } from '../../src/core/deadline-queue.ts';
 import { seededRandom } from '../../src/model/random.ts';
 import { instanceAt } from '../../test/support/fake-registry.ts';
@@ -24,19 +24,19 @@ export function playVirtual(scene: Scene, rule: Rule, seed: number): Outcome {
   const send = (arrival: Arrival): void => {
     const client = (clients[arrival.client] ??= { choose: rule(clock.now, random), sent: 0 });
     if (++client.sent === scene.life) clients[arrival.client] = undefined;
-    const [{ port }, trial] = client.choose(now < scene.from ? early : all);
+    const [{ port }, measurement] = client.choose(now < scene.from ? early : all);
     let [status, isOver] = [0, false];
-    const end = (result: TrialResult): void => {
+    const end = (result: AttemptResult): void => {
       if (isOver) return;
       isOver = true;
-      if (status < 400) trial?.end(result);
+      if (status < 400) measurement?.end(result);
       const isGood = status === 200 && result === 'success';
       if (arrival.at >= scene.from) times.push(isGood ? now - arrival.at : undefined);
     };
     clock.after(scene.timeoutMs, () => end('unanswered'));
     serve(port, arrival, {
       head: (code) => {
-        if (!isOver) reportStatus(trial, (status = code));
+        if (!isOver) reportStatus(measurement, (status = code));
       },
       end: (isWhole) => end(isWhole ? 'success' : 'failure'),
     });

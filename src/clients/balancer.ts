@@ -15,9 +15,9 @@ import { OutlierDetector } from './outlier-detector.ts';
 import { meaningOf } from './service-host.ts';
 import type { ServiceName } from './service-host.ts';
 import type { SilenceWatch } from './silence-watch.ts';
-import { isHeldBack } from './slow-start.ts';
-import { bothTrials } from './trial.ts';
-import type { Trial } from './trial.ts';
+import { isSkipped } from './slow-start.ts';
+import { bothMeasurements } from './measurement.ts';
+import type { Measurement } from './measurement.ts';
 import { Turns } from './turns.ts';
 import { ZonePreference } from './zone-preference.ts';
 
@@ -151,8 +151,12 @@ export class Balancer {
   }
 
   /** Whether the instance's node answers pings and is not suspected. */
-  isSound(instance: ServiceInstance): boolean {
+  isReachable(instance: ServiceInstance): boolean {
     return this.#rankNow(instance) < ranks.suspected;
+  }
+
+  isSound(instance: ServiceInstance): boolean {
+    return this.isReachable(instance);
   }
 
   /** Whether the instance should get a request only if no other can take it. */
@@ -161,10 +165,10 @@ export class Balancer {
   }
 
   /** Starts to measure a request, if an option needs that. `isJustChosen` saves reading the clock again. */
-  begin(instance: ServiceInstance, isJustChosen = false): Trial | undefined {
+  begin(instance: ServiceInstance, isJustChosen = false): Measurement | undefined {
     const record = this.#context.records.of(instance);
     const load = this.#loads?.begin(record, isJustChosen ? this.#now : undefined);
-    return bothTrials(load, this.#detector?.begin(record));
+    return bothMeasurements(load, this.#detector?.begin(record));
   }
 
   #prepare(key: string | undefined): void {
@@ -264,7 +268,7 @@ export class Balancer {
   #isWarmingUp({ usableSince = this.#now }: InstanceRecord): boolean {
     const { options, random } = this.#context;
     const ageMs = this.#now - usableSince;
-    return options.slowStart !== undefined && isHeldBack(options.slowStart, ageMs, random);
+    return options.slowStart !== undefined && isSkipped(options.slowStart, ageMs, random);
   }
 
   #report(passed: readonly InstanceRecord[], chosenRank: number, isKeyed: boolean): void {

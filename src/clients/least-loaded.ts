@@ -1,8 +1,8 @@
 /**
  * Least-loaded round robin (Site Reliability Engineering, chapter 20). The instance whose turn it is passes the turn on
- * to one that costs less. The cost is the number of open requests plus one, times a penalty for latency above the usual.
- * An instance whose error rate is well above the usual is skipped. The others relieve a slow or failing instance only
- * while they have room, and it gets a probe now and then. See docs/internals/adr/0020-least-loaded-round-robin.md.
+ * to one that costs less. The cost is the number of open requests plus one, times a penalty for latency above the baseline.
+ * An instance whose error rate is well above that of the others is skipped. The others relieve a slow or failing instance only
+ * while they have headroom, and it gets a probe now and then. See docs/internals/adr/0020-least-loaded-round-robin.md.
  */
 
 import { randomInteger } from '../model/random.ts';
@@ -10,22 +10,22 @@ import type { Random } from '../model/random.ts';
 import type { InstanceRecord } from './instance-records.ts';
 import { logOf, never } from './load.ts';
 import type { Load, Moment } from './load.ts';
-import { isFailure } from './trial.ts';
-import type { Trial, TrialResult } from './trial.ts';
+import { isFailure } from './measurement.ts';
+import type { Measurement, AttemptResult } from './measurement.ts';
 
 /** A turn is compared with this many instances, so that a choice costs the same in a fleet of any size. */
 const comparedMax = 8;
-/** The usual value is this quantile of the instances. It lies below the median, because most instances can be bad. */
-const usualQuantile = 0.3;
+/** The baseline is this quantile of the instances. It lies below the median, because most instances can be bad. */
+const baselineQuantile = 0.3;
 /** A few instances that answer prove that errors are avoidable, whatever their weight. */
 const errorQuantile = 0.1;
 /** Latencies count as equal within this logarithm: a ratio of 1.5. */
 const tolerance = 0.4;
 /** Beyond this logarithm, a ratio of 2.7, an instance is called slow. */
 const slowExcess = 1;
-/** An instance is failing if its error rate is this far above twice the usual: after four errors, if others have none. */
+/** An instance is failing if its error rate is this far above twice the shared one: after four errors, if others have none. */
 const errorMargin = 0.1;
-/** A request is long after this multiple of the usual latency. */
+/** A request is long after this multiple of the baseline latency. */
 const longFactor = 8;
 /** An avoided instance gets a probe after this time and this many calls. */
 const probeMs = 5_000;
@@ -39,12 +39,12 @@ export class LeastLoaded {
   #records: readonly InstanceRecord[] = [];
   #choicesLeft = 0;
   #comparedAt = -Infinity;
-  #usualLatency = Infinity;
-  #usualFirstByte = Infinity;
+  #baseline = Infinity;
+  #firstByteBaseline = Infinity;
   #longMs = Infinity;
   #errorRateMax = errorMargin;
   /** Whether the instances that do not fail can take more requests. */
-  #hasRoom = true;
+  #hasHeadroom = true;
 
   constructor(now: () => number, random: Random) {
     this.#now = now;
@@ -56,7 +56,7 @@ export class LeastLoaded {
     this.#choicesLeft = 0;
   }
 
-  /** Called before each choice. Finds the usual values once per round, but sorts at most one instance per millisecond. */
+  /** Called before each choice. Finds the baselines once per round, but sorts at most one instance per millisecond. */
   advance(now: number): void {
     this.#choicesLeft -= 1;
     const all = this.#records;
@@ -65,15 +65,16 @@ export class LeastLoaded {
     this.#choicesLeft = all.length;
     const isKnown = (one: InstanceRecord): boolean => this.#isRecent(one, one.load.lastSent, now);
     this.#errorRateMax = errorMargin + 2 * sharedErrorRate(all.filter(isKnown), all.length);
-    const sound = all.filter((one) => !isKnown(one) || one.load.errorRate <= this.#errorRateMax);
+    const working = all.filter((one) => !isKnown(one) || one.load.errorRate <= this.#errorRateMax);
     // The latency of a failing instance is out of date.
-    const current = sound.filter(isKnown);
-    this.#usualLatency = baselineOf(current, 'lastByte');
-    this.#usualFirstByte = baselineOf(current, 'firstByte');
-    this.#longMs = longFactor * Math.exp(this.#usualLatency);
+    const current = working.filter(isKnown);
+    this.#baseline = baselineOf(current, 'lastByte');
+    this.#firstByteBaseline = baselineOf(current, 'firstByte');
+    this.#longMs = longFactor * Math.exp(this.#baseline);
     const isFull = (one: InstanceRecord): boolean =>
-      isKnown(one) && (one.load.hasBacklog || !one.load.hasRoom(now));
-    this.#hasRoom = weightOf(sound.filter(isFull)) <= (1 - usualQuantile) * weightOf(sound);
+      isKnown(one) && (one.load.hasBacklog || !one.load.hasHeadroom(now));
+    this.#hasHeadroom =
+      weightOf(working.filter(isFull)) <= (1 - baselineQuantile) * weightOf(working);
   }
 
   /** Returns the instance that takes the turn of `due`, or `undefined` if the turn is left out. */
@@ -84,7 +85,7 @@ export class LeastLoaded {
     now: number,
   ): InstanceRecord | undefined {
     if (this.#needsProbe(due, now) && reservedOf(due) === 0) return reserve(due);
-    const needsRoom = due.load.drops > 0 || this.#penaltyOf(due.load) > 1;
+    const needsHeadroom = due.load.drops > 0 || this.#penaltyOf(due.load) > 1;
     let best = due;
     let bestCost = this.#costOf(due, due.weight, now);
     // Nothing costs less than an idle instance. This saves most comparisons in a large fleet.
@@ -100,9 +101,9 @@ export class LeastLoaded {
       // At equal cost, turns go back to those who passed them on, which keeps the shares equal.
       const isBetter = cost === bestCost ? best.load.lead - load.lead > 1 : cost < bestCost;
       if (!isBetter || load.last !== 'success') continue;
-      if ((needsRoom && !load.hasRoom(now)) || !isFine(other)) continue;
+      if ((needsHeadroom && !load.hasHeadroom(now)) || !isFine(other)) continue;
       // A canary gets no more than its share. Nor does a fast instance, which may answer without doing the work.
-      const isFast = load.lastByte.excessOver(this.#usualLatency) < -tolerance;
+      const isFast = load.lastByte.excessOver(this.#baseline) < -tolerance;
       const isCapped = other.weight < due.weight || (isFast && !due.load.hasBacklog);
       if (isCapped && load.lead >= 0) isCappedCheaper = true;
       else {
@@ -121,27 +122,27 @@ export class LeastLoaded {
 
   isFailing(record: InstanceRecord, now: number): boolean {
     const { errorRate, lastFailed, lastSent, last } = record.load;
-    if (errorRate <= this.#errorRateMax || lastFailed === never || !this.#hasRoom) return false;
+    if (errorRate <= this.#errorRateMax || lastFailed === never || !this.#hasHeadroom) return false;
     // A probe is a single request, also in a burst.
     const isProbed =
       last === 'error' && (reservedOf(record) > 0 || this.#isRecent(record, lastSent, now));
     return isProbed || this.#isRecent(record, lastFailed, now);
   }
 
-  /** Whether the instance answers much later than usual, or not at all. */
+  /** Whether the instance answers much later than the baseline, or not at all. */
   isSlow(record: InstanceRecord, now: number): boolean {
     const { load } = record;
     const isLate = load.hasOverdue(2, now - this.#longMs) || this.#excessOf(load) > slowExcess;
     return isLate && this.#isRecent(record, load.lastSent, now);
   }
 
-  begin(record: InstanceRecord, sentAt = this.#now()): Trial {
+  begin(record: InstanceRecord, sentAt = this.#now()): Measurement {
     const { load, service } = record;
     service.calls += 1;
     const isProbe = this.#needsProbe(record, sentAt);
     let isOver = false;
-    let ifCancelled: TrialResult = 'unknown';
-    load.usualThen = this.#usualLatency;
+    let ifCancelled: AttemptResult = 'unknown';
+    load.baselineAtSend = this.#baseline;
     load.opened(sentAt, service.calls);
     return {
       answered: () => {
@@ -162,19 +163,19 @@ export class LeastLoaded {
     };
   }
 
-  #end(record: InstanceRecord, sentAt: number, result: TrialResult, isProbe: boolean): void {
+  #end(record: InstanceRecord, sentAt: number, result: AttemptResult, isProbe: boolean): void {
     const { load, service } = record;
     const now = this.#now();
     const latency = logOf(now - sentAt);
     load.closed(sentAt);
     // A quick error must not make the instance look fast.
-    const expected = load.lastByte.samples > 0 ? load.lastByte.average : this.#usualLatency;
+    const expected = load.lastByte.samples > 0 ? load.lastByte.average : this.#baseline;
     if (result === 'success' || latency > expected) load.lastByte.add(latency, isProbe);
     // Many callers cancel a request with a timer of their own, so only the wait shows that it is a timeout.
     const isTimeout =
       (result === 'unanswered' || result === 'unknown') &&
       load.answeredUpTo < sentAt &&
-      latency > this.#usualLatency;
+      latency > this.#baseline;
     if (result === 'success' || result === 'rejected') load.completed(sentAt, now);
     else if (isTimeout) load.timedOut(sentAt, now);
     else if (result === 'shed' || result === 'unavailable')
@@ -202,15 +203,15 @@ export class LeastLoaded {
 
   #excessOf({ firstByte, lastByte }: Load): number {
     return Math.max(
-      firstByte.excessOver(this.#usualFirstByte),
-      lastByte.excessOver(this.#usualLatency),
+      firstByte.excessOver(this.#firstByteBaseline),
+      lastByte.excessOver(this.#baseline),
     );
   }
 
   /** If the others have become clearly faster, the cause was shared, and may have ended for this instance too. */
   #needsProbe(record: InstanceRecord, now: number): boolean {
-    const { lastSent, usualThen } = record.load;
-    const hasEased = usualThen < Infinity && usualThen - this.#usualLatency > tolerance;
+    const { lastSent, baselineAtSend } = record.load;
+    const hasEased = baselineAtSend < Infinity && baselineAtSend - this.#baseline > tolerance;
     return hasEased || !this.#isRecent(record, lastSent, now);
   }
 
@@ -252,7 +253,7 @@ function weightOf(records: readonly InstanceRecord[]): number {
 function baselineOf(records: readonly InstanceRecord[], time: 'firstByte' | 'lastByte'): number {
   const timed = records.filter(({ load }) => load[time].isKnown);
   timed.sort((a, b) => a.load[time].average - b.load[time].average);
-  let left = usualQuantile * weightOf(timed);
+  let left = baselineQuantile * weightOf(timed);
   const at = timed.findIndex(({ weight }) => (left -= weight) <= 0);
   // The fastest instance may be broken, so two others outvote it.
   return timed[timed.length < 3 ? at : Math.max(at, 1)]?.load[time].average ?? Infinity;

@@ -1,6 +1,6 @@
 /** What a client has measured of one instance: its open requests, its latency, its error rate, and its queue. */
 
-import type { TrialResult } from './trial.ts';
+import type { AttemptResult } from './measurement.ts';
 
 /** Added to each latency, so that differences of a few milliseconds do not count. */
 const latencyFloorMs = 5;
@@ -17,7 +17,7 @@ const backlogFactor = 6;
 const backlogMsMin = 150;
 /** A request was dropped from a queue only if the wait was this multiple of the lowest latency. */
 const queuedFactor = 1.5;
-/** After such drops, the instance has room only below this share of that wait. Reported overload counts for more. */
+/** After such drops, the instance has headroom only below this share of that wait. Reported overload counts for more. */
 const dropShares = { inferred: 0.2, reported: 0.05 };
 /** That limit doubles in this time. A backlog that lasts half as long is the instance's new normal. */
 const relaxMs = 60_000;
@@ -64,9 +64,9 @@ export class Load {
   /** How many of the recent requests were long polls or streams. */
   #longPolls = 0;
   lastSent = never;
-  /** The usual latency of the service at that time. */
-  usualThen = Infinity;
-  /** The latest error. It is forgotten when the error rate is near the usual. */
+  /** The baseline latency of the service at that time. */
+  baselineAtSend = Infinity;
+  /** The latest error. It is forgotten when the error rate is near that of the others. */
   lastFailed = never;
   /** When the newest request that the instance has begun to answer was sent. */
   answeredUpTo = -Infinity;
@@ -76,7 +76,7 @@ export class Load {
   errorRate = 0;
   #results = 0;
   /** How the latest request has ended. An instance that fails fast is idle, and must not attract requests. */
-  last: TrialResult | 'error' = 'unknown';
+  last: AttemptResult | 'error' = 'unknown';
   /** How many more turns the instance has taken over than it has passed on. */
   lead = 0;
   /** How often the instance was chosen since the service's call number `reservedAt` began. */
@@ -87,8 +87,8 @@ export class Load {
   /** How long the last few requests have taken. */
   #waitMs = 0;
   /** The lowest average latency, as a logarithm. */
-  #calm = Infinity;
-  #calmAt = 0;
+  #minLatency = Infinity;
+  #noBacklogAt = 0;
   #limitMs = Infinity;
   #limitedAt = 0;
 
@@ -98,7 +98,9 @@ export class Load {
   }
 
   get hasBacklog(): boolean {
-    return this.#waitMs >= backlogMsMin && this.#waitMs >= backlogFactor * Math.exp(this.#calm);
+    return (
+      this.#waitMs >= backlogMsMin && this.#waitMs >= backlogFactor * Math.exp(this.#minLatency)
+    );
   }
 
   /** Counts the open requests, without those that may be long polls. */
@@ -138,7 +140,7 @@ export class Load {
   }
 
   /** Whether the instance's queue is well below the length at which it has dropped requests. */
-  hasRoom(now: number): boolean {
+  hasHeadroom(now: number): boolean {
     return (
       this.drops < 2 && this.#waitMs < this.#limitMs * 2 ** ((now - this.#limitedAt) / relaxMs)
     );
@@ -152,13 +154,14 @@ export class Load {
 
   completed(at: number, now: number): void {
     // A request that a later one has overtaken was slow in itself, and shows no queue.
-    const waitMs = this.answeredUpTo > at ? Math.min(now - at, Math.exp(this.#calm)) : now - at;
+    const waitMs =
+      this.answeredUpTo > at ? Math.min(now - at, Math.exp(this.#minLatency)) : now - at;
     this.#waitMs = (this.#waitMs + waitMs) / 2;
     this.answeredUpTo = Math.max(this.answeredUpTo, at);
     this.drops = 0;
-    if (!this.hasBacklog) this.#calmAt = now;
-    if (now - this.#calmAt > relaxMs / 2) this.#calm = Infinity;
-    if (this.lastByte.isKnown) this.#calm = Math.min(this.#calm, this.lastByte.average);
+    if (!this.hasBacklog) this.#noBacklogAt = now;
+    if (now - this.#noBacklogAt > relaxMs / 2) this.#minLatency = Infinity;
+    if (this.lastByte.isKnown) this.#minLatency = Math.min(this.#minLatency, this.lastByte.average);
   }
 
   timedOut(at: number, now: number): void {
@@ -169,7 +172,8 @@ export class Load {
   /** `isFull` says that the instance has reported overload. Otherwise one drop may be a slow route, or a tenant's quota. */
   dropped(now: number, isFull: boolean): void {
     this.drops += 1;
-    if ((!isFull && this.drops < 2) || this.#waitMs <= queuedFactor * Math.exp(this.#calm)) return;
+    if ((!isFull && this.drops < 2) || this.#waitMs <= queuedFactor * Math.exp(this.#minLatency))
+      return;
     this.#limitMs = (isFull ? dropShares.reported : dropShares.inferred) * this.#waitMs;
     this.#limitedAt = now;
   }

@@ -9,8 +9,8 @@ import type { ResolvedOutlierDetection } from './outlier-options.ts';
 import { OutlierStats } from './outlier-stats.ts';
 import { Roster } from './roster.ts';
 import type { Listed } from './roster.ts';
-import { isFailure } from './trial.ts';
-import type { Trial, TrialResult } from './trial.ts';
+import { isFailure } from './measurement.ts';
+import type { Measurement, AttemptResult } from './measurement.ts';
 
 interface Running extends Listed {
   readonly host: OutlierStats;
@@ -64,17 +64,17 @@ export class OutlierDetector {
   }
 
   /** Starts to measure a request. The time until a request is cancelled counts as a latency too. */
-  begin(record: InstanceRecord): Trial {
+  begin(record: InstanceRecord): Measurement {
     const host = statsOf(record);
     const running = { host, startedAt: this.#now(), isTimed: false, position: -1 };
     this.#running.add(running);
     let isAnswered = false;
-    const trial: Trial = {
+    const measurement: Measurement = {
       answered: () => {
         isAnswered = true;
         this.#time(running);
       },
-      timedOut: () => trial.end('unanswered'),
+      timedOut: () => measurement.end('unanswered'),
       end: (verdict) => {
         if (!this.#running.delete(running)) return;
         // Do not record the latency of a failure, because quick errors would make the instance look fast.
@@ -83,7 +83,7 @@ export class OutlierDetector {
         this.#note(host, verdict === 'unknown' && isAnswered ? 'success' : verdict);
       },
     };
-    return trial;
+    return measurement;
   }
 
   #time(running: Running): void {
@@ -92,7 +92,7 @@ export class OutlierDetector {
     running.host.latencies.add(this.#now() - running.startedAt);
   }
 
-  #note(host: OutlierStats, verdict: TrialResult): void {
+  #note(host: OutlierStats, verdict: AttemptResult): void {
     // Ignore results that arrive while the instance is ejected. Late failures must not cause a second ejection.
     if (verdict === 'unknown' || this.#isOut(host)) return;
     if (!isFailure(verdict)) {

@@ -1,6 +1,6 @@
 /**
  * Detects dead machines long before gossip declares them failed. When a request receives no data for much longer than
- * usual, the local node pings the instance's node. A slow request handler cannot delay the ack, because pings are
+ * expected, the local node pings the instance's node. A slow request handler cannot delay the ack, because pings are
  * answered on another thread. So a missing ack means that the node, its machine or the network has failed.
  *
  * Time is counted in timer ticks, so that a blocked local event loop counts as only one tick of silence.
@@ -18,19 +18,19 @@ const ticksPerQuiet = 2;
  * Maximum number of ticks without data before a request triggers its first ping. The client waits longer for a node
  * that is usually slow, but only up to this limit.
  */
-const usualTicksMax = 32;
+const expectedTicksMax = 32;
 
 /** By how many ticks each quicker ack lowers the expected round trip. */
 const ackTicksDecay = 0.25;
 
-/** Maximum number of nodes whose usual latency is stored. When the map is full, the oldest node is forgotten. */
+/** Maximum number of nodes whose expected latency is stored. When the map is full, the oldest node is forgotten. */
 const peersMax = 4_096;
 
 interface Peer {
   /** The timer tick at which response data or a ping ack last arrived from the node. */
   heardAt: number;
   /** How many ticks without data are normal for this node. The value is twice the length of the latest silence. */
-  usualTicks: number;
+  expectedTicks: number;
   /** The longest of the recent round trips, in ticks. */
   ackTicks: number;
   /** The tick at which the current series of pings began, or `undefined` if the node is not being pinged. */
@@ -64,7 +64,7 @@ export class PingWatch {
     const peer = this.#peers.get(instance.node);
     if (peer !== undefined) {
       peer.heardAt = this.#tick;
-      peer.usualTicks = Math.min(2 * request.quietTicks, usualTicksMax);
+      peer.expectedTicks = Math.min(2 * request.quietTicks, expectedTicksMax);
       if (peer.pingedAt !== undefined) this.avoided.delete(instance.node);
     }
     request.lastReceived = received;
@@ -84,7 +84,7 @@ export class PingWatch {
     const { node } = request.instance;
     const peer = this.#peers.get(node) ?? {
       heardAt: -Infinity,
-      usualTicks: 0,
+      expectedTicks: 0,
       ackTicks: 0,
       pingedAt: undefined,
     };
@@ -97,7 +97,7 @@ export class PingWatch {
       // The first question starts the probes, so that their result is there when the ping times out.
       this.#machines.stateOf(request.instance);
     }
-    if (request.quietTicks < Math.max(ticksPerQuiet, peer.usualTicks, request.pingAfterTicks))
+    if (request.quietTicks < Math.max(ticksPerQuiet, peer.expectedTicks, request.pingAfterTicks))
       return;
     // Double the time until the next ping, so that a long poll or an idle stream causes only a few pings.
     request.pingAfterTicks = 2 * request.quietTicks;

@@ -20,7 +20,7 @@ export class PollGate {
   #turnsLeft = 0;
   /** The time at which the current poll began. */
   #checkedAt = 0;
-  readonly #held: (() => void)[] = [];
+  readonly #deferred: (() => void)[] = [];
 
   constructor(now: () => number) {
     this.#now = now;
@@ -28,12 +28,12 @@ export class PollGate {
   }
 
   /**
-   * Whether a request may be sent at once. If not, pass it to {@link hold}. `isRepeatable` means that the client sends
+   * Whether a request may be sent at once. If not, pass it to {@link defer}. `isRepeatable` means that the client sends
    * the request again if its connection turns out to be closed.
    */
   isOpen(isRepeatable: boolean): boolean {
     // Requests keep their order.
-    if (this.#held.length > 0) return false;
+    if (this.#deferred.length > 0) return false;
     if (isRepeatable) return true;
     const ageMs = this.#now() - this.#polledAt;
     // Start early, so that the requests of a busy client never wait.
@@ -42,10 +42,10 @@ export class PollGate {
   }
 
   /** Calls `send` in the current async context, after the event loop has polled. */
-  hold(send: () => void): void {
+  defer(send: () => void): void {
     const scope = new AsyncResource('PollGate');
     // A poll that began earlier does not count, because the loop may have been blocked since.
-    if (this.#held.push(() => scope.runInAsyncScope(send)) === 1) this.#poll();
+    if (this.#deferred.push(() => scope.runInAsyncScope(send)) === 1) this.#poll();
   }
 
   #poll(): void {
@@ -58,6 +58,6 @@ export class PollGate {
     this.#turnsLeft -= 1;
     if (this.#turnsLeft > 0) return void setImmediate(() => this.#turn());
     this.#polledAt = this.#checkedAt;
-    for (const send of this.#held.splice(0)) send();
+    for (const send of this.#deferred.splice(0)) send();
   }
 }

@@ -35,7 +35,7 @@ export const slowStartOptions = {
 } satisfies OptionTable<SlowStartOptions>;
 
 /** Decides at random whether a request skips an instance of this age. Newer instances are skipped more often. */
-export function isHeldBack(options: ResolvedSlowStart, ageMs: number, random: Random): boolean {
+export function isSkipped(options: ResolvedSlowStart, ageMs: number, random: Random): boolean {
   const { slowStartWindowMs, aggression, minWeightPercent } = options;
   const age = ageMs / slowStartWindowMs;
   return age < 1 && random() >= Math.max(minWeightPercent / 100, age ** (1 / aggression));

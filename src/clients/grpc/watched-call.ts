@@ -5,7 +5,7 @@ import type { Metadata, StatusObject } from '@grpc/grpc-js';
 
 import { InFlight } from '../in-flight.ts';
 import { unreachableError } from '../silence-watch.ts';
-import type { Trial, TrialResult } from '../trial.ts';
+import type { Measurement, AttemptResult } from '../measurement.ts';
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { beginOperation, runIn } from '../../system/operations.ts';
@@ -36,7 +36,7 @@ export class WatchedCall extends InFlight implements CallListener {
   sent = 0;
   readonly #channel: ChannelInstances;
   readonly #listener: CallListener;
-  readonly #trial: Trial | undefined;
+  readonly #measurement: Measurement | undefined;
   #operation: ObservedOperation | undefined;
   #call: Call | undefined;
   /** How many more bytes the call can send before it is too large to retry. Negative if no retry is possible. */
@@ -46,7 +46,7 @@ export class WatchedCall extends InFlight implements CallListener {
     super(instance);
     this.#channel = channel;
     this.#listener = listener;
-    this.#trial = channel.balancer.begin(instance);
+    this.#measurement = channel.balancer.begin(instance);
   }
 
   start(
@@ -79,7 +79,7 @@ export class WatchedCall extends InFlight implements CallListener {
 
   onReceiveMetadata(metadata: Metadata): void {
     this.received += 1;
-    this.#trial?.answered();
+    this.#measurement?.answered();
     this.#listener.onReceiveMetadata(metadata);
   }
 
@@ -90,7 +90,7 @@ export class WatchedCall extends InFlight implements CallListener {
 
   onReceiveStatus(ended: StatusObject): void {
     this.#channel.silences.delete(this);
-    this.#trial?.end(resultOf(ended));
+    this.#measurement?.end(resultOf(ended));
     this.#operation?.end(callOutcome(ended));
     this.#listener.onReceiveStatus(ended);
   }
@@ -120,7 +120,7 @@ function callOutcome({ code, details }: StatusObject): Outcome {
   return { failure: details, attributes: { ...attributes, 'error.type': status[code] } };
 }
 
-function resultOf({ code }: StatusObject): TrialResult {
+function resultOf({ code }: StatusObject): AttemptResult {
   if (code === status.CANCELLED) return 'unknown';
   if (code === status.OK) return 'success';
   if (code === status.DEADLINE_EXCEEDED) return 'unanswered';

@@ -34,7 +34,7 @@ export class RelaySocket extends Socket {
   #isOpen = false;
   #hasConnected = false;
   /** The write that waits for the connection. A stream has at most one write in progress. */
-  #held: (() => void) | undefined;
+  #pendingWrite: (() => void) | undefined;
   /** The latest call of each method that configures a socket. A new connection gets these calls too. */
   readonly #settings = new Map<string, (target: Socket) => void>();
   #hasRef = true;
@@ -61,7 +61,7 @@ export class RelaySocket extends Socket {
   }
 
   /** Called when the agent is about to keep this socket for a later request. */
-  rest(): void {
+  becomeIdle(): void {
     this.#scope = undefined;
   }
 
@@ -98,9 +98,9 @@ export class RelaySocket extends Socket {
     if (!this.#isOpen || this.destroyed) return super.setTimeout(timeoutMs, listener);
     // After each response, Node turns the timeout off, and then on again for the idle socket. The connection's timer
     // keeps running instead, because a new timer for each request is costly.
-    const isKept =
+    const isRunning =
       this.#scope === undefined && !this.#hasTimedOut && this.#target?.timeout === timeoutMs;
-    if (timeoutMs !== 0 && !isKept) {
+    if (timeoutMs !== 0 && !isRunning) {
       this.#target?.setTimeout(timeoutMs);
       this.#hasTimedOut = false;
     }
@@ -151,7 +151,7 @@ export class RelaySocket extends Socket {
   override _write(chunk: string | Buffer, encoding: BufferEncoding, done: Written): void {
     this.head ??= chunk;
     if (this.#isOpen) this.#target?.write(chunk, encoding, done);
-    else this.#hold(() => this._write(chunk, encoding, done), done);
+    else this.#deferWrite(() => this._write(chunk, encoding, done), done);
   }
 
   override _writev(
@@ -160,7 +160,7 @@ export class RelaySocket extends Socket {
   ): void {
     const target = this.#target;
     this.head ??= chunks[0]?.chunk;
-    if (!this.#isOpen || !target) return this.#hold(() => this._writev(chunks, done), done);
+    if (!this.#isOpen || !target) return this.#deferWrite(() => this._writev(chunks, done), done);
     target.cork();
     for (const [at, { chunk, encoding }] of chunks.entries()) {
       target.write(chunk, encoding, at === chunks.length - 1 ? done : undefined);
@@ -170,7 +170,7 @@ export class RelaySocket extends Socket {
 
   override _final(done: Written): void {
     if (this.#isOpen) this.#target?.end(() => done());
-    else this.#hold(() => this._final(done), done);
+    else this.#deferWrite(() => this._final(done), done);
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
@@ -184,8 +184,8 @@ export class RelaySocket extends Socket {
   }
 
   /** Delays a write until the connection is established. If the socket is destroyed first, the write fails. */
-  #hold(write: () => void, done: Written): void {
-    this.#held = () => {
+  #deferWrite(write: () => void, done: Written): void {
+    this.#pendingWrite = () => {
       if (!this.destroyed) return write();
       const message = 'Socket closed before the connection was established';
       done(Object.assign(new Error(message), { code: 'ERR_SOCKET_CLOSED_BEFORE_CONNECTION' }));
@@ -193,9 +193,9 @@ export class RelaySocket extends Socket {
   }
 
   #release(): void {
-    const held = this.#held;
-    this.#held = undefined;
-    held?.();
+    const write = this.#pendingWrite;
+    this.#pendingWrite = undefined;
+    write?.();
   }
 
   #set(name: string, apply: (target: Socket) => void): this {

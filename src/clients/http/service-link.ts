@@ -14,8 +14,8 @@ import type { Departures } from '../departures.ts';
 import { isRead } from '../hedging.ts';
 import type { Router } from '../router.ts';
 import { unreachableError } from '../silence-watch.ts';
-import { reportStatus } from '../trial.ts';
-import type { Trial, TrialResult } from '../trial.ts';
+import { reportStatus } from '../measurement.ts';
+import type { Measurement, AttemptResult } from '../measurement.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ResolvedAgentOptions } from './agent-options.ts';
@@ -59,7 +59,7 @@ export class ServiceLink implements ConnectionOwner {
   /** How many bytes the connection had received when the current request began. */
   #receivedBefore = 0;
   #response: IncomingMessage | undefined;
-  #trial: Trial | undefined;
+  #measurement: Measurement | undefined;
 
   constructor(
     context: LinkContext,
@@ -77,7 +77,7 @@ export class ServiceLink implements ConnectionOwner {
     // This listener serves all requests of the socket, because one for each request would cost more.
     onStatus(socket, (status, response) => {
       this.#response = response;
-      reportStatus(this.#trial, status);
+      reportStatus(this.#measurement, status);
     });
   }
 
@@ -105,16 +105,16 @@ export class ServiceLink implements ConnectionOwner {
 
   /** Most programs destroy the request at its event `timeout`, which would look like a cancellation. */
   requestTimedOut(): void {
-    if (this.#response === undefined) this.#trial?.timedOut();
+    if (this.#response === undefined) this.#measurement?.timedOut();
   }
 
   /** Called when a request is over. After an upgrade the user owns the socket, and long silences on it are normal. */
   end(): void {
-    this.#trial?.end(resultOf(this.socket, this.#response));
+    this.#measurement?.end(resultOf(this.socket, this.#response));
     this.#response = undefined;
     this.socket.head = undefined;
     this.#request = undefined;
-    this.#trial = undefined;
+    this.#measurement = undefined;
     if (this.#connection !== undefined) this.#context.router.silences.delete(this.#connection);
     this.#spare?.socket.destroy();
     this.#spare = undefined;
@@ -201,7 +201,7 @@ export class ServiceLink implements ConnectionOwner {
     connection.socket.destroy();
     if (failure === 'refused' || Reflect.get(error, 'code') === 'ETIMEDOUT')
       ejections.add(instance);
-    (this.#trial ?? this.chooser.balancer.begin(instance))?.end('failure');
+    (this.#measurement ?? this.chooser.balancer.begin(instance))?.end('failure');
     this.#failures.push({ instance, failure, error });
   }
 
@@ -217,7 +217,7 @@ export class ServiceLink implements ConnectionOwner {
     if (this.#request === undefined) return;
     this.#receivedBefore = connection.received;
     this.#context.router.silences.add(connection);
-    this.#trial = this.chooser.balancer.begin(connection.instance);
+    this.#measurement = this.chooser.balancer.begin(connection.instance);
     if (!connection.isEstablished) process.nextTick(() => this.#announce(connection.instance));
   }
 
@@ -237,8 +237,8 @@ export class ServiceLink implements ConnectionOwner {
     if (!head || !other) return;
     const spare = new Connection(this.#dial(other), other, this);
     this.#spare = spare;
-    const trial = this.chooser.balancer.begin(other);
-    spare.socket.once('close', () => trial?.end('unknown'));
+    const measurement = this.chooser.balancer.begin(other);
+    spare.socket.once('close', () => measurement?.end('unknown'));
     spare.socket.write(head, 'latin1');
     spare.socket.once('data', (chunk: Buffer) => {
       if (!isUnanswered() || this.socket.destroyed) {
@@ -246,8 +246,8 @@ export class ServiceLink implements ConnectionOwner {
         return;
       }
       this.#context.router.silences.delete(first);
-      this.#trial?.end('failure');
-      this.#trial = trial;
+      this.#measurement?.end('failure');
+      this.#measurement = measurement;
       this.#spare = undefined;
       this.#connection = spare;
       this.isReusable = false;
@@ -277,7 +277,7 @@ export class ServiceLink implements ConnectionOwner {
 }
 
 /** The error code cannot tell who ended a request: Node reports `ECONNRESET` also if the caller did. */
-function resultOf(socket: RelaySocket, response: IncomingMessage | undefined): TrialResult {
+function resultOf(socket: RelaySocket, response: IncomingMessage | undefined): AttemptResult {
   const { readableEnded, errored } = socket;
   if (response?.complete === true) return 'success';
   if (readableEnded) return 'failure';

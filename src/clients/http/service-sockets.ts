@@ -31,7 +31,7 @@ export class ServiceSockets {
   readonly #onTimeout: (this: ClientRequest) => void;
   readonly #onClose: (this: ClientRequest) => void;
   /** The requests that wait for the event loop to poll. */
-  readonly #held = new Set<ClientRequest>();
+  readonly #deferred = new Set<ClientRequest>();
 
   constructor(agent: Agent, registry: ServiceReader, resolved: ResolvedAgentOptions) {
     const router = new Router(registry, resolved.options);
@@ -65,9 +65,9 @@ export class ServiceSockets {
     this.#follow(request, chooser);
     if (gate.isOpen(false) || !this.#hasIdleSocket())
       return this.#assign(request, options, chooser);
-    this.#held.add(request);
-    gate.hold(() => {
-      this.#held.delete(request);
+    this.#deferred.add(request);
+    gate.defer(() => {
+      this.#deferred.delete(request);
       try {
         this.#assign(request, options, chooser);
       } catch (error) {
@@ -101,7 +101,7 @@ export class ServiceSockets {
   release(socket: Duplex): boolean {
     const link = this.#links.get(socket);
     if (link === undefined) return true;
-    link.socket.rest();
+    link.socket.becomeIdle();
     link.isIdle = link.isReusable;
     return link.isReusable;
   }
@@ -115,7 +115,7 @@ export class ServiceSockets {
   /** Ends the requests that have no connection yet, and stops watching the registry until the next request. */
   close(): void {
     const queued = Object.values(this.#agent.requests).flat() as unknown as ClientRequest[];
-    for (const request of [...this.#held, ...queued]) {
+    for (const request of [...this.#deferred, ...queued]) {
       if (this.chooserOf({ host: request.host }) !== undefined) request.destroy(destroyedError());
     }
     for (const { isEstablished, socket } of this.#links.values()) {

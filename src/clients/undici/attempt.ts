@@ -3,7 +3,7 @@
 import type { Dispatcher } from 'undici';
 
 import { InFlight } from '../in-flight.ts';
-import type { Trial, TrialResult } from '../trial.ts';
+import type { Measurement, AttemptResult } from '../measurement.ts';
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { isStream, ReplayableBody } from './replayable-body.ts';
@@ -42,7 +42,7 @@ export abstract class Attempt extends InFlight {
   /** The reason why the request abandoned this attempt. Once it is set, further events are ignored. */
   abandonedWith: Error | undefined;
   /** Measures this attempt for the balancer. `undefined` if no option needs that. */
-  readonly trial: Trial | undefined;
+  readonly measurement: Measurement | undefined;
   /** Whether undici is done with the attempt, so that nothing is left to abort. */
   #hasEnded = false;
   /** The number of body chunks that undici has reported as written. */
@@ -50,10 +50,14 @@ export abstract class Attempt extends InFlight {
   #streamed = 0;
   #isCounting = false;
 
-  constructor(owner: AttemptOwner, instance: ServiceInstance, trial: Trial | undefined) {
+  constructor(
+    owner: AttemptOwner,
+    instance: ServiceInstance,
+    measurement: Measurement | undefined,
+  ) {
     super(instance);
     this.owner = owner;
-    this.trial = trial;
+    this.measurement = measurement;
   }
 
   get isSent(): boolean {
@@ -84,9 +88,9 @@ export abstract class Attempt extends InFlight {
   }
 
   /** Aborts the attempt. An attempt that is still connecting is aborted once it connects, before it sends data. */
-  abandon(result: TrialResult, reason: Error): void {
+  abandon(result: AttemptResult, reason: Error): void {
     this.abandonedWith ??= reason;
-    this.trial?.end(result);
+    this.measurement?.end(result);
     if (!this.#hasEnded) this.controller?.abort(reason);
   }
 

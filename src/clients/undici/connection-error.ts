@@ -1,7 +1,7 @@
 /** Recognises connection errors, after which a retry on another service instance may succeed. */
 
 import { errorCode } from '../../model/error-message.ts';
-import type { TrialResult } from '../trial.ts';
+import type { AttemptResult } from '../measurement.ts';
 
 /** Undici's error codes for connections that could not be established, or were lost. */
 const connectionCodes: ReadonlySet<string> = new Set([
@@ -51,7 +51,7 @@ const faultCodes: ReadonlySet<string> = new Set([
 ]);
 
 /** What an error that is not one of the connection says about the instance. */
-export function resultOf(error: Error): TrialResult {
+export function resultOf(error: Error): AttemptResult {
   const isFault = faultCodes.has(errorCode(error) ?? '');
   // `AbortSignal.timeout` gives a `TimeoutError`.
   return isFault || error.name === 'TimeoutError' || error.name === 'HTTPParserError'

@@ -11,8 +11,8 @@ import { scheduleHedges } from '../hedging.ts';
 import { requestInfo, requestOutcome } from '../request-operation.ts';
 import type { Router } from '../router.ts';
 import { unreachableError } from '../silence-watch.ts';
-import { reportStatus } from '../trial.ts';
-import type { TrialResult } from '../trial.ts';
+import { reportStatus } from '../measurement.ts';
+import type { AttemptResult } from '../measurement.ts';
 import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -135,7 +135,7 @@ export class Failover implements AttemptOwner, OpenRequest {
       const { router, drained } = this.#client;
       const isRepeatable = (this.body ?? null) === null && this.#isSafe;
       if (router.gate.isOpen(isRepeatable)) return this.#choose();
-      router.gate.hold(() => {
+      router.gate.defer(() => {
         if (this.#isNotified || this.#choose()) drained?.(this.#options.origin);
       });
       return drained === undefined;
@@ -177,13 +177,13 @@ export class Failover implements AttemptOwner, OpenRequest {
 
   upgraded(attempt: Attempt): void {
     this.#commit(attempt, 101);
-    attempt.trial?.end('success');
+    attempt.measurement?.end('success');
     this.#end();
     this.#isNotified = true;
   }
 
   ended(forward: () => void): void {
-    this.#answered?.trial?.end('success');
+    this.#answered?.measurement?.end('success');
     this.#end();
     // Set `#isNotified` only after `forward` has run. If the caller's handler throws, `#fail` must still notify that
     // handler. Undici's retry handler throws on purpose, to restart a request.
@@ -343,11 +343,11 @@ export class Failover implements AttemptOwner, OpenRequest {
 
   #dispatch(instance: ServiceInstance): boolean {
     const options = this.#origin.optionsFor(instance, this.#options, this.body, this.#deadline);
-    const trial = this.#chooser.balancer.begin(instance, this.#call === undefined);
+    const measurement = this.#chooser.balancer.begin(instance, this.#call === undefined);
     this.#call?.asked.push(instance);
     const attempt = isLegacy(this.handler)
-      ? new LegacyAttempt(this, instance, trial)
-      : new CurrentAttempt(this, instance, trial);
+      ? new LegacyAttempt(this, instance, measurement)
+      : new CurrentAttempt(this, instance, measurement);
     this.#attempts = this.#attempts.length === 0 ? [attempt] : [...this.#attempts, attempt];
     this.#client.router.silences.add(attempt);
     this.#isDispatching = true;
@@ -372,7 +372,7 @@ export class Failover implements AttemptOwner, OpenRequest {
       if (other !== attempt)
         this.#abandon(other, 'unknown', new Error('Another instance has answered.'));
     }
-    reportStatus(attempt.trial, status);
+    reportStatus(attempt.measurement, status);
     if (this.#call !== undefined && status < 300)
       this.#call.source = { instance: attempt.instance, origin: String(this.#options.origin) };
     this.#client.router.ejections.delete(attempt.instance);
@@ -394,7 +394,7 @@ export class Failover implements AttemptOwner, OpenRequest {
     );
   }
 
-  #abandon(attempt: Attempt, result: TrialResult, reason: Error): void {
+  #abandon(attempt: Attempt, result: AttemptResult, reason: Error): void {
     if (!attempt.isRunning) return;
     this.#client.router.silences.delete(attempt);
     this.control.attempt = undefined;

@@ -6,29 +6,29 @@ type Chunk = Uint8Array | string;
 
 /**
  * Wraps a body that can be read only once, such as any body from `fetch`. It keeps the chunks that were read, up to
- * `keptBytesMax`, so that a retry can send the body from the beginning.
+ * `bufferedBytesMax`, so that a retry can send the body from the beginning.
  */
 export class ReplayableBody implements AsyncIterable<Chunk> {
   readonly #body: AsyncIterable<Chunk> | Iterable<Chunk>;
   /** The body's iterator. A body that no attempt reads stays untouched, so that the caller can still use it. */
   #source: AsyncIterator<Chunk> | Iterator<Chunk> | undefined;
-  readonly #keptBytesMax: number;
+  readonly #bufferedBytesMax: number;
   /**
-   * The chunks read so far. After more than `keptBytesMax` bytes, only the latest chunk is kept. `#keptFrom` is the
-   * index of the first kept chunk.
+   * The chunks read so far. After more than `bufferedBytesMax` bytes, only the latest chunk is buffered. `#bufferedFrom` is the
+   * index of the first buffered chunk.
    */
-  #kept: Chunk[] = [];
-  #keptFrom = 0;
-  #keptBytes = 0;
+  #buffered: Chunk[] = [];
+  #bufferedFrom = 0;
+  #bufferedBytes = 0;
   #taken = 0;
   #isDone = false;
   /** Whether the body has thrown an error or was discarded. What was read of it is then not the whole body. */
   #isCut = false;
   #pull: Promise<void> | undefined;
 
-  constructor(body: AsyncIterable<Chunk> | Iterable<Chunk>, keptBytesMax: number) {
+  constructor(body: AsyncIterable<Chunk> | Iterable<Chunk>, bufferedBytesMax: number) {
     this.#body = body;
-    this.#keptBytesMax = keptBytesMax;
+    this.#bufferedBytesMax = bufferedBytesMax;
   }
 
   /** The number of chunks that were read from the source. */
@@ -37,14 +37,14 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
   }
 
   get canReplay(): boolean {
-    return !this.#isCut && this.#keptBytes <= this.#keptBytesMax;
+    return !this.#isCut && this.#bufferedBytes <= this.#bufferedBytesMax;
   }
 
   /**
-   * Whether the body is either unread or completely read. A partly read body might still grow beyond `keptBytesMax`,
+   * Whether the body is either unread or completely read. A partly read body might still grow beyond `bufferedBytesMax`,
    * and could then not be replayed.
    */
-  get isAtRest(): boolean {
+  get isUnreadOrComplete(): boolean {
     return this.#source === undefined || this.#isDone;
   }
 
@@ -53,8 +53,8 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
     for (let at = 0; ; at += 1) {
       while (at >= this.#taken && !this.#isDone && !this.#isCut) await this.#next();
       // Throw, because undici would end a truncated body as if it were complete.
-      if (this.#isCut || at < this.#keptFrom) throw new Error('The body cannot be sent again.');
-      const chunk = this.#kept[at - this.#keptFrom];
+      if (this.#isCut || at < this.#bufferedFrom) throw new Error('The body cannot be sent again.');
+      const chunk = this.#buffered[at - this.#bufferedFrom];
       if (chunk === undefined) return;
       yield chunk;
     }
@@ -62,7 +62,7 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
 
   /** Closes the original body. Call this when no attempt of the request needs the body any more. */
   async discard(): Promise<void> {
-    this.#kept = [];
+    this.#buffered = [];
     this.#isCut = true;
     if (!this.#isDone) await this.#source?.return?.();
   }
@@ -83,22 +83,22 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
       const { done, value } = await this.#source.next();
       if (done === true) this.#isDone = true;
       // As in `for await`, a synchronous iterable may yield promises.
-      else this.#keep(await Promise.resolve(value));
+      else this.#buffer(await Promise.resolve(value));
     } catch (error) {
       this.#isCut = true;
       throw error;
     }
   }
 
-  #keep(chunk: Chunk): void {
+  #buffer(chunk: Chunk): void {
     this.#taken += 1;
-    this.#keptBytes += Buffer.byteLength(chunk);
-    if (this.#keptBytes <= this.#keptBytesMax) {
+    this.#bufferedBytes += Buffer.byteLength(chunk);
+    if (this.#bufferedBytes <= this.#bufferedBytesMax) {
       // Copy the bytes, because the source may fill the same buffer again.
-      this.#kept.push(isBytes(chunk) ? Buffer.from(chunk) : chunk);
+      this.#buffered.push(isBytes(chunk) ? Buffer.from(chunk) : chunk);
     } else {
-      this.#kept = [chunk];
-      this.#keptFrom = this.#taken - 1;
+      this.#buffered = [chunk];
+      this.#bufferedFrom = this.#taken - 1;
     }
   }
 }
@@ -107,8 +107,8 @@ export class ReplayableBody implements AsyncIterable<Chunk> {
  * Prepares a request body so that retries can resend it. A body that can be read only once is wrapped in
  * `ReplayableBody`. Node.js streams are the exception: they are never wrapped.
  */
-export function replayable(body: unknown, keptBytesMax: number): unknown {
-  return isOnceOnly(body) ? new ReplayableBody(body, keptBytesMax) : body;
+export function replayable(body: unknown, bufferedBytesMax: number): unknown {
+  return isOnceOnly(body) ? new ReplayableBody(body, bufferedBytesMax) : body;
 }
 
 /**
@@ -124,7 +124,7 @@ export function canResend(body: unknown): boolean {
  * because undici destroys the stream on abort.
  */
 export function canMove(body: unknown, isSent: boolean): boolean {
-  if (body instanceof ReplayableBody) return body.canReplay && body.isAtRest;
+  if (body instanceof ReplayableBody) return body.canReplay && body.isUnreadOrComplete;
   return isSent ? canResend(body) : !isStream(body);
 }
 

@@ -6,7 +6,7 @@ import type { Chooser } from '../../../src/clients/chooser.ts';
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { Router } from '../../../src/clients/router.ts';
-import type { TrialResult } from '../../../src/clients/trial.ts';
+import type { AttemptResult } from '../../../src/clients/measurement.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeNode } from '../registry/fake-node.ts';
@@ -31,15 +31,15 @@ async function clientOf(options: ClientOptions = {}, zones = ['', '', '', '']) {
   /** Sends requests of 1 ms, one at a time, and counts them by instance. Without a result, a request stays open. */
   const send = (
     count: number,
-    resultOf: (index: number) => TrialResult | undefined = () => 'success',
+    resultOf: (index: number) => AttemptResult | undefined = () => 'success',
   ) => {
     const counts = registry.resolve('web').map(() => 0);
     for (let call = 0; call < count; call += 1) {
       const instance = chooser.first() as ServiceInstance;
-      const trial = chooser.balancer.begin(instance);
+      const measurement = chooser.balancer.begin(instance);
       const result = resultOf(instance.port - 1);
       clock.now += 1;
-      if (result !== undefined) trial?.end(result);
+      if (result !== undefined) measurement?.end(result);
       counts[instance.port - 1]! += 1;
     }
     return counts;
@@ -71,10 +71,10 @@ it.each([
   const { chooser, at, send } = await clientOf();
   send(40);
   for (let call = 0; call < 4; call += 1) {
-    const trial = chooser.balancer.begin(at(0));
-    trial?.timedOut();
-    if (isAnswered) trial?.answered();
-    trial?.end('unknown');
+    const measurement = chooser.balancer.begin(at(0));
+    measurement?.timedOut();
+    if (isAnswered) measurement?.answered();
+    measurement?.end('unknown');
   }
   expect(send(40)[0]).toBe(count);
 });
@@ -164,7 +164,7 @@ it('an instance is not flooded with the turns that it has missed while it hung',
   const hung = [1, 2].map(() => chooser.balancer.begin(at(0)));
   clock.now += 100;
   send(400);
-  for (const trial of hung) trial?.end('success');
+  for (const measurement of hung) measurement?.end('success');
   expect(send(100)).toEqual([25, 25, 25, 25]);
 });
 

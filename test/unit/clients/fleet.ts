@@ -6,7 +6,7 @@ import type { Chooser } from '../../../src/clients/chooser.ts';
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { Router } from '../../../src/clients/router.ts';
-import { reportStatus } from '../../../src/clients/trial.ts';
+import { reportStatus } from '../../../src/clients/measurement.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import type { Random } from '../../../src/model/random.ts';
 import type { ServiceRecord } from '../../../src/model/service.ts';
@@ -109,15 +109,15 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
     const { router, chooser } = choosers[Math.floor(arrivals() * choosers.length)]!;
     const chosen = chooser.first(key);
     if (chosen === undefined) throw new Error(`No instance was chosen at ${now} ms.`);
-    const trial = chooser.balancer.begin(chosen);
+    const measurement = chooser.balancer.begin(chosen);
     const instance = chosen.port - 1;
     let isOver = false;
     const end = (status: number): void => {
       if (isOver) return;
       isOver = true;
-      if (status === 504) trial?.end(scene.isAborted ? 'unknown' : 'unanswered');
-      else if (status !== 200) reportStatus(trial, status);
-      trial?.end('success');
+      if (status === 504) measurement?.end(scene.isAborted ? 'unknown' : 'unanswered');
+      else if (status !== 200) reportStatus(measurement, status);
+      measurement?.end('success');
       if (status === 502) router.ejections.add(chosen);
       else router.ejections.delete(chosen);
       calls.push({ at, instance, ms: now - at, status, key });
@@ -125,7 +125,7 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
         after(Math.max(0, at + 1_000 / perSecond - now), () => send(index + 1));
     };
     const answer = (status: number): void => {
-      if (status === 200 && !isOver) reportStatus(trial, status);
+      if (status === 200 && !isOver) reportStatus(measurement, status);
       if (status === 200 && scene.streams) after(scene.streams(instance, costs), () => end(status));
       else end(status);
     };

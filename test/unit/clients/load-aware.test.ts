@@ -329,7 +329,7 @@ describe.each([
     }
   });
 
-  it('the others take the part of the load for which they have room', async () => {
+  it('the others take the part of the load for which they have headroom', async () => {
     const busy = { seconds: 60, perSecond: 105, instances: equal(3), workers: () => 1 };
     const scene = { ...busy, ...fails(1), timeoutMs: 300, isAborted };
     expect(errorsOf(await play(scene))).toBeLessThan(0.75 * errorsOf(await play(scene, inTurns)));

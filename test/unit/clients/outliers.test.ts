@@ -7,7 +7,7 @@ import { InstanceRecords } from '../../../src/clients/instance-records.ts';
 import { OutlierDetector } from '../../../src/clients/outlier-detector.ts';
 import { parseOutlierDetection } from '../../../src/clients/outlier-options.ts';
 import type { OutlierDetectionOptions } from '../../../src/clients/outlier-options.ts';
-import type { Trial } from '../../../src/clients/trial.ts';
+import type { Measurement } from '../../../src/clients/measurement.ts';
 import { simulateClient } from '../../support/client-simulation.ts';
 import type { Answer, Outcome } from '../../support/client-simulation.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
@@ -79,7 +79,7 @@ class Bench {
     this.#detector.set(this.instances.map((instance) => this.#records.of(instance)));
   }
 
-  begin(port: number): Trial {
+  begin(port: number): Measurement {
     return this.#detector.begin(this.#records.of(instanceAt({ address: 'a', port })));
   }
 
@@ -127,7 +127,7 @@ describe('an instance', () => {
     const bench = new Bench(3);
     const late = Array.from({ length: 10 }, () => bench.begin(1));
     bench.ask(1, '-----');
-    for (const trial of late) trial.end('failure');
+    for (const measurement of late) measurement.end('failure');
     expect(bench.at(30_000)).toEqual([]);
     bench.ask(1, '-');
     expect(bench.at(30_001)).toEqual([]);
@@ -162,11 +162,11 @@ describe('an instance', () => {
 
   it('is not slow if the others are as slow', () => {
     const bench = new Bench(5);
-    const trials = bench.instances.flatMap(({ port }) =>
+    const measurements = bench.instances.flatMap(({ port }) =>
       Array.from({ length: 50 }, () => bench.begin(port)),
     );
     bench.now = 3_000;
-    for (const trial of trials) trial.end('success');
+    for (const measurement of measurements) measurement.end('success');
     expect(bench.at(10_000)).toEqual([]);
   });
 });
