@@ -1,6 +1,6 @@
 /** Holds one service instance of this node, with its running checks. */
 
-import { asKeptCheck } from '../model/kept-check.ts';
+import { withTimeoutRemark } from '../model/timeout-remark.ts';
 import { nodeRecordService } from '../model/service.ts';
 import type { CheckOutput, ServiceRecord } from '../model/service.ts';
 import { limits } from '../wire/limits.ts';
@@ -43,7 +43,7 @@ export class Registered {
     const plain = { ...this.#record, ...this.state, checks: all.map(({ summary }) => summary) };
     if (!all.some(({ isInPanicMode }) => isInPanicMode)) return plain;
     const checks = all.map(({ summary, isInPanicMode }) =>
-      isInPanicMode ? asKeptCheck(summary) : summary,
+      isInPanicMode ? withTimeoutRemark(summary) : summary,
     );
     const marked = { ...plain, checks };
     const bytesMax = this.recordBytesMax ?? limits.catalogueBodyBytesMax;

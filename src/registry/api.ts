@@ -59,6 +59,8 @@ export interface ServiceInstance<Meta = ServiceMeta> extends Omit<
   readonly isStale: boolean;
   /** `true` once the instance's member has been failed for ten minutes, and absent otherwise. */
   readonly isLongGone?: boolean;
+  /** `true` while a check has timed out, but shows `warning` because no other instance is healthy. Absent otherwise. */
+  readonly isTimedOut?: boolean;
   /** A number that increases each time the instance's node restarts. */
   readonly epoch: number;
   /** The sequence number of the instance's last change. The numbering begins again with each new `epoch`. */

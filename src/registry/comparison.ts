@@ -149,6 +149,7 @@ type NotCompared =
   | 'nodeStatus'
   | 'isStale'
   | 'isLongGone'
+  | 'isTimedOut'
   | 'epoch'
   | 'version'
   | 'time'

@@ -80,6 +80,7 @@ type NotCopied =
   | 'nodeStatus'
   | 'isStale'
   | 'isLongGone'
+  | 'isTimedOut'
   | 'epoch'
   | 'version'
   | 'time'

@@ -4,7 +4,6 @@
  */
 
 import type { HistogramCounts } from '../../model/histogram.ts';
-import { isCriticalOrKept } from '../../model/kept-check.ts';
 import { isLongGone } from '../../model/long-gone.ts';
 import type { NodeStats, SeedStats } from '../../node/api.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -367,7 +366,7 @@ function instancesByStatus({ instances }: Services): readonly Sample[] {
 function statusOf(instance: ServiceInstance): 'passing' | 'warning' | 'critical' | 'maintenance' {
   const { mode, nodeStatus, status } = instance;
   if (mode !== 'serving') return 'maintenance';
-  return nodeStatus === 'failed' || isCriticalOrKept(instance) ? 'critical' : status;
+  return nodeStatus === 'failed' || instance.isTimedOut === true ? 'critical' : status;
 }
 
 function checksByStatus({ instances }: Services): readonly Sample[] {

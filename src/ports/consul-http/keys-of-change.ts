@@ -38,6 +38,7 @@ type NotShown =
   | 'restartGraceMs'
   | 'status'
   | 'isLongGone'
+  | 'isTimedOut'
   | 'epoch'
   | 'version'
   | 'time'

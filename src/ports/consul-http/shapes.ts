@@ -157,6 +157,7 @@ type NotInService =
   | 'nodeHealth'
   | 'isStale'
   | 'isLongGone'
+  | 'isTimedOut'
   | 'maintenanceReason'
   | 'nodeMaintenanceReason';
 

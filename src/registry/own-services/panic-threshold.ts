@@ -7,7 +7,6 @@
  * requests from one that works.
  */
 
-import { isCriticalOrKept } from '../../model/kept-check.ts';
 import { withoutLongGone } from '../../model/long-gone.ts';
 import { nodeRecordService } from '../../model/service.ts';
 import type { ServiceInstance } from '../api.ts';
@@ -30,11 +29,11 @@ export function followPanicThreshold(
       if (!followed.has(service)) continue;
       const instances = withoutLongGone(view.index.instancesOf(service));
       const serving = instances.filter(({ mode }) => mode === 'serving').length;
-      const healthy = instances.filter(isWell).length;
+      const healthy = instances.filter(isHealthy).length;
       const own = instances.filter(isOwn);
       if (own.length === 0) followed.delete(service);
       for (const instance of own) {
-        const others = healthy - Number(isWell(instance));
+        const others = healthy - Number(isHealthy(instance));
         // Without a second instance that takes requests, nothing tells overload from a hang.
         registrations.setNeeded(instance.id, serving > 1 && others === 0);
       }
@@ -42,8 +41,7 @@ export function followPanicThreshold(
   });
 }
 
-/** A kept instance does not count, so that no decision changes that of another node. */
-function isWell(instance: ServiceInstance): boolean {
-  const { mode, nodeStatus } = instance;
-  return mode === 'serving' && nodeStatus !== 'failed' && !isCriticalOrKept(instance);
+/** An instance that has timed out does not count, so that no decision changes that of another node. */
+function isHealthy({ mode, nodeStatus, status, isTimedOut = false }: ServiceInstance): boolean {
+  return mode === 'serving' && nodeStatus !== 'failed' && status !== 'critical' && !isTimedOut;
 }
