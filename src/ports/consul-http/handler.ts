@@ -182,8 +182,8 @@ async function readWhenNew(
     await cluster.passes(key, { ...wait, after: cluster.indexes.of(key) }, signal);
   }
   await cluster.context.own.refresh();
-  // Do not cache a response that is sorted by distance (`near`). The cache would not notice changed coordinates.
-  const asked = { url, key, mayKeep: !query.has('near') };
+  const coordinates = query.has('near') ? () => cluster.registry.coordinates : undefined;
+  const asked = { url, key, coordinates };
   return cluster.cache.get(asked, async (index) => {
     const shownIndex = ownIndex?.() ?? String(index);
     return json(query, await readable.read()).with({

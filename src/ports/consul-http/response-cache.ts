@@ -18,6 +18,8 @@ interface Basis {
   readonly index: number;
   /** A counter for the local changes that gossip does not carry, such as new check outputs. */
   readonly revision: number;
+  /** Whether the coordinates by which the response is sorted are still the current ones. */
+  readonly isInOrder: () => boolean;
 }
 
 interface Kept extends Basis {
@@ -30,7 +32,8 @@ interface Asked {
   /** The URL, as returned by {@link sharedUrl}. */
   readonly url: string;
   readonly key: string;
-  readonly mayKeep: boolean;
+  /** Returns the current coordinates, for a response that is sorted by distance. */
+  readonly coordinates?: (() => unknown) | undefined;
 }
 
 /** Maximum number of cached responses, and their maximum total size. The oldest response is dropped first. */
@@ -68,18 +71,20 @@ export class ResponseCache {
 
   /** Returns the response to a request. Reuses a cached or pending response if possible, and otherwise calls `make`. */
   async get(asked: Asked, make: (index: number) => Promise<Answer>): Promise<Answer> {
-    const { url, key } = asked;
+    const { url, key, coordinates } = asked;
     const known = [this.#byUrl.get(url), this.#making.get(url)].find(
       (one) => one !== undefined && this.#isTrue(one),
     );
     if (known !== undefined) return known.answer;
+    const sortedBy = coordinates?.();
+    const isInOrder = (): boolean => coordinates?.() === sortedBy;
     // Read the index and revision before `make` runs, so that a change during `make` marks the response as stale.
-    const basis = { key, index: this.#indexes.of(key), revision: this.#revision };
+    const basis = { key, index: this.#indexes.of(key), revision: this.#revision, isInOrder };
     const making = { ...basis, answer: this.#inTurn(() => make(basis.index)) };
     this.#making.set(url, making);
     try {
       const answer = await making.answer;
-      if (asked.mayKeep && lastingKeys.test(key)) this.#keep(url, basis, answer);
+      if (lastingKeys.test(key)) this.#keep(url, basis, answer);
       return answer;
     } finally {
       if (this.#making.get(url) === making) this.#making.delete(url);
@@ -123,8 +128,8 @@ export class ResponseCache {
     return this.#own.revision + this.#changes;
   }
 
-  #isTrue({ key, index, revision }: Basis): boolean {
-    return this.#indexes.of(key) === index && this.#revision === revision;
+  #isTrue({ key, index, revision, isInOrder }: Basis): boolean {
+    return this.#indexes.of(key) === index && this.#revision === revision && isInOrder();
   }
 
   #drop(url: string): void {

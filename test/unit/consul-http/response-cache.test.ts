@@ -6,15 +6,22 @@ import { Indexes } from '../../../src/ports/consul-http/indexes.ts';
 import type { OwnServices } from '../../../src/ports/consul-http/own-services.ts';
 import { ResponseCache, sharedUrl } from '../../../src/ports/consul-http/response-cache.ts';
 
-it.each([
-  ['checks', true],
-  ['checks', false],
-  ['all', true],
-])('one answer is made for all who ask for %s at once (may be kept: %s)', async (key, mayKeep) => {
+it('reuses a response that is sorted by distance until the coordinates change', async () => {
+  const answers = new ResponseCache(new Indexes('a', () => 0), { revision: 0 } as OwnServices);
+  let view = new Map();
+  const asked = { url: '/v1/list?near=a', key: 'nodes', coordinates: () => view };
+  const ask = () => answers.get(asked, async () => new Answer(200, ''));
+  const first = await ask();
+  expect(await ask()).toBe(first);
+  view = new Map();
+  expect(await ask()).not.toBe(first);
+});
+
+it.each(['checks', 'all'])('one answer is made for all who ask for %s at once', async (key) => {
   const indexes = new Indexes('a', () => 0);
   const answers = new ResponseCache(indexes, { revision: 0 } as OwnServices);
   const ask = () =>
-    answers.get({ url: '/v1/list', key, mayKeep }, async (index) => new Answer(200, `${index}`));
+    answers.get({ url: '/v1/list', key }, async (index) => new Answer(200, `${index}`));
   const before = Array.from({ length: 100 }, ask);
   indexes.touch([key]);
   const after = Array.from({ length: 100 }, ask);
@@ -39,9 +46,7 @@ it('lets the event loop run between different answers that take long to make', a
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
     return new Answer(200, '');
   };
-  const made = ['a', 'b', 'c', 'd'].map((url) =>
-    answers.get({ url, key: 'all', mayKeep: true }, make),
-  );
+  const made = ['a', 'b', 'c', 'd'].map((url) => answers.get({ url, key: 'all' }, make));
   setImmediate(() => order.push('others'));
   await Promise.all(made);
   expect(order.at(-1)).toBe('answer');
