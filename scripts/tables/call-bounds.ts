@@ -41,6 +41,9 @@ export const callSections: Sections = {
         'core/messaging/own-events.ts': [
           '{eventsWaitingMax} waiting calls of `emit`. Calls wait while the gossip queue has {eventsUnsentMax} unsent events',
         ],
+        'node/messaging/first-join.ts': [
+          '{eventsWaitingMax} calls of `emit` that wait for the first join',
+        ],
         'core/messaging/queries.ts': ['{runningQueriesMax} running queries'],
         'core/detection/user-pings.ts': ['{userPingsMax} running pings'],
         'node/messaging/keys.ts': ['{keyOperationsMax} pending key operations'],
@@ -63,6 +66,14 @@ export const callSections: Sections = {
         ],
         'registry/lookup/avoidances.ts': [
           '{avoidanceCountersMax} counters of instances that clients avoid',
+        ],
+      },
+    },
+    {
+      seen: 'The least recently used counter is dropped, and later begins at a random instance',
+      bounds: {
+        'registry/lookup/round-robin.ts': [
+          '{roundRobinCountersMax} counters of the strategy `round-robin`',
         ],
       },
     },

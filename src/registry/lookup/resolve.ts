@@ -74,7 +74,7 @@ export function orderContext(
   const known = needsCoordinates ? coordinates() : nowhere;
   return {
     random,
-    roundRobinCount: strategy === 'round-robin' ? roundRobin.next(service, selection) : 0,
+    roundRobinCount: strategy === 'round-robin' ? roundRobin.next(service, selection, random) : 0,
     key,
     zone,
     near: needsCoordinates

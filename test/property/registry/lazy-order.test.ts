@@ -10,7 +10,7 @@ import { highestFirst } from '../../../src/registry/lookup/highest-first.ts';
 import { PreparedQuery } from '../../../src/registry/lookup/prepared-query.ts';
 import { pick, resolve } from '../../../src/registry/lookup/resolve.ts';
 import type { ResolveTools } from '../../../src/registry/lookup/resolve.ts';
-import { RoundRobin } from '../../../src/registry/lookup/round-robin.ts';
+import { RoundRobin, roundRobinCountersMax } from '../../../src/registry/lookup/round-robin.ts';
 import { healthRank } from '../../../src/registry/lookup/selection.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 
@@ -88,6 +88,23 @@ it('pick reads the instances once for each change, with any strategy', () => {
       }
       expect(reads).toBe(0);
     }),
+  );
+});
+
+it('round robin still spreads the calls when more services take turns than it has counters', () => {
+  const fleet = [1, 2].map((port) => instanceAt({ port }));
+  const services = Array.from({ length: roundRobinCountersMax + 1 }, (_, at) => `s${at}`);
+  fc.assert(
+    fc.property(fc.nat(), (seed) => {
+      const tools = toolsOf(seed);
+      const round = () =>
+        services.map((name) =>
+          pick(name, fleet, { strategy: 'round-robin', minHealthy: 0 }, tools),
+        );
+      round();
+      expect(new Set(round()).size).toBe(2);
+    }),
+    { numRuns: 3 },
   );
 });
 
