@@ -47,7 +47,8 @@ async function run(plan: BenchArguments): Promise<number> {
     const documented = { scenario, result, environment };
     // The figures of a quick run are not kept.
     if (!plan.isQuick) keep(documented);
-    console.log(`\n${scenario.title}\n\n${scenario.about}\n\n${tableOf(scenario, result)}\n`);
+    const table = scenario.table?.(result) ?? tableOf(scenario, result);
+    console.log(`\n${scenario.title}\n\n${scenario.about}\n\n${table}\n`);
     // Written after each scenario, so that an interrupted run keeps its results so far.
     if (plan.isForPage) await writeDocument(documents, documented);
     hasFailures ||= result.failures.length > 0;

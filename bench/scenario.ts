@@ -2,6 +2,7 @@
 
 import type { Peer } from '../test/support/peer-records.ts';
 import type { Profile } from './agent.ts';
+import type { Result } from './results.ts';
 
 /**
  * What a run measures. Agents: Serf's (`go`), Folkmoot's (`ours`), half of each (`mixed`), or programs that embed a
@@ -63,6 +64,8 @@ export interface Scenario {
   readonly cases: readonly Case[];
   /** For `--quick`. */
   readonly quickCases: readonly Case[];
+  /** Replaces the printed table that has a row for each case and figure. */
+  readonly table?: (result: Result) => string;
   run(context: RunContext): Promise<Samples>;
 }
 
