@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import type { LamportTime } from '../../model/lamport.ts';
 
 /** Maximum number of events that are kept, as in Consul. */
-export const eventsKeptMax = 256;
+export const recentEventsMax = 256;
 
 export type ConsulEvent = ReturnType<typeof eventShape>;
 
@@ -51,7 +51,7 @@ export class EventLog {
 
   add(event: FiredEvent): void {
     this.#events.push(eventShape(event));
-    if (this.#events.length > eventsKeptMax) this.#events.shift();
+    if (this.#events.length > recentEventsMax) this.#events.shift();
   }
 
   /** Lists the events with this name, the newest last. An empty name selects all events. */

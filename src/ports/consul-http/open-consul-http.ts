@@ -62,11 +62,11 @@ export function consulHandler(
   const answer = (request: IncomingMessage, response: ServerResponse): void => {
     if (!cluster.responses.admit(response)) return;
     const isPlain = refusalOf(request, options) === undefined && !hasScopeHeader(request.headers);
-    const kept =
+    const cached =
       isPlain && node.state !== 'shutdown' ? cluster.cache.serve(request, response) : undefined;
-    if (kept !== undefined) {
-      if (kept.bytes.length > smallBodyBytes)
-        cluster.responses.hold(response, kept.bytes.length, kept);
+    if (cached !== undefined) {
+      if (cached.bytes.length > smallBodyBytes)
+        cluster.responses.hold(response, cached.bytes.length, cached);
       requests.answered('http', '200');
       return;
     }

@@ -8,7 +8,7 @@ import { consulHttpLimits } from './consul-http-limits.ts';
 /** The estimated memory use of one queued pipelined request, in bytes. */
 const pipelinedBytes = 8_192;
 
-interface Held {
+interface BufferedBody {
   readonly bytes: number;
   readonly responses: Set<ServerResponse>;
 }
@@ -18,7 +18,7 @@ export class OpenResponses {
   /** For each connection, the pipelined responses that are queued behind an earlier response. */
   readonly #pipelined = new WeakMap<Socket, Set<ServerResponse>>();
   /** The bodies that count towards the memory limit, oldest first. A shared body is counted once. */
-  readonly #held = new Map<object, Held>();
+  readonly #bodies = new Map<object, BufferedBody>();
   #bytes = 0;
 
   constructor(bytesMax: number = consulHttpLimits.heldBytesMax) {
@@ -44,23 +44,23 @@ export class OpenResponses {
    */
   hold(response: ServerResponse, bytes: number, sharedBody: object = {}): void {
     if (bytes === 0 || response.closed || response.req.socket.destroyed) return;
-    let held = this.#held.get(sharedBody);
-    if (held === undefined) {
-      this.#makeRoom(bytes);
-      held = { bytes, responses: new Set() };
-      this.#held.set(sharedBody, held);
+    let body = this.#bodies.get(sharedBody);
+    if (body === undefined) {
+      this.#evictFor(bytes);
+      body = { bytes, responses: new Set() };
+      this.#bodies.set(sharedBody, body);
       this.#bytes += bytes;
     }
-    const { responses } = held;
+    const { responses } = body;
     responses.add(response);
     response.once('close', () => {
       if (responses.delete(response) && responses.size === 0) this.#release(sharedBody);
     });
   }
 
-  #makeRoom(bytes: number): void {
+  #evictFor(bytes: number): void {
     if (this.#bytes + bytes <= this.#bytesMax) return;
-    for (const [key, { responses }] of this.#held) {
+    for (const [key, { responses }] of this.#bodies) {
       for (const { req } of responses) req.socket.destroy();
       responses.clear();
       this.#release(key);
@@ -69,8 +69,8 @@ export class OpenResponses {
   }
 
   #release(key: object): void {
-    this.#bytes -= this.#held.get(key)?.bytes ?? 0;
-    this.#held.delete(key);
+    this.#bytes -= this.#bodies.get(key)?.bytes ?? 0;
+    this.#bodies.delete(key);
   }
 
   /** Forwards the socket's `close` event to the queued responses, because Node.js does not notify them. */

@@ -22,7 +22,7 @@ interface Basis {
   readonly isInOrder: () => boolean;
 }
 
-interface Kept extends Basis {
+interface Cached extends Basis {
   readonly answer: Answer;
   readonly body: ReadyBody;
   readonly headers: string[];
@@ -46,7 +46,7 @@ const lastingKeys = /^(?:nodes|services?|checks|health|offers)(?:\/|$)/;
 export class ResponseCache {
   readonly #indexes: Indexes;
   readonly #own: OwnServices;
-  readonly #byUrl = new Map<string, Kept>();
+  readonly #byUrl = new Map<string, Cached>();
   /** The responses that are being built. One change may wake thousands of requests, which then share one response. */
   readonly #making = new Map<string, Basis & { readonly answer: Promise<Answer> }>();
   /** Builds the responses one at a time, and yields to the event loop so that other clients are served too. */
@@ -63,17 +63,17 @@ export class ResponseCache {
 
   /** Sends a cached response, and returns its body. Returns `undefined` if the cache has no fresh response. */
   serve(request: IncomingMessage, response: ServerResponse): ReadyBody | undefined {
-    const kept = request.method === 'GET' ? this.#byUrl.get(request.url ?? '') : undefined;
-    if (kept === undefined || !this.#own.isCurrent() || !this.#isTrue(kept)) return undefined;
-    send(kept.answer, request, response, kept.headers);
-    return kept.body;
+    const cached = request.method === 'GET' ? this.#byUrl.get(request.url ?? '') : undefined;
+    if (cached === undefined || !this.#own.isCurrent() || !this.#isFresh(cached)) return undefined;
+    send(cached.answer, request, response, cached.headers);
+    return cached.body;
   }
 
   /** Returns the response to a request. Reuses a cached or pending response if possible, and otherwise calls `make`. */
   async get(asked: Asked, make: (index: number) => Promise<Answer>): Promise<Answer> {
     const { url, key, coordinates } = asked;
     const known = [this.#byUrl.get(url), this.#making.get(url)].find(
-      (one) => one !== undefined && this.#isTrue(one),
+      (one) => one !== undefined && this.#isFresh(one),
     );
     if (known !== undefined) return known.answer;
     const sortedBy = coordinates?.();
@@ -84,7 +84,7 @@ export class ResponseCache {
     this.#making.set(url, making);
     try {
       const answer = await making.answer;
-      if (lastingKeys.test(key)) this.#keep(url, basis, answer);
+      if (lastingKeys.test(key)) this.#store(url, basis, answer);
       return answer;
     } finally {
       if (this.#making.get(url) === making) this.#making.delete(url);
@@ -111,7 +111,7 @@ export class ResponseCache {
     }
   }
 
-  #keep(url: string, basis: Basis, answer: Answer): void {
+  #store(url: string, basis: Basis, answer: Answer): void {
     const { body } = answer;
     if (!(body instanceof ReadyBody)) return;
     this.#drop(url);
@@ -128,7 +128,7 @@ export class ResponseCache {
     return this.#own.revision + this.#changes;
   }
 
-  #isTrue({ key, index, revision, isInOrder }: Basis): boolean {
+  #isFresh({ key, index, revision, isInOrder }: Basis): boolean {
     return this.#indexes.of(key) === index && this.#revision === revision && isInOrder();
   }
 

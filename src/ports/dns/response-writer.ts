@@ -97,7 +97,7 @@ export class ResponseWriter {
 
   /** Writes one DNS record. @returns whether the record fitted */
   #record(record: DnsRecord): boolean {
-    if (!this.#name(record.name) || !this.#hasRoom(10)) return false;
+    if (!this.#name(record.name) || !this.#fits(10)) return false;
     const at = this.#at;
     this.#buffer.writeUInt16BE(recordTypes[record.type], at);
     this.#buffer.writeUInt16BE(classIn, at + 2);
@@ -156,7 +156,7 @@ export class ResponseWriter {
   }
 
   #numbers(width: 1 | 2 | 4, values: readonly number[]): boolean {
-    if (!this.#hasRoom(width * values.length)) return false;
+    if (!this.#fits(width * values.length)) return false;
     for (const value of values) {
       this.#buffer.writeUIntBE(value, this.#at, width);
       this.#at += width;
@@ -165,13 +165,13 @@ export class ResponseWriter {
   }
 
   #bytes(bytes: Uint8Array): boolean {
-    if (!this.#hasRoom(bytes.length)) return false;
+    if (!this.#fits(bytes.length)) return false;
     this.#buffer.set(bytes, this.#at);
     this.#at += bytes.length;
     return true;
   }
 
-  #hasRoom(bytes: number): boolean {
+  #fits(bytes: number): boolean {
     return this.#at + bytes <= this.#bytesMax;
   }
 }

@@ -20,9 +20,9 @@ export function writeResponse(
 ): Uint8Array {
   const { edns, questionBytes } = query;
   const { ready } = answer;
-  const roomBytes = bytesMax - (edns === undefined ? 0 : ednsBytes);
-  const neededBytes = headerBytes + questionBytes.length + (ready?.bytes ?? roomBytes);
-  const writer = new ResponseWriter(Math.min(roomBytes, neededBytes));
+  const availableBytes = bytesMax - (edns === undefined ? 0 : ednsBytes);
+  const neededBytes = headerBytes + questionBytes.length + (ready?.bytes ?? availableBytes);
+  const writer = new ResponseWriter(Math.min(availableBytes, neededBytes));
   const { answers, authorities, additionals, isCut } =
     ready === undefined
       ? writeRecords(writer, query, answer)

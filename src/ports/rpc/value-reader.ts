@@ -6,7 +6,7 @@ import { wireErrors } from '../../wire/wire-error.ts';
 const initialBytes = 1024;
 
 /** Maximum size of a buffer that is reused. A larger buffer is released as soon as all of its data has been read. */
-const keptBytesMax = 64 * 1024;
+const reusedBytesMax = 64 * 1024;
 
 export class ValueReader {
   #bytes = new Uint8Array(initialBytes);
@@ -31,7 +31,7 @@ export class ValueReader {
    */
   next(valueBytesMax: number): Uint8Array | undefined {
     if (this.#start === this.#end) {
-      if (this.#bytes.length > keptBytesMax) this.clear();
+      if (this.#bytes.length > reusedBytesMax) this.clear();
       return undefined;
     }
     this.#scanner ??= new MsgpackScanner(this.#start);

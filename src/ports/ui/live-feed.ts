@@ -38,12 +38,12 @@ export class LiveFeed {
     this.#pages.add(page);
     response.once('close', () => {
       this.#pages.delete(page);
-      if (this.#pages.size === 0) this.#rest();
+      if (this.#pages.size === 0) this.#stop();
     });
   }
 
   close(): void {
-    this.#rest();
+    this.#stop();
     for (const page of this.#pages) page.end();
   }
 
@@ -65,7 +65,7 @@ export class LiveFeed {
     for (const page of this.#pages) page.send(text);
   }
 
-  #rest(): void {
+  #stop(): void {
     this.#subscription.unsubscribe();
     this.#picture = undefined;
   }

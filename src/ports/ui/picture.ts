@@ -122,9 +122,9 @@ export class Picture {
       const after = new Set(this.#instancesOf(service));
       const changed = [...after].filter((instance) => !before.has(instance));
       instances.push(...changed.map(shownInstance));
-      const kept = new Set(changed.map(placeOf));
+      const replaced = new Set(changed.map(placeOf));
       for (const instance of before) {
-        const isGone = !after.has(instance) && !kept.has(placeOf(instance));
+        const isGone = !after.has(instance) && !replaced.has(placeOf(instance));
         if (isGone) goneInstances.push(keyOf(instance));
       }
       if (after.size === 0) this.#told.delete(service);

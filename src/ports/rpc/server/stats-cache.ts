@@ -6,7 +6,7 @@ import { commands } from '../protocol.ts';
 
 export const statsAgeMsMax = 10;
 
-interface KeptStats {
+interface CachedStats {
   readonly at: number;
   readonly revision: number;
   /** The encoded response, or a promise of it while the statistics are being read. */
@@ -15,7 +15,7 @@ interface KeptStats {
 
 export class StatsCache {
   readonly #backend: Pick<RpcBackend, 'revision' | 'stats'>;
-  #kept: KeptStats | undefined;
+  #cached: CachedStats | undefined;
 
   constructor(backend: Pick<RpcBackend, 'revision' | 'stats'>) {
     this.#backend = backend;
@@ -24,23 +24,23 @@ export class StatsCache {
   body(now: number): Uint8Array | Promise<Uint8Array> {
     const { revision } = this.#backend;
     if (
-      this.#kept === undefined ||
-      this.#kept.revision !== revision ||
-      now - this.#kept.at > statsAgeMsMax
+      this.#cached === undefined ||
+      this.#cached.revision !== revision ||
+      now - this.#cached.at > statsAgeMsMax
     ) {
-      const kept: KeptStats = {
+      const cached: CachedStats = {
         at: now,
         revision,
-        body: this.#read().then((body) => (kept.body = body)),
+        body: this.#read().then((body) => (cached.body = body)),
       };
-      this.#kept = kept;
+      this.#cached = cached;
     }
-    return this.#kept.body;
+    return this.#cached.body;
   }
 
   /** Clears the cache. Called for every Serf command except `stats`, because a command might change the statistics. */
   clear(): void {
-    this.#kept = undefined;
+    this.#cached = undefined;
   }
 
   async #read(): Promise<Uint8Array> {

@@ -145,9 +145,9 @@ export class ClientStreams {
       send({ Type: 'done', From: '', Payload: null });
     };
     const end = (): void => {
-      const restMs = quietAt - now();
-      if (restMs <= 0) return finish();
-      const quiet = setTimeout(finish, restMs);
+      const remainingMs = quietAt - now();
+      if (remainingMs <= 0) return finish();
+      const quiet = setTimeout(finish, remainingMs);
       signal.addEventListener('abort', () => clearTimeout(quiet), { once: true });
       return undefined;
     };
