@@ -176,7 +176,7 @@ class LossBalancer implements experimental.LoadBalancer {
     const args = { metadata: new Metadata(), extraPickInfo: {} };
     return channel.instances.some(() => {
       const instance = channel.at(this.#picker?.pick(args).subchannel?.getAddress() ?? '');
-      return instance !== undefined && channel.balancer.isSound(instance);
+      return instance !== undefined && channel.balancer.isReachable(instance);
     });
   }
 
