@@ -11,22 +11,22 @@ export type HealthCheck = ReturnType<typeof checkShape>;
 /**
  * The checks of a node: `serfHealth`, which shows whether the node is alive, plus {@link nodeRecordChecks}.
  *
- * @param isKept Whether the member has failed, but the registry still lists its services. If so, `serfHealth` stays
+ * @param hasStaleServices Whether the member has failed, but the registry still lists its services. If so, `serfHealth` stays
  * `passing`, so that clients keep using these services.
  */
 export function nodeChecks(
   member: Member,
   context: ShapeContext,
-  isKept = member.status === 'failed' && context.isKept(member.name),
+  hasStaleServices = member.status === 'failed' && context.hasStaleServices(member.name),
 ): readonly HealthCheck[] {
   const isWell = member.status !== 'failed' && member.status !== 'left';
-  const trouble = `Agent not live or unreachable${isKept ? '; its services are kept for now' : ''}`;
+  const trouble = `Agent not live or unreachable${hasStaleServices ? '; its services are kept for now' : ''}`;
   const serf = checkShape(
     {
       node: member.name,
       id: 'serfHealth',
       name: 'Serf Health Status',
-      status: isWell || isKept ? 'passing' : 'critical',
+      status: isWell || hasStaleServices ? 'passing' : 'critical',
       output: isWell ? 'Agent alive and reachable' : trouble,
     },
     context.index(`node/${member.name}`),

@@ -74,7 +74,7 @@ export class ConsulCluster {
       datacenter,
       member: (name) => node.members.get(name),
       nodeRecord: (name) => registry.nodeRecord(name),
-      isKept: (name) => registry.offeredBy(name).some(({ isStale }) => isStale),
+      hasStaleServices: (name) => registry.offeredBy(name).some(({ isStale }) => isStale),
       index: (key) => this.indexes.of(key),
       indexOf: (instance) => {
         const index = changedAt.get(instance) ?? this.indexes.of(`health/${instance.service}`);

@@ -92,8 +92,8 @@ export class EntryTexts<Source extends ServiceInstance | Member, Shape> {
 
   /** A number that changes with what no index shows: local check outputs, and whether a failed member still serves. */
   #revisionOf(source: ServiceInstance | Member, node: string): number {
-    const { own, nodeRecord, isKept } = this.#context;
-    if (node !== own.node) return Number(source.status === 'failed' && isKept(node));
+    const { own, nodeRecord, hasStaleServices } = this.#context;
+    if (node !== own.node) return Number(source.status === 'failed' && hasStaleServices(node));
     const record = nodeRecord(node);
     const ofNode = record === undefined ? 0 : own.revisionOf(record.id);
     return ofNode + (isInstance(source) ? own.revisionOf(source.id) : 0);

@@ -21,7 +21,7 @@ export interface ShapeContext {
    * Whether a failed member's services are still listed. The registry keeps these services in two cases: the member is
    * restarting, or many members have failed at once.
    */
-  readonly isKept: (name: string) => boolean;
+  readonly hasStaleServices: (name: string) => boolean;
   readonly index: (key: string) => number;
   /** Returns the blocking-query index of an instance. The result stays the same for the same instance object. */
   readonly indexOf: (instance: ServiceInstance) => number;

@@ -68,7 +68,11 @@ it.each(['health', 'catalog'] as const)(
 it('shows a failed member as critical once its services are no longer listed', async () => {
   const { context } = await crowded();
   let isStale = true;
-  const { checks } = listTexts({ ...context, nodeRecord: () => undefined, isKept: () => isStale });
+  const { checks } = listTexts({
+    ...context,
+    nodeRecord: () => undefined,
+    hasStaleServices: () => isStale,
+  });
   const failed = [{ name: 'm100', status: 'failed' } as Member];
   expect(await checks.of(() => failed)).toMatchObject([{ status: 'passing' }]);
   isStale = false;
