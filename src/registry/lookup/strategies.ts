@@ -78,10 +78,23 @@ export function* lazilyInOrder<T extends ServiceInstance<unknown>>(
   instances: readonly T[],
   context: OrderContext,
 ): Generator<T> {
-  if (strategy === 'rendezvous') return yield* ownersOf(instances, context.key);
-  const first = firstInOrder(strategy, instances, context);
-  if (first !== undefined) yield first;
-  for (const other of inOrder(strategy, instances, context)) if (other !== first) yield other;
+  if (strategy === 'rendezvous') {
+    yield* ownersOf(instances, context.key);
+  } else if (strategy === 'least-rtt' || strategy === 'zone-first') {
+    const zone = strategy === 'zone-first' ? context.zone : undefined;
+    for (const tier of tiersOf(instances, context, zone))
+      yield* lazilyInOrder('random', tier, context);
+  } else {
+    // Draws with replacement follow the same distribution as the whole order, until one repeats.
+    const seen = new Set<T>();
+    for (;;) {
+      const next = firstInOrder(strategy, instances, context);
+      if (next === undefined || seen.has(next)) break;
+      seen.add(next);
+      yield next;
+    }
+    yield* inOrder(strategy, instances, context).filter((instance) => !seen.has(instance));
+  }
 }
 
 function drawn<T>(instances: readonly T[], random: Random): T | undefined {

@@ -91,6 +91,23 @@ it('pick reads the instances once for each change, with any strategy', () => {
   );
 });
 
+it('a client that passes over two instances draws few random numbers', () => {
+  const fleet = Array.from({ length: 1_000 }, (_, at) => instanceAt({ port: at + 1 }));
+  const target = { service: 'log', minHealthy: 0, read: () => fleet, readOne: () => undefined };
+  fc.assert(
+    fc.property(fc.constantFrom('random', 'weighted', 'least-rtt', 'zone-first'), (strategy) => {
+      let draws = 0;
+      const random = (): number => ((draws += 1) * 0.3) % 1;
+      const [a, b, c] = new PreparedQuery(
+        target,
+        { strategy },
+        { ...toolsOf(1), random },
+      ).ordered();
+      expect([new Set([a, b, c]).size, draws]).toEqual([3, 3]);
+    }),
+  );
+});
+
 it('round robin still spreads the calls when more services take turns than it has counters', () => {
   const fleet = [1, 2].map((port) => instanceAt({ port }));
   const services = Array.from({ length: roundRobinCountersMax + 1 }, (_, at) => `s${at}`);
