@@ -70,6 +70,10 @@ export const callSections: Sections = {
       },
     },
     {
+      seen: 'The client forgets what it has measured for the oldest name, and emits a process warning',
+      bounds: { 'clients/router.ts': ['{choosersMax} host names that one client calls'] },
+    },
+    {
       seen: 'The least recently used counter is dropped, and later begins at a random instance',
       bounds: {
         'registry/lookup/round-robin.ts': [
