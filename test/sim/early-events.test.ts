@@ -21,7 +21,7 @@ async function clusterOf({ history, seeds = [], start }: Scene) {
     one.on('claim').subscribe(({ time }) => times.push(time));
     return { times, result: one.name === 'c' ? await start?.(one) : undefined };
   });
-  cluster.faults.isolate(['silent']);
+  cluster.crash('silent', { host: true });
   await cluster.run(1_000);
   for (let sent = 0; sent < history; sent += 1) await cluster.until(cluster.node('a').emit('old'));
   await cluster.run(5_000);
@@ -92,7 +92,8 @@ describe('an event of a node that is alone', () => {
 
   it('reaches a seed that ignores its time', async () => {
     const { cluster, boot } = await clusterOf({ history: 9, start: claim });
-    cluster.faults.heal();
+    cluster.restart('silent');
+    await cluster.run(100);
     await cluster.until(cluster.node('silent').join(['a'], { ignoreOld: true }));
     await boot(100);
     await cluster.until(cluster.node('c').join(['silent']));
@@ -127,7 +128,7 @@ describe('events that wait for the first join', () => {
     const { boot } = await clusterOf({ history: 0, seeds: ['a'], start });
     expect(await boot(1_000)).toMatchObject([
       ...Array.from({ length: 1_024 }, (_, index) => ({ value: { time: index + 1 } })),
-      { reason: { code: 'ERR_OVERLOAD' } },
+      { reason: { code: 'ERR_OVERLOAD', details: { eventsWaitingMax: 1_024 } } },
     ]);
   });
 });
