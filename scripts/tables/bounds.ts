@@ -178,7 +178,9 @@ const sections: Sections = {
     {
       seen: 'The worker thread is restarted',
       bounds: {
-        'workers/thread-pool.ts': ['{workerHeapMbMax} MiB of heap in the worker thread'],
+        'workers/thread-pool.ts': [
+          '{workerHeapMbMax} MiB of heap in the worker thread, unless the process has `--max-old-space-size`',
+        ],
         'workers/supervision/supervised-runtime.ts': [
           '{startTimeoutMs} for the worker thread to start',
         ],

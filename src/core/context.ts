@@ -11,6 +11,7 @@ import type { Members } from '../model/evolve.ts';
 import type { Cause, Fact } from '../model/fact.ts';
 import { LamportClock } from '../model/lamport.ts';
 import type { Member, Tags } from '../model/member.ts';
+import { optionName } from '../model/option-name.ts';
 import type { Random } from '../model/random.ts';
 import { Awareness } from './detection/awareness.ts';
 import { Broadcasts } from './gossip/broadcasts.ts';
@@ -164,7 +165,10 @@ export class Context implements StepScope {
     this.coordinates = options.coordinates
       ? new Coordinates({ ownName: name, peersMax: membersMax, random: this.random })
       : undefined;
-    this.broadcasts = new Broadcasts(options.broadcastQueueMax, this.codec);
+    this.broadcasts = new Broadcasts(options.broadcastQueueMax, this.codec, () => {
+      const limit = optionName('broadcastQueueMax', options);
+      this.noteThrottled('warn', `a gossip queue is full, and drops messages: raise ${limit}`, {});
+    });
   }
 
   /** The member record of this node. It exists once the engine has handled the `start` input. */

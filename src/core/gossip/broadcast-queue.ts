@@ -45,6 +45,7 @@ export class BroadcastQueue {
   readonly #byKey = new Map<string, Broadcast>();
   readonly #sizeMax: number;
   readonly #wrap: ((message: Uint8Array) => Uint8Array) | undefined;
+  readonly #onOverflow: (() => void) | undefined;
   #size = 0;
   #unsent = 0;
   #bytes = 0;
@@ -54,7 +55,12 @@ export class BroadcastQueue {
   #bytesMin = 0;
 
   /** `wrap` converts each added message into the form that packets carry. */
-  constructor(sizeMax: number, wrap?: (message: Uint8Array) => Uint8Array) {
+  constructor(
+    sizeMax: number,
+    wrap?: (message: Uint8Array) => Uint8Array,
+    onOverflow?: () => void,
+  ) {
+    this.#onOverflow = onOverflow;
     this.#wrap = wrap;
     this.#sizeMax = sizeMax;
   }
@@ -229,6 +235,7 @@ export class BroadcastQueue {
   }
 
   #dropMostSent(): void {
+    this.#onOverflow?.();
     for (let transmits = this.#tiers.length - 1; transmits >= 0; transmits -= 1) {
       const tier = this.#tiers[transmits] as Tier;
       const shelf = tier.at(-1);

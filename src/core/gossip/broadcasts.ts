@@ -9,12 +9,12 @@ export class Broadcasts {
   readonly queries: BroadcastQueue;
   readonly events: BroadcastQueue;
 
-  constructor(sizeMax: number, codec: Codec) {
+  constructor(sizeMax: number, codec: Codec, onOverflow: () => void) {
     const wrap = (payload: Uint8Array): Uint8Array => codec.encode({ kind: 'user', payload });
-    this.nodes = new BroadcastQueue(sizeMax);
-    this.intents = new BroadcastQueue(sizeMax, wrap);
-    this.queries = new BroadcastQueue(sizeMax, wrap);
-    this.events = new BroadcastQueue(sizeMax, wrap);
+    this.nodes = new BroadcastQueue(sizeMax, undefined, onOverflow);
+    this.intents = new BroadcastQueue(sizeMax, wrap, onOverflow);
+    this.queries = new BroadcastQueue(sizeMax, wrap, onOverflow);
+    this.events = new BroadcastQueue(sizeMax, wrap, onOverflow);
   }
 
   get size(): number {

@@ -38,8 +38,12 @@ export class DelegateCalls {
    */
   ask(ctx: StepScope, request: DelegateRequest, bytes: number, settle: Settle): void {
     const { timeoutMs } = ctx.options.consults;
-    if (this.#open.size >= delegateCallsMax || this.#bytes + bytes > delegateCallBytesMax)
+    if (this.#open.size >= delegateCallsMax || this.#bytes + bytes > delegateCallBytesMax) {
+      ctx.noteThrottled('warn', 'too many calls of delegates are pending, so the default applies', {
+        accept: ctx.options.consults.acceptOnTimeout,
+      });
       return settle(defaultVerdict(ctx, 'too many open calls'));
+    }
     this.#last += 1;
     this.#bytes += bytes;
     this.#open.set(this.#last, { settle, bytes });
