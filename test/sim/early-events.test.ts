@@ -27,12 +27,12 @@ async function clusterOf({ history, seeds = [], start }: Scene) {
   await cluster.run(5_000);
   return {
     cluster,
-    async boot(withinMs: number) {
+    boot: async (withinMs: number) => {
       cluster.add('c');
       await cluster.until(() => cluster.apps.has('c'), { withinMs });
       return cluster.apps.get('c')?.result;
     },
-    async times() {
+    times: async () => {
       await cluster.run(5_000);
       return ['a', 'b', 'c'].map((name) => cluster.apps.get(name)?.times);
     },

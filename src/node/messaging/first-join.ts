@@ -12,7 +12,7 @@ import { FolkmootError } from '../../model/error.ts';
 const eventsWaitingMax = 1_024;
 
 export class FirstJoin {
-  #attempt: Deferred<void> | undefined;
+  #attempt: Deferred | undefined;
   readonly #waiting: (() => void)[] = [];
   #hasCalledJoin = false;
 
