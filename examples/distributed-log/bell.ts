@@ -26,9 +26,9 @@ export class Bell {
   async until(isDone: () => boolean, timeoutMs: number): Promise<boolean> {
     const deadline = performance.now() + timeoutMs;
     while (!isDone()) {
-      const restMs = deadline - performance.now();
-      if (restMs <= 0) return false;
-      await this.next(restMs);
+      const remainingMs = deadline - performance.now();
+      if (remainingMs <= 0) return false;
+      await this.next(remainingMs);
     }
     return true;
   }

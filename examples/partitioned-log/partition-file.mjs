@@ -56,7 +56,7 @@ export class PartitionFile {
   }
 
   /** Rejects while the disk would still refuse an append that it has refused. */
-  demandRoom() {
+  checkFreeSpace() {
     return this.#inOrder(async () => {
       if (this.#refusedBytes === 0) return;
       await this.#open();
@@ -107,7 +107,7 @@ export class PartitionFile {
   digest() {
     return this.#inOrder(async () => {
       await this.#checkedSize();
-      await this.#demandWhole();
+      await this.#checkNotTruncated();
       return (this.#sums.all - this.#sums.repeats).toString(16);
     });
   }
@@ -139,14 +139,14 @@ export class PartitionFile {
     sums.repeats = repeats;
   }
 
-  async #demandWhole() {
+  async #checkNotTruncated() {
     if (this.#size > 0 && (await this.stat()).size < this.#size) throw this.#damage();
   }
 
   async #open() {
     if (this.#handle) return;
     // A file that has vanished since it was last open must not come back as zeros.
-    await this.#demandWhole();
+    await this.#checkNotTruncated();
     await createDurably(this.#fs, this.#path);
     const size = await this.#checkedSize();
     // With `s` (O_SYNC), a write returns when it is on the disk. That spares a second trip to the thread pool.

@@ -8,7 +8,7 @@ const confirmations = 2;
 /** The order of records assumes that the servers' clocks differ by less than this. Each write takes at least as long. */
 const clockErrorMs = 5;
 const lastAnswerMs = 250;
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -89,7 +89,7 @@ export class Replication {
 
   /** If a holder has missed a write, the holders that have it must sync. */
   async #catchUp(partition, round) {
-    if ((await round.until(() => round.isOver, patienceMs)) && !round.error) return;
+    if ((await round.until(() => round.isOver, timeoutMs)) && !round.error) return;
     const requests = new Round((holder) =>
       this.#peers.send(holder, 'sync', { partition }).catch((error) => {
         if (!error.isRefusal) throw error;
@@ -104,8 +104,8 @@ export class Replication {
   }
 }
 
-/** How long to wait after each attempt, until the patience ends. */
+/** How long to wait after each attempt, until the timeout. */
 function* waits() {
-  const deadline = performance.now() + patienceMs;
+  const deadline = performance.now() + timeoutMs;
   for (let ms = 100; performance.now() < deadline; ms = Math.min(2 * ms, 500)) yield ms;
 }

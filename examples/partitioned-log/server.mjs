@@ -34,7 +34,7 @@ export async function startLog(registry, port, store) {
       const file = store.fileOf(partition);
       await Promise.all(to.map((holder) => peers.sendMissing(file, holder, signal)));
       // The status shows a full disk for as long as this fails.
-      if (partitions.stateOf(partition) === 'held') await file.demandRoom();
+      if (partitions.stateOf(partition) === 'held') await file.checkFreeSpace();
     },
     release: (partition) => store.fileOf(partition).remove(),
   });

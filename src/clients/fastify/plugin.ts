@@ -69,7 +69,7 @@ export async function folkmoot(
   drainBeforeClose(root);
   // The program may hold a reference to Fastify's original `close` method. A call through that reference bypasses
   // `drainBeforeClose`. So this hook drains the service too.
-  server.addHook('preClose', () => service.drain({ isPatient: true }));
+  server.addHook('preClose', () => service.drain({ waitsFullGrace: true }));
   server.addHook('onClose', () => service.deregister());
 }
 
@@ -123,7 +123,7 @@ function drainBeforeClose(root: FastifyInstance): void {
   const close = root.close.bind(root);
   const drainAndClose = async (): Promise<undefined> => {
     const { services } = nodeServerOf(root.server).closer;
-    await Promise.all(Array.from(services, (service) => service.drain({ isPatient: true })));
+    await Promise.all(Array.from(services, (service) => service.drain({ waitsFullGrace: true })));
     return close();
   };
   root.close = ((listener?: () => void) => {

@@ -1,4 +1,4 @@
-/** Reports what this node lacks on its machine: file descriptors, room for connections, and a working disk. */
+/** Reports what this node lacks on its machine: file descriptors, capacity for connections, and a working disk. */
 
 import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';

@@ -1,4 +1,4 @@
-/** Compares a node's resource usage with the usual values for its cluster size (docs/operations/COSTS.md). */
+/** Compares a node's resource usage with the baseline for its cluster size (docs/operations/COSTS.md). */
 
 import type { RestingCost } from '../../node/observing/sizing.ts';
 import type { Finding } from './examination.ts';
@@ -45,11 +45,11 @@ const check = 'size';
 export function sizeFindings(usage: NodeUsage): readonly Finding[] {
   const { members, expected, catalogue } = usage;
   const findings: Finding[] = [];
-  const usual: string[] = [];
+  const withinBaseline: string[] = [];
   for (const [name, value] of measuredCosts(usage)) {
     const { unit, factor, remedy } = costs[name];
     const text = `${Math.round(value)} ${unit} (${Math.round(expected[name])} at rest)`;
-    if (value <= factor * expected[name]) usual.push(text);
+    if (value <= factor * expected[name]) withinBaseline.push(text);
     else
       findings.push({
         check,
@@ -58,11 +58,11 @@ export function sizeFindings(usage: NodeUsage): readonly Finding[] {
         remedy,
       });
   }
-  if (usual.length > 0)
+  if (withinBaseline.length > 0)
     findings.push({
       check,
       verdict: 'ok',
-      text: `usual for ${members} members: ${usual.join(', ')}`,
+      text: `usual for ${members} members: ${withinBaseline.join(', ')}`,
     });
   if (catalogue !== undefined && catalogue.bytes >= fullShare * catalogue.bytesMax) {
     const text = `services take ${catalogue.bytes} of the catalogue's ${catalogue.bytesMax} bytes; what does not fit is left out`;

@@ -87,7 +87,7 @@ export interface OwnOptions {
     partition: number,
     context: { readonly to: readonly ServiceInstance[]; readonly signal: AbortSignal },
   ): unknown;
-  /** Deletes a partition's data. Called only when `copies` other instances own it, have sound copies, and wait for no `sync`. */
+  /** Deletes a partition's data. Called only when `copies` other instances own it, have intact copies, and wait for no `sync`. */
   release(partition: number, context: { readonly signal: AbortSignal }): unknown;
   /** The partitions that are on this instance's disk. Each is synced to its holders, or served if it has none. Needs `sync`. */
   readonly stored?: Iterable<number>;

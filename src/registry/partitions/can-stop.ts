@@ -48,19 +48,19 @@ export function obstacleOf(server: Peer, nodes: readonly string[], census: Censu
   if (instance.nodeStatus === 'failed' || instance.nodeStatus === 'suspect' || instance.isStale) {
     return 'it does not answer, so its disk may have writes that no other server has: bring it back, or keep the disk';
   }
-  const sound = new Set(dataOf(claim));
+  const intact = new Set(dataOf(claim));
   const stops = ({ peer }: Part): boolean => nodes.includes(peer.node);
   const areTooFew = (holders: readonly Part[]): boolean =>
     nodesOf(holders.filter((one) => !stops(one) && isLasting(one.peer))).length <
     Math.max(1, copies - 1);
   let [scarce, unsynced, moving] = [0, 0, 0];
   // `unsynced` adds the bad and the partial copies, which may be all that is left.
-  for (const partition of new Set([...sound, ...claim.unsynced])) {
+  for (const partition of new Set([...intact, ...claim.unsynced])) {
     const all = parts[partition] ?? [];
     const holders = holdersAmong(all);
     const stopping = all.filter((one) => one.isHolder && stops(one) && !hasFailed(one.peer));
     // With one copy, even a bad one can have confirmed writes that no holder has.
-    const owesSync = (sound.has(partition) || copies === 1) && claim.unsynced.has(partition);
+    const owesSync = (intact.has(partition) || copies === 1) && claim.unsynced.has(partition);
     if (areTooFew(holders)) scarce += 1;
     else if (owesSync || areTooFew(inSyncAmong(holders, partition))) unsynced += 1;
     // A client that does not know the new holders yet can still get a write confirmed by the old ones alone.

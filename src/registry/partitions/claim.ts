@@ -78,7 +78,7 @@ export function encodeClaim(claim: Claim): string {
     brief + unsynced + lastSeen,
     brief + unsynced,
   ];
-  // Without room for the list, all partitions count as unsynced, which errs on the safe side.
+  // If the list does not fit, all partitions count as unsynced, which errs on the safe side.
   return choices.find(({ length }) => length <= detailedLengthMax) ?? brief + (unsynced && '.uall');
 }
 

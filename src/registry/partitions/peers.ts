@@ -79,7 +79,7 @@ export function isLasting(peer: Peer): boolean {
   return isCertain(peer) && peer.instance.mode === 'serving';
 }
 
-/** The partitions of which an instance has a sound copy. */
+/** The partitions of which an instance has an intact copy. */
 export function dataOf({ held, surplus, stored }: Claim): readonly number[] {
   return [...held, ...surplus, ...stored];
 }

@@ -165,7 +165,7 @@ class Table<T extends Candidate> {
   /** The number of copies that have no owner yet. */
   missing: number;
   readonly #copies: number;
-  /** The owners of all partitions, with room for `copies` each. */
+  /** The owners of all partitions, with `copies` slots for each. */
   readonly #slots: Taker<T>[];
   /** For each partition, the number of its owners. */
   readonly #filled: Uint8Array;

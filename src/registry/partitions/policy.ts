@@ -81,8 +81,8 @@ export class Policy {
   /** The state of the cluster, as an event of `partitionMachine`. */
   situationOf(replica: Replica): PartitionEvent {
     const { partition, declined, state } = replica;
-    const isResting = declined?.isResting === true && !this.isOwner(partition);
-    if (this.wants(replica) && !isResting) return { type: 'assigned' };
+    const isCoolingDown = declined?.isResting === true && !this.isOwner(partition);
+    if (this.wants(replica) && !isCoolingDown) return { type: 'assigned' };
     // Others count on this copy until this instance has published that it gives the copy up.
     if (this.#isAmong(this.#staying(partition))) return { type: 'unassigned' };
     if (this.#self.isRestarting) return { type: 'covered', isEnough: false };

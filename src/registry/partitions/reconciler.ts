@@ -43,7 +43,7 @@ const warnEveryFailures = 60;
 /** So many failures of `acquire` take about 8 s. By then, a source that has died is known to be dead. */
 const failuresBeforeDeclining = 8;
 /** How long an owner that has given way waits before it tries again. */
-const restMs = 30_000;
+const cooldownMs = 30_000;
 
 const table = compile(partitionMachine);
 
@@ -269,7 +269,7 @@ export class Reconciler {
   #decline(partition: number, fault: string): void {
     this.#send(partition, { type: 'declined', fault });
     const { declined } = this.#replicaOf(partition);
-    this.#options.clock.after(restMs, () => {
+    this.#options.clock.after(cooldownMs, () => {
       if (this.#replicaOf(partition).declined !== declined) return;
       this.#send(partition, { type: 'rested' });
       this.#options.wake();

@@ -131,11 +131,11 @@ export class ServedService implements Served, RunningServer {
   }
 
   /**
-   * Drains the service, and waits until clients have stopped sending requests. With `isPatient`, always waits for the
+   * Drains the service, and waits until clients have stopped sending requests. With `waitsFullGrace`, always waits for the
    * whole default grace period, even if no requests arrive. Never rejects.
    */
-  drain({ isPatient = false } = {}): Promise<void> {
-    this.#draining ??= this.#drain(isPatient);
+  drain({ waitsFullGrace = false } = {}): Promise<void> {
+    this.#draining ??= this.#drain(waitsFullGrace);
     return this.#draining;
   }
 
@@ -224,17 +224,17 @@ export class ServedService implements Served, RunningServer {
     await abortable(deregistering, signal).catch(() => undefined);
   }
 
-  async #drain(isPatient: boolean): Promise<void> {
+  async #drain(waitsFullGrace: boolean): Promise<void> {
     const { server, options } = this.#parts;
     const { signal } = this.#deadline;
     const message = 'The server was closed before it was registered.';
     this.#registered.reject(new FolkmootError('ERR_STATE', message, { state: 'closed' }));
     this.#isDraining = true;
     server.draining();
-    const graceMs = options.drainGraceMs ?? (isPatient ? undefined : 0);
+    const graceMs = options.drainGraceMs ?? (waitsFullGrace ? undefined : 0);
     if (!signal.aborted)
       await this.#quietly('drain', () => abortable(this.#announce(graceMs), signal));
-    if (options.drainGraceMs === undefined && !isPatient) {
+    if (options.drainGraceMs === undefined && !waitsFullGrace) {
       if (!signal.aborted)
         await this.#quietly('drain', () => abortable(this.#awaitDistantCallers(), signal));
       await server.quiet(graceMsMax, signal);

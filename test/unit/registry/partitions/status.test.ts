@@ -11,7 +11,7 @@ const waiting = 'the other copies of 1 of its partitions wait for a sync';
 const moving = '1 of its partitions are still moving';
 const unknown =
   'it does not answer, so its disk may have writes that no other server has: bring it back, or keep the disk';
-const unsound = [
+const unreliable = [
   'suspect',
   'failed',
   'stale',
@@ -34,7 +34,7 @@ describe('whether a can stop', () => {
     [2, 'a stored draining, b held', ''],
     [3, 'a held, b held, c held', ''],
     [2, 'a held, b held, c held unsynced critical', ''],
-    ...unsound.map((trait): Row => [2, `a held, b held ${trait}`, tooFew]),
+    ...unreliable.map((trait): Row => [2, `a held, b held ${trait}`, tooFew]),
     ...['wanted', 'stored', 'bad'].map((trait): Row => [2, `a held, b ${trait}`, tooFew]),
     ...['held', 'surplus', 'stored', 'bad'].map((trait): Row => [1, `a ${trait}`, tooFew]),
     [2, 'a held, a held second', tooFew],
