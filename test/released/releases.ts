@@ -38,7 +38,12 @@ export const releases: readonly TestedRelease[] = [
   {
     version: '0.6.0',
     commit: 'a5246d59',
-    assertsWrongResult: [],
+    assertsWrongResult: [
+      // These expect `emit` to return a `time` while the seeds have not answered. The other nodes then saw another time.
+      'arrives once after',
+      'is not sent again after a later cut',
+      'arrives if the node stops at once',
+    ],
     measuresMachine: [],
   },
 ];
