@@ -1,0 +1,82 @@
+/** A user's program does no worse on the current build than on the last two releases. */
+// @module-tag long
+// @module-tag heavy
+
+import fc from 'fast-check';
+import { afterAll, describe, expect, it } from 'vitest';
+
+import { Build, describeRegression, regressions, worseWith } from '../comparison/compare.ts';
+import { programs } from '../comparison/programs.ts';
+import type { Caller, Program } from '../comparison/programs.ts';
+import { settings } from '../support/counterexample.ts';
+import { releases } from '../support/peer-records.ts';
+import { present, releaseOf } from '../support/releases.ts';
+
+const caller: Caller = { client: 'http', strategy: 'default', requests: 'short' };
+const plain: Program = {
+  seed: 1,
+  instances: 3,
+  otherZoneMs: 0,
+  hasStandbys: false,
+  check: 'function',
+  workMs: 20,
+  callers: [caller],
+  oldEvents: 9,
+  emits: 'when-ready',
+  fault: 'none',
+};
+
+/** Programs that 0.6.0 made worse, by the measure that shows it. */
+const harmed = Object.entries<Program>({
+  'wrong answers, %': { ...plain, fault: 'answers-wrongly-at-once' },
+  'calls that leave the zone, %': {
+    ...plain,
+    otherZoneMs: 80,
+    callers: [{ ...caller, strategy: 'least-rtt', requests: 'long-polls' }],
+  },
+  'mean time to the first byte, ms': {
+    ...plain,
+    fault: 'begins-late',
+    callers: [{ ...caller, requests: 'streams' }],
+  },
+  'time until the instance is gone, ms': {
+    ...plain,
+    fault: 'hangs',
+    instances: 2,
+    hasStandbys: true,
+  },
+  'events with several times': { ...plain, emits: 'at-once' },
+});
+
+const builds = new Map<string, Build>();
+afterAll(() => Promise.all([...builds.values()].map((build) => build.close())));
+
+function buildIn(root: string): Build {
+  const build = builds.get(root) ?? new Build(root);
+  builds.set(root, build);
+  return build;
+}
+
+describe.runIf(releases.every((id) => releaseOf(id).isReady))('the same program', () => {
+  it.each(releases.slice(-2))('does no worse now than on %s', async (id) => {
+    const property = fc.asyncProperty(programs, async (program) => {
+      const found = await regressions(program, buildIn(releaseOf(id).root), buildIn(present));
+      expect(found.map(describeRegression)).toEqual([]);
+    });
+    const examples = harmed.map(([, program]): [Program] => [program]);
+    // Shrinking would take minutes.
+    await fc.assert(property, {
+      ...settings,
+      examples,
+      numRuns: 15,
+      unbiased: true,
+      endOnFailure: true,
+    });
+  });
+
+  it.each(harmed)('shows that 0.6.0 is worse than 0.5.0 in: %s', async (measure, program) => {
+    const earlier = buildIn(releaseOf('released-8377dd1a').root);
+    const later = buildIn(releaseOf('released-a5246d59').root);
+    expect((await worseWith(program, earlier, later)).map(({ name }) => name)).toContain(measure);
+  });
+});
