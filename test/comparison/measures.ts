@@ -62,16 +62,20 @@ function ofCalls(caller: Caller, calls: readonly Call[]): Measure[] {
   const shares = [...new Set(right.map(({ server }) => server))].map((name) =>
     percent(right, ({ server }) => server === name),
   );
+  const orWorst = (value: number): number => (right.length === 0 ? Infinity : value);
   const wantsNear = !['default', 'round-robin'].includes(caller.strategy);
   const measures: Measure[] = [
     { name: 'wrong answers, %', value: percent(calls, ({ result }) => result === 'wrong') },
     { name: 'failed calls, %', value: percent(calls, ({ result }) => result === 'failed') },
-    { name: 'share of the busiest instance, %', value: Math.max(0, ...shares) },
+    { name: 'share of the busiest instance, %', value: orWorst(Math.max(...shares)) },
     {
       name: 'calls that leave the zone, %',
       value: percent(calls, (one) => wantsNear && one.isFar),
     },
-    { name: 'mean time to the first byte, ms', value: mean(right.map((one) => one.firstByteMs)) },
+    {
+      name: 'mean time to the first byte, ms',
+      value: orWorst(mean(right.map((one) => one.firstByteMs))),
+    },
   ];
   return measures.map((measure) => ({ ...measure, caller }));
 }
