@@ -22,6 +22,7 @@ import { logWrite } from './scenarios/log-write.ts';
 import { partitions } from './scenarios/partitions.ts';
 import { pushPull } from './scenarios/push-pull.ts';
 import { queries } from './scenarios/queries.ts';
+import { readers } from './scenarios/readers.ts';
 import { registry } from './scenarios/registry.ts';
 import { rpc } from './scenarios/rpc.ts';
 import { scale } from './scenarios/scale.ts';
@@ -47,6 +48,7 @@ export const scenarios: readonly Scenario[] = [
   catalogueJoin,
   scale,
   largeJoin,
+  readers,
   rpc,
   consulPorts,
   clients,
