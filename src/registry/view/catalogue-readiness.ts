@@ -1,6 +1,6 @@
 /** Tracks whether a node's registry has received the services of its cluster. */
 
-import { merge } from 'rxjs';
+import { merge, mergeAll, tap } from 'rxjs';
 
 import { capableEpoch } from '../../catalogue/capability.ts';
 import { isAhead, noVersion } from '../../catalogue/order.ts';
@@ -44,15 +44,20 @@ export class CatalogueReadiness {
   /** Waits until this node has fetched the services of all live members. Skips a member if the fetch fails. */
   async catchUp(signal?: AbortSignal): Promise<void> {
     const { node, catalogue, internals } = this.#options;
-    let heads = await abortable(this.#headsOfEngine(), signal);
+    const heads = await abortable(this.#headsOfEngine(), signal);
+    const missing = new Map(heads.map((head) => [head.owner, head]));
+    const check = (owner: string): void => {
+      const head = missing.get(owner);
+      if (head !== undefined && !this.#isOnItsWay(head)) missing.delete(owner);
+    };
+    for (const { owner } of heads) check(owner);
     // The engine passes a large catalogue to the main thread in several batches. Wait until all have arrived.
     await waitUntil(
       {
-        changed$: merge(catalogue.owners$, internals.feed.members$),
-        attempt: () => {
-          heads = heads.filter((head) => this.#isOnItsWay(head));
-          return heads.length === 0 ? true : undefined;
-        },
+        changed$: merge(catalogue.owners$.pipe(mergeAll()), internals.feed.members$).pipe(
+          tap(check),
+        ),
+        attempt: () => (missing.size === 0 ? true : undefined),
         ended: () => {
           const message = 'The node was shut down before it had the services of its cluster.';
           return new FolkmootError('ERR_STATE', message, { state: node.state });
