@@ -1,6 +1,6 @@
 /** When a registry says that it has the services of its cluster. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 
 import { FolkmootError } from '../../../src/model/error.ts';
 import { internalsOf } from '../../../src/node/internals.ts';
@@ -66,4 +66,17 @@ describe('a registry', () => {
     node.shutdown();
     await expect(ended).rejects.toMatchObject({ code: 'ERR_STATE' });
   });
+});
+
+it('the wait for a large catalogue looks only at the members whose services arrive', async () => {
+  const node = new FakeNode();
+  const owners = Array.from({ length: 200 }, (_, index) => `n${index}`);
+  for (const owner of owners) node.setMember(owner, 'alive');
+  node.caughtUp = async () => owners.map((owner) => ({ owner, epoch: 1, version: 1 }));
+  const registry = await node.open();
+  await turn();
+  const lookUps = vi.spyOn(node.members, 'get');
+  for (const owner of owners) node.offer(owner, 'web');
+  await registry.ready();
+  expect(lookUps.mock.calls.length).toBeLessThan(5 * owners.length);
 });
