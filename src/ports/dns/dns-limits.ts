@@ -1,5 +1,6 @@
 /** The defaults and limits of a DNS server. */
 
+/** The limits of a DNS server. */
 export interface DnsLimits {
   /**
    * Maximum size of a UDP response, even if the client accepts more. A larger response is truncated, which tells the

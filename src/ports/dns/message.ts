@@ -28,6 +28,7 @@ export const rcodes = {
   BADVERS: 16,
 } as const;
 
+/** The name of a DNS response code. */
 export type Rcode = keyof typeof rcodes;
 
 /** The class IN (Internet). This server has no records of other classes. */
@@ -58,6 +59,7 @@ export type DnsRecord = { readonly name: string; readonly ttl: number } & (
     }
 );
 
+/** The question of a DNS query. */
 export interface DnsQuestion {
   /** The name as the client sent it, without the dot at the end. */
   readonly name: string;
@@ -92,6 +94,7 @@ export interface ReadyRecords {
   fill(buffer: Buffer, start: number, bytesMax: number, random: Random): Filled;
 }
 
+/** What has been written into a response. */
 export interface Filled {
   /** The offset in the buffer after the last record that was written. */
   readonly end: number;
@@ -101,6 +104,7 @@ export interface Filled {
   readonly isCut: boolean;
 }
 
+/** The response code and the records for one question. */
 export interface DnsAnswer {
   readonly rcode: Rcode;
   /** Whether this server is responsible for the name. */
