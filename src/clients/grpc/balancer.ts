@@ -81,6 +81,7 @@ class LossBalancer implements experimental.LoadBalancer {
   #picker: experimental.Picker | undefined;
   /** Selects this channel's part of a service that is too large for the inner balancer. */
   #subsetKey: string | undefined;
+  #subset: readonly ServiceInstance[] | undefined;
 
   constructor(helper: experimental.ChannelControlHelper) {
     const childHelper = experimental.createChildChannelControlHelper(helper, {
@@ -117,7 +118,10 @@ class LossBalancer implements experimental.LoadBalancer {
       return true;
     }
     const isTooLarge = endpoints.ok && endpoints.value.length > innerEndpointsMax;
-    const used = isTooLarge ? experimental.statusOrFromValue(this.#subsetOf(channel)) : endpoints;
+    const before = this.#subset;
+    const subset = (this.#subset = isTooLarge ? this.#subsetOf(channel) : undefined);
+    if (subset?.every((instance, at) => instance === before?.[at])) return true;
+    const used = subset ? experimental.statusOrFromValue(subset.map(endpointOf)) : endpoints;
     return this.#inner.updateAddressList(used, inner, options, note);
   }
 
@@ -181,7 +185,7 @@ class LossBalancer implements experimental.LoadBalancer {
   }
 
   /** Each channel has a subset of its own, so that all instances get calls. A change moves at most one endpoint. */
-  #subsetOf({ instances }: ChannelInstances): experimental.Endpoint[] {
+  #subsetOf({ instances }: ChannelInstances): readonly ServiceInstance[] {
     if (this.#subsetKey === undefined) {
       this.#subsetKey = String(Math.random());
       const message = `A gRPC channel uses only ${innerEndpointsMax} of ${instances.length} instances. To use all, name no load balancer, or round_robin.`;
@@ -190,7 +194,7 @@ class LossBalancer implements experimental.LoadBalancer {
     const hash = rendezvousHasher(this.#subsetKey);
     const hashes = new Float64Array(instances.map(({ node, id }) => hash([node, id])));
     const limit = hashes.toSorted()[innerEndpointsMax] ?? Infinity;
-    return instances.filter((_, at) => (hashes[at] as number) < limit).map(endpointOf);
+    return instances.filter((_, at) => (hashes[at] as number) < limit);
   }
 
   /** Wraps a subchannel to monitor its calls. `chosen` tells apart the instances that share an address. */

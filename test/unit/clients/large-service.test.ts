@@ -134,8 +134,13 @@ it('gRPC channels with pick_first get stable subsets that differ, and each warns
   const b = await channelOf(registry, { loadBalancer: 'pick_first' });
   expect(a.created).toHaveLength(innerEndpointsMax);
   expect(new Set([...a.created, ...b.created]).size).toBeGreaterThan(size - 40);
-  registry.remove(7);
-  await Promise.resolve();
-  expect(new Set(a.created).size).toBeLessThanOrEqual(innerEndpointsMax + 1);
+  const used = new Set(a.created);
+  const remove = async (isUsed: boolean): Promise<void> => {
+    registry.remove(registry.instances.find(({ node }) => used.has(node) === isUsed)?.port ?? 0);
+  };
+  await remove(false);
+  expect(a.created).toHaveLength(innerEndpointsMax);
+  await remove(true);
+  expect(new Set(a.created).size).toBe(innerEndpointsMax + 1);
   expect(warn).toHaveBeenCalledTimes(2);
 });
