@@ -59,7 +59,13 @@ const httpClients: Readers = {
       close: () => agent.destroy(),
     };
   },
-  'a socket': (registry) => ({ call: async () => (await connect(registry, 'web')).destroy() }),
+  'a socket': (registry) => ({
+    call: async () => {
+      const socket = connect(registry, 'web');
+      await once(socket, 'connect');
+      socket.destroy();
+    },
+  }),
 };
 
 const byKind: Readonly<Record<string, Readers>> = {
