@@ -155,19 +155,15 @@ export class Balancer {
     return this.#rankNow(instance) < ranks.suspected;
   }
 
-  isSound(instance: ServiceInstance): boolean {
-    return this.isReachable(instance);
-  }
-
   /** Whether the instance should get a request only if no other can take it. */
   isAvoided(instance: ServiceInstance): boolean {
     return this.#rankNow(instance) >= ranks.slow;
   }
 
-  /** Starts to measure a request, if an option needs that. `isJustChosen` saves reading the clock again. */
-  begin(instance: ServiceInstance, isJustChosen = false): Measurement | undefined {
+  /** Starts to measure a request, if an option needs that. */
+  begin(instance: ServiceInstance): Measurement | undefined {
     const record = this.#context.records.of(instance);
-    const load = this.#loads?.begin(record, isJustChosen ? this.#now : undefined);
+    const load = this.#loads?.begin(record);
     return bothMeasurements(load, this.#detector?.begin(record));
   }
 

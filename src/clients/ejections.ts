@@ -10,7 +10,6 @@ export class Ejections {
   readonly #records: InstanceRecords;
   readonly #ejectMs: number;
   readonly #now: () => number;
-  #hasEjected = false;
 
   constructor(records: InstanceRecords, ejectMs: number, now: () => number) {
     this.#records = records;
@@ -21,7 +20,6 @@ export class Ejections {
   /** If most instances refuse, the cause is probably shared and short, and the few others must not get all requests. */
   add(instance: ServiceInstance): void {
     const [record, now] = [this.#records.of(instance), this.#now()];
-    this.#hasEjected = true;
     record.refusedUntil = now + this.#ejectMs;
     record.brieflyRefusedUntil = now + briefShare * this.#ejectMs;
     const all = [...record.service.records.values()];
@@ -33,8 +31,8 @@ export class Ejections {
 
   /** Called when the instance answers. If it has refused together with most others, their cause has ended too. */
   delete(instance: ServiceInstance): void {
-    const record = this.#hasEjected && this.#records.of(instance);
-    if (!record || record.refusedUntil === -Infinity) return;
+    const record = this.#records.of(instance);
+    if (record.refusedUntil === -Infinity) return;
     for (const one of record.service.records.values()) {
       if (one !== record && one.refusedUntil !== one.brieflyRefusedUntil) continue;
       one.refusedUntil = -Infinity;

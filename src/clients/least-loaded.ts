@@ -1,8 +1,9 @@
 /**
  * Least-loaded round robin (Site Reliability Engineering, chapter 20). The instance whose turn it is passes the turn on
- * to one that costs less. The cost is the number of open requests plus one, times a penalty for latency above the baseline.
- * An instance whose error rate is well above that of the others is skipped. The others relieve a slow or failing instance only
- * while they have headroom, and it gets a probe now and then. See docs/internals/adr/0020-least-loaded-round-robin.md.
+ * to one that costs less. The cost is the number of open requests plus one, times a penalty for latency above the
+ * baseline. An instance whose error rate is well above that of the others is skipped. The others relieve a slow or
+ * failing instance only while they have headroom, and it gets a probe now and then.
+ * See docs/internals/adr/0020-least-loaded-round-robin.md.
  */
 
 import { randomInteger } from '../model/random.ts';
@@ -38,10 +39,8 @@ export class LeastLoaded {
   readonly #random: Random;
   #records: readonly InstanceRecord[] = [];
   #choicesLeft = 0;
-  #comparedAt = -Infinity;
   #baseline = Infinity;
   #firstByteBaseline = Infinity;
-  #longMs = Infinity;
   #errorRateMax = errorMargin;
   /** Whether the instances that do not fail can take more requests. */
   #hasHeadroom = true;
@@ -53,15 +52,14 @@ export class LeastLoaded {
 
   set(records: readonly InstanceRecord[]): void {
     this.#records = records;
-    this.#choicesLeft = 0;
+    this.#choicesLeft = Math.min(this.#choicesLeft, records.length);
   }
 
-  /** Called before each choice. Finds the baselines once per round, but sorts at most one instance per millisecond. */
+  /** Called before each choice. Finds the baselines once per round. */
   advance(now: number): void {
     this.#choicesLeft -= 1;
     const all = this.#records;
-    if (this.#choicesLeft > 0 || now - this.#comparedAt < all.length) return;
-    this.#comparedAt = now;
+    if (this.#choicesLeft > 0) return;
     this.#choicesLeft = all.length;
     const isKnown = (one: InstanceRecord): boolean => this.#isRecent(one, one.load.lastSent, now);
     this.#errorRateMax = errorMargin + 2 * sharedErrorRate(all.filter(isKnown), all.length);
@@ -70,7 +68,6 @@ export class LeastLoaded {
     const current = working.filter(isKnown);
     this.#baseline = baselineOf(current, 'lastByte');
     this.#firstByteBaseline = baselineOf(current, 'firstByte');
-    this.#longMs = longFactor * Math.exp(this.#baseline);
     const isFull = (one: InstanceRecord): boolean =>
       isKnown(one) && (one.load.hasBacklog || !one.load.hasHeadroom(now));
     this.#hasHeadroom =
@@ -136,7 +133,8 @@ export class LeastLoaded {
     return isLate && this.#isRecent(record, load.lastSent, now);
   }
 
-  begin(record: InstanceRecord, sentAt = this.#now()): Measurement {
+  begin(record: InstanceRecord): Measurement {
+    const sentAt = this.#now();
     const { load, service } = record;
     service.calls += 1;
     const isProbe = this.#needsProbe(record, sentAt);
@@ -169,8 +167,7 @@ export class LeastLoaded {
     const latency = logOf(now - sentAt);
     load.closed(sentAt);
     // A quick error must not make the instance look fast.
-    const expected = load.lastByte.samples > 0 ? load.lastByte.average : this.#baseline;
-    if (result === 'success' || latency > expected) load.lastByte.add(latency, isProbe);
+    if (result === 'success') load.lastByte.add(latency, isProbe);
     // Many callers cancel a request with a timer of their own, so only the wait shows that it is a timeout.
     const isTimeout =
       (result === 'unanswered' || result === 'unknown') &&
@@ -186,6 +183,10 @@ export class LeastLoaded {
     // An error that all shared must not count later, against the instances that are last to recover.
     if (load.errorRate <= this.#errorRateMax) load.lastFailed = never;
     else if (isError) load.lastFailed = { at: now, call: service.calls };
+  }
+
+  get #longMs(): number {
+    return longFactor * Math.exp(this.#baseline);
   }
 
   /** The cost of a turn that belongs to an instance of this `weight`. */
@@ -237,7 +238,7 @@ function reservedOf({ load, service }: InstanceRecord): number {
 /** The error rate that no choice avoids. `used` holds those of the `count` instances that have had recent requests. */
 function sharedErrorRate(used: readonly InstanceRecord[], count: number): number {
   // If the latest requests of all have failed, the fault is shared, although the averages may not show that yet.
-  const rates = used.map(({ load }) => (load.last === 'error' ? 1 : load.unbiasedErrorRate));
+  const rates = used.map(({ load }) => (load.last === 'error' ? 1 : load.presumedErrorRate));
   // The unused instances are mostly far away. They are presumed to work only once most of the used ones fail.
   const isMostFailing = 2 * rates.filter((rate) => rate === 1).length > used.length;
   const compared = new Float64Array(isMostFailing ? count : used.length);

@@ -7,8 +7,10 @@ const latencyFloorMs = 5;
 /** The weight of one request in the moving average of the latency, and in those of errors and long polls. */
 const latencyGain = 0.1;
 const rateGain = 0.03;
+/** A few errors, perhaps from a past outage, suggest at most this error rate. */
+const presumedErrorRateMax = 0.2;
 /** A response counts as at most this much slower than the average, as a logarithm. So a long poll hardly moves it. */
-const latencyStepMax = 0.5;
+const latencyStepMax = 0.4;
 /** The latency is known after this many responses. The first ones are slow, because they open connections. */
 const samplesMin = 3;
 
@@ -16,7 +18,7 @@ const samplesMin = 3;
 const backlogFactor = 6;
 const backlogMsMin = 150;
 /** A request was dropped from a queue only if the wait was this multiple of the lowest latency. */
-const queuedFactor = 1.5;
+const queuedFactor = 1.3;
 /** After such drops, the instance has headroom only below this share of that wait. Reported overload counts for more. */
 const dropShares = { inferred: 0.2, reported: 0.05 };
 /** That limit doubles in this time. A backlog that lasts half as long is the instance's new normal. */
@@ -74,7 +76,6 @@ export class Load {
   readonly firstByte = new Latency();
   readonly lastByte = new Latency();
   errorRate = 0;
-  #results = 0;
   /** How the latest request has ended. An instance that fails fast is idle, and must not attract requests. */
   last: AttemptResult | 'error' = 'unknown';
   /** How many more turns the instance has taken over than it has passed on. */
@@ -93,8 +94,10 @@ export class Load {
   #limitedAt = 0;
 
   /** `errorRate` starts at 0, so it flatters an instance that has had few requests. */
-  get unbiasedErrorRate(): number {
-    return this.#results === 0 ? 0 : this.errorRate / (1 - (1 - rateGain) ** this.#results);
+  get presumedErrorRate(): number {
+    const errors = this.errorRate / rateGain;
+    const share = errors / (errors + this.lastByte.samples + 1);
+    return Math.max(this.errorRate, Math.min(share, presumedErrorRateMax));
   }
 
   get hasBacklog(): boolean {
@@ -141,14 +144,11 @@ export class Load {
 
   /** Whether the instance's queue is well below the length at which it has dropped requests. */
   hasHeadroom(now: number): boolean {
-    return (
-      this.drops < 2 && this.#waitMs < this.#limitMs * 2 ** ((now - this.#limitedAt) / relaxMs)
-    );
+    return this.#waitMs < this.#limitMs * 2 ** ((now - this.#limitedAt) / relaxMs);
   }
 
   addResult(result: Load['last']): void {
     this.last = result;
-    this.#results += 1;
     this.errorRate += (Number(result === 'error') - this.errorRate) * rateGain;
   }
 

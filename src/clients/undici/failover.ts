@@ -343,7 +343,7 @@ export class Failover implements AttemptOwner, OpenRequest {
 
   #dispatch(instance: ServiceInstance): boolean {
     const options = this.#origin.optionsFor(instance, this.#options, this.body, this.#deadline);
-    const measurement = this.#chooser.balancer.begin(instance, this.#call === undefined);
+    const measurement = this.#chooser.balancer.begin(instance);
     this.#call?.asked.push(instance);
     const attempt = isLegacy(this.handler)
       ? new LegacyAttempt(this, instance, measurement)

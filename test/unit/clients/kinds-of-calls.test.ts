@@ -99,9 +99,40 @@ describe.each<[string, ClientOptions, string]>([
     expect(farShare(since(calls, 65_000))).toBeGreaterThan(95);
   });
 
+  it('calls leave a failing zone, although the others were last tried in an outage of all', async () => {
+    const refuses: Scene['refuses'] = (instance, now) =>
+      (now > 2_000 && now < 10_000) || (instance < 2 && now > 60_000) ? 503 : undefined;
+    expect(errorsOf(since(await play({ ...regions, refuses }, options), 70_000))).toBeLessThan(3);
+  });
+
   it('calls leave a zone that fails half of them', async () => {
     const refuses: Scene['refuses'] = (instance, now, random) =>
       instance < 2 && now > 20_000 && random() < 0.5 ? 500 : undefined;
     expect(errorsOf(since(await play({ ...regions, refuses }, options), 30_000))).toBeLessThan(3);
+  });
+});
+
+describe('an instance', () => {
+  const firstFails = (instance: number) => (instance === 0 ? 500 : undefined);
+
+  it.each<[string, Partial<Scene>]>([
+    [
+      'answer 503 now and then',
+      { refuses: (instance, _, random) => (instance === 0 || random() < 0.01 ? 503 : undefined) },
+    ],
+    ['slow down from 1 to 60 ms', { takes: (_, __, now) => (now > 3_000 ? 60 : 1) }],
+  ])('that fails is avoided although the idle others %s', async (_, given) => {
+    const calls = await play({ seconds: 10, cost: () => 20, refuses: firstFails, ...given });
+    expect(shareOf(calls, 0)).toBeLessThan(1);
+  });
+
+  it('that fails is avoided by a quiet caller of 200 instances', async () => {
+    const calls = await play({
+      seconds: 200,
+      perSecond: 20,
+      instances: Array.from({ length: 200 }, () => ({})),
+      refuses: firstFails,
+    });
+    expect(shareOf(calls, 0)).toBeLessThan(0.25);
   });
 });

@@ -172,6 +172,11 @@ describe('shares', () => {
     );
   });
 
+  it('are equal although one connection was slow to open', async () => {
+    const cost: Scene['cost'] = (_, index) => (index === 0 ? 500 : 20);
+    expectEqualShares(await play({ seconds: 30, ...oneAtATime, cost }));
+  });
+
   it('leave out an instance of weight 0, unless all have that weight', async () => {
     const scene = { seconds: 2, instances: [{ weight: 0 }, {}, {}], takes: firstTakes(0.1) };
     expect(shareOf(await play(scene), 0)).toBe(0);
