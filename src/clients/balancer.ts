@@ -67,6 +67,7 @@ export class Balancer {
   readonly #loads: LeastLoaded | undefined;
   readonly #detector: OutlierDetector | undefined;
   readonly #zones: ZonePreference | undefined;
+  readonly #firstZone: string | undefined;
   #candidates: Candidates | undefined;
   #records: readonly InstanceRecord[] = [];
   #hasSpares = false;
@@ -84,6 +85,7 @@ export class Balancer {
       return size.count(registry.resolve(service, all));
     };
     this.#context = context;
+    this.#firstZone = firstZone;
     this.#inZone = new Turns(rotation, random);
     this.#others = new Turns(rotation, random);
     const { zone = firstZone, overprovisioningFactor = Infinity } = preferZone ?? {};
@@ -118,7 +120,10 @@ export class Balancer {
     this.#records = present;
     const weighty = present.filter((record) => !this.#isSpare(record));
     this.#inZone.members = weighty.filter((record) => this.#isInZone(record));
-    this.#others.members = weighty.filter((record) => !this.#isInZone(record));
+    const others = weighty.filter((record) => !this.#isInZone(record));
+    // If `preferZone` names another zone than `zone-first`, the requests that leave it go to the latter.
+    const second = others.filter(({ instance }) => instance.zone === this.#firstZone);
+    this.#others.members = second.length > 0 ? second : others;
     this.#loads?.set(weighty);
     this.#detector?.set(present);
     this.#zones?.set(present);

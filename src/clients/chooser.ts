@@ -68,9 +68,7 @@ export class Chooser {
     );
     const { near, strategy } = options.order;
     const zone = strategy === 'zone-first' ? this.#queries[0]?.ownZone : undefined;
-    const preferred = options.preferZone?.zone ?? zone;
-    const hasTwoZones = zone !== undefined && zone !== preferred;
-    this.#takesTurns = near === undefined && strategy !== 'least-rtt' && !hasTwoZones;
+    this.#takesTurns = near === undefined && strategy !== 'least-rtt';
     this.balancer = new Balancer(target, shared, zone);
   }
 

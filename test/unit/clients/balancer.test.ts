@@ -137,6 +137,12 @@ it('zone-first skips a failing instance, and leaves the zone only if all fail th
   expect(send(44, (index) => (index < 2 ? 'failure' : 'success'))).toEqual([0, 4, 20, 20]);
 });
 
+it('with preferZone and zone-first, calls take turns in the preferred zone, then in their own, then elsewhere', async () => {
+  const { send } = await clientOf({ strategy: 'zone-first', preferZone: 'a' }, ['a', '', '', 'b']);
+  expect(send(44, (index) => (index < 1 ? 'failure' : 'success'))).toEqual([4, 20, 20, 0]);
+  expect(send(44, (index) => (index < 3 ? 'failure' : 'success'))).toEqual([0, 4, 4, 36]);
+});
+
 it('a failing zone is left although it has most of the instances', async () => {
   const { send } = await clientOf({ preferZone: 'a' }, ['a', 'a', 'a', 'a', 'b']);
   expect(send(100, (index) => (index < 4 ? 'failure' : 'success'))).toEqual([4, 4, 4, 4, 84]);
