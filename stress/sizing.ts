@@ -12,8 +12,8 @@ import { Swarm } from '../bench/swarm/swarm.ts';
 import { cpuMs, memoryOf } from '../bench/usage.ts';
 import { parseChoice } from '../src/node/options/option-values.ts';
 import { profiles } from '../src/node/options/profiles.ts';
-import { restingCost } from '../src/node/observing/sizing.ts';
-import type { ClusterSize, RestingCost } from '../src/node/observing/sizing.ts';
+import { idleCost } from '../src/node/observing/sizing.ts';
+import type { ClusterSize, IdleCost } from '../src/node/observing/sizing.ts';
 import { Child } from '../test/support/child.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 
@@ -24,7 +24,7 @@ const tolerance = 2;
 
 interface Measured {
   readonly size: ClusterSize;
-  readonly cost: Partial<RestingCost>;
+  readonly cost: Partial<IdleCost>;
 }
 
 interface MemberNumbers {
@@ -45,7 +45,7 @@ export default stressScenario({
     ]);
     const rows = measured.flatMap(({ size, cost }) =>
       Object.entries(cost).map(([name, value]) => {
-        const expected = restingCost(size, timing)[name as keyof RestingCost];
+        const expected = idleCost(size, timing)[name as keyof IdleCost];
         return [
           Math.round(value),
           Math.round(expected),

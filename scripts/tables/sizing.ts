@@ -1,8 +1,8 @@
 /** What a member costs, by the size of its cluster. */
 
 import { profiles } from '../../src/node/options/profiles.ts';
-import { restingCost } from '../../src/node/observing/sizing.ts';
-import type { RestingCost } from '../../src/node/observing/sizing.ts';
+import { idleCost } from '../../src/node/observing/sizing.ts';
+import type { IdleCost } from '../../src/node/observing/sizing.ts';
 import { tableOf } from './markdown.ts';
 
 export function sizingTable(): string {
@@ -14,11 +14,9 @@ export function sizingTable(): string {
     'bytes per second in each direction, lan / wan / local profile',
   ];
   const rows = [10, 100, 1_000, 10_000].map((members) => {
-    const byServices = [1, 10].map((each) =>
-      restingCost({ members, instances: each * members }, lan),
-    );
+    const byServices = [1, 10].map((each) => idleCost({ members, instances: each * members }, lan));
     const byProfile = [lan, wan, local].map((timing) =>
-      restingCost({ members, instances: members }, timing),
+      idleCost({ members, instances: members }, timing),
     );
     return [
       members.toLocaleString('en'),
@@ -30,7 +28,7 @@ export function sizingTable(): string {
   return tableOf(head, rows);
 }
 
-function cellOf(costs: readonly RestingCost[], name: keyof RestingCost): string {
+function cellOf(costs: readonly IdleCost[], name: keyof IdleCost): string {
   return costs
     .map((cost) => cost[name].toLocaleString('en', { maximumSignificantDigits: 2 }))
     .join(' / ');

@@ -13,8 +13,8 @@ import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import type { RegistryPlan } from '../config/resolve-registry.ts';
 import type { Closers } from './closers.ts';
 import { DeclaredServices, replace } from './declared-services.ts';
-import { hasAllDeclared, isOfClient, keptServices, restorationOf } from './kept-services.ts';
-import type { KeptService } from './kept-services.ts';
+import { hasAllDeclared, isOfClient, storedServices, restorationOf } from './stored-services.ts';
+import type { StoredService } from './stored-services.ts';
 import { RegistrationsFile } from './registrations-file.ts';
 import { ServiceKeeper } from './service-keeper.ts';
 
@@ -82,7 +82,7 @@ export class AgentServices {
 
   async #keepIn(file: RegistrationsFile): Promise<void> {
     const { node, log, closers } = this.#setting;
-    const present = (): readonly KeptService[] => this.#kept();
+    const present = (): readonly StoredService[] => this.#stored();
     const keeper = new ServiceKeeper({ node, registry: this.registry, file, log, present });
     closers.add(() => keeper.close());
     const isComplete = await this.#restore(file);
@@ -125,7 +125,7 @@ export class AgentServices {
   /** Logs what the configuration does not explain. Maintenance is a warning, because it keeps traffic away. */
   #logRestored(): void {
     const { log } = this.#setting;
-    for (const { input, added, maintenance: reason, declaredMode } of this.#kept()) {
+    for (const { input, added, maintenance: reason, declaredMode } of this.#stored()) {
       const isOfNode = input.service === nodeRecordService;
       const fields = isOfNode ? {} : { service: input.service, id: input.id };
       const owner = isOfNode ? 'the node' : 'a service';
@@ -166,14 +166,14 @@ export class AgentServices {
   #warnOfForgetting(): void {
     const { own } = this.registry;
     own.onChange = async (isRenewal) => {
-      if (isRenewal || !this.#kept().some(isOfClient)) return;
+      if (isRenewal || !this.#stored().some(isOfClient)) return;
       own.onChange = undefined;
       const text = 'what clients register is lost when this agent restarts: give it -data-dir';
       this.#setting.log.warn({}, text);
     };
   }
 
-  #kept(): readonly KeptService[] {
-    return keptServices(this.registry.own.saved(), this.declared.present);
+  #stored(): readonly StoredService[] {
+    return storedServices(this.registry.own.saved(), this.declared.present);
   }
 }

@@ -10,7 +10,7 @@ import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { configError } from '../config/config-error.ts';
 import { byId } from '../config/judge-services.ts';
 import type { Declarations } from '../config/judge-services.ts';
-import { withAddedChecks } from './kept-services.ts';
+import { withAddedChecks } from './stored-services.ts';
 
 /** The ids of the services and checks that were added, removed or changed. */
 export interface ChangedIds {

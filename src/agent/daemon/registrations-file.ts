@@ -23,9 +23,9 @@ import { readBytes, readTextFile, TextFault } from '../../system/read-text.ts';
 import { replaceFile } from '../../system/replace-file.ts';
 import { configError } from '../config/config-error.ts';
 import type { StatePlace } from '../config/resolve-registry.ts';
-import type { KeptService } from './kept-services.ts';
-import { changeLine, fileText, parseKept } from './registrations-format.ts';
-import type { Kept } from './registrations-format.ts';
+import type { StoredService } from './stored-services.ts';
+import { changeLine, fileText, parseStored } from './registrations-format.ts';
+import type { StoredState } from './registrations-format.ts';
 
 export const registrationsFileBytesMax = 128 * 1024 * 1024;
 
@@ -43,7 +43,7 @@ interface Written {
 
 const logOf = (path: string): string => `${path}.changes`;
 
-const nothing: Kept = { savedAt: 0, services: [] };
+const nothing: StoredState = { savedAt: 0, services: [] };
 
 export class RegistrationsFile {
   readonly path: string;
@@ -51,8 +51,8 @@ export class RegistrationsFile {
   readonly exists: boolean;
   readonly #log: NodeLogger;
   /** Caches each service's JSON. Encoding is the slowest part of a save, and most services do not change. */
-  readonly #lines = new WeakMap<KeptService, string>();
-  #kept: Kept;
+  readonly #lines = new WeakMap<StoredService, string>();
+  #stored: StoredState;
   /** `undefined` before the first save, and after a failed one. The next save then writes the whole file. */
   #written: Written | undefined;
   #usesLog = false;
@@ -85,18 +85,18 @@ export class RegistrationsFile {
     }
   }
 
-  private constructor(path: string, kept: Kept, log: NodeLogger) {
+  private constructor(path: string, stored: StoredState, log: NodeLogger) {
     this.path = path;
-    this.exists = kept !== nothing;
-    this.#kept = kept;
+    this.exists = stored !== nothing;
+    this.#stored = stored;
     this.#log = log;
   }
 
   /** Returns the registrations that were read at start-up, and then forgets them. Later calls return no services. */
-  take(): Kept {
-    const kept = this.#kept;
-    this.#kept = nothing;
-    return kept;
+  take(): StoredState {
+    const stored = this.#stored;
+    this.#stored = nothing;
+    return stored;
   }
 
   /**
@@ -104,8 +104,8 @@ export class RegistrationsFile {
    * read only the file. Resolves once the data is on disk, and rejects if the file system reports an error. Calls must
    * not overlap.
    */
-  async save(kept: readonly KeptService[], { isLast = false } = {}): Promise<void> {
-    const services = new Map(kept.map((service) => [service.input.id, this.#lineOf(service)]));
+  async save(stored: readonly StoredService[], { isLast = false } = {}): Promise<void> {
+    const services = new Map(stored.map((service) => [service.input.id, this.#lineOf(service)]));
     const before = this.#written;
     this.#written = undefined;
     const appended = before && !isLast ? await this.#append(before, services) : undefined;
@@ -117,7 +117,7 @@ export class RegistrationsFile {
     return this.#usesLog;
   }
 
-  #lineOf(service: KeptService): string {
+  #lineOf(service: StoredService): string {
     const line = this.#lines.get(service) ?? JSON.stringify(service);
     this.#lines.set(service, line);
     return line;
@@ -186,21 +186,21 @@ async function appendSynced(path: string, text: string): Promise<void> {
  *
  * @throws TextFault if the file is damaged. Other errors mean that it cannot be accessed.
  */
-export function readRegistrations(path: string): ReturnType<typeof parseKept> | undefined {
+export function readRegistrations(path: string): ReturnType<typeof parseStored> | undefined {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) return undefined;
   if (!stats.isFile()) throw new Error('it is not a regular file');
   // A crash can cut the log in the middle of a character, so its encoding is not checked.
   const log = existsSync(logOf(path)) ? readBytes(logOf(path), registrationsFileBytesMax) : '';
-  return parseKept(readTextFile(path, registrationsFileBytesMax), log.toString());
+  return parseStored(readTextFile(path, registrationsFileBytesMax), log.toString());
 }
 
-function read(path: string, log: NodeLogger): Kept {
+function read(path: string, log: NodeLogger): StoredState {
   const suffix = `.damaged-${Date.now()}`;
   try {
     const found = readRegistrations(path);
     if (found === undefined) return nothing;
-    const { damagedLine, ...kept } = found;
+    const { damagedLine, ...stored } = found;
     if (damagedLine !== undefined) {
       const copy = logOf(path + suffix);
       copyFileSync(logOf(path), copy);
@@ -212,7 +212,7 @@ function read(path: string, log: NodeLogger): Kept {
       const mode = statSync(file, { throwIfNoEntry: false })?.mode ?? 0;
       if ((mode & 0o077) !== 0) closeToOthers(file, log);
     }
-    return kept;
+    return stored;
   } catch (error) {
     if (!(error instanceof TextFault)) throw error;
     const aside = path + suffix;

@@ -11,7 +11,7 @@ import { checkStatuses } from '../../registry/options/check-options.ts';
 import { isText } from '../../registry/options/service-values.ts';
 import { parseJson } from '../../system/parse-json.ts';
 import { TextFault } from '../../system/read-text.ts';
-import type { KeptService } from './kept-services.ts';
+import type { StoredService } from './stored-services.ts';
 
 /** A marker that distinguishes the registrations file from other JSON files. */
 const format = 'folkmoot-registrations';
@@ -19,10 +19,10 @@ const format = 'folkmoot-registrations';
 /** The version of the file format. Version 1 was introduced in release 0.3.0, and the log of changes in 0.5.0. */
 const version = 1;
 
-export interface Kept {
+export interface StoredState {
   /** When the last change was written, in milliseconds since the Unix epoch. */
   readonly savedAt: number;
-  readonly services: readonly KeptService[];
+  readonly services: readonly StoredService[];
 }
 
 interface Stamp {
@@ -51,28 +51,31 @@ export function changeLine(
  *
  * @throws TextFault if the file itself cannot be used.
  */
-export function parseKept(text: string, log: string): Kept & { readonly damagedLine?: number } {
+export function parseStored(
+  text: string,
+  log: string,
+): StoredState & { readonly damagedLine?: number } {
   const file = parseFile(text);
   const byId = new Map(file.services.map((service) => [service.input.id, service]));
   let { savedAt } = file;
-  const kept = (): Kept => ({ savedAt, services: [...byId.values()] });
+  const stored = (): StoredState => ({ savedAt, services: [...byId.values()] });
   const lines = log.split('\n');
   for (const [index, line] of lines.entries()) {
     const change = parseChange(line);
     if (change === undefined) {
       // A crash can cut off the last line. The agent has not confirmed that change to anyone.
       if (line.trim() === '' || index === lines.length - 1) continue;
-      return { ...kept(), damagedLine: index + 1 };
+      return { ...stored(), damagedLine: index + 1 };
     }
     if (change.generation !== file.generation) continue;
     for (const id of change.removed) byId.delete(id);
     for (const service of change.changed) byId.set(service.input.id, service);
     ({ savedAt } = change);
   }
-  return kept();
+  return stored();
 }
 
-function parseFile(text: string): Kept & { readonly generation: unknown } {
+function parseFile(text: string): StoredState & { readonly generation: unknown } {
   let value: unknown;
   try {
     value = parseJson(text);
@@ -86,7 +89,7 @@ function parseFile(text: string): Kept & { readonly generation: unknown } {
   if (typeof found === 'number' && found > version) {
     throw new TextFault(`it has version ${found}, of a later release; this one reads ${version}`);
   }
-  if (found !== version || typeof savedAt !== 'number' || !isListOf(services, isKeptService)) {
+  if (found !== version || typeof savedAt !== 'number' || !isListOf(services, isStoredService)) {
     throw new TextFault('it is damaged (a field is missing, or has the wrong type)');
   }
   return { generation, savedAt, services };
@@ -94,7 +97,7 @@ function parseFile(text: string): Kept & { readonly generation: unknown } {
 
 interface Change extends Stamp {
   readonly removed: readonly string[];
-  readonly changed: readonly KeptService[];
+  readonly changed: readonly StoredService[];
 }
 
 function parseChange(line: string): Change | undefined {
@@ -106,7 +109,7 @@ function parseChange(line: string): Change | undefined {
   }
   const { generation, savedAt, removed, changed } = isObject(value) ? value : {};
   if (!isText(generation) || typeof savedAt !== 'number') return undefined;
-  if (!isListOf(removed, isText) || !isListOf(changed, isKeptService)) return undefined;
+  if (!isListOf(removed, isText) || !isListOf(changed, isStoredService)) return undefined;
   return { generation, savedAt, removed, changed };
 }
 
@@ -115,7 +118,7 @@ function isListOf<T>(value: unknown, is: (item: unknown) => item is T): value is
 }
 
 /** Whether a value has the shape of a stored service. The registry validates the `input` field later. */
-function isKeptService(value: unknown): value is KeptService {
+function isStoredService(value: unknown): value is StoredService {
   if (!isObject(value) || !isObject(value['input'])) return false;
   const { id, checks = [] } = value['input'];
   const { added, maintenance = '', reports, statuses = [] } = value;

@@ -11,8 +11,8 @@ import type { NodeLogger } from '../../node/logger.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ServiceChanges } from '../../registry/view/service-index.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
-import { withResults } from './kept-services.ts';
-import type { KeptService } from './kept-services.ts';
+import { withResults } from './stored-services.ts';
+import type { StoredService } from './stored-services.ts';
 import type { RegistrationsFile } from './registrations-file.ts';
 import { Saver } from './saver.ts';
 
@@ -22,7 +22,7 @@ export interface KeeperSetting {
   readonly file: RegistrationsFile;
   readonly log: NodeLogger;
   /** Returns the services with their published statuses. */
-  readonly present: () => readonly KeptService[];
+  readonly present: () => readonly StoredService[];
 }
 
 export class ServiceKeeper {
@@ -31,7 +31,7 @@ export class ServiceKeeper {
   readonly #started = new Deferred();
   /** The new statuses that are not published yet. */
   #pending: readonly PendingResult[] = [];
-  #kept: readonly KeptService[] = [];
+  #stored: readonly StoredService[] = [];
   #isClosed = false;
 
   /** Create the keeper before the first check is registered, so that no result is published without being stored. */
@@ -40,7 +40,7 @@ export class ServiceKeeper {
     this.#setting = setting;
     this.#saver = new Saver(
       file.path,
-      () => file.save(this.#toKeep(), { isLast: this.#isClosed }),
+      () => file.save(this.#toStore(), { isLast: this.#isClosed }),
       log,
     );
     internalsOf(node).shortages.watchFile(file.path, () => this.#saver.fault);
@@ -51,7 +51,7 @@ export class ServiceKeeper {
   async start(): Promise<void> {
     const { node, registry, file, present } = this.#setting;
     const saver = this.#saver;
-    this.#kept = present();
+    this.#stored = present();
     registry.own.onChange = async (isRenewal) => (isRenewal ? saver.soon() : saver.now());
     // A status is published without being stored if the disk is too slow. Store it afterwards.
     registry.changed$
@@ -59,7 +59,7 @@ export class ServiceKeeper {
       .subscribe(() => void saver.now()); // `now()` never rejects.
     this.#started.resolve();
     // Rewrite the file, to remove the services that were not restored. A later start must ignore them.
-    if (file.exists || this.#kept.length > 0) await saver.now();
+    if (file.exists || this.#stored.length > 0) await saver.now();
   }
 
   /** Writes any pending change, and moves the logged changes into the file. Never rejects. */
@@ -69,17 +69,17 @@ export class ServiceKeeper {
     return this.#saver.close();
   }
 
-  #toKeep(): readonly KeptService[] {
+  #toStore(): readonly StoredService[] {
     const { node, present } = this.#setting;
     const services = withResults(present(), this.#pending, Date.now());
-    if (node.state === 'alive') this.#kept = services;
+    if (node.state === 'alive') this.#stored = services;
     else {
       // Once the node starts to leave, update the file only to remove deregistered services. Leaving resets the
       // statuses of the checks, and the file must keep the earlier statuses.
       const ids = new Set(services.map(({ input }) => input.id));
-      this.#kept = this.#kept.filter(({ input }) => ids.has(input.id));
+      this.#stored = this.#stored.filter(({ input }) => ids.has(input.id));
     }
-    return this.#kept;
+    return this.#stored;
   }
 
   /** Fetches the results that the registrar holds back, stores them, and has them published. Ends with the node. */

@@ -11,7 +11,7 @@ import { shuffle } from '../../model/random.ts';
 import type { FolkmootNode, NodeStats } from '../../index.ts';
 import { internalsOf } from '../../node/internals.ts';
 import { receiveBufferBytesDefault } from '../../node/options/profiles.ts';
-import { restingCost } from '../../node/observing/sizing.ts';
+import { idleCost } from '../../node/observing/sizing.ts';
 import type { ServiceRegistry } from '../../registry/service-registry.ts';
 import { advertiseFinding } from './advertise.ts';
 import { cutOffFindings } from './cut-off.ts';
@@ -118,7 +118,7 @@ function usageOf(
   const { user, system } = process.cpuUsage();
   return {
     members,
-    expected: restingCost({ members, instances: catalogue?.services ?? 0 }, timing),
+    expected: idleCost({ members, instances: catalogue?.services ?? 0 }, timing),
     uptimeMs: processNow() - startedAt,
     bytesSent,
     process: isAgent

@@ -1,11 +1,11 @@
 /** Compares a node's resource usage with the baseline for its cluster size (docs/operations/COSTS.md). */
 
-import type { RestingCost } from '../../node/observing/sizing.ts';
+import type { IdleCost } from '../../node/observing/sizing.ts';
 import type { Finding } from './examination.ts';
 
 export interface NodeUsage {
   readonly members: number;
-  readonly expected: RestingCost;
+  readonly expected: IdleCost;
   readonly uptimeMs: number;
   readonly bytesSent: number;
   /** The memory and CPU usage of the process; `undefined` if the process also runs an application besides the node. */
@@ -38,7 +38,7 @@ const costs = {
     remedy:
       'look for members and checks that flap (folkmoot top), and for many events (folkmoot monitor)',
   },
-} as const satisfies Record<keyof RestingCost, object>;
+} as const satisfies Record<keyof IdleCost, object>;
 
 const check = 'size';
 
@@ -81,7 +81,7 @@ function* measuredCosts({
   uptimeMs,
   bytesSent,
   process,
-}: NodeUsage): Generator<[keyof RestingCost, number]> {
+}: NodeUsage): Generator<[keyof IdleCost, number]> {
   if (process !== undefined) yield ['memoryMb', process.memoryMb];
   if (uptimeMs < settledMs) return;
   if (process !== undefined) yield ['cpuMsPerMinute', (process.cpuMs * 60_000) / uptimeMs];

@@ -12,7 +12,7 @@ export interface ClusterSize {
   readonly instances: number;
 }
 
-export interface RestingCost {
+export interface IdleCost {
   /** The resident memory of a process that runs only a Folkmoot node. */
   readonly memoryMb: number;
   readonly cpuMsPerMinute: number;
@@ -30,10 +30,7 @@ const pushPullPerMember = { bytes: 240, cpuMs: 0.03 };
 
 const memoryMb = { base: 72, perMember: 0.01, perInstance: 0.003 };
 
-export function restingCost(
-  { members, instances }: ClusterSize,
-  timing: ProtocolTiming,
-): RestingCost {
+export function idleCost({ members, instances }: ClusterSize, timing: ProtocolTiming): IdleCost {
   // A task with an interval of 0 never runs.
   const rate = (intervalMs: number): number => (intervalMs === 0 ? 0 : 1_000 / intervalMs);
   const perSecond = (what: keyof typeof probe): number =>

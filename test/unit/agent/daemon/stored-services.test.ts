@@ -1,8 +1,8 @@
-/** What is kept over a restart, and what is restored from it. */
+/** What is stored over a restart, and what is restored from it. */
 
 import { describe, expect, it } from 'vitest';
 
-import { keptServices, restorationOf } from '../../../../src/agent/daemon/kept-services.ts';
+import { storedServices, restorationOf } from '../../../../src/agent/daemon/stored-services.ts';
 import type { ServiceInput } from '../../../../src/registry/api.ts';
 import type { SavedService } from '../../../../src/registry/own-services/saved-service.ts';
 
@@ -22,9 +22,9 @@ const saved: SavedService = {
 const declaring = (...services: ServiceInput[]) => ({ services, nodeChecks: [] });
 
 function restart(one: SavedService, before: ServiceInput[], after: ServiceInput[], rules = {}) {
-  const kept = keptServices([one], declaring(...before));
+  const stored = storedServices([one], declaring(...before));
   const declarations = declaring(...after);
-  return restorationOf(kept, { declarations, scriptChecks: false, hasRebooted: false, ...rules });
+  return restorationOf(stored, { declarations, scriptChecks: false, hasRebooted: false, ...rules });
 }
 
 describe('after a restart', () => {
@@ -35,7 +35,7 @@ describe('after a restart', () => {
   it('a declared service is as it is declared now, with what clients have added', () => {
     const { declared } = restart(saved, [web], [{ ...web, port: 81 }]);
     expect(declared).toEqual([{ ...saved, input: { ...saved.input, port: 81 } }]);
-    expect(JSON.stringify(keptServices([saved], declaring(web)))).not.toContain('secret');
+    expect(JSON.stringify(storedServices([saved], declaring(web)))).not.toContain('secret');
   });
 
   it('a service is gone if the configuration has lost it, or has given its id to another', () => {

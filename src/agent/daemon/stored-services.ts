@@ -9,7 +9,7 @@ import type { SavedService, SavedStatus } from '../../registry/own-services/save
 import { byId } from '../config/judge-services.ts';
 import type { Declarations } from '../config/judge-services.ts';
 
-export interface KeptService extends SavedService {
+export interface StoredService extends SavedService {
   /**
    * The service's mode in the configuration, such as `serving`. Only services from the configuration have this field.
    * For those services, `input` holds only the checks that clients added.
@@ -21,10 +21,10 @@ export interface KeptService extends SavedService {
  * Converts services to the form that is saved on disk. Fields from the configuration are not saved, because the agent
  * reads the configuration again at each start.
  */
-export function keptServices(
+export function storedServices(
   saved: readonly SavedService[],
   declarations: Declarations,
-): readonly KeptService[] {
+): readonly StoredService[] {
   const declared = declaredInputs(declarations);
   return saved.map((one) => {
     const { service, id } = one.input;
@@ -38,10 +38,10 @@ export function keptServices(
 
 /** Puts the results that are not published yet into the services. A TTL check counts as renewed at the time `now`. */
 export function withResults(
-  services: readonly KeptService[],
+  services: readonly StoredService[],
   results: readonly PendingResult[],
   now: number,
-): readonly KeptService[] {
+): readonly StoredService[] {
   const pending = new Map<string, readonly PendingResult[]>();
   for (const result of results) pending.set(result.id, [...(pending.get(result.id) ?? []), result]);
   return services.map((service) => {
@@ -64,7 +64,7 @@ export function withResults(
 }
 
 /** Whether a client has registered the service, added a check to it, or put it into maintenance. */
-export function isOfClient({ declaredMode, added, maintenance }: KeptService): boolean {
+export function isOfClient({ declaredMode, added, maintenance }: StoredService): boolean {
   if (declaredMode === undefined || added.length > 0) return true;
   return maintenance !== undefined && declaredMode !== 'maintenance';
 }
@@ -86,12 +86,12 @@ export interface Restoration {
   readonly scripts: readonly string[];
 }
 
-export function restorationOf(kept: readonly KeptService[], rules: RestoreRules): Restoration {
+export function restorationOf(stored: readonly StoredService[], rules: RestoreRules): Restoration {
   const inputs = declaredInputs(rules.declarations);
   const declared: SavedService[] = [];
   const registered: SavedService[] = [];
   const scripts: string[] = [];
-  for (const { declaredMode, maintenance, statuses = [], ...one } of kept) {
+  for (const { declaredMode, maintenance, statuses = [], ...one } of stored) {
     const { service, id, checks = [] } = one.input;
     const input = inputs.get(id);
     // Skip a service that was removed from the configuration. Also skip a service if the configuration uses its id for
