@@ -1,5 +1,6 @@
 /** Parses the options for server addresses and credentials. */
 
+import { matching, optional } from '../model/option-table.ts';
 import { optionError } from '../node/options/option-values.ts';
 import { shownValue } from '../system/secrets.ts';
 
@@ -20,10 +21,7 @@ export function parseUrls(input: unknown, example: string): readonly URL[] {
   throw optionError('url', input, 'Give at least one URL.');
 }
 
-export function parseOptionalText(option: string, value: unknown): string | undefined {
-  if (value === undefined || (typeof value === 'string' && value !== '')) return value;
-  throw optionError(option, value, 'Give a non-empty string.');
-}
+export const parseOptionalText = optional(matching(/./s, 'Give a non-empty string.'));
 
 export function parseLogin(user: unknown, password: unknown): Login | undefined {
   const name = parseOptionalText('user', user);

@@ -8,6 +8,7 @@ import {
   integer,
   optional,
   readOptions,
+  string,
 } from '../model/option-table.ts';
 import type { OptionTable, OptionValues } from '../model/option-table.ts';
 import { parseChoice } from '../model/parse-option.ts';
@@ -113,6 +114,11 @@ const ownOptions = {
   connectTimeoutMs: duration(3_000, { min: 1 }),
   retryBudget: { parse: feature(retryBudgetOptions) },
 } satisfies OptionTable<Omit<ClientOptions, (typeof lookUpOptions)[number]>>;
+
+/** The option of the clients that send all their calls by one key. */
+export const keyOption = {
+  rendezvousKey: { parse: optional(string('Give a string: the key to map to an instance.')) },
+};
 
 export type RankingOptions = OptionValues<typeof rankingOptions>;
 

@@ -5,13 +5,13 @@ import type { Server } from 'node:net';
 import { Subject, tap } from 'rxjs';
 import type { Observable } from 'rxjs';
 
+import { checked, parseOptions } from '../model/option-table.ts';
 import { warnOfCallback } from '../model/usage-warning.ts';
 import { ReadOnlyMap } from '../streams/read-only-map.ts';
 import { within } from '../system/within.ts';
 import type { WaitOptions } from '../node/abort.ts';
 import type { StopOptions } from '../node/api.ts';
 import type { StopResult } from '../node/stopping.ts';
-import { optionError, refuseUnknown } from '../node/options/option-values.ts';
 import type { GossipAddresses } from './gossip-addresses.ts';
 import { lifetimes, lifetimesOf } from './serving/lifetime.ts';
 import type { Lifetime } from './serving/lifetime.ts';
@@ -86,11 +86,11 @@ type Target = string | ServiceDefinition<never, unknown>;
  * ```
  */
 export function dualRegistry(options: DualRegistryOptions): FolkmootRegistry & DualRegistry {
-  refuseUnknown('', options, ['read', 'shadow']);
-  for (const name of ['read', 'shadow'] as const) {
-    if (typeof options[name]?.resolve === 'function') continue;
-    throw optionError(name, options[name], 'Give a registry, as createRegistry returns it.');
-  }
+  const parse = checked(
+    (registry) => typeof Object(registry).resolve === 'function',
+    'Give a registry, as createRegistry returns it.',
+  );
+  parseOptions({ read: { parse }, shadow: { parse } }, options);
   return new TwoRegistries(options);
 }
 

@@ -2,9 +2,9 @@
 
 import type { AgentOptions } from 'node:http';
 
-import { optional, orDefault, readOptions, string } from '../../model/option-table.ts';
+import { orDefault, readOptions } from '../../model/option-table.ts';
 import type { OptionTable } from '../../model/option-table.ts';
-import { clientOptions, resolveClientOptions } from '../client-options.ts';
+import { clientOptions, keyOption, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions } from '../client-options.ts';
 import { unusedByAgent } from '../unused-options.ts';
 import { refuseMistyped } from '../../model/known-options.ts';
@@ -30,7 +30,7 @@ export interface ResolvedAgentOptions {
 }
 
 const agentOptions = {
-  rendezvousKey: { parse: optional(string('Give a string: the key to map to an instance.')) },
+  ...keyOption,
   resendReads: { parse: orDefault(true, parseBoolean) },
 } satisfies OptionTable<Omit<ServiceSocketOptions, keyof ClientOptions>>;
 

@@ -2,9 +2,10 @@
 
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
+import { readOptions } from '../../model/option-table.ts';
 import { isServiceName } from '../../model/service.ts';
 import { BoundedMap } from '../bounded-map.ts';
-import { demandRegistry, resolveClientOptions } from '../client-options.ts';
+import { demandRegistry, keyOption, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions, ServiceReader } from '../client-options.ts';
 import { Router } from '../router.ts';
 import { ChoosingSocket } from './choosing-socket.ts';
@@ -79,10 +80,7 @@ function routeOf(registry: ServiceReader, name: string, options: ConnectOptions)
   demandSocketInternals();
   demandRegistry(registry, 'resolve');
   refuseUnknown('', options, [...sharedOptions, 'rendezvousKey']);
-  const { rendezvousKey: key } = options;
-  if (key !== undefined && typeof key !== 'string') {
-    throw optionError('rendezvousKey', key, 'Give a string: the key to map to an instance.');
-  }
+  const { rendezvousKey: key } = readOptions(keyOption, options);
   const resolved = resolveClientOptions(options);
   const router = routerOf(registry, resolved);
   const chooser = typeof name === 'string' && router.chooserOf(`${name}.${resolved.suffix}`);

@@ -1,12 +1,13 @@
 /** Implements `node.ping`, which helps to find network problems. The user chooses UDP or TCP, and the ping's size. */
 
 import type { ExchangeFailure } from '../../core/input.ts';
+import { oneOf, optional, orDefault, readOptions, wholeNumber } from '../../model/option-table.ts';
+import type { OptionTable } from '../../model/option-table.ts';
 import { abortable } from '../abort.ts';
 import type { WaitOptions } from '../abort.ts';
 import { packetBytesHardMax } from '../options/limits.ts';
-import { parseInteger } from '../../model/parse-option.ts';
 import type { NodeParts } from '../node-parts.ts';
-import { optionError, parseChoice, refuseUnknown } from '../options/option-values.ts';
+import { optionError, refuseUnknown } from '../options/option-values.ts';
 
 /** The options of `node.ping`. */
 export interface PingOptions extends WaitOptions {
@@ -44,24 +45,19 @@ export interface PingApi {
   ping(name: string, options?: PingOptions): Promise<PingResult>;
 }
 
-const timeoutMsDefault = 2_000;
 const timeoutMsMax = 60 * 60 * 1_000;
+
+const pingOptions = {
+  over: { parse: orDefault('udp', oneOf(['udp', 'tcp'])) },
+  bytes: { parse: optional(wholeNumber({ min: 1, max: packetBytesHardMax })) },
+  timeoutMs: { parse: orDefault(2_000, wholeNumber({ min: 1, max: timeoutMsMax })) },
+} satisfies OptionTable<Omit<PingOptions, 'signal'>>;
 
 export function pingsOf({ commands }: NodeParts): PingApi {
   const ping = async (name: string, options: PingOptions = {}): Promise<PingResult> => {
-    refuseUnknown('ping', options, ['over', 'bytes', 'timeoutMs', 'signal']);
-    const { over = 'udp', bytes, timeoutMs = timeoutMsDefault, signal } = options;
-    parseChoice('over', over, ['udp', 'tcp']);
-    const command = {
-      kind: 'ping',
-      name,
-      over,
-      bytes:
-        bytes === undefined
-          ? undefined
-          : parseInteger('bytes', bytes, { min: 1, max: packetBytesHardMax }),
-      timeoutMs: parseInteger('timeoutMs', timeoutMs, { min: 1, max: timeoutMsMax }),
-    } as const;
+    refuseUnknown('ping', options, [...Object.keys(pingOptions), 'signal']);
+    const { signal } = options;
+    const command = { kind: 'ping', name, ...readOptions(pingOptions, options) } as const;
     if (typeof name !== 'string') throw optionError('name', name, 'Give the name of a member.');
     await commands.admit('ping', signal);
     const { rttMs, fault } = await abortable(commands.run(command), signal);

@@ -7,7 +7,7 @@ import { isLoopback } from '../../model/address.ts';
 import type { Address } from '../../model/address.ts';
 import { parseHostPort } from '../../model/host-port.ts';
 import { optionError } from '../../model/option-error.ts';
-import { boolean, readOptions } from '../../model/option-table.ts';
+import { boolean, hidden, orDefault, readOptions, string } from '../../model/option-table.ts';
 import type { OptionTable } from '../../model/option-table.ts';
 import { isSameSecret } from '../../system/same-secret.ts';
 
@@ -28,6 +28,9 @@ export interface AccessOptions {
 
 /** The validated access options. An empty token means that no token is needed. */
 export type Access = Required<AccessOptions>;
+
+/** Refuses `null`, so that a secret that failed to load does not open the port. */
+const parseToken = orDefault('', string('Give a string.', hidden));
 
 export const accessOptions = {
   readToken: {
@@ -67,12 +70,6 @@ export const accessOptions = {
 /** @throws FolkmootError `ERR_OPTION` */
 export function resolveAccess(options: AccessOptions): Access {
   return readOptions(accessOptions, options);
-}
-
-/** Refuses `null`, so that a secret that failed to load does not open the port. */
-function parseToken(option: string, token: unknown = ''): string {
-  if (typeof token === 'string') return token;
-  throw optionError(option, '(hidden)', 'Give a string.');
 }
 
 function parseHosts(option: string, hosts: unknown): readonly string[] {
