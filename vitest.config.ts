@@ -3,13 +3,14 @@ import { delimiter, dirname, resolve } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import type { Plugin } from 'vitest/config';
 import { LongestFirst } from './test/support/longest-first.ts';
+import { doesIo, testFiles } from './test/support/test-files.ts';
 
 interface Limits {
   readonly timeoutMs: number;
   readonly globalSetup?: string;
   readonly setupFiles?: string[];
   readonly execArgv?: string[];
-  /** Whether each file has modules of its own, which are loaded anew for it. */
+  /** Whether each file has a process of its own, so that no socket or timer outlives it. Default true. */
   readonly isolate?: boolean;
   readonly maxConcurrency?: number;
 }
@@ -61,12 +62,22 @@ function isSearchable(folder: string): boolean {
   }
 }
 
+/** The files of `unit` and `property` that do I/O form the projects `unit-io` and `property-io`. */
+function filesOf(name: string): string[] {
+  const folder = folderOf(name);
+  const files = testFiles(folder, process.env['FOLKMOOT_TEST_TAG']);
+  if (folder !== 'unit' && folder !== 'property') return files;
+  return files.filter((file) => doesIo(file) === name.endsWith('-io'));
+}
+
+const folderOf = (name: string): string => name.replace(/-io$/, '');
+
 const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
   plugins: isCompiled ? [compiledSource] : [],
   test: {
     server: { deps: { external: [/\/(?:build|dist)\/.*\.js$/] } },
     name,
-    include: [`test/${name}/**/*.test.ts`],
+    include: filesOf(name),
     tags: [
       { name: 'long', description: 'Runs in `npm run test:long`, and not in `npm test`.' },
       {
@@ -79,7 +90,7 @@ const project = (name: string, { timeoutMs, ...rest }: Limits) => ({
     hookTimeout: timeoutMs,
     // Projects run beside each other, and each has ports of its own.
     env: {
-      FOLKMOOT_TEST_PROJECT: `${names.indexOf(name)}`,
+      FOLKMOOT_TEST_PROJECT: `${names.indexOf(folderOf(name))}`,
       PATH: searchPath,
       // Tests inject faults into the worker thread with preloads.
       PRELOADS_IN_FOLKMOOT_THREAD: 'true',
@@ -115,11 +126,12 @@ export default defineConfig({
         isolate: false,
         execArgv: [...simulating, ...pausing],
       }),
+      project('unit-io', { timeoutMs: 60_000, setupFiles: properties }),
+      project('property-io', { timeoutMs: 480_000, setupFiles: properties }),
       // A Node.js process takes half a second of CPU time to start. Too many at once miss their deadlines.
-      project('integration', { timeoutMs: 120_000, isolate: false, maxConcurrency: 2 }),
+      project('integration', { timeoutMs: 120_000, maxConcurrency: 2 }),
       project('interop', {
         timeoutMs: 180_000,
-        isolate: false,
         globalSetup: 'test/support/global-setup.ts',
       }),
     ],

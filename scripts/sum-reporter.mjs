@@ -1,5 +1,5 @@
 /**
- * A vitest reporter: the sum of a run, with the names of what failed or was skipped, to the file that
+ * A vitest reporter: the sum of a run, with the names of its tests, to the file that
  * FOLKMOOT_TEST_REPORT names.
  */
 
@@ -17,7 +17,7 @@ export default class SumReporter {
   }
 
   onTestRunEnd(modules) {
-    const sum = { passed: 0, failed: 0, skipped: 0, failures: [], skips: [] };
+    const sum = { passed: 0, failed: 0, skipped: 0, passes: [], failures: [], skips: [] };
     for (const module of modules) {
       // Vitest reports the tests that the filters leave to another run as skipped.
       for (const test of module.children.allTests()) if (this.#isSelected(test)) count(sum, test);
@@ -34,8 +34,14 @@ export default class SumReporter {
 function count(sum, test) {
   const { state, errors } = test.result();
   if (state === 'failed') addFailure(sum, nameOf(test), errors);
-  else if (state === 'passed') sum.passed += 1;
+  else if (state === 'passed') addPass(sum, test);
   else addSkip(sum, test);
+}
+
+function addPass(sum, test) {
+  sum.passed += 1;
+  const ms = Math.round(test.diagnostic().duration);
+  sum.passes.push({ file: test.module.relativeModuleId, title: test.fullName, ms });
 }
 
 /** Names the outermost group that was skipped as a whole, or else the test. */

@@ -14,7 +14,6 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ensureBuilt, ensurePackages } from './packages.mjs';
@@ -23,32 +22,22 @@ import { capture, root, show } from './run.mjs';
 const isAll = process.argv.includes('--all');
 const isLong = isAll || process.argv.includes('--long');
 /** These projects need nothing but npm packages. */
-const selfContained = new Set(['unit', 'property', 'sim', 'released-sim']);
+const selfContained = /^(?:unit|property|sim|released-sim)/;
+/** No unit test is long. */
+const unlessLong = (name) => (isLong && !isAll ? [] : [name]);
+const ifLong = (name) => (isLong ? [name] : []);
 /**
- * Tracks run beside each other, and the projects of a track one after the other. Of the projects with deadlines, only
- * one at a time needs much CPU time: `interop` mostly waits for the timers of other programs.
+ * Stages run one after the other, so that no test with a real deadline waits for one that only computes. The tracks of
+ * a stage run beside each other, and the projects of a track in order.
  */
-const tracks = [
-  // No unit test is long.
-  { names: [...(isLong && !isAll ? [] : ['unit']), 'integration'], isShownAtEnd: false },
-  { names: ['interop'], isShownAtEnd: true },
+const stages = [
+  [[...unlessLong('unit'), 'property', 'sim', ...ifLong('released-sim')]],
+  // `interop` mostly waits for the timers of other programs.
+  [[...unlessLong('unit-io'), 'property-io', 'integration'], ['interop']],
   // Beside a heavy test, a process can wait seconds for a core or the disk.
-  {
-    names: isLong ? ['heavy', 'released'] : [],
-    after: ['integration', 'interop'],
-    isShownAtEnd: false,
-  },
-  // `integration` fills both cores. After it, the long simulations take the time in which the others wait.
-  {
-    names: ['property', 'sim', ...(isLong ? ['released-sim'] : [])],
-    after: isLong ? ['integration'] : [],
-    isShownAtEnd: !isAll,
-  },
+  [[...ifLong('heavy'), ...ifLong('released')]],
 ];
-const projects = tracks.flatMap(({ names }) => names);
-/** What has no deadlines must not make those late that have, and takes the time that these leave. */
-const low = isLong ? 10 : 5;
-const niceness = { sim: low, property: low, 'released-sim': low };
+const projects = stages.flat(2);
 /** The projects of `test/released/vitest.config.ts` that these names stand for. */
 const released = { released: 'integration-*', 'released-sim': 'sim-*' };
 /** Ends tests that hang. */
@@ -65,20 +54,21 @@ for (const signal of ['SIGINT', 'SIGTERM']) {
 }
 
 const named = process.argv.slice(2).filter((name) => name !== '--long' && name !== '--all');
-const wanted = named.length === 0 ? projects : named;
-const unknown = wanted.filter((name) => !projects.includes(name));
+const isNamed = (name) => named.includes(name) || named.includes(name.replace(/-io$/, ''));
+const wanted = projects.filter((name) => named.length === 0 || isNamed(name));
+const unknown = named.filter((name) => !projects.includes(name));
 
 if (unknown.length > 0) {
   console.error(`No such project: ${unknown.join(', ')}. There are ${projects.join(', ')}.`);
   finish([{ name: 'arguments', passed: 0, failed: 1, skipped: 0, seconds: 0 }]);
 } else if (setUp()) {
-  finish(await runTracks());
+  finish(await runStages());
 } else {
   finish([{ name: 'set-up', passed: 0, failed: 1, skipped: 0, seconds: 0 }]);
 }
 
 function setUp() {
-  const needsPeers = wanted.some((name) => !selfContained.has(name));
+  const needsPeers = wanted.some((name) => !selfContained.test(name));
   const setup = ['scripts/setup.mjs', ...(isLong ? [] : ['--quick'])];
   try {
     ensurePackages();
@@ -91,17 +81,18 @@ function setUp() {
   }
 }
 
-async function runTracks() {
-  const runs = [];
-  for (const { after = [], ...track } of tracks) {
-    const earlier = runs.filter((_, at) => tracks[at].names.some((name) => after.includes(name)));
-    runs.push(Promise.all(earlier).then(() => runTrack(track)));
+async function runStages() {
+  const results = [];
+  for (const stage of stages) {
+    const tracks = stage.filter((names) => names.some((name) => wanted.includes(name)));
+    const runs = tracks.map((names, at) => runTrack(names, { isShownAtEnd: at > 0 }));
+    results.push(...(await Promise.all(runs)).flat());
   }
-  return (await Promise.all(runs)).flat();
+  return results;
 }
 
 /** Runs projects one after the other. */
-async function runTrack({ names, ...how }) {
+async function runTrack(names, how) {
   const results = [];
   for (const name of names) {
     if (wanted.includes(name)) results.push(await runProject(name, how));
@@ -116,31 +107,36 @@ async function runProject(name, how) {
   for (const file of [report, log]) rmSync(file, { force: true });
   const startedAt = Date.now();
   const reporter = join(root, 'scripts', 'sum-reporter.mjs');
-  // The titles of the properties are the list of what Folkmoot guarantees.
-  const shown = name === 'property' && isAll ? 'tree' : 'default';
-  const args = [...selectionOf(name), `--reporter=${shown}`, `--reporter=${reporter}`];
-  const ok = await runVitest(args, { ...how, nice: niceness[name], report, log });
+  const args = [...selectionOf(name), '--reporter=default', `--reporter=${reporter}`];
+  const ok = await runVitest(args, { ...how, tag: tagOf(name), report, log });
   const seconds = Math.round((Date.now() - startedAt) / 1_000);
   return { name, seconds, ...readReport(name, report, ok) };
 }
 
-/** Returns the arguments with which Vitest runs the tests of a name in `tracks`. */
+/** The tag that selects the tests of a name in `stages`. A long run repeats all properties, with more cases. */
+function tagOf(name) {
+  if (name === 'heavy') return 'heavy';
+  if (!isLong) return '!long';
+  return isAll || name.startsWith('property') ? undefined : 'long';
+}
+
+/** Returns the arguments with which Vitest runs the tests of a name in `stages`. */
 function selectionOf(name) {
   if (name in released)
     return ['--config', 'test/released/vitest.config.ts', '--project', released[name]];
   if (name === 'heavy')
     return ['--project=integration', '--project=interop', '--tags-filter=heavy', '--maxWorkers=1'];
-  const tags = isAll ? [] : [isLong ? 'long' : '!long'];
+  const tags = [tagOf(name) ?? []].flat();
   if (wanted.includes('heavy')) tags.push('!heavy');
   return ['--project', name, ...tags.map((tag) => `--tags-filter=${tag}`)];
 }
 
-/** Vitest stays in this session, because Linux may apply priorities only within a session. */
-async function runVitest(args, { nice, isShownAtEnd, report, log }) {
+async function runVitest(args, { tag, isShownAtEnd, report, log }) {
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
   const child = spawn(process.execPath, [vitest, 'run', ...args], {
     cwd: root,
     env: {
+      FOLKMOOT_CASES: isLong && !isAll ? '100' : undefined,
       ...process.env,
       // Tests bring their own certificates; reading further ones would slow down the start of every process.
       NODE_EXTRA_CA_CERTS: undefined,
@@ -151,11 +147,10 @@ async function runVitest(args, { nice, isShownAtEnd, report, log }) {
       FOLKMOOT_TEST_COMPILED: 'true',
       FOLKMOOT_TEST_ONLY_CHANGED: String(named.length === 0),
       FOLKMOOT_TEST_REPORT: report,
+      FOLKMOOT_TEST_TAG: tag,
     },
     stdio: ['ignore', isShownAtEnd ? 'pipe' : 'inherit', 'pipe'],
   });
-  // Before it starts processes of its own, which inherit it.
-  if (nice !== undefined) setPriority(child.pid, nice);
   const output = [];
   child.stdout?.on('data', (chunk) => output.push(chunk));
   createInterface({ input: child.stderr }).on('line', (text) => {
@@ -216,6 +211,7 @@ function finish(results) {
   };
   mkdirSync(reports, { recursive: true });
   writeFileSync(join(reports, 'summary.json'), `${JSON.stringify(total)}\n`);
+  if (named.join() === 'property') showGuarantees(all('passes'));
   console.log();
   for (const name of all('skips')) console.log(`Skipped: ${name}`);
   for (const result of results)
@@ -223,6 +219,19 @@ function finish(results) {
   for (const { name, why } of total.failures) console.log(`Failed: ${name}\n${why}`);
   console.log(line(total));
   process.exitCode = total.failed === 0 ? 0 : 1;
+}
+
+/** The titles of the properties that passed are the list of what Folkmoot guarantees. */
+function showGuarantees(passes) {
+  console.log('\nThese guarantees held:');
+  for (const file of new Set(
+    passes.map((pass) => pass.file).toSorted((a, b) => a.localeCompare(b)),
+  )) {
+    console.log(`\n${file.replace(/^test\/property\/|\.test\.ts$/g, '')}`);
+    for (const { title } of passes.filter((pass) => pass.file === file))
+      console.log(`  ✓ ${title}`);
+  }
+  console.log('\nFOLKMOOT_CASES=100 draws as many cases as CI does. The default is 10 (percent).');
 }
 
 function line({ passed, failed, skipped }) {

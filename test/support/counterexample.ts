@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import type { RunDetails } from 'fast-check';
 import { TestRunner, expect } from 'vitest';
 
+import { casesPercent } from './cases.ts';
 import { seedOr } from './seed.ts';
 
 /** Where properties are drawn from, unless `FOLKMOOT_SEED` says otherwise. */
@@ -45,9 +46,9 @@ function onlyFirstCase(): fc.PluginInstance<unknown> {
   };
 }
 
-/** Checks what only all cases together can show. A replay has a single one, and is not asked. */
+/** Checks what only all cases together can show. A replay and a quick run have too few, and are not asked. */
 export function expectOverall(check: () => void): void {
-  if (path === undefined) check();
+  if (path === undefined && casesPercent >= 100) check();
 }
 
 function report(run: RunDetails<unknown>): void {

@@ -11,6 +11,7 @@ import { isAhead } from '../../../src/catalogue/order.ts';
 import type { CatalogueVersion } from '../../../src/catalogue/order.ts';
 import { OwnerLog } from '../../../src/catalogue/owner-log.ts';
 import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
+import { cases } from '../../support/cases.ts';
 
 const owner = 'owner';
 const replicas = 4;
@@ -173,6 +174,6 @@ it('a copy of a member’s services shows only states that the member had, and e
         expect(log.head).toEqual(story.owner.head);
       }
     }),
-    { numRuns: 2_000 },
+    { numRuns: cases(2_000) },
   );
 });

@@ -8,6 +8,7 @@
 import fc from 'fast-check';
 import { it } from 'vitest';
 import type { SimulationOptions } from '../../../src/testing/index.ts';
+import { cases } from '../../support/cases.ts';
 import { anything, newCluster, openings, restarts, settle, tellWithServices } from './stories.ts';
 
 const replicates = (stories: typeof anything, options: SimulationOptions = {}) =>
@@ -18,16 +19,16 @@ const replicates = (stories: typeof anything, options: SimulationOptions = {}) =
   });
 
 it('after any faults, every node knows the services of all others, and none that nobody offered', () => {
-  fc.assert(replicates(anything), { numRuns: 120 });
+  fc.assert(replicates(anything), { numRuns: cases(120) });
 });
 
 it('services replicate after any restart, with or without saved state, and with a clock that was set back', () => {
-  fc.assert(replicates(restarts), { numRuns: 120 });
+  fc.assert(replicates(restarts), { numRuns: cases(120) });
 });
 
 it('services replicate when members are reaped and come back', () => {
   const limits = { reconnectTimeoutMs: 20_000, tombstoneTimeoutMs: 20_000, reapIntervalMs: 5_000 };
-  fc.assert(replicates(anything, { limits }), { numRuns: 80 });
+  fc.assert(replicates(anything, { limits }), { numRuns: cases(80) });
 });
 
 it('services replicate with tombstones that expire at once, and with tiny budgets', () => {
@@ -39,13 +40,13 @@ it('services replicate with tombstones that expire at once, and with tiny budget
     changeSetsPerSecondMax: 1,
     changeSetsBurstMax: 2,
   };
-  fc.assert(replicates(anything, { registry }), { numRuns: 80 });
+  fc.assert(replicates(anything, { registry }), { numRuns: cases(80) });
 });
 
 it('services replicate when registries open one by one during faults', () => {
-  fc.assert(replicates(openings, { registry: false }), { numRuns: 80 });
+  fc.assert(replicates(openings, { registry: false }), { numRuns: cases(80) });
 });
 
 it('services replicate when nodes act on timeouts before they read their sockets', () => {
-  fc.assert(replicates(anything, { driver: 'naive' }), { numRuns: 40 });
+  fc.assert(replicates(anything, { driver: 'naive' }), { numRuns: cases(40) });
 });

@@ -4,6 +4,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CheckStatus, ServiceMode } from '../../../src/model/service.ts';
+import { cases } from '../../support/cases.ts';
 import { settled } from '../../support/manual-clock.ts';
 import { put, refused, registration, Stage, tcp } from '../../unit/checks/stage.ts';
 
@@ -111,7 +112,7 @@ describe('after any requests and check results, the registrar', () => {
           expect(stage.running).toBe(0);
         },
       ),
-      { numRuns: 100 },
+      { numRuns: cases(100) },
     );
   });
 });

@@ -13,6 +13,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { RegistryAgent, RegistryHttpsAgent } from '../../../src/clients/http/index.ts';
+import { cases } from '../../support/cases.ts';
 import { expectOverall } from '../../support/counterexample.ts';
 import { testCertificate as ca } from '../../unit/clients/certificate.ts';
 import { codeOf, host } from './callers.ts';
@@ -144,7 +145,7 @@ it('a node:http request sends the same bytes and emits the same events by name a
       expect(await observe(exchange, true)).toEqual(plain);
       if (JSON.stringify(plain.events).includes('["socket",1,false,true]')) reused += 1;
     }),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
   expectOverall(() => expect(reused).toBeGreaterThan(0));
 });

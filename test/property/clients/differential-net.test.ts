@@ -11,6 +11,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
 import { connect, createSocket } from '../../../src/clients/net/index.ts';
+import { cases } from '../../support/cases.ts';
 import { certificates } from '../../support/certificates.ts';
 import { expectOverall } from '../../support/counterexample.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
@@ -194,7 +195,7 @@ it('a socket behaves the same by name as by address when the server reads, stall
       expect(await context.run('caller', observe, scene, true)).toEqual(plain);
       for (const entry of plain.log as string[][]) seen.add(`${entry[0]}`).add(`${entry[1]}`);
     }),
-    { numRuns: 300 },
+    { numRuns: cases(300) },
   );
   const wanted = ['ECONNREFUSED', 'ECONNRESET', 'tls secureConnect', 'tcp end', 'tls timeout'];
   expectOverall(() => expect([...seen]).toEqual(expect.arrayContaining(wanted)));
@@ -230,7 +231,7 @@ it.skipIf(process.platform !== 'linux')(
         const [plain, named] = await Promise.all(both);
         expect(named).toEqual(plain);
       }),
-      { numRuns: 15 },
+      { numRuns: cases(15) },
     );
   },
 );

@@ -9,6 +9,7 @@ import type { Dispatcher } from 'undici';
 import { expect, it } from 'vitest';
 
 import { registryDispatcher, registryInterceptor } from '../../../src/clients/undici/index.ts';
+import { cases } from '../../support/cases.ts';
 import { expectOverall } from '../../support/counterexample.ts';
 import { testCertificate as ca } from '../../unit/clients/certificate.ts';
 import { bodyFormNames, bodyForms, codeOf, host } from './callers.ts';
@@ -183,7 +184,7 @@ it('an undici request sends the same bytes and emits the same events by name as 
       expect(await observe(request, true)).toEqual(plain);
       if (plain.bytes !== '') answered += 1;
     }),
-    { numRuns: 250 },
+    { numRuns: cases(250) },
   );
   expectOverall(() => expect(answered).toBeGreaterThan(60));
 });

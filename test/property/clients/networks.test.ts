@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
+import { cases } from '../../support/cases.ts';
 import { lan, networks } from '../cluster/networks.ts';
 import { libraries } from './callers.ts';
 import { startFleet } from './networked-fleet.ts';
@@ -20,7 +21,7 @@ const examples = [farthest, { ...farthest, hasTunnel: true, isProxied: true }].m
 );
 
 const onAnyNetwork = (holds: (scene: Scene) => Promise<void>): Promise<void> =>
-  fc.assert(fc.asyncProperty(scenes, holds), { numRuns: 10, examples });
+  fc.assert(fc.asyncProperty(scenes, holds), { numRuns: examples.length + cases(8), examples });
 
 it('no key moves, no request is sent twice, and no member is suspected', () =>
   onAnyNetwork(async (scene) => {

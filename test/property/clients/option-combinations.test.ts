@@ -5,6 +5,7 @@ import { beforeEach, expect, it, vi } from 'vitest';
 
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { errorsOf, percent, play, shareOf } from '../../unit/clients/fleet.ts';
+import { cases } from '../../support/cases.ts';
 
 const strategies = [
   'load-aware',
@@ -85,7 +86,7 @@ it('with any options, calls avoid failing instances, stay in their zone, and rea
         expect(Object.entries(faults).filter(([, isFound]) => isFound)).toEqual([]);
       },
     ),
-    { numRuns: 80 },
+    { numRuns: cases(80) },
   );
 });
 
@@ -121,6 +122,6 @@ it('with any options, equal instances get equal shares, also just after a fault 
         expect(Math.max(...shares) - Math.min(...shares)).toBeLessThan(fault === 'none' ? 2 : 10);
       }
     }),
-    { numRuns: 60 },
+    { numRuns: cases(60) },
   );
 });

@@ -9,6 +9,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
+import { cases } from '../../support/cases.ts';
 import { expectOverall } from '../../support/counterexample.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { bodyFormNames, byAddress, byName, libraries } from './callers.ts';
@@ -84,7 +85,7 @@ it('a write never reaches a second instance, though reads do', async () => {
         [],
       );
     }),
-    { numRuns: 30 },
+    { numRuns: cases(30) },
   );
   expectOverall(() => expect(Math.min(seen.readsResent, seen.writesLost)).toBeGreaterThan(0));
 });
@@ -108,7 +109,7 @@ it('every copy of a request is the same request, and none is sent in clear text'
       }
       expect(fleet.machines.filter(({ clearTexts }) => clearTexts > 0)).toEqual([]);
     }),
-    { numRuns: 30 },
+    { numRuns: cases(30) },
   );
   expectOverall(() => expect(bodiesResent).toBeGreaterThan(0));
 });
@@ -141,7 +142,7 @@ it('a signal, a timeout or destroy ends a request in every phase', async () => {
       await waitFor(() => outcomes.length === story.calls.length, { everyMs: 1 });
       expect(outcomes).not.toContain('done');
     }),
-    { numRuns: 40 },
+    { numRuns: cases(40) },
   );
 });
 
@@ -159,7 +160,7 @@ it('however many responses are open, the next request is sent', async () => {
       );
       expect(await caller.send(warmUp)).toBe('done');
     }),
-    { numRuns: 6 },
+    { numRuns: cases(6) },
   );
 });
 
@@ -184,7 +185,7 @@ it('a request by name succeeds, or fails as the same request by address does', a
       expect([plain, 'done']).toContain(named);
       codes.add(named);
     }),
-    { numRuns: 30 },
+    { numRuns: cases(30) },
   );
   expectOverall(() => expect([...codes]).toEqual(expect.arrayContaining(['done', 'ECONNREFUSED'])));
 });
@@ -198,6 +199,6 @@ it('a caller that was blocked while an instance stopped loses no write', async (
       using caller = byName(story, fleet, { strategy: 'round-robin' });
       expect(new Set(await play(fleet, caller, story))).toEqual(new Set(['done']));
     }),
-    { numRuns: 8 },
+    { numRuns: cases(8) },
   );
 });

@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { it } from 'vitest';
+import { cases } from '../../support/cases.ts';
 import { lay, networks } from './networks.ts';
 import { anything, conflicts, newCluster, settle, tell } from './stories.ts';
 import type { SimulationOptions } from '../../../src/testing/index.ts';
@@ -14,19 +15,19 @@ const converges = (stories: typeof anything, options: SimulationOptions = {}) =>
   });
 
 it('all nodes agree on the members after any faults, and no step breaks an invariant', () => {
-  fc.assert(converges(anything), { numRuns: 60 });
+  fc.assert(converges(anything), { numRuns: cases(60) });
 });
 
 it('all nodes agree on the members after any faults, with the profile local', () => {
-  fc.assert(converges(anything, { profile: 'local' }), { numRuns: 30 });
+  fc.assert(converges(anything, { profile: 'local' }), { numRuns: cases(30) });
 });
 
 it('all nodes agree on the members, even if they act on timeouts before they read their sockets', () => {
-  fc.assert(converges(anything, { driver: 'naive' }), { numRuns: 30 });
+  fc.assert(converges(anything, { driver: 'naive' }), { numRuns: cases(30) });
 });
 
 it('all nodes agree after any conflict of joins, leaves, forced leaves, restarts and tags', () => {
-  fc.assert(converges(conflicts), { numRuns: 60 });
+  fc.assert(converges(conflicts), { numRuns: cases(60) });
 });
 
 it('all nodes agree on the members after any faults, on any network', () => {
@@ -39,10 +40,10 @@ it('all nodes agree on the members after any faults, on any network', () => {
     tell(cluster, story);
     settle(cluster);
   });
-  fc.assert(property, { numRuns: 30 });
+  fc.assert(property, { numRuns: cases(30) });
 });
 
 it('every queue stays within its limit, and the nodes still agree', () => {
   const limits = { broadcastQueueMax: 4, eventSlots: 8, querySlots: 8 };
-  fc.assert(converges(anything, { limits }), { numRuns: 30 });
+  fc.assert(converges(anything, { limits }), { numRuns: cases(30) });
 });

@@ -2,11 +2,12 @@
 
 import fc from 'fast-check';
 import { it } from 'vitest';
+import { cases } from '../../support/cases.ts';
 import { seedStories, tellSeedStory } from './seed-stories.ts';
 
 it('servers with an unreliable source of seeds end in one cluster, and are all ready', async () => {
   const property = fc.asyncProperty(seedStories({ min: 2, max: 7 }), async (story) => {
     await tellSeedStory(story);
   });
-  await fc.assert(property, { numRuns: 80 });
+  await fc.assert(property, { numRuns: cases(80) });
 });

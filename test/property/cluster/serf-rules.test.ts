@@ -6,6 +6,7 @@ import type { Input } from '../../../src/core/input.ts';
 import type { Output } from '../../../src/core/output.ts';
 import { evolve } from '../../../src/model/evolve.ts';
 import type { Members } from '../../../src/model/evolve.ts';
+import { cases } from '../../support/cases.ts';
 import {
   inputOf,
   newEngine,
@@ -113,7 +114,7 @@ it('a node reaches the same state as Serf’s rules, for any messages in any ord
         expect(engine.stats().memberTime).toBe(reference.clock);
       }
     }),
-    { numRuns: 3_000 },
+    { numRuns: cases(3_000) },
   );
 });
 
@@ -130,6 +131,6 @@ it('a node’s member list follows from its facts after every step', () => {
         expect(folded).toEqual(new Map(engine.members));
       }
     }),
-    { numRuns: 500 },
+    { numRuns: cases(500) },
   );
 });

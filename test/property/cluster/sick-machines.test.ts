@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { cases } from '../../support/cases.ts';
 import { expectOverall } from '../../support/counterexample.ts';
 import { sickStories, tellSickStory } from './sick-stories.ts';
 
@@ -18,7 +19,7 @@ it.each([
         expect(outcome.falseFailures).toEqual([]);
         sickFailures += outcome.sickFailures;
       }),
-      { numRuns },
+      { numRuns: cases(numRuns) },
     );
     expectOverall(() => expect(sickFailures).toBeGreaterThan(0));
   },

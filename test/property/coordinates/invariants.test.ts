@@ -17,6 +17,7 @@ import { Coordinates } from '../../../src/coordinates/coordinates.ts';
 import { nearestFirst, rttMs } from '../../../src/coordinates/proximity.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import { codec } from '../../../src/wire/codec.ts';
+import { cases } from '../../support/cases.ts';
 
 const { dimensions, errorMax, heightMinSeconds } = defaultCoordinateConfig;
 const peersMax = 4;
@@ -69,7 +70,7 @@ describe('after any sequence of pings, whatever they claim and however long they
           expectSound(known);
         }
       }),
-      { numRuns: 1_500 },
+      { numRuns: cases(1_500) },
     );
   });
 
@@ -89,7 +90,7 @@ describe('after any sequence of pings, whatever they claim and however long they
           expect(isUnmoved || !isRefused).toBe(true);
         }
       }),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 
@@ -106,7 +107,7 @@ describe('after any sequence of pings, whatever they claim and however long they
         expect(other.own).toStrictEqual(one.own);
         expect([...other.byName]).toEqual([...one.byName]);
       }),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 
@@ -128,7 +129,7 @@ describe('after any sequence of pings, whatever they claim and however long they
         }
         for (const peer of peers) expect(distance(known.own, peer)).toBeCloseTo(0.06, 2);
       }),
-      { numRuns: 150 },
+      { numRuns: cases(150) },
     );
   });
 });
@@ -143,7 +144,7 @@ describe('the distance between the coordinates of any two honest nodes', () => {
         fc.pre(Math.abs(rawDistance(a, b) + a.adjustment + b.adjustment) > 1e-9);
         expect(Math.abs(there - back)).toBeLessThanOrEqual(1.5e-9);
       }),
-      { numRuns: 5_000 },
+      { numRuns: cases(5_000) },
     );
   });
 
@@ -154,7 +155,7 @@ describe('the distance between the coordinates of any two honest nodes', () => {
         const detour = rawDistance(a, c) + rawDistance(c, b);
         expect(rawDistance(a, b)).toBeLessThanOrEqual(detour * (1 + 1e-12));
       }),
-      { numRuns: 2_000 },
+      { numRuns: cases(2_000) },
     );
   });
 });
@@ -176,7 +177,7 @@ describe('sorting by distance', () => {
         }
         expect(sorted.indexOf(from)).toBe(items.includes(from) ? 0 : -1);
       }),
-      { numRuns: 1_000 },
+      { numRuns: cases(1_000) },
     );
   });
 });

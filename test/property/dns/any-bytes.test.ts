@@ -7,6 +7,7 @@ import { MemberNames } from '../../../src/ports/dns/member-names.ts';
 import { readQuery } from '../../../src/ports/dns/read-query.ts';
 import { writeResponse } from '../../../src/ports/dns/write-response.ts';
 import { Zone } from '../../../src/ports/dns/zone.ts';
+import { cases } from '../../support/cases.ts';
 
 const zone = new Zone({ domains: ['consul'], datacenter: 'dc1', ttl: 1 });
 const self = { name: 'a', ip: '10.0.0.1', status: 'alive', tags: new Map() };
@@ -66,7 +67,7 @@ it('the DNS port answers any bytes with a valid message of the allowed size, or 
       expect(decode(Buffer.from(response)).id).toBe(query.id);
       answered += 1;
     }),
-    { numRuns: 5_000 },
+    { numRuns: cases(5_000) },
   );
   expect(answered).toBeGreaterThan(500);
 });

@@ -8,6 +8,7 @@ import type { Members } from '../../../src/model/evolve.ts';
 import type { Member } from '../../../src/model/member.ts';
 import type { MemberEvent } from '../../../src/streams/member-events.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
+import { cases } from '../../support/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 
 /** What was known before a gap, and what is true after it. */
@@ -26,7 +27,7 @@ describe('the facts that a node derives from a checkpoint', () => {
         for (const fact of factsBetween(known, now, at)) evolve(folded, fact);
         expect(byName(folded.values())).toEqual(byName(now));
       }),
-      { numRuns: 1000 },
+      { numRuns: cases(1000) },
     );
   });
 
@@ -36,7 +37,7 @@ describe('the facts that a node derives from a checkpoint', () => {
         const copies = now.map((member) => ({ ...member, tags: new Map(member.tags) }));
         expect(factsBetween(byName(now), copies, at)).toEqual([]);
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 
@@ -57,7 +58,7 @@ describe('the facts that a node derives from a checkpoint', () => {
           new Map([...view.members].map(([name, member]) => [name, seenOf(member)])),
         );
       }),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 });

@@ -7,6 +7,7 @@ import { isReachable } from '../../../src/machines/member-product.ts';
 import { evolve } from '../../../src/model/evolve.ts';
 import type { Members } from '../../../src/model/evolve.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
+import { cases } from '../../support/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 
 const bounds = fc.integer({ min: 1, max: 20 });
@@ -31,7 +32,7 @@ describe('replaying the journal', () => {
           expect(new Map(view.members)).toEqual(new Map(listed));
         }
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 
@@ -50,7 +51,7 @@ describe('replaying the journal', () => {
         for (const { index } of entries) expect(journal.replay(index)).toEqual(views[index]);
         expect(journal.base).toEqual(views[lastIndex - entries.length]);
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 
@@ -63,7 +64,7 @@ describe('replaying the journal', () => {
         const checkpoint = journal.replay(middle);
         expect(replay(journal.since(middle), checkpoint.values())).toEqual(journal.replay());
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 
@@ -82,7 +83,7 @@ describe('replaying the journal', () => {
         expect(view.known).toEqual(walk.members);
         expect(journal.replay()).toEqual(walk.members);
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 });

@@ -8,6 +8,7 @@ import type { Members } from '../../../src/model/evolve.ts';
 import { reasonsFor, stepsMax } from '../../../src/journal/explanation.ts';
 import { FolkmootError } from '../../../src/model/error.ts';
 import { historyOf, membersAt } from '../../../src/node/observing/history.ts';
+import { cases } from '../../support/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 
 const bounds = fc.integer({ min: 1, max: 60 });
@@ -27,7 +28,7 @@ describe('the members that the journal reports for a given time', () => {
         expect(attempt(() => membersAt(journal, time))).toEqual(expected);
         expect(attempt(() => membersAt(journal, new Date(time)))).toEqual(expected);
       }),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 
@@ -40,7 +41,7 @@ describe('the members that the journal reports for a given time', () => {
         expect(membersAt(journal, walk.now)).toEqual(new Map(listed));
         expect(membersAt(journal, walk.now + 1e9)).toEqual(new Map(listed));
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 });
@@ -68,7 +69,7 @@ describe('a query of the history', () => {
           );
         },
       ),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 });
@@ -92,7 +93,7 @@ describe('the reasons for a status', () => {
           expect(!isListed || gaps.length > 0 || chain.length > 0).toBe(true);
         }
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 });

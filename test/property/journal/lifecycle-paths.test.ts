@@ -11,6 +11,7 @@ import type { Member } from '../../../src/model/member.ts';
 import { lifecycleStateOf } from '../../../src/model/status-change.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { FakeNode } from '../../unit/registry/fake-node.ts';
+import { cases } from '../../support/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 
 const name = 'a';
@@ -58,7 +59,7 @@ it('each stream shows the transitions of a member, and nothing between them', as
         ),
       ).toEqual([]);
     }),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
 });
 

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Member } from '../../../src/model/member.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
+import { cases } from '../../support/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 
 describe('the streams of members', () => {
@@ -30,7 +31,7 @@ describe('the streams of members', () => {
         expect(statuses).toEqual(statusesOf(view));
         expect(present).toEqual([...view.members.values()]);
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 });

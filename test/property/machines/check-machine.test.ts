@@ -6,6 +6,7 @@ import { createActor, fromPromise } from 'xstate';
 import { checkMachine, statusOfCheck } from '../../../src/machines/index.ts';
 import type { CheckMachineInput, CheckOutcome } from '../../../src/machines/index.ts';
 import type { CheckStatus } from '../../../src/model/service.ts';
+import { cases } from '../../support/cases.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const statuses = ['passing', 'warning', 'critical'] as const;
@@ -66,7 +67,7 @@ describe('the thresholds `rise` and `fall` of a health check', () => {
         actor.stop();
         expect(shown).toEqual(shownAfter(results, given));
       }),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 });
@@ -136,7 +137,7 @@ describe('the runs of a health check', () => {
           expect(results.slice(0, rows.length)).toEqual(rows.map(({ result }) => result));
         },
       ),
-      { numRuns: 60 },
+      { numRuns: cases(60) },
     );
   });
 });

@@ -7,6 +7,7 @@ import { memberMachine } from '../../../src/machines/member-machine.ts';
 import { nodeMachine } from '../../../src/machines/node-machine.ts';
 import { memberTable, nodeTable } from '../../../src/machines/tables.ts';
 import type { MemberState, NodeState } from '../../../src/model/member.ts';
+import { cases } from '../../support/cases.ts';
 import { memberEvents, memberEventsAround, nodeEvents, nodeEventsAround } from './events.ts';
 import { askMachine, askTable } from './oracle.ts';
 
@@ -75,7 +76,7 @@ describe('for any sequence of events', () => {
           ({ state, context } = answer);
         }
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 
@@ -97,7 +98,7 @@ describe('for any sequence of events', () => {
           ({ state, context } = answer);
         }
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 });

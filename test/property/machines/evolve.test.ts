@@ -6,6 +6,7 @@ import { createActor } from 'xstate';
 import { memberMachine } from '../../../src/machines/member-machine.ts';
 import { nodeMachine } from '../../../src/machines/node-machine.ts';
 import { memberStatus } from '../../../src/model/member.ts';
+import { cases } from '../../support/cases.ts';
 import { Walk, histories } from './walk.ts';
 
 it('the facts of any history give the same states and clocks as actors of both machines', () => {
@@ -35,7 +36,7 @@ it('the facts of any history give the same states and clocks as actors of both m
         });
       }
     }),
-    { numRuns: 300 },
+    { numRuns: cases(300) },
   );
 });
 
@@ -47,6 +48,6 @@ it('each record has the status that its two states imply, and an unknown node ha
         expect(nodeState === 'unknown' && memberState === 'none', name).toBe(false);
       }
     }),
-    { numRuns: 500 },
+    { numRuns: cases(500) },
   );
 });

@@ -1,15 +1,11 @@
-/**
- * Whatever is heard of a member, in whatever order, the lifecycle machine is where the engine is.
- *
- * `FOLKMOOT_RUNS=10000 npx vitest run --project property test/property/machines/lifecycle.test.ts`
- * tries ten thousand histories.
- */
+/** Whatever is heard of a member, in whatever order, the lifecycle machine is where the engine is. */
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { lifecycleMachine } from '../../../src/machines/index.ts';
 import type { PacketMessage } from '../../../src/model/message.ts';
 import { changesOf } from '../../../scripts/tables/state-diagram.ts';
+import { cases } from '../../support/cases.ts';
 import {
   anybody,
   inputOf,
@@ -127,8 +123,7 @@ function deathsLast(claims: readonly Claim[]): readonly Claim[] {
 }
 
 /** Some seventy take every arrow of the diagram, whatever the seed. */
-const runsDefault = 250;
-const runs = Number(process.env['FOLKMOOT_RUNS'] ?? runsDefault);
+const runs = Math.max(100, cases(250));
 const timeoutMs = 240 * Math.max(1_000, runs);
 
 /** Says a step to both. */

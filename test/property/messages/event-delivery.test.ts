@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createSimulation } from '../../../src/testing/index.ts';
 import type { Simulation } from '../../../src/testing/index.ts';
+import { cases } from '../../support/cases.ts';
 import { expectOverall } from '../../support/counterexample.ts';
 import { Deliveries } from './deliveries.ts';
 import { story } from './event-story.ts';
@@ -148,7 +149,7 @@ it('each recent event reaches every process once, with its Lamport time', () => 
       sim.checkAll();
       for (const { told } of deliveries.lives.values()) events += told.size;
     }),
-    { numRuns: 150 },
+    { numRuns: cases(150) },
   );
   expectOverall(() => expect(events).toBeGreaterThan(5_000));
 });
@@ -193,7 +194,7 @@ it('events arrive in order if their sender waits until each has spread', () => {
       told += nodes * events;
       late += missed.size;
     }),
-    { numRuns: 60 },
+    { numRuns: cases(60) },
   );
   expectOverall(() => expect(late / told).toBeLessThan(0.02));
 });

@@ -3,6 +3,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { cases } from '../../support/cases.ts';
 import { expectOverall } from '../../support/counterexample.ts';
 import { chaos, live } from './key-chaos.ts';
 import { KeyCluster, bytesOf, keyOf } from './key-cluster.ts';
@@ -81,7 +82,7 @@ it('a key rotation loses no event and fails no live node, if each step waits for
       expect(operator.unread()).toEqual([]);
       sim.checkAll();
     }),
-    { numRuns: 60 },
+    { numRuns: cases(60) },
   );
 });
 
@@ -89,7 +90,7 @@ it('a key operation never reports success if a member refused or was silent, or 
   const outcomes = { successes: 0, silent: 0, refused: 0, truncated: 0 };
   fc.assert(
     fc.property(chaos, (story) => live(story, outcomes)),
-    { numRuns: 80 },
+    { numRuns: cases(80) },
   );
   expectOverall(() => expect(Math.min(...Object.values(outcomes))).toBeGreaterThan(10));
 });
@@ -127,6 +128,6 @@ it('a node refuses to use a missing key or to remove the primary one, and change
       }
       return undefined;
     }),
-    { numRuns: 40 },
+    { numRuns: cases(40) },
   );
 });

@@ -3,13 +3,14 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Harness } from '../../unit/core/harness.ts';
+import { cases } from '../../support/cases.ts';
 import { lives } from './lives.ts';
 import type { End, Lives } from './lives.ts';
 
 /** What comes first, by number: anything, in any order, any number of times. */
 const orders = fc.array(fc.nat(), { maxLength: 40, size: 'max' });
 
-const cases = fc.record({ told: lives, orders: fc.tuple(orders, orders) }).map((drawn) => {
+const histories = fc.record({ told: lives, orders: fc.tuple(orders, orders) }).map((drawn) => {
   const { told, orders: drawnOrders } = drawn;
   const heard = drawnOrders.map((order) =>
     order.map((index) => told.said[index % told.said.length]),
@@ -48,7 +49,7 @@ function seenBy(node: Harness): ReadonlyMap<string, End> {
 
 it('the same messages give the same members, in any order and with any repeats', () => {
   fc.assert(
-    fc.property(cases, ({ told, heard }) => {
+    fc.property(histories, ({ told, heard }) => {
       for (const order of heard) {
         const node = new Harness();
         for (const each of order) if (each !== undefined) node.hear('w', each.message);
@@ -56,6 +57,6 @@ it('the same messages give the same members, in any order and with any repeats',
         expect(seenBy(node)).toEqual(told.ends);
       }
     }),
-    { numRuns: 500 },
+    { numRuns: cases(500) },
   );
 });

@@ -7,6 +7,7 @@ import type { SerfMessage } from '../../../src/model/serf-message.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Harness, addressOf } from '../../unit/core/harness.ts';
 import { heard } from '../../unit/core/query-messages.ts';
+import { cases } from '../../support/cases.ts';
 
 const clocks = ['memberTime', 'eventTime', 'queryTime'] as const;
 type Clock = (typeof clocks)[number];
@@ -140,6 +141,6 @@ it('Lamport clocks never fall, and a node’s next message is later than all tha
         node = next;
       }
     }),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
 });

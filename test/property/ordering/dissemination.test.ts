@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Harness, alive } from '../../unit/core/harness.ts';
+import { cases } from '../../support/cases.ts';
 import { claimOf, isStronger, pairs } from './claims.ts';
 
 /** Some rounds of gossip, and less than any suspicion takes. */
@@ -25,6 +26,6 @@ it('a node forwards a message about a member only if the message is news, so gos
         .some(({ node: about, incarnation }) => about === 'x' && incarnation === saidAt);
       expect(isPassedOn).toBe(isStronger(pair));
     }),
-    { numRuns: 300 },
+    { numRuns: cases(300) },
   );
 });

@@ -7,6 +7,7 @@ import { missedEvents } from '../../../src/index.ts';
 import type { FolkmootNode } from '../../../src/index.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 import type { TestCluster } from '../../../src/testing/index.ts';
+import { cases } from '../../support/cases.ts';
 import { blockWith } from '../../support/page-lines.ts';
 
 const recipe = blockWith('reference/MESSAGING.md', 'keepFresh').replace(/^import .*/, '');
@@ -103,5 +104,5 @@ it('leaves a key stale only if its event shares an old Lamport time with another
         }
       },
     ),
-    { numRuns: 20 },
+    { numRuns: cases(20) },
   ));

@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Harness, addressOf } from '../../unit/core/harness.ts';
+import { cases } from '../../support/cases.ts';
 import { lives } from './lives.ts';
 import type { Lives } from './lives.ts';
 import { merge } from './merging.ts';
@@ -41,6 +42,6 @@ it('a push/pull makes a member at most suspect, and never failed', () => {
       const suspected = one.facts('node-suspected').map(({ name }) => name);
       expect(suspected).toEqual(expect.arrayContaining([...failed]));
     }),
-    { numRuns: 300 },
+    { numRuns: cases(300) },
   );
 });

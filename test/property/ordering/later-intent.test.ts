@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { getInitialSnapshot, transition } from 'xstate';
 import { memberMachine } from '../../../src/machines/index.ts';
 import { Harness, addressOf, alive } from '../../unit/core/harness.ts';
+import { cases } from '../../support/cases.ts';
 import { merge } from './merging.ts';
 
 interface Intent {
@@ -65,7 +66,7 @@ it('if a member’s intents to join or leave conflict, the later Lamport time wi
         expect(node.member('x')).toMatchObject({ memberState: standing[kind], statusTime: time });
       }
     }),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
 });
 
@@ -80,7 +81,7 @@ it('the later intent also wins if both arrive before the member is known', () =>
       const { kind, time } = winner(heard) as Intent;
       expect(node.member('x')).toMatchObject({ memberState: standing[kind], statusTime: time });
     }),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
 });
 
@@ -99,7 +100,7 @@ it('the later intent also wins if some arrive by push/pull', () => {
       const { kind, time } = winner(said) as Intent;
       expect(node.member('x')).toMatchObject({ memberState: standing[kind], statusTime: time });
     }),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
 });
 
@@ -117,7 +118,7 @@ it('the later intent also wins in the exported machine', () => {
         state = next;
       }
     }),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
 });
 
@@ -136,6 +137,6 @@ it('only a later leave intent turns a failed member into one that has left', () 
       });
       expect(node.member('x')?.memberState).toBe(isLeaving || isDeclaredLeft ? 'left' : 'failed');
     }),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
 });

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import type { Output } from '../../../src/core/output.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { Harness, addressOf } from '../../unit/core/harness.ts';
+import { cases } from '../../support/cases.ts';
 import { lives } from './lives.ts';
 import { merge } from './merging.ts';
 
@@ -114,7 +115,7 @@ it('gossip and push/pull together deliver each recent event exactly once', () =>
       const [first, ...others] = cluster.recent;
       for (const each of others) expect(each).toEqual(first);
     }),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
 });
 
@@ -133,6 +134,6 @@ it('merging the same state again changes nothing', () => {
       expect(news).toEqual([]);
       expect(new Map(one.engine.members)).toEqual(after);
     }),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
 });

@@ -6,6 +6,7 @@ import { transition } from 'xstate';
 import { nodeMachine } from '../../../src/machines/index.ts';
 import type { Member } from '../../../src/model/member.ts';
 import { Harness, addressOf, alive } from '../../unit/core/harness.ts';
+import { cases } from '../../support/cases.ts';
 import { claimOf, isStronger, pairs } from './claims.ts';
 import type { Pair } from './claims.ts';
 import { merge } from './merging.ts';
@@ -31,7 +32,7 @@ describe('when a message contradicts the known state of a node', () => {
         const { nodeState, incarnation: at } = node.member('x') ?? {};
         expect({ nodeState, at, isTold }).toEqual(outcomeOf(pair));
       }),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 
@@ -53,7 +54,7 @@ describe('when a message contradicts the known state of a node', () => {
         const isTold = actions.length > 0;
         expect({ nodeState: value, at: context.incarnation, isTold }).toEqual(outcomeOf(pair));
       }),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 });
@@ -102,7 +103,7 @@ describe('a running node, whatever it is accused of,', () => {
         expect(other.member('x')).toMatchObject({ status: 'alive', incarnation: own?.incarnation });
         expect(accusations.filter((said) => !isAnswered(said, own))).toEqual([]);
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 
@@ -129,7 +130,7 @@ describe('a running node, whatever it is accused of,', () => {
           expect(second.member('x')?.incarnation).toBeGreaterThan(last);
         },
       ),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 });

@@ -10,6 +10,7 @@ import { ScenarioRun } from '../../../src/testing/scenario.ts';
 import type { Operation } from '../../../src/testing/operation.ts';
 import { recordedCluster } from '../../unit/recorder/recorded-cluster.ts';
 import type { RecordedCluster } from '../../unit/recorder/recorded-cluster.ts';
+import { cases } from '../../support/cases.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4'];
 const node = fc.constantFrom(...nodes);
@@ -63,7 +64,7 @@ describe('a recording', () => {
           expect(result.members).toEqual(engine.members);
         }
       }),
-      { numRuns: 100 },
+      { numRuns: cases(100) },
     );
   });
 
@@ -85,7 +86,7 @@ describe('a recording', () => {
           }
         },
       ),
-      { numRuns: 100 },
+      { numRuns: cases(100) },
     );
   });
 });

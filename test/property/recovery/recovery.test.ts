@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 
+import { cases } from '../../support/cases.ts';
 import { expectOverall } from '../../support/counterexample.ts';
 import { stories } from './stories.ts';
 import type { Story } from './stories.ts';
@@ -21,7 +22,7 @@ async function expectRecovery(drawn: fc.Arbitrary<Story>, numRuns: number): Prom
     seen.firewalls += Number(hadFirewall);
     seen.slowestMs = Math.max(seen.slowestMs, tookMs);
   });
-  await fc.assert(property, { numRuns, unbiased: true });
+  await fc.assert(property, { numRuns: cases(numRuns), unbiased: true });
   expectOverall(() => expect(Math.min(...Object.values(seen))).toBeGreaterThan(0));
 }
 

@@ -12,6 +12,7 @@ import { pick, resolve } from '../../../src/registry/lookup/resolve.ts';
 import type { ResolveTools } from '../../../src/registry/lookup/resolve.ts';
 import { RoundRobin, roundRobinCountersMax } from '../../../src/registry/lookup/round-robin.ts';
 import { healthRank } from '../../../src/registry/lookup/selection.ts';
+import { cases } from '../../support/cases.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 
 const states = fc.array(
@@ -121,7 +122,7 @@ it('round robin still spreads the calls when more services take turns than it ha
       round();
       expect(new Set(round()).size).toBe(2);
     }),
-    { numRuns: 3 },
+    { numRuns: cases(3) },
   );
 });
 

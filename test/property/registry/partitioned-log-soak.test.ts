@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
 import { Schedule } from '../../../src/testing/index.ts';
+import { cases } from '../../support/cases.ts';
 import { logStories, outageStories } from './log-faults.ts';
 import { tellLogStory } from './log-story.ts';
 
@@ -16,14 +17,14 @@ describe('the partitioned log keeps every confirmed record on exactly three serv
     const property = fc.asyncProperty(logStories(faultsMax), async (story) => {
       expect(await tellLogStory(story, options)).toBeGreaterThan(0);
     });
-    await fc.assert(property, { numRuns });
+    await fc.assert(property, { numRuns: cases(numRuns) });
   });
 
   it.each([3, 5])('and stays available while one of %i servers is out', async (servers) => {
     const property = fc.asyncProperty(outageStories(servers), async (story) => {
       expect(await tellLogStory(story, { count: 6 })).toBeGreaterThan(100);
     });
-    await fc.assert(property, { numRuns: 1, endOnFailure: true });
+    await fc.assert(property, { numRuns: cases(1), endOnFailure: true });
   });
 
   it.each(['isFull', 'isReadOnly'] as const)(

@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
+import { cases, casesPercent } from '../../support/cases.ts';
 import { expectOverall } from '../../support/counterexample.ts';
 import { logStories, outageStories } from './log-faults.ts';
 import { tellLogStory } from './log-story.ts';
@@ -44,7 +45,7 @@ describe('the partitioned log with any one server killed, paused, restarting or 
     const property = fc.asyncProperty(outageStories(4), async (story) => {
       expect(await tellLogStory(story, { count })).toBeGreaterThan(100);
     });
-    await fc.assert(property, { numRuns: 1, endOnFailure: true });
+    await fc.assert(property, { numRuns: cases(1), endOnFailure: true });
   });
 });
 
@@ -77,10 +78,11 @@ describe('the partitioned log under joins, stops, crashes, cuts, bad disks and r
     const property = fc.asyncProperty(logStories(3), async (story) => {
       expect(await tellLogStory(story, { count })).toBeGreaterThan(0);
     });
-    await fc.assert(property, { numRuns: 3 });
+    await fc.assert(property, { numRuns: cases(3) });
   });
 
-  it.each(plants)(
+  // A quick run draws too few stories to find them.
+  it.runIf(casesPercent >= 100).each(plants)(
     'fails this property with a planted fault: %s',
     { tags: 'long' },
     async (_mistake, plant, finding) => {

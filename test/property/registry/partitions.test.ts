@@ -3,6 +3,7 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 
+import { cases } from '../../support/cases.ts';
 import { expectOverall } from '../../support/counterexample.ts';
 import { actions, names, Stage } from './partition-story.ts';
 
@@ -31,7 +32,7 @@ async function assertStories(numRuns: number): Promise<void> {
     releases += stage.counts.releases;
     wipes += stage.counts.wipes;
   });
-  await fc.assert(property, { numRuns });
+  await fc.assert(property, { numRuns: cases(numRuns) });
   expectOverall(() => expect([releases > numRuns, wipes > 0]).toEqual([true, true]));
 }
 

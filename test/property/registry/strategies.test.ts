@@ -9,6 +9,7 @@ import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { byRendezvous, rendezvousHash } from '../../../src/registry/lookup/rendezvous.ts';
 import { inOrder } from '../../../src/registry/lookup/strategies.ts';
 import type { OrderContext } from '../../../src/registry/lookup/strategies.ts';
+import { cases } from '../../support/cases.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 
 function instance(node: string, weight = 1): ServiceInstance {
@@ -84,7 +85,7 @@ describe('every strategy', () => {
           expect(order).toHaveLength(list.length);
         },
       ),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 });
@@ -146,7 +147,7 @@ describe('the strategy `rendezvous`', () => {
         const rest = byRendezvous(list.filter((each) => each !== gone).toReversed(), key);
         expect(rest).toEqual(order.filter((each) => each !== gone));
       }),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 

@@ -15,6 +15,7 @@ import { isHealthy } from '../../../src/registry/lookup/selection.ts';
 import { byNodeAndId } from '../../../src/registry/view/instance-list.ts';
 import { ServiceIndex } from '../../../src/registry/view/service-index.ts';
 import { encodeServiceRecord } from '../../../src/wire/service-record.ts';
+import { cases } from '../../support/cases.ts';
 import { recordOf } from '../../support/service-record.ts';
 import { FakeNode } from '../../unit/registry/fake-node.ts';
 
@@ -276,7 +277,7 @@ describe('the registry’s list of instances', () => {
         node.clock.pass(longGoneMs);
         expect(node.clock.timers).toBe(0);
       }),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 
@@ -306,7 +307,7 @@ describe('the registry’s list of instances', () => {
           expect(known).toEqual(fresh.instancesOf(service));
         }
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 });

@@ -10,6 +10,7 @@ import { commands } from '../../../src/ports/rpc/protocol.ts';
 import { memberFilter } from '../../../src/ports/rpc/server/member-filter.ts';
 import { MembersCache, rpcMember } from '../../../src/ports/rpc/server/members-cache.ts';
 import { MemberView } from '../../../src/streams/member-view.ts';
+import { cases } from '../../support/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 import { ScriptedBackend } from '../../unit/rpc/scripted-backend.ts';
 
@@ -50,7 +51,7 @@ describe('the members in the RPC server’s cache', () => {
           expect(seen(await cache.bodyOf(isAlive))).toBe(seen(encodedAfresh(alive)));
         }
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 
@@ -67,7 +68,7 @@ describe('the members in the RPC server’s cache', () => {
         backend.change((view) => view.reset({ members }, walk.now));
         expect(seen(cache.body())).toBe(seen(encodedAfresh(backend.members())));
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 
@@ -92,7 +93,7 @@ describe('the members in the RPC server’s cache', () => {
           expect(plain).toEqual(grouped);
         }
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 });

@@ -14,6 +14,7 @@ import { ScriptedBackend, namedMember } from '../../unit/rpc/scripted-backend.ts
 import { fromHex, loadVectors, outcome, toHex } from '../../unit/wire/vectors.ts';
 import { bytesFrom, readAgent, readClient } from '../../unit/rpc/transcript.ts';
 import type { Mishap, Transcript } from '../../unit/rpc/transcript.ts';
+import { cases } from '../../support/cases.ts';
 
 /** What recorded clients said, for the well-formed part of what comes. */
 const recorded = [
@@ -97,7 +98,7 @@ describe('the RPC server', () => {
           expect(whole.isClosed).toBe(last !== undefined);
         },
       ),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 
@@ -112,7 +113,7 @@ describe('the RPC server', () => {
           expect(said.startsWith(isShaken ? toHex(welcome) : '')).toBe(true);
         },
       ),
-      { numRuns: 1_000 },
+      { numRuns: cases(1_000) },
     );
   });
 });

@@ -26,6 +26,7 @@ import {
   text,
 } from '../../unit/snapshot/world.ts';
 import type { World, WorldOptions } from '../../unit/snapshot/world.ts';
+import { cases } from '../../support/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
 import { forgedNames, textOf } from './histories.ts';
 
@@ -90,7 +91,7 @@ describe('a node that is killed', () => {
           await killedAt(life, Math.ceil((kill + phase) * stride));
         }
       }),
-      { numRuns: 25 },
+      { numRuns: cases(25) },
     );
   });
 
@@ -163,7 +164,7 @@ describe('after a disk has failed for a while', () => {
         expect(world.file.stats.isBehind).toBe(false);
         expect([...world.disk.files.keys()]).toEqual([path]);
       }),
-      { numRuns: 60 },
+      { numRuns: cases(60) },
     );
   });
 });
@@ -198,7 +199,7 @@ describe('the snapshot writer', () => {
           expect(addresses(writer.nodes)).toEqual(expected);
         }
       }),
-      { numRuns: 150 },
+      { numRuns: cases(150) },
     );
   });
 });

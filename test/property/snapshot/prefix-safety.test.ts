@@ -19,6 +19,7 @@ import {
   text,
 } from '../../unit/snapshot/world.ts';
 import type { PlainState } from '../../unit/snapshot/world.ts';
+import { cases } from '../../support/cases.ts';
 import { forgedNames, records, statesOf } from './histories.ts';
 
 const histories = fc.array(records, { maxLength: 40, size: 'max' });
@@ -43,7 +44,7 @@ describe('a snapshot file that is cut off at any byte', () => {
           expect(state.warnings.size).toBe(0);
         }
       }),
-      { numRuns: 40 },
+      { numRuns: cases(40) },
     );
   });
 
@@ -65,7 +66,7 @@ describe('a snapshot file that is cut off at any byte', () => {
           });
         }
       }),
-      { numRuns: 20 },
+      { numRuns: cases(20) },
     );
   });
 });
@@ -85,7 +86,7 @@ describe('a snapshot file', () => {
         replay.end();
         expect(replay.state).toEqual(replaySnapshot(file, replayOptions));
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 
@@ -112,7 +113,7 @@ describe('a snapshot file', () => {
           expect(lines.some((line) => line.startsWith(`alive: ${name} `))).toBe(true);
         }
       }),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 
@@ -123,7 +124,7 @@ describe('a snapshot file', () => {
         expect(formatLine({ kind: 'alive', name, address })).toBeUndefined();
         expect(formatLine({ kind: 'not-alive', name })).toBeUndefined();
       }),
-      { numRuns: 20 },
+      { numRuns: cases(20) },
     );
   });
 });

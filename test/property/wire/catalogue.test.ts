@@ -8,6 +8,7 @@ import { seededRandom } from '../../../src/model/random.ts';
 import { decodeCheckOutputs, encodeCheckOutputs } from '../../../src/wire/check-outputs.ts';
 import { codec } from '../../../src/wire/codec.ts';
 import { decodeServiceRecord, encodeServiceRecord } from '../../../src/wire/service-record.ts';
+import { cases } from '../../support/cases.ts';
 import { catalogueMessage, checkOutput, serviceRecord } from './catalogue-arbitraries.ts';
 import { cpuTimeMs } from '../../support/cpu-time.ts';
 
@@ -74,7 +75,7 @@ describe('the messages that replicate services', () => {
         expect(codec.decodeSerf(bytes)).toEqual({ ok: true, value: message });
         expect(sizeAnnounced(message) ?? bytes.length).toBe(bytes.length);
       }),
-      { numRuns: 1000 },
+      { numRuns: cases(1000) },
     );
   });
 
@@ -106,7 +107,7 @@ describe('the messages that replicate services', () => {
       fc.property(serviceRecord, (record) => {
         expect(decodeServiceRecord(record.id, encodeServiceRecord(record))).toEqual(record);
       }),
-      { numRuns: 2000 },
+      { numRuns: cases(2000) },
     );
   });
 
@@ -115,7 +116,7 @@ describe('the messages that replicate services', () => {
       fc.property(fc.array(checkOutput, { maxLength: 10 }), (outputs) => {
         expect(decodeCheckOutputs(encodeCheckOutputs(outputs))).toEqual(outputs);
       }),
-      { numRuns: 1000 },
+      { numRuns: cases(1000) },
     );
   });
 

@@ -11,6 +11,7 @@ import { Keyring } from '../../../src/wire/keyring.ts';
 import { limits } from '../../../src/wire/limits.ts';
 import { openPacket, sealPacket } from '../../../src/wire/packet.ts';
 import { sealStreamBytes, StreamReader } from '../../../src/wire/stream.ts';
+import { cases } from '../../support/cases.ts';
 import { cpuTimeMs } from '../../support/cpu-time.ts';
 
 const plain = { keyring: undefined, label: '' };
@@ -142,9 +143,9 @@ function shareRead(
       if (read(bytes)) found += 1;
       expect(cpuTimeMs() - started).toBeLessThan(inputMsMax);
     }),
-    { numRuns },
+    { numRuns: cases(numRuns) },
   );
-  return found / numRuns;
+  return found / cases(numRuns);
 }
 
 describe('no decoder throws on untrusted bytes', () => {

@@ -8,6 +8,7 @@ import { encodeMessage, encodeStreamMessage } from '../../../src/wire/memberlist
 import { openPacket, sealPacket } from '../../../src/wire/packet.ts';
 import { encodeSerfMessage } from '../../../src/wire/serf-writer.ts';
 import { sealStream, sealStreamBytes, StreamReader } from '../../../src/wire/stream.ts';
+import { cases } from '../../support/cases.ts';
 import {
   bytes,
   packetMessage,
@@ -28,7 +29,7 @@ describe('decoding gives back what was encoded', () => {
         const opened = openPacket(encodeMessage(message, asked), plain);
         expect(opened).toMatchObject({ messages: [message], drops: [] });
       }),
-      { numRuns: 3000 },
+      { numRuns: cases(3000) },
     );
   });
 
@@ -41,7 +42,7 @@ describe('decoding gives back what was encoded', () => {
           message,
         });
       }),
-      { numRuns: 1000 },
+      { numRuns: cases(1000) },
     );
   });
 
@@ -51,7 +52,7 @@ describe('decoding gives back what was encoded', () => {
         const read = codec.decodeSerf(encodeSerfMessage(message, asked));
         expect(read).toEqual({ ok: true, value: message });
       }),
-      { numRuns: 3000 },
+      { numRuns: cases(3000) },
     );
   });
 
@@ -64,7 +65,7 @@ describe('decoding gives back what was encoded', () => {
         const wellFormed = Buffer.from(any).toString();
         expect(codec.encodeText(wellFormed)).toEqual(new TextEncoder().encode(wellFormed));
       }),
-      { numRuns: 2000 },
+      { numRuns: cases(2000) },
     );
   });
 
@@ -81,7 +82,7 @@ describe('decoding gives back what was encoded', () => {
         const packet = sealPacket(compound, { ...asked, security: sender });
         expect(openPacket(packet, receiver)).toMatchObject({ messages, drops: [] });
       }),
-      { numRuns: 1000 },
+      { numRuns: cases(1000) },
     );
   });
 
@@ -107,7 +108,7 @@ describe('decoding gives back what was encoded', () => {
         expect(reader.end()).toEqual({ kind: 'message', message });
         expect(reader.messageBytes).toBe(stream.length);
       }),
-      { numRuns: 1000 },
+      { numRuns: cases(1000) },
     );
   });
 
@@ -127,7 +128,7 @@ describe('decoding gives back what was encoded', () => {
         const range = { start: 0, end: packed.length, bytesMax: input.length };
         expect(decodeLzw(packed, range)).toEqual(input);
       }),
-      { numRuns: 2000 },
+      { numRuns: cases(2000) },
     );
   });
 
@@ -151,7 +152,7 @@ describe('decoding gives back what was encoded', () => {
           expect(reader.push(stream).kind).toBe('failed');
         },
       ),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 });
