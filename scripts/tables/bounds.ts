@@ -156,9 +156,9 @@ const sections: Sections = {
     {
       seen: 'An agent publishes the status although it is not stored yet',
       bounds: {
-        'checks/held-results.ts': [
-          '{worseHeldMsMax} for storing a worse status of a check',
-          '{betterHeldMsMax} for storing a better status of a check',
+        'checks/pending-results.ts': [
+          '{worseDelayMsMax} for storing a worse status of a check',
+          '{betterDelayMsMax} for storing a better status of a check',
         ],
       },
     },
