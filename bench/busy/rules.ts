@@ -1,11 +1,11 @@
 /** The balancing rules that are compared in virtual time. */
 
-import { Balancer } from '../../src/clients/balancer.ts';
+import { Balancer } from '../../src/clients/balancing/balancer.ts';
 import { resolveClientOptions } from '../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../src/clients/client-options.ts';
-import { InstanceRecords } from '../../src/clients/instance-records.ts';
-import { SilenceWatch } from '../../src/clients/silence-watch.ts';
-import type { Measurement } from '../../src/clients/measurement.ts';
+import { InstanceRecords } from '../../src/clients/balancing/instance-records.ts';
+import { SilenceWatch } from '../../src/clients/liveness/silence-watch.ts';
+import type { Measurement } from '../../src/clients/balancing/measurement.ts';
 import { shuffle } from '../../src/model/random.ts';
 import type { Random } from '../../src/model/random.ts';
 import type { ServiceInstance } from '../../src/registry/api.ts';

@@ -1,7 +1,7 @@
 /** Plays a scene in virtual time, because queues need many requests to show their tail. */
 
-import { reportStatus } from '../../src/clients/measurement.ts';
-import type { AttemptResult } from '../../src/clients/measurement.ts';
+import { reportStatus } from '../../src/clients/balancing/measurement.ts';
+import type { AttemptResult } from '../../src/clients/balancing/measurement.ts';
 import { DeadlineQueue } from '../../src/core/deadline-queue.ts';
 import { seededRandom } from '../../src/model/random.ts';
 import { instanceAt } from '../../test/support/fake-registry.ts';

@@ -53,7 +53,7 @@ export const callSections: Sections = {
         'registry/own-services/local-registration.ts': [
           '{registrationCallsMax} pending calls on one registration',
         ],
-        'clients/chooser.ts': ['{waitingMax} client requests that wait for an instance'],
+        'clients/routing/upstream.ts': ['{waitingMax} client requests that wait for an instance'],
         'ports/rpc/limits.ts': ['{requestsWaitingMax} pending requests of an RPC client'],
         'workers/channel/port-protocol.ts': ['{requestsPendingMax} pending commands of a node'],
       },
@@ -61,7 +61,7 @@ export const callSections: Sections = {
     {
       seen: 'The oldest entry is dropped',
       bounds: {
-        'clients/instance-records.ts': [
+        'clients/balancing/instance-records.ts': [
           '{recordedServicesMax} services whose instances one client keeps records of',
         ],
         'registry/lookup/avoidances.ts': [
@@ -71,7 +71,7 @@ export const callSections: Sections = {
     },
     {
       seen: 'The client forgets what it has measured for the oldest name, and emits a process warning',
-      bounds: { 'clients/router.ts': ['{choosersMax} host names that one client calls'] },
+      bounds: { 'clients/routing/router.ts': ['{upstreamsMax} host names that one client calls'] },
     },
     {
       seen: 'The least recently used counter is dropped, and later begins at a random instance',

@@ -17,17 +17,17 @@ import { strategies as registryStrategies } from '../model/strategies.ts';
 import { timerDelay } from '../model/timer.ts';
 import type { Avoidances } from '../registry/lookup/avoidances.ts';
 import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
-import { parseOutlierDetection } from './outlier-options.ts';
-import type { OutlierDetectionOptions } from './outlier-options.ts';
-import { retryBudgetOptions } from './retry-budget.ts';
-import type { RetryBudgetOptions } from './retry-budget.ts';
-import { defaultSuffix } from './service-host.ts';
-import { slowStartOptions } from './slow-start.ts';
-import type { SlowStartOptions } from './slow-start.ts';
-import type { Rotation } from './turns.ts';
+import { parseOutlierDetection } from './outliers/outlier-options.ts';
+import type { OutlierDetectionOptions } from './outliers/outlier-options.ts';
+import { retryBudgetOptions } from './routing/retry-budget.ts';
+import type { RetryBudgetOptions } from './routing/retry-budget.ts';
+import { defaultSuffix } from './routing/service-host.ts';
+import { slowStartOptions } from './balancing/slow-start.ts';
+import type { SlowStartOptions } from './balancing/slow-start.ts';
+import type { Rotation } from './balancing/turns.ts';
 import { missingKey } from './unused-options.ts';
-import { parseZonePreference } from './zone-preference.ts';
-import type { ZonePreferenceOptions } from './zone-preference.ts';
+import { parseZonePreference } from './balancing/zone-preference.ts';
+import type { ZonePreferenceOptions } from './balancing/zone-preference.ts';
 
 /** The parts of a registry that a client uses. */
 export type ServiceReader = Pick<Registry, 'resolve' | 'watch' | 'waitFor'> &

@@ -1,7 +1,7 @@
 /** One client of a service with simulated instances: what its users see when one of them is not well. */
 
-import { Router } from '../../src/clients/router.ts';
-import type { Chooser } from '../../src/clients/chooser.ts';
+import { Router } from '../../src/clients/routing/router.ts';
+import type { Upstream } from '../../src/clients/routing/upstream.ts';
 import { resolveClientOptions } from '../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../src/clients/client-options.ts';
 import { randomInteger, seededRandom } from '../../src/model/random.ts';
@@ -44,7 +44,9 @@ export function simulateClient(load: Load): Outcome {
   );
   registry.random = random;
   const options = resolveClientOptions(load.options ?? {});
-  const chooser = new Router(registry.asRegistry(), options, () => now).chooserOf(host) as Chooser;
+  const upstream = new Router(registry.asRegistry(), options, () => now).upstreamOf(
+    host,
+  ) as Upstream;
   const events = new DeadlineQueue<() => void>();
   const at = (time: number, run: () => void): void => {
     events.arm(time, run);
@@ -56,7 +58,7 @@ export function simulateClient(load: Load): Outcome {
   const ask = (instance: ServiceInstance): void => {
     const { port } = instance;
     asked.set(port, (asked.get(port) ?? 0) + 1);
-    const trial = chooser.balancer.begin(instance);
+    const trial = upstream.balancer.begin(instance);
     const healthy: Answer = { afterMs: 10 + randomInteger(random, 21) };
     const { afterMs, isError = false } = load.answer(port, now) ?? healthy;
     const isLost = isError || afterMs > load.timeoutMs;
@@ -70,7 +72,7 @@ export function simulateClient(load: Load): Outcome {
   const betweenMs = 1_000 / load.requestsPerSecond;
   const arrive = (): void => {
     if (now + betweenMs < load.seconds * 1_000) at(now + betweenMs, arrive);
-    const instance = chooser.first();
+    const instance = upstream.first();
     if (instance !== undefined) ask(instance);
   };
   at(0, arrive);

@@ -6,7 +6,7 @@
 
 import { experimental, Metadata } from '@grpc/grpc-js';
 
-import { addressOf } from '../address-of.ts';
+import { addressOf } from '../routing/address-of.ts';
 import { shuffle } from '../../model/random.ts';
 import { rendezvousHasher } from '../../model/rendezvous-hash.ts';
 import type { ServiceInstance } from '../../registry/api.ts';

@@ -2,12 +2,12 @@
 
 import type { Metadata } from '@grpc/grpc-js';
 
-import { addressOf } from '../address-of.ts';
-import { Balancer, ranks } from '../balancer.ts';
-import type { BalancerContext } from '../balancer.ts';
-import { meaningOf } from '../service-host.ts';
-import type { ServiceName } from '../service-host.ts';
-import type { SilenceWatch } from '../silence-watch.ts';
+import { addressOf } from '../routing/address-of.ts';
+import { Balancer, ranks } from '../balancing/balancer.ts';
+import type { BalancerContext } from '../balancing/balancer.ts';
+import { meaningOf } from '../routing/service-host.ts';
+import type { ServiceName } from '../routing/service-host.ts';
+import type { SilenceWatch } from '../liveness/silence-watch.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 
 /** Returns whether grpc-js would retry a call that ends with the status `UNAVAILABLE`. */

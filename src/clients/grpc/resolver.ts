@@ -6,7 +6,7 @@ import { combineLatest } from 'rxjs';
 import type { Subscription } from 'rxjs';
 
 import { errorMessage } from '../../model/error-message.ts';
-import { addressOf } from '../address-of.ts';
+import { addressOf } from '../routing/address-of.ts';
 import {
   askedForOptions,
   demandRegistry,
@@ -14,11 +14,11 @@ import {
   resolveRankingOptions,
 } from '../client-options.ts';
 import type { ClientOptions, ServiceReader } from '../client-options.ts';
-import { InstanceRecords } from '../instance-records.ts';
-import { readyOrLate } from '../registry-ready.ts';
-import { meaningOf, readingsOf } from '../service-host.ts';
-import type { ServiceName } from '../service-host.ts';
-import { SilenceWatch } from '../silence-watch.ts';
+import { InstanceRecords } from '../balancing/instance-records.ts';
+import { readyOrLate } from '../routing/registry-ready.ts';
+import { meaningOf, readingsOf } from '../routing/service-host.ts';
+import type { ServiceName } from '../routing/service-host.ts';
+import { SilenceWatch } from '../liveness/silence-watch.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
 import { parseChoice } from '../../model/parse-option.ts';

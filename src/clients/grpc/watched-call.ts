@@ -3,9 +3,9 @@
 import { status } from '@grpc/grpc-js';
 import type { Metadata, StatusObject } from '@grpc/grpc-js';
 
-import { InFlight } from '../in-flight.ts';
-import { unreachableError } from '../silence-watch.ts';
-import type { Measurement, AttemptResult } from '../measurement.ts';
+import { InFlight } from '../liveness/in-flight.ts';
+import { unreachableError } from '../liveness/silence-watch.ts';
+import type { Measurement, AttemptResult } from '../balancing/measurement.ts';
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { beginOperation, runIn } from '../../system/operations.ts';

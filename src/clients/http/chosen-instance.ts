@@ -6,7 +6,7 @@
 
 import type { ClientRequestArgs } from 'node:http';
 
-import { addressOf } from '../address-of.ts';
+import { addressOf } from '../routing/address-of.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 
 export interface ChosenOptions extends ClientRequestArgs {

@@ -5,8 +5,8 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { get as getByTls } from 'node:https';
 import type { RequestOptions } from 'node:https';
 
-import { isRead, parseHedging, scheduleHedges } from '../hedging.ts';
-import type { HedgingOptions } from '../hedging.ts';
+import { isRead, parseHedging, scheduleHedges } from '../routing/hedging.ts';
+import type { HedgingOptions } from '../routing/hedging.ts';
 import { optionError } from '../../model/option-error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ChosenOptions } from './chosen-instance.ts';

@@ -12,15 +12,15 @@ export { RegistryHttpsAgent } from './registry-https-agent.ts';
 
 export type { ClientOptions, ServiceReader } from '../client-options.ts';
 export type { ServedRequest } from '../../system/deadline.ts';
-export type { HedgingOptions } from '../hedging.ts';
+export type { HedgingOptions } from '../routing/hedging.ts';
 export type {
   FailurePercentageEjection,
   LatencyEjection,
   OutlierDetectionOptions,
-} from '../outlier-options.ts';
-export type { SlowStartOptions } from '../slow-start.ts';
-export type { ZonePreferenceOptions } from '../zone-preference.ts';
-export type { RetryBudgetOptions } from '../retry-budget.ts';
+} from '../outliers/outlier-options.ts';
+export type { SlowStartOptions } from '../balancing/slow-start.ts';
+export type { ZonePreferenceOptions } from '../balancing/zone-preference.ts';
+export type { RetryBudgetOptions } from '../routing/retry-budget.ts';
 export type { HedgedGetOptions } from './hedged-get.ts';
 export type { RegistryAgentOptions } from './registry-agent.ts';
 export type { RegistryHttpsAgentOptions } from './registry-https-agent.ts';

@@ -4,8 +4,8 @@ import { errorMonitor } from 'node:events';
 import type { ClientRequest } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-import { requestInfo, requestOutcome } from '../request-operation.ts';
-import type { ServiceHost } from '../service-host.ts';
+import { requestInfo, requestOutcome } from '../routing/request-operation.ts';
+import type { ServiceHost } from '../routing/service-host.ts';
 import { beginOperation } from '../../system/operations.ts';
 import { onStatus } from './response-head.ts';
 import type { ServiceLink } from './service-link.ts';

@@ -59,9 +59,9 @@ export class RegistryAgent extends Agent {
     options: ClientRequestArgs,
     ...rest: [callback?: OnSocket]
   ): Duplex | null | undefined {
-    const chooser = this.#sockets.chooserOf(options);
-    if (chooser === undefined) return super.createConnection(options, ...rest);
-    return this.#sockets.connect(chooser, options, false, ({ address: host, port }) =>
+    const upstream = this.#sockets.upstreamOf(options);
+    if (upstream === undefined) return super.createConnection(options, ...rest);
+    return this.#sockets.connect(upstream, options, false, ({ address: host, port }) =>
       connect({ ...(options as TcpNetConnectOpts), host, port, timeout: 0, allowHalfOpen: true }),
     );
   }

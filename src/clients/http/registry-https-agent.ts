@@ -63,21 +63,21 @@ export class RegistryHttpsAgent extends Agent {
     options: RequestOptions,
     ...rest: [callback?: OnSocket]
   ): Duplex | null | undefined {
-    const chooser = this.#sockets.chooserOf(options);
-    if (chooser === undefined) return super.createConnection(options, ...rest);
-    const { servername = chooser.target.host, checkServerIdentity: check = checkServerIdentity } =
+    const upstream = this.#sockets.upstreamOf(options);
+    if (upstream === undefined) return super.createConnection(options, ...rest);
+    const { servername = upstream.target.host, checkServerIdentity: check = checkServerIdentity } =
       options;
     const tls = {
       ...options,
       servername,
       // Without a server name, Node would verify the certificate against the instance's address.
       checkServerIdentity: (_: string, certificate: PeerCertificate) =>
-        check(servername || chooser.target.host, certificate),
+        check(servername || upstream.target.host, certificate),
       timeout: 0,
       allowHalfOpen: true,
     };
     return this.#sockets.connect(
-      chooser,
+      upstream,
       options,
       true,
       ({ address: host, port }) => this.#direct.createConnection({ ...tls, host, port }) as Socket,

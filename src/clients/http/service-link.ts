@@ -7,15 +7,15 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import type { Socket } from 'node:net';
 
-import { addressOf } from '../address-of.ts';
-import type { Chooser, FailedAttempt, Failure } from '../chooser.ts';
-import { startConnectTimer } from '../connect-timer.ts';
-import type { Departures } from '../departures.ts';
-import { isRead } from '../hedging.ts';
-import type { Router } from '../router.ts';
-import { unreachableError } from '../silence-watch.ts';
-import { reportStatus } from '../measurement.ts';
-import type { Measurement, AttemptResult } from '../measurement.ts';
+import { addressOf } from '../routing/address-of.ts';
+import type { Upstream, FailedAttempt, Failure } from '../routing/upstream.ts';
+import { startConnectTimer } from '../liveness/connect-timer.ts';
+import type { Departures } from '../liveness/departures.ts';
+import { isRead } from '../routing/hedging.ts';
+import type { Router } from '../routing/router.ts';
+import { unreachableError } from '../liveness/silence-watch.ts';
+import { reportStatus } from '../balancing/measurement.ts';
+import type { Measurement, AttemptResult } from '../balancing/measurement.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { ResolvedAgentOptions } from './agent-options.ts';
@@ -39,7 +39,7 @@ export type Dial = (instance: ServiceInstance) => Socket;
 
 export class ServiceLink implements ConnectionOwner {
   readonly socket: RelaySocket;
-  readonly chooser: Chooser;
+  readonly upstream: Upstream;
   /** Whether the agent may keep the socket for further requests. */
   isReusable = false;
   /** Whether the socket is in the agent's pool of idle sockets. */
@@ -63,13 +63,13 @@ export class ServiceLink implements ConnectionOwner {
 
   constructor(
     context: LinkContext,
-    chooser: Chooser,
+    upstream: Upstream,
     socket: RelaySocket,
     chosen: ServiceInstance | undefined,
     dial: Dial,
   ) {
     this.socket = socket;
-    this.chooser = chooser;
+    this.upstream = upstream;
     this.#context = context;
     this.#chosen = chosen;
     this.#dial = dial;
@@ -144,8 +144,8 @@ export class ServiceLink implements ConnectionOwner {
     if (connection !== this.#connection || connection.isEstablished) return;
     this.#failOver(() => {
       this.#abandon(connection, 'refused', error);
-      const next = this.chooser.retry(this.#failures, this.#context.key);
-      if (next === undefined) throw this.chooser.unreached(this.#failures);
+      const next = this.upstream.retry(this.#failures, this.#context.key);
+      if (next === undefined) throw this.upstream.unreached(this.#failures);
       this.#connect(next);
     });
   }
@@ -157,10 +157,10 @@ export class ServiceLink implements ConnectionOwner {
 
   async #connectLater(): Promise<void> {
     this.#waiting = new AbortController();
-    await this.chooser.wait(this.#waiting.signal);
+    await this.upstream.wait(this.#waiting.signal);
     if (this.socket.destroyed) return;
-    const instance = this.chooser.first(this.#context.key);
-    if (instance === undefined) throw this.chooser.noInstance([]);
+    const instance = this.upstream.first(this.#context.key);
+    if (instance === undefined) throw this.upstream.noInstance([]);
     this.#connect(instance);
   }
 
@@ -169,7 +169,7 @@ export class ServiceLink implements ConnectionOwner {
     this.socket.follow(socket);
     const connection = new Connection(socket, instance, this);
     this.#connection = connection;
-    const hasBetter = this.chooser.watchForBetter(instance, this.#failures.length === 0);
+    const hasBetter = this.upstream.watchForBetter(instance, this.#failures.length === 0);
     const { connectTimeoutMs: ms, isConnectTimeoutSet } = this.#context.options;
     const timedOut = (): void => {
       const error = Object.assign(new Error(`No connection within ${ms} ms.`), {
@@ -186,7 +186,7 @@ export class ServiceLink implements ConnectionOwner {
   /** Gives up a connection attempt, but only if another instance can be tried instead. A retry may return to it. */
   #move(connection: Connection, error: Error): void {
     this.#failOver(() => {
-      const other = this.chooser.instead(connection.instance, this.#failures, this.#context.key);
+      const other = this.upstream.instead(connection.instance, this.#failures, this.#context.key);
       if (other === undefined) return;
       this.#abandon(connection, 'broken', error);
       this.#connect(other);
@@ -201,7 +201,7 @@ export class ServiceLink implements ConnectionOwner {
     connection.socket.destroy();
     if (failure === 'refused' || Reflect.get(error, 'code') === 'ETIMEDOUT')
       ejections.add(instance);
-    (this.#measurement ?? this.chooser.balancer.begin(instance))?.end('failure');
+    (this.#measurement ?? this.upstream.balancer.begin(instance))?.end('failure');
     this.#failures.push({ instance, failure, error });
   }
 
@@ -217,7 +217,7 @@ export class ServiceLink implements ConnectionOwner {
     if (this.#request === undefined) return;
     this.#receivedBefore = connection.received;
     this.#context.router.silences.add(connection);
-    this.#measurement = this.chooser.balancer.begin(connection.instance);
+    this.#measurement = this.upstream.balancer.begin(connection.instance);
     if (!connection.isEstablished) process.nextTick(() => this.#announce(connection.instance));
   }
 
@@ -225,7 +225,7 @@ export class ServiceLink implements ConnectionOwner {
   #announce({ address }: ServiceInstance): void {
     const family = isIP(address);
     if (family === 0 || !this.socket.connecting || this.socket.destroyed) return;
-    this.socket.emit('lookup', null, address, family, this.chooser.target.host);
+    this.socket.emit('lookup', null, address, family, this.upstream.target.host);
   }
 
   /** Sends a copy of a read to a second instance. The request gets the response that begins first. */
@@ -233,11 +233,11 @@ export class ServiceLink implements ConnectionOwner {
     const isUnanswered = (): boolean => first.received === this.#receivedBefore;
     if (!this.#context.resendReads || this.#spare !== undefined || !isUnanswered()) return;
     const head = this.#wholeRead();
-    const other = head && this.chooser.instead(first.instance, [], this.#context.key);
+    const other = head && this.upstream.instead(first.instance, [], this.#context.key);
     if (!head || !other) return;
     const spare = new Connection(this.#dial(other), other, this);
     this.#spare = spare;
-    const measurement = this.chooser.balancer.begin(other);
+    const measurement = this.upstream.balancer.begin(other);
     spare.socket.once('close', () => measurement?.end('unknown'));
     spare.socket.write(head, 'latin1');
     spare.socket.once('data', (chunk: Buffer) => {

@@ -3,10 +3,10 @@
 import type { Agent, ClientRequest, ClientRequestArgs } from 'node:http';
 import type { Duplex } from 'node:stream';
 
-import type { Chooser } from '../chooser.ts';
+import type { Upstream } from '../routing/upstream.ts';
 import type { ServiceReader } from '../client-options.ts';
-import { Departures } from '../departures.ts';
-import { Router } from '../router.ts';
+import { Departures } from '../liveness/departures.ts';
+import { Router } from '../routing/router.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { currentDeadline, deadlineHeader } from '../../system/deadline.ts';
@@ -51,25 +51,25 @@ export class ServiceSockets {
   }
 
   /** Returns the object that picks instances for a request, or `undefined` if the request is not for a service. */
-  chooserOf({ host, socketPath }: ClientRequestArgs): Chooser | undefined {
+  upstreamOf({ host, socketPath }: ClientRequestArgs): Upstream | undefined {
     return typeof host === 'string' && !socketPath
-      ? this.#context.router.chooserOf(host)
+      ? this.#context.router.upstreamOf(host)
       : undefined;
   }
 
   /** Chooses the instance for a request, and passes the request on to Node's agent. */
   addRequest(request: ClientRequest, options: ChosenOptions, legacy: readonly unknown[]): void {
-    const chooser = this.chooserOf(options);
-    if (chooser === undefined) return addToNodeAgent(this.#agent, request, options, ...legacy);
+    const upstream = this.upstreamOf(options);
+    if (upstream === undefined) return addToNodeAgent(this.#agent, request, options, ...legacy);
     const { gate } = this.#context.router;
-    this.#follow(request, chooser);
+    this.#follow(request, upstream);
     if (gate.isOpen(false) || !this.#hasIdleSocket())
-      return this.#assign(request, options, chooser);
+      return this.#assign(request, options, upstream);
     this.#deferred.add(request);
     gate.defer(() => {
       this.#deferred.delete(request);
       try {
-        this.#assign(request, options, chooser);
+        this.#assign(request, options, upstream);
       } catch (error) {
         request.destroy().emit('error', error);
       }
@@ -79,18 +79,18 @@ export class ServiceSockets {
   /** Chooses an instance that is not in `asked`. Each choice after the first counts against the retry budget. */
   chooseBeside(host: string, asked: readonly ServiceInstance[]): ServiceInstance | undefined {
     const { router, key } = this.#context;
-    const chooser = router.chooserOf(host);
-    return asked.length === 0 ? chooser?.first(key) : chooser?.beside(asked, key);
+    const upstream = router.upstreamOf(host);
+    return asked.length === 0 ? upstream?.first(key) : upstream?.beside(asked, key);
   }
 
   /** Returns a socket at once. It connects to the chosen instance, or to another one if that fails. */
-  connect(chooser: Chooser, options: ChosenOptions, isTls: boolean, dial: Dial): Duplex {
+  connect(upstream: Upstream, options: ChosenOptions, isTls: boolean, dial: Dial): Duplex {
     const chosen = options.folkmootInstance;
     const socket = new RelaySocket(isTls, options);
-    const link = new ServiceLink(this.#context, chooser, socket, chosen, dial);
+    const link = new ServiceLink(this.#context, upstream, socket, chosen, dial);
     // The request may have waited in the agent's queue, so the chosen instance may no longer be a good choice.
     const isGood = chosen !== undefined && !this.#isAvoided(chosen);
-    link.start(isGood ? chosen : chooser.first(this.#context.key));
+    link.start(isGood ? chosen : upstream.first(this.#context.key));
     if (options.timeout) socket.setTimeout(options.timeout);
     this.#links.set(socket, link);
     socket.once('close', () => this.#links.delete(socket));
@@ -116,7 +116,7 @@ export class ServiceSockets {
   close(): void {
     const queued = Object.values(this.#agent.requests).flat() as unknown as ClientRequest[];
     for (const request of [...this.#deferred, ...queued]) {
-      if (this.chooserOf({ host: request.host }) !== undefined) request.destroy(destroyedError());
+      if (this.upstreamOf({ host: request.host }) !== undefined) request.destroy(destroyedError());
     }
     for (const { isEstablished, socket } of this.#links.values()) {
       if (!isEstablished) socket.on('error', () => undefined).destroy(destroyedError());
@@ -125,24 +125,24 @@ export class ServiceSockets {
     this.#context.router.silences.close();
   }
 
-  #assign(request: ClientRequest, options: ChosenOptions, chooser: Chooser): void {
+  #assign(request: ClientRequest, options: ChosenOptions, upstream: Upstream): void {
     const given = options.folkmootInstance;
     // Modify the caller's options temporarily, because a copy would cost more. The field is restored below. The change
     // is safe, because Node's agent makes its own copy synchronously.
-    options.folkmootInstance = given ?? this.#choose(chooser);
+    options.folkmootInstance = given ?? this.#choose(upstream);
     observeRequest(
       request,
-      chooser.target,
+      upstream.target,
       () => addToNodeAgent(this.#agent, request, options),
       (socket) => this.#links.get(socket),
     );
     options.folkmootInstance = given;
   }
 
-  #choose(chooser: Chooser): ServiceInstance | undefined {
-    // Always ask the chooser, because that is when it learns of new instances and late requests.
-    const chosen = chooser.first(this.#context.key);
-    return this.#idleIfFull(chooser) ?? chosen;
+  #choose(upstream: Upstream): ServiceInstance | undefined {
+    // Always ask the upstream, because that is when it learns of new instances and late requests.
+    const chosen = upstream.first(this.#context.key);
+    return this.#idleIfFull(upstream) ?? chosen;
   }
 
   #hasIdleSocket(): boolean {
@@ -151,7 +151,7 @@ export class ServiceSockets {
   }
 
   /** Applies the deadline, and reports the request to its link and to the retry budget. */
-  #follow(request: ClientRequest, { target, budget }: Chooser): void {
+  #follow(request: ClientRequest, { target, budget }: Upstream): void {
     request.on('socket', this.#onSocket).on('timeout', this.#onTimeout).on('close', this.#onClose);
     limitRequest(request, target.host);
     if (budget === undefined) return;
@@ -160,7 +160,7 @@ export class ServiceSockets {
   }
 
   /** If the agent has reached `maxTotalSockets`, returns an instance that has an idle socket. */
-  #idleIfFull(chooser: Chooser): ServiceInstance | undefined {
+  #idleIfFull(upstream: Upstream): ServiceInstance | undefined {
     const { maxTotalSockets, sockets, freeSockets } = this.#agent;
     // A key has one owner, whichever instance has an idle socket.
     if (maxTotalSockets === Infinity || this.#context.key !== undefined) return undefined;
@@ -168,8 +168,8 @@ export class ServiceSockets {
     if (all.length < maxTotalSockets) return undefined;
     for (const link of this.#links.values()) {
       const { isIdle, instance } = link;
-      if (!isIdle || link.chooser !== chooser || instance === undefined) continue;
-      if (!chooser.balancer.isAvoided(instance)) return instance;
+      if (!isIdle || link.upstream !== upstream || instance === undefined) continue;
+      if (!upstream.balancer.isAvoided(instance)) return instance;
       // An instance that fails fast is always idle. Its socket must make room for one to another instance.
       link.retire();
     }

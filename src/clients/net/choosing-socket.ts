@@ -4,7 +4,7 @@ import { connect, isIP } from 'node:net';
 import type { Socket } from 'node:net';
 
 import type { ServiceInstance } from '../../registry/api.ts';
-import type { FailedAttempt } from '../chooser.ts';
+import type { FailedAttempt } from '../routing/upstream.ts';
 import { Dial } from './dial.ts';
 import type { Route } from './dial.ts';
 import { Link } from './link.ts';
@@ -48,8 +48,8 @@ export class ChoosingSocket extends RedialingSocket {
     return this;
   }
 
-  protected errorOf(failures: readonly FailedAttempt[], { chooser }: Route): Error {
-    return chooser.unreached(failures);
+  protected errorOf(failures: readonly FailedAttempt[], { upstream }: Route): Error {
+    return upstream.unreached(failures);
   }
 
   protected attemptFailed(error: Error): void {

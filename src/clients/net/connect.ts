@@ -4,10 +4,10 @@ import { refuseUnknown } from '../../model/known-options.ts';
 import { optionError } from '../../model/option-error.ts';
 import { readOptions } from '../../model/option-table.ts';
 import { isServiceName } from '../../model/service.ts';
-import { BoundedMap } from '../bounded-map.ts';
+import { BoundedMap } from '../collections/bounded-map.ts';
 import { demandRegistry, keyOption, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions, ServiceReader } from '../client-options.ts';
-import { Router } from '../router.ts';
+import { Router } from '../routing/router.ts';
 import { ChoosingSocket } from './choosing-socket.ts';
 import type { Route } from './dial.ts';
 import { EarlySocket } from './early-socket.ts';
@@ -83,11 +83,11 @@ function routeOf(registry: ServiceReader, name: string, options: ConnectOptions)
   const { rendezvousKey: key } = readOptions(keyOption, options);
   const resolved = resolveClientOptions(options);
   const router = routerOf(registry, resolved);
-  const chooser = typeof name === 'string' && router.chooserOf(`${name}.${resolved.suffix}`);
-  if (!chooser || !isServiceName(chooser.target.service)) {
+  const upstream = typeof name === 'string' && router.upstreamOf(`${name}.${resolved.suffix}`);
+  if (!upstream || !isServiceName(upstream.target.service)) {
     throw optionError('name', name, "Give the name of a service, such as 'db' or 'primary.db'.");
   }
-  return { registry, options: resolved, router, chooser, key };
+  return { registry, options: resolved, router, upstream, key };
 }
 
 function routerOf(registry: ServiceReader, options: ResolvedClientOptions): Router {

@@ -3,19 +3,19 @@
 import { nextTick } from '../../system/next-turn.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import type { Chooser, FailedAttempt } from '../chooser.ts';
+import type { Upstream, FailedAttempt } from '../routing/upstream.ts';
 import type { ResolvedClientOptions, ServiceReader } from '../client-options.ts';
-import { startConnectTimer } from '../connect-timer.ts';
-import { InFlight } from '../in-flight.ts';
-import type { Router } from '../router.ts';
-import { meaningOf } from '../service-host.ts';
-import { unreachableError } from '../silence-watch.ts';
+import { startConnectTimer } from '../liveness/connect-timer.ts';
+import { InFlight } from '../liveness/in-flight.ts';
+import type { Router } from '../routing/router.ts';
+import { meaningOf } from '../routing/service-host.ts';
+import { unreachableError } from '../liveness/silence-watch.ts';
 
 export interface Route {
   readonly registry: ServiceReader;
   readonly options: ResolvedClientOptions;
   readonly router: Router;
-  readonly chooser: Chooser;
+  readonly upstream: Upstream;
   /** The key for rendezvous hashing. */
   readonly key: string | undefined;
 }
@@ -70,9 +70,9 @@ export class Dial {
 
   /** Whether a failure of the current attempt could lead to an attempt at another instance. */
   get hasAlternative(): boolean {
-    const { registry, options, chooser } = this.#route;
+    const { registry, options, upstream } = this.#route;
     if (options.attemptsMax === 1) return false;
-    const { service, tag } = meaningOf(chooser.target, registry);
+    const { service, tag } = meaningOf(upstream.target, registry);
     const selection = { ...options.selection, ...(tag !== undefined && { tag }) };
     return registry.resolve(service, selection).length > 1;
   }
@@ -87,11 +87,11 @@ export class Dial {
 
   failed(error: Error): void {
     this.#step(() => {
-      const { chooser, key } = this.#route;
+      const { upstream, key } = this.#route;
       this.#giveUp(error);
-      this.#slow = this.#slow.filter((instance) => chooser.offers(instance));
+      this.#slow = this.#slow.filter((instance) => upstream.offers(instance));
       const next = this.#caller.canMove()
-        ? (chooser.retry(this.#failures, key) ?? this.#slow.shift())
+        ? (upstream.retry(this.#failures, key) ?? this.#slow.shift())
         : undefined;
       if (next === undefined) throw this.#caller.errorOf(this.#failures);
       this.#try(next);
@@ -101,10 +101,10 @@ export class Dial {
   /** Gives up an attempt that has not failed, but only if another instance can be tried instead. */
   move(error: Error): void {
     this.#step(() => {
-      const { chooser, key } = this.#route;
+      const { upstream, key } = this.#route;
       const instance = this.#attempt?.instance;
       if (instance === undefined || !this.#caller.canMove()) return;
-      const other = chooser.instead(instance, this.#failures, key);
+      const other = upstream.instead(instance, this.#failures, key);
       if (other === undefined) return;
       this.#giveUp(error);
       this.#slow.push(instance);
@@ -119,12 +119,12 @@ export class Dial {
   }
 
   #begin(): void {
-    const { chooser, key } = this.#route;
-    const instance = chooser.first(key);
+    const { upstream, key } = this.#route;
+    const instance = upstream.first(key);
     if (instance !== undefined) return this.#try(instance);
-    if (this.#waiting !== undefined) throw chooser.noInstance([]);
+    if (this.#waiting !== undefined) throw upstream.noInstance([]);
     this.#waiting = new AbortController();
-    chooser.wait(this.#waiting.signal).then(
+    upstream.wait(this.#waiting.signal).then(
       () => this.#step(() => this.#begin()),
       (error: Error) => this.#step(() => this.#caller.fail(error)),
     );
@@ -134,7 +134,7 @@ export class Dial {
     const attempt = new Attempt(instance, this);
     this.#attempt = attempt;
     this.#route.router.silences.add(attempt);
-    const hasBetter = this.#route.chooser.watchForBetter(instance, this.#failures.length === 0);
+    const hasBetter = this.#route.upstream.watchForBetter(instance, this.#failures.length === 0);
     const { connectTimeoutMs: ms, isConnectTimeoutSet } = this.#route.options;
     const timedOut = (): void => {
       const error = new FolkmootError('ERR_TIMEOUT', `No connection within ${ms} ms.`);

@@ -2,7 +2,7 @@
 
 import { nextTick } from '../../system/next-turn.ts';
 import { errorCode } from '../../model/error-message.ts';
-import type { FailedAttempt } from '../chooser.ts';
+import type { FailedAttempt } from '../routing/upstream.ts';
 import type { Route } from './dial.ts';
 import { ChoosingSocket } from './choosing-socket.ts';
 
@@ -40,8 +40,8 @@ export class EarlySocket extends ChoosingSocket {
   }
 
   /** Released programs expect `ERR_NO_INSTANCE`, not the code of the last attempt. */
-  protected override errorOf(failures: readonly FailedAttempt[], { chooser }: Route): Error {
-    return chooser.noInstance(failures);
+  protected override errorOf(failures: readonly FailedAttempt[], { upstream }: Route): Error {
+    return upstream.noInstance(failures);
   }
 
   /** They also expect that error in the callback of a write that was waiting. */

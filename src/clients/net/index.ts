@@ -9,7 +9,7 @@ export type {
   FailurePercentageEjection,
   LatencyEjection,
   OutlierDetectionOptions,
-} from '../outlier-options.ts';
-export type { RetryBudgetOptions } from '../retry-budget.ts';
-export type { SlowStartOptions } from '../slow-start.ts';
-export type { ZonePreferenceOptions } from '../zone-preference.ts';
+} from '../outliers/outlier-options.ts';
+export type { RetryBudgetOptions } from '../routing/retry-budget.ts';
+export type { SlowStartOptions } from '../balancing/slow-start.ts';
+export type { ZonePreferenceOptions } from '../balancing/zone-preference.ts';

@@ -6,8 +6,8 @@ import { clearInterval, setInterval } from 'node:timers';
 
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { InFlight } from '../in-flight.ts';
-import type { SilenceWatch } from '../silence-watch.ts';
+import { InFlight } from '../liveness/in-flight.ts';
+import type { SilenceWatch } from '../liveness/silence-watch.ts';
 
 /** TLS and HTTP/2 bypass the socket's stream. Their traffic shows only in its counters, which are read this often. */
 const pollMs = 250;

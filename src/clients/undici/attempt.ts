@@ -2,8 +2,8 @@
 
 import type { Dispatcher } from 'undici';
 
-import { InFlight } from '../in-flight.ts';
-import type { Measurement, AttemptResult } from '../measurement.ts';
+import { InFlight } from '../liveness/in-flight.ts';
+import type { Measurement, AttemptResult } from '../balancing/measurement.ts';
 import type { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import { isStream, ReplayableBody } from './replayable-body.ts';

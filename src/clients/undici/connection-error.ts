@@ -1,7 +1,7 @@
 /** Recognises connection errors, after which a retry on another service instance may succeed. */
 
 import { errorCode } from '../../model/error-message.ts';
-import type { AttemptResult } from '../measurement.ts';
+import type { AttemptResult } from '../balancing/measurement.ts';
 
 /** Undici's error codes for connections that could not be established, or were lost. */
 const connectionCodes: ReadonlySet<string> = new Set([

@@ -4,15 +4,15 @@ import { AsyncResource } from 'node:async_hooks';
 
 import type { Dispatcher } from 'undici';
 
-import type { Chooser, FailedAttempt, Failure } from '../chooser.ts';
+import type { Upstream, FailedAttempt, Failure } from '../routing/upstream.ts';
 import { currentDeadline, restoreDeadline, withoutDeadline } from '../../system/deadline.ts';
 import type { Deadline } from '../../system/deadline.ts';
-import { scheduleHedges } from '../hedging.ts';
-import { requestInfo, requestOutcome } from '../request-operation.ts';
-import type { Router } from '../router.ts';
-import { unreachableError } from '../silence-watch.ts';
-import { reportStatus } from '../measurement.ts';
-import type { AttemptResult } from '../measurement.ts';
+import { scheduleHedges } from '../routing/hedging.ts';
+import { requestInfo, requestOutcome } from '../routing/request-operation.ts';
+import type { Router } from '../routing/router.ts';
+import { unreachableError } from '../liveness/silence-watch.ts';
+import { reportStatus } from '../balancing/measurement.ts';
+import type { AttemptResult } from '../balancing/measurement.ts';
 import { errorCode } from '../../model/error-message.ts';
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -60,7 +60,7 @@ export class Failover implements AttemptOwner, OpenRequest {
   readonly body: unknown;
   readonly #client: Client;
   readonly #origin: ServiceOrigin;
-  readonly #chooser: Chooser;
+  readonly #upstream: Upstream;
   readonly #options: Options;
   readonly #isSafe: boolean;
   readonly #send: Send;
@@ -101,7 +101,7 @@ export class Failover implements AttemptOwner, OpenRequest {
     this.handler = handler;
     this.#client = client;
     this.#origin = origin;
-    this.#chooser = origin.chooser;
+    this.#upstream = origin.upstream;
     this.#options = options;
     this.#send = send;
     const { retryNonIdempotent, replayBytesMax } = client.options;
@@ -110,7 +110,7 @@ export class Failover implements AttemptOwner, OpenRequest {
     this.#key = origin.keyOf(options);
     this.#call = retriedCallOf(options);
     this.#isRetry = this.#call !== undefined && isRetry(this.#call);
-    this.#operation = beginOperation(() => requestInfo(options.method, origin.chooser.target));
+    this.#operation = beginOperation(() => requestInfo(options.method, origin.upstream.target));
   }
 
   /** Starts the request. Returns `false` if the caller should wait for `drain` before it sends more requests. */
@@ -119,7 +119,7 @@ export class Failover implements AttemptOwner, OpenRequest {
     const max = this.#client.options.requestsMax;
     this.#client.requests += 1;
     this.#client.open.add(this);
-    if (!this.#isRetry) this.#chooser.budget?.begin();
+    if (!this.#isRetry) this.#upstream.budget?.begin();
     try {
       if (this.#client.requests > max) throw overloadError(max);
       // Let the caller abort the request from here on, even before the request has an instance or a connection.
@@ -127,8 +127,8 @@ export class Failover implements AttemptOwner, OpenRequest {
       else handler.onRequestStart?.(control, undefined);
       if (!this.#isNotified) this.#watchDeadline();
       if (this.#isNotified) return true;
-      if (this.#call && this.#isRetry && this.#chooser.budget?.retry() === false) {
-        throw budgetError(this.#chooser.target.host, this.#call);
+      if (this.#call && this.#isRetry && this.#upstream.budget?.retry() === false) {
+        throw budgetError(this.#upstream.target.host, this.#call);
       }
       // Undici notices an error of a stream only during an attempt, and would report it as a failure to connect.
       if (isStream(this.body)) this.body.on('error', (error) => this.#wasSent || this.abort(error));
@@ -218,7 +218,7 @@ export class Failover implements AttemptOwner, OpenRequest {
     if (!canMove(this.body, attempt.isSent) || (attempt.isSent && !this.#isSafe)) return;
     const { instance } = attempt;
     try {
-      const other = this.#chooser.instead(instance, this.#failures, this.#key);
+      const other = this.#upstream.instead(instance, this.#failures, this.#key);
       if (other === undefined) return;
       const error = unreachableError(instance);
       this.#abandon(attempt, 'failure', error);
@@ -265,8 +265,8 @@ export class Failover implements AttemptOwner, OpenRequest {
   #choose(): boolean {
     try {
       const instance = this.#call
-        ? instanceForCall(this.#call, this.#options, this.#chooser, this.#key)
-        : this.#chooser.first(this.#key);
+        ? instanceForCall(this.#call, this.#options, this.#upstream, this.#key)
+        : this.#upstream.first(this.#key);
       if (instance !== undefined) return this.#sendFirst(instance);
       // `#sendLater` never rejects.
       void this.#sendLater();
@@ -279,7 +279,7 @@ export class Failover implements AttemptOwner, OpenRequest {
   #watchDeadline(): void {
     const deadline = this.#deadline;
     if (deadline === undefined) return;
-    const expire = (): void => this.control.abort(deadline.error(this.#chooser.target.host));
+    const expire = (): void => this.control.abort(deadline.error(this.#upstream.target.host));
     if (deadline.leftMs === 0) expire();
     else this.#deadlineTimer = setTimeout(expire, deadline.leftMs);
   }
@@ -288,11 +288,11 @@ export class Failover implements AttemptOwner, OpenRequest {
     this.#waiting = new AbortController();
     try {
       if (this.#client.open.closedWith !== undefined) throw this.#client.open.closedWith;
-      await this.#chooser.wait(this.#waiting.signal);
+      await this.#upstream.wait(this.#waiting.signal);
       if (this.#isNotified) return;
       // The wait is over, but the instance may already be gone again. In that case, fail instead of waiting again.
-      const instance = this.#chooser.first(this.#key);
-      if (instance === undefined) throw this.#chooser.noInstance([]);
+      const instance = this.#upstream.first(this.#key);
+      if (instance === undefined) throw this.#upstream.noInstance([]);
       this.#sendFirst(instance);
     } catch (error) {
       this.#fail(error);
@@ -310,10 +310,10 @@ export class Failover implements AttemptOwner, OpenRequest {
   #retry(): void {
     const failures = this.#failures;
     try {
-      const instance = this.#chooser.retry(this.#ruledOut(), this.#key);
+      const instance = this.#upstream.retry(this.#ruledOut(), this.#key);
       const isUnsent = !this.#wasSent;
       if (instance !== undefined) this.#sendTo(instance);
-      else this.#fail(isUnsent ? this.#chooser.unreached(failures) : failures.at(-1)?.error);
+      else this.#fail(isUnsent ? this.#upstream.unreached(failures) : failures.at(-1)?.error);
     } catch (error) {
       this.#fail(error);
     }
@@ -330,7 +330,7 @@ export class Failover implements AttemptOwner, OpenRequest {
   #hedge(): void {
     try {
       const asked = this.#attempts.map(({ instance }) => instance);
-      const instance = this.#chooser.beside(asked, this.#key);
+      const instance = this.#upstream.beside(asked, this.#key);
       if (instance !== undefined) this.#sendTo(instance);
     } catch {
       // Ignore the error: it means that the dispatcher is closing. The attempts already in flight continue.
@@ -343,7 +343,7 @@ export class Failover implements AttemptOwner, OpenRequest {
 
   #dispatch(instance: ServiceInstance): boolean {
     const options = this.#origin.optionsFor(instance, this.#options, this.body, this.#deadline);
-    const measurement = this.#chooser.balancer.begin(instance);
+    const measurement = this.#upstream.balancer.begin(instance);
     this.#call?.asked.push(instance);
     const attempt = isLegacy(this.handler)
       ? new LegacyAttempt(this, instance, measurement)
@@ -408,7 +408,7 @@ export class Failover implements AttemptOwner, OpenRequest {
     if (this.#deadlineTimer !== undefined) clearTimeout(this.#deadlineTimer);
     this.#client.requests -= 1;
     this.#client.open.delete(this);
-    if (!this.#isRetry) this.#chooser.budget?.end();
+    if (!this.#isRetry) this.#upstream.budget?.end();
     if (this.#call !== undefined) this.#call.last = { error, status: this.#status };
     if (this.#answered !== undefined) this.#client.router.silences.delete(this.#answered);
     discard(this.body);

@@ -11,15 +11,15 @@ export { registryInterceptor } from './registry-interceptor.ts';
 
 export type { ClientOptions, ServiceReader } from '../client-options.ts';
 export type { ServedRequest } from '../../system/deadline.ts';
-export type { HedgingOptions } from '../hedging.ts';
+export type { HedgingOptions } from '../routing/hedging.ts';
 export type {
   FailurePercentageEjection,
   LatencyEjection,
   OutlierDetectionOptions,
-} from '../outlier-options.ts';
-export type { SlowStartOptions } from '../slow-start.ts';
-export type { ZonePreferenceOptions } from '../zone-preference.ts';
-export type { RetryBudgetOptions } from '../retry-budget.ts';
-export type { ServiceHost } from '../service-host.ts';
+} from '../outliers/outlier-options.ts';
+export type { SlowStartOptions } from '../balancing/slow-start.ts';
+export type { ZonePreferenceOptions } from '../balancing/zone-preference.ts';
+export type { RetryBudgetOptions } from '../routing/retry-budget.ts';
+export type { ServiceHost } from '../routing/service-host.ts';
 export type { RegistryDispatcher, RegistryDispatcherOptions } from './registry-dispatcher.ts';
 export type { RegistryInterceptorOptions } from './service-options.ts';

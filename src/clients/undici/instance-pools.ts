@@ -3,7 +3,7 @@
 import type { Pool } from 'undici';
 
 import type { ServiceReader } from '../client-options.ts';
-import { Departures } from '../departures.ts';
+import { Departures } from '../liveness/departures.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
 import type { InstanceOptions } from './service-origin.ts';
 

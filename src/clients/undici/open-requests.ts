@@ -2,12 +2,12 @@
 
 import type { Dispatcher } from 'undici';
 
-import { Roster } from '../roster.ts';
-import type { Listed } from '../roster.ts';
+import { IndexedSet } from '../collections/indexed-set.ts';
+import type { Indexed } from '../collections/indexed-set.ts';
 
 type Handler = Dispatcher.DispatchHandler;
 
-export interface OpenRequest extends Listed {
+export interface OpenRequest extends Indexed {
   abort(reason: Error): void;
   /** Ends the request if it is waiting for an instance to appear. */
   cancelWait?(reason: Error): void;
@@ -16,7 +16,7 @@ export interface OpenRequest extends Listed {
 export class OpenRequests {
   /** The error for requests that would wait for an instance. It is set once the dispatcher is closing. */
   closedWith: Error | undefined;
-  readonly #requests = new Roster<OpenRequest>();
+  readonly #requests = new IndexedSet<OpenRequest>();
   #onEmpty: (() => void) | undefined;
 
   add(request: OpenRequest): void {

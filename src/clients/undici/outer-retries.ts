@@ -7,8 +7,8 @@ import type { Dispatcher } from 'undici';
 
 import { FolkmootError } from '../../model/error.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
-import { addressOf } from '../address-of.ts';
-import type { Chooser } from '../chooser.ts';
+import { addressOf } from '../routing/address-of.ts';
+import type { Upstream } from '../routing/upstream.ts';
 import { headerOf } from './request-headers.ts';
 
 type Dispatch = Dispatcher['dispatch'];
@@ -63,16 +63,16 @@ export function isPinned(call: RetriedCall | undefined, options: Options): boole
 export function instanceForCall(
   call: RetriedCall,
   options: Options,
-  chooser: Chooser,
+  upstream: Upstream,
   key: string | undefined,
 ): ServiceInstance | undefined {
   const { asked, last } = call;
   const source = sourceOf(call, options);
-  if (source === undefined) return isRetry(call) ? chooser.again(asked, key) : chooser.first(key);
+  if (source === undefined) return isRetry(call) ? upstream.again(asked, key) : upstream.first(key);
   const mayMove = !isPinned(call, options);
   const wasSending = (last?.status ?? Infinity) < 400;
-  if ((wasSending || !mayMove) && chooser.lists(source)) return source;
-  if (mayMove) return chooser.again(asked, key);
+  if ((wasSending || !mayMove) && upstream.lists(source)) return source;
+  if (mayMove) return upstream.again(asked, key);
   const { service, id, node } = source;
   const message = `A download from the instance ${id} of ${service} cannot be resumed, because that instance is gone. Start it again.`;
   const details = { service, id, node, address: addressOf(source) };

@@ -2,7 +2,7 @@
 
 import type { Dispatcher } from 'undici';
 
-import { isRead } from '../hedging.ts';
+import { isRead } from '../routing/hedging.ts';
 
 type Options = Dispatcher.DispatchOptions;
 

@@ -4,9 +4,9 @@ import type { Dispatcher } from 'undici';
 
 import { clientOptions, resolveClientOptions } from '../client-options.ts';
 import type { ClientOptions, ResolvedClientOptions } from '../client-options.ts';
-import { parseHedging } from '../hedging.ts';
-import type { HedgingOptions } from '../hedging.ts';
-import type { ServiceHost } from '../service-host.ts';
+import { parseHedging } from '../routing/hedging.ts';
+import type { HedgingOptions } from '../routing/hedging.ts';
+import type { ServiceHost } from '../routing/service-host.ts';
 import { isObject } from '../../model/is-object.ts';
 import { refuseUnknown } from '../../model/known-options.ts';
 import {

@@ -4,8 +4,8 @@ import { isIP } from 'node:net';
 
 import type { Dispatcher } from 'undici';
 
-import { addressOf } from '../address-of.ts';
-import type { Chooser } from '../chooser.ts';
+import { addressOf } from '../routing/address-of.ts';
+import type { Upstream } from '../routing/upstream.ts';
 import { deadlineHeader } from '../../system/deadline.ts';
 import type { Deadline } from '../../system/deadline.ts';
 import type { ServiceInstance } from '../../registry/api.ts';
@@ -18,15 +18,15 @@ type Options = Dispatcher.DispatchOptions;
 export type InstanceOptions = Options & { origin: string; servername?: string; allowH2?: boolean };
 
 export class ServiceOrigin {
-  readonly chooser: Chooser;
+  readonly upstream: Upstream;
   readonly #options: ResolvedServiceOptions;
   /** The host name, with the port if the URL has one. */
   readonly #authority: string;
   readonly #isTls: boolean;
   readonly #instanceOrigins = new WeakMap<ServiceInstance, string>();
 
-  constructor(url: URL, chooser: Chooser, options: ResolvedServiceOptions) {
-    this.chooser = chooser;
+  constructor(url: URL, upstream: Upstream, options: ResolvedServiceOptions) {
+    this.upstream = upstream;
     this.#options = options;
     this.#authority = url.host;
     this.#isTls = url.protocol === 'https:';
@@ -35,7 +35,7 @@ export class ServiceOrigin {
   /** The request's key for rendezvous hashing, if it has one. */
   keyOf(request: Options): string | undefined {
     const { rendezvousKey: key } = this.#options;
-    if (typeof key === 'function') return key(request, this.chooser.target.service);
+    if (typeof key === 'function') return key(request, this.upstream.target.service);
     return key && headerOf(request.headers, key.header.toLowerCase());
   }
 
@@ -47,7 +47,7 @@ export class ServiceOrigin {
     deadline: Deadline | undefined,
   ): InstanceOptions {
     const { host } = this.#options;
-    const { target } = this.chooser;
+    const { target } = this.upstream;
     const options = { ...request } as InstanceOptions;
     options.origin = this.#originOf(instance);
     if (body !== request.body) options.body = body as NonNullable<Options['body']>;
@@ -71,7 +71,7 @@ export class ServiceOrigin {
     const { servername } = this.#options;
     const name =
       request.servername ||
-      (typeof servername === 'function' ? servername(instance, this.chooser.target) : servername);
+      (typeof servername === 'function' ? servername(instance, this.upstream.target) : servername);
     if (name) return name;
     const host = headerOf(request.headers, 'host')?.replace(/:\d*$/, '');
     return host?.startsWith('[') || isIP(host ?? '') !== 0 ? undefined : host;

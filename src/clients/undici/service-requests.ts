@@ -2,9 +2,9 @@
 
 import type { Dispatcher } from 'undici';
 
-import { BoundedMap } from '../bounded-map.ts';
+import { BoundedMap } from '../collections/bounded-map.ts';
 import type { ServiceReader } from '../client-options.ts';
-import { Router } from '../router.ts';
+import { Router } from '../routing/router.ts';
 import { Failover } from './failover.ts';
 import type { Client, Send } from './failover.ts';
 import { OpenRequests } from './open-requests.ts';
@@ -48,8 +48,8 @@ export class ServiceRequests {
     const url = URL.canParse(origin) ? new URL(origin) : undefined;
     // Undici refuses other protocols. Otherwise a `wss:` request would be sent in clear text.
     const isHttp = url?.protocol === 'http:' || url?.protocol === 'https:';
-    const chooser = isHttp ? router.chooserOf(url.hostname) : undefined;
-    const parsed = url && chooser ? new ServiceOrigin(url, chooser, options) : null;
+    const upstream = isHttp ? router.upstreamOf(url.hostname) : undefined;
+    const parsed = url && upstream ? new ServiceOrigin(url, upstream, options) : null;
     this.#origins.set(origin, parsed);
     return parsed;
   }

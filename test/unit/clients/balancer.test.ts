@@ -2,11 +2,11 @@
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import type { Chooser } from '../../../src/clients/chooser.ts';
+import type { Upstream } from '../../../src/clients/routing/upstream.ts';
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
-import { Router } from '../../../src/clients/router.ts';
-import type { AttemptResult } from '../../../src/clients/measurement.ts';
+import { Router } from '../../../src/clients/routing/router.ts';
+import type { AttemptResult } from '../../../src/clients/balancing/measurement.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeNode } from '../registry/fake-node.ts';
@@ -25,7 +25,7 @@ async function clientOf(options: ClientOptions = {}, zones = ['', '', '', '']) {
     () => clock.now,
     seededRandom(1),
   );
-  const chooser = router.chooserOf('web.service.folkmoot') as Chooser;
+  const upstream = router.upstreamOf('web.service.folkmoot') as Upstream;
   const at = (index: number) =>
     registry.resolve('web').find(({ port }) => port === index + 1) as ServiceInstance;
   /** Sends requests of 1 ms, one at a time, and counts them by instance. Without a result, a request stays open. */
@@ -35,8 +35,8 @@ async function clientOf(options: ClientOptions = {}, zones = ['', '', '', '']) {
   ) => {
     const counts = registry.resolve('web').map(() => 0);
     for (let call = 0; call < count; call += 1) {
-      const instance = chooser.first() as ServiceInstance;
-      const measurement = chooser.balancer.begin(instance);
+      const instance = upstream.first() as ServiceInstance;
+      const measurement = upstream.balancer.begin(instance);
       const result = resultOf(instance.port - 1);
       clock.now += 1;
       if (result !== undefined) measurement?.end(result);
@@ -44,22 +44,22 @@ async function clientOf(options: ClientOptions = {}, zones = ['', '', '', '']) {
     }
     return counts;
   };
-  return { node, registry, clock, router, chooser, at, send };
+  return { node, registry, clock, router, upstream, at, send };
 }
 
 it('open streams are load at first, but do not starve their instance', async () => {
-  const { clock, chooser, at, send } = await clientOf();
+  const { clock, upstream, at, send } = await clientOf();
   send(40);
-  for (let stream = 0; stream < 20; stream += 1) chooser.balancer.begin(at(0))?.answered();
+  for (let stream = 0; stream < 20; stream += 1) upstream.balancer.begin(at(0))?.answered();
   expect(send(8)[0]).toBe(0);
   clock.now += 100;
   expect(send(100)[0]).toBeGreaterThanOrEqual(25);
 });
 
 it('a long poll does not starve its instance', async () => {
-  const { clock, chooser, at, send } = await clientOf();
+  const { clock, upstream, at, send } = await clientOf();
   send(40);
-  chooser.balancer.begin(at(0));
+  upstream.balancer.begin(at(0));
   clock.now += 100;
   expect(send(100)[0]).toBe(25);
 });
@@ -68,10 +68,10 @@ it.each([
   { isAnswered: true, count: 10 },
   { isAnswered: false, count: 0 },
 ])('a timeout event is an error unless a response follows (%j)', async ({ isAnswered, count }) => {
-  const { chooser, at, send } = await clientOf();
+  const { upstream, at, send } = await clientOf();
   send(40);
   for (let call = 0; call < 4; call += 1) {
-    const measurement = chooser.balancer.begin(at(0));
+    const measurement = upstream.balancer.begin(at(0));
     measurement?.timedOut();
     if (isAnswered) measurement?.answered();
     measurement?.end('unknown');
@@ -80,10 +80,10 @@ it.each([
 });
 
 it('a burst that is chosen before any of it is sent does not all go to the idle instance', async () => {
-  const { chooser, at, send } = await clientOf();
+  const { upstream, at, send } = await clientOf();
   send(40);
-  for (const index of [1, 2, 3]) chooser.balancer.begin(at(index));
-  const burst = Array.from({ length: 101 }, () => chooser.first());
+  for (const index of [1, 2, 3]) upstream.balancer.begin(at(index));
+  const burst = Array.from({ length: 101 }, () => upstream.first());
   expect(burst.filter((one) => one === at(0))).toHaveLength(26);
 });
 
@@ -123,12 +123,12 @@ it.each([
 );
 
 it('a key returns to its owner a second after a refused connection', async () => {
-  const { clock, router, chooser } = await clientOf();
-  const owner = chooser.first('key') as ServiceInstance;
+  const { clock, router, upstream } = await clientOf();
+  const owner = upstream.first('key') as ServiceInstance;
   router.ejections.add(owner);
-  expect(chooser.first('key')).not.toBe(owner);
+  expect(upstream.first('key')).not.toBe(owner);
   clock.now += 1_000;
-  expect(chooser.first('key')).toBe(owner);
+  expect(upstream.first('key')).toBe(owner);
 });
 
 it('zone-first skips a failing instance, and leaves the zone only if all fail there', async () => {
@@ -155,19 +155,19 @@ it('a failing instance is skipped although it has most of the weight', async () 
 });
 
 it('only one request of a burst probes a failing instance', async () => {
-  const { clock, chooser, at, send } = await clientOf();
+  const { clock, upstream, at, send } = await clientOf();
   send(200, (index) => (index === 0 ? 'failure' : 'success'));
   clock.now += 5_000;
-  const burst = Array.from({ length: 40 }, () => chooser.first() as ServiceInstance);
+  const burst = Array.from({ length: 40 }, () => upstream.first() as ServiceInstance);
   expect(burst.filter((one) => one === at(0))).toHaveLength(1);
-  for (const instance of burst) chooser.balancer.begin(instance);
+  for (const instance of burst) upstream.balancer.begin(instance);
   expect(send(40, () => undefined)[0]).toBe(0);
 });
 
 it('an instance is not flooded with the turns that it has missed while it hung', async () => {
-  const { clock, chooser, at, send } = await clientOf();
+  const { clock, upstream, at, send } = await clientOf();
   send(40);
-  const hung = [1, 2].map(() => chooser.balancer.begin(at(0)));
+  const hung = [1, 2].map(() => upstream.balancer.begin(at(0)));
   clock.now += 100;
   send(400);
   for (const measurement of hung) measurement?.end('success');
@@ -175,8 +175,8 @@ it('an instance is not flooded with the turns that it has missed while it hung',
 });
 
 it('zone-first moves no key into the zone', async () => {
-  const { registry, chooser } = await clientOf({ strategy: 'zone-first' }, ['', 'b', 'b']);
-  for (const key of 'abcdefgh') expect(chooser.first(key)).toBe(registry.pick('web', { key }));
+  const { registry, upstream } = await clientOf({ strategy: 'zone-first' }, ['', 'b', 'b']);
+  for (const key of 'abcdefgh') expect(upstream.first(key)).toBe(registry.pick('web', { key }));
 });
 
 it('a slow start counts from the arrival of an instance, also while the client is idle', async () => {
@@ -193,7 +193,7 @@ it('a slow start counts from the arrival of an instance, also while the client i
 it('an instance of weight 0 serves under its own tag, and is a spare of the whole service', async () => {
   const { node, router, send } = await clientOf({ strategy: 'weighted' });
   offer(node, 0, { weight: 0, tags: ['canary'] });
-  const canary = router.chooserOf('canary.web.service.folkmoot') as Chooser;
+  const canary = router.upstreamOf('canary.web.service.folkmoot') as Upstream;
   for (let round = 0; round < 3; round += 1) {
     expect(canary.first()?.port).toBe(1);
     expect(send(30)).toEqual([0, 10, 10, 10]);
@@ -221,39 +221,39 @@ it.each<ClientOptions>([
   { strategy: 'zone-first' },
   { strategy: 'least-rtt' },
 ])('with %j, a call judges a few of many instances, and lists none', async (options) => {
-  const { registry, router, chooser } = await clientOf(options, manyZones);
-  const instance = chooser.first() as ServiceInstance;
+  const { registry, router, upstream } = await clientOf(options, manyZones);
+  const instance = upstream.first() as ServiceInstance;
   const [judge, list] = [vi.spyOn(router.silences, 'isAvoided'), vi.spyOn(registry, 'resolve')];
-  for (let call = 0; call < 50; call += 1) chooser.first();
+  for (let call = 0; call < 50; call += 1) upstream.first();
   expect(judge.mock.calls.length / 50).toBeLessThan(10);
-  chooser.first('key');
-  chooser.retry([{ instance, failure: 'refused', error: undefined }]);
-  chooser.beside([instance]);
+  upstream.first('key');
+  upstream.retry([{ instance, failure: 'refused', error: undefined }]);
+  upstream.beside([instance]);
   expect(list).not.toHaveBeenCalled();
 });
 
 it('calls return to a large zone at once when a quiet client finds it healthy again', async () => {
-  const { registry, clock, router, chooser } = await clientOf({ preferZone: 'b' }, manyZones);
+  const { registry, clock, router, upstream } = await clientOf({ preferZone: 'b' }, manyZones);
   for (const instance of registry.resolve('web', { zone: 'b' })) router.ejections.add(instance);
-  expect(chooser.first()?.zone).toBe('');
+  expect(upstream.first()?.zone).toBe('');
   clock.now += 10_000;
-  expect(chooser.first()?.zone).toBe('b');
+  expect(upstream.first()?.zone).toBe('b');
 });
 
 it('a change builds no keys for the instances that have stayed', async () => {
-  const { node, chooser } = await clientOf({}, manyZones);
-  chooser.first();
+  const { node, upstream } = await clientOf({}, manyZones);
+  upstream.first();
   node.withdraw('n0', 'web');
   using stringify = vi.spyOn(JSON, 'stringify');
-  chooser.first();
+  upstream.first();
   expect(stringify.mock.calls.length).toBeLessThan(5);
 });
 
 it('a client warns once when it begins to forget service names', async () => {
   const { router } = await clientOf();
   using warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-  for (let name = 1; name < 1_024; name += 1) router.chooserOf(`s${name}.service.folkmoot`);
+  for (let name = 1; name < 1_024; name += 1) router.upstreamOf(`s${name}.service.folkmoot`);
   expect(warn).not.toHaveBeenCalled();
-  for (const name of 'ab') router.chooserOf(`${name}.service.folkmoot`);
+  for (const name of 'ab') router.upstreamOf(`${name}.service.folkmoot`);
   expect(warn).toHaveBeenCalledOnce();
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 
-import { Departures } from '../../../src/clients/departures.ts';
+import { Departures } from '../../../src/clients/liveness/departures.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeNode } from '../registry/fake-node.ts';
 

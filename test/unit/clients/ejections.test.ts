@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 
-import { Ejections } from '../../../src/clients/ejections.ts';
-import { InstanceRecords } from '../../../src/clients/instance-records.ts';
+import { Ejections } from '../../../src/clients/balancing/ejections.ts';
+import { InstanceRecords } from '../../../src/clients/balancing/instance-records.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 
 const at = (port: number, address = '::1') => instanceAt({ address, port });

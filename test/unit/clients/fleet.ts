@@ -2,11 +2,11 @@
 
 import { vi } from 'vitest';
 
-import type { Chooser } from '../../../src/clients/chooser.ts';
+import type { Upstream } from '../../../src/clients/routing/upstream.ts';
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
-import { Router } from '../../../src/clients/router.ts';
-import { reportStatus } from '../../../src/clients/measurement.ts';
+import { Router } from '../../../src/clients/routing/router.ts';
+import { reportStatus } from '../../../src/clients/balancing/measurement.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import type { Random } from '../../../src/model/random.ts';
 import type { ServiceRecord } from '../../../src/model/service.ts';
@@ -76,9 +76,9 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
     offer(node, index, record);
   }
   let now = 0;
-  const choosers = Array.from({ length: scene.clients ?? 1 }, () => {
+  const upstreams = Array.from({ length: scene.clients ?? 1 }, () => {
     const router = new Router(registry, resolveClientOptions(options), () => now, chance);
-    return { router, chooser: router.chooserOf('web.service.folkmoot') as Chooser };
+    return { router, upstream: router.upstreamOf('web.service.folkmoot') as Upstream };
   });
   const events = new DeadlineQueue<() => void>();
   const after = (ms: number, run: () => void): void => events.arm(now + ms, run);
@@ -106,10 +106,10 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
   const send = (index: number): void => {
     if (now >= scene.seconds * 1_000) return;
     const [at, key] = [now, scene.keyOf?.(index)];
-    const { router, chooser } = choosers[Math.floor(arrivals() * choosers.length)]!;
-    const chosen = chooser.first(key);
+    const { router, upstream } = upstreams[Math.floor(arrivals() * upstreams.length)]!;
+    const chosen = upstream.first(key);
     if (chosen === undefined) throw new Error(`No instance was chosen at ${now} ms.`);
-    const measurement = chooser.balancer.begin(chosen);
+    const measurement = upstream.balancer.begin(chosen);
     const instance = chosen.port - 1;
     let isOver = false;
     const end = (status: number): void => {

@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 
 import { expect, it, onTestFinished, vi } from 'vitest';
 
-import { MachineWatch } from '../../../src/clients/machine-watch.ts';
+import { MachineWatch } from '../../../src/clients/liveness/machine-watch.ts';
 import { probeMachine } from '../../../src/system/machine-probe.ts';
 import { instanceAt } from '../../support/fake-registry.ts';
 import { freePort } from '../../support/ports.ts';

@@ -3,11 +3,11 @@
 import { describe, expect, it } from 'vitest';
 
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
-import { InstanceRecords } from '../../../src/clients/instance-records.ts';
-import { OutlierDetector } from '../../../src/clients/outlier-detector.ts';
-import { parseOutlierDetection } from '../../../src/clients/outlier-options.ts';
-import type { OutlierDetectionOptions } from '../../../src/clients/outlier-options.ts';
-import type { Measurement } from '../../../src/clients/measurement.ts';
+import { InstanceRecords } from '../../../src/clients/balancing/instance-records.ts';
+import { OutlierDetector } from '../../../src/clients/outliers/outlier-detector.ts';
+import { parseOutlierDetection } from '../../../src/clients/outliers/outlier-options.ts';
+import type { OutlierDetectionOptions } from '../../../src/clients/outliers/outlier-options.ts';
+import type { Measurement } from '../../../src/clients/balancing/measurement.ts';
 import { simulateClient } from '../../support/client-simulation.ts';
 import type { Answer, Outcome } from '../../support/client-simulation.ts';
 import { instanceAt } from '../../support/fake-registry.ts';

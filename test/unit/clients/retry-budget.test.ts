@@ -3,8 +3,8 @@
 import { expect, it } from 'vitest';
 
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
-import type { RetryBudget } from '../../../src/clients/retry-budget.ts';
-import { Router } from '../../../src/clients/router.ts';
+import type { RetryBudget } from '../../../src/clients/routing/retry-budget.ts';
+import { Router } from '../../../src/clients/routing/router.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
 
 /** How many of 100 retries are allowed now. */
@@ -17,7 +17,7 @@ it('there is a retry for every fifth request of the last ten seconds, and three 
   const options = resolveClientOptions({ retryBudget: true });
   const router = new Router(new FakeRegistry().asRegistry(), options, () => now);
   const budgetOf = (name: string) =>
-    router.chooserOf(`${name}.service.folkmoot`)?.budget as RetryBudget;
+    router.upstreamOf(`${name}.service.folkmoot`)?.budget as RetryBudget;
   const budget = budgetOf('log');
   for (let count = 0; count < 50; count += 1) budget.begin();
   expect(allowed(budget)).toBe(10);
@@ -38,8 +38,8 @@ it('there is a retry for every fifth request of the last ten seconds, and three 
 it('without a budget, every retry is allowed', () => {
   const registry = new FakeRegistry();
   registry.set([instanceAt({ port: 1 })]);
-  const chooser = new Router(registry.asRegistry(), resolveClientOptions({})).chooserOf(
+  const upstream = new Router(registry.asRegistry(), resolveClientOptions({})).upstreamOf(
     'log.service.folkmoot',
   );
-  expect(Array.from({ length: 100 }, () => chooser?.retry([])).filter(Boolean)).toHaveLength(100);
+  expect(Array.from({ length: 100 }, () => upstream?.retry([])).filter(Boolean)).toHaveLength(100);
 });

@@ -6,8 +6,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 
-import { InFlight } from '../../../src/clients/in-flight.ts';
-import { SilenceWatch } from '../../../src/clients/silence-watch.ts';
+import { InFlight } from '../../../src/clients/liveness/in-flight.ts';
+import { SilenceWatch } from '../../../src/clients/liveness/silence-watch.ts';
 import type { ServiceInstance } from '../../../src/registry/api.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
 import { freePort } from '../../support/ports.ts';

@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 
-import { Router } from '../../../src/clients/router.ts';
-import type { Chooser } from '../../../src/clients/chooser.ts';
+import { Router } from '../../../src/clients/routing/router.ts';
+import type { Upstream } from '../../../src/clients/routing/upstream.ts';
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
@@ -19,22 +19,22 @@ const [one, two, three, four] = [1, 2, 3, 4].map((port) => instanceAt({ port }))
 class Client {
   now = 0;
   readonly registry = new FakeRegistry();
-  readonly #chooser: Chooser;
+  readonly #upstream: Upstream;
 
   constructor() {
     const random = seededRandom(4);
     this.registry.random = random;
     const options = resolveClientOptions({ slowStart: true });
     const clock = (): number => this.now;
-    this.#chooser = new Router(this.registry.asRegistry(), options, clock, random).chooserOf(
+    this.#upstream = new Router(this.registry.asRegistry(), options, clock, random).upstreamOf(
       host,
-    ) as Chooser;
+    ) as Upstream;
   }
 
   /** The percentage of 4,000 requests that the instance gets at this time. */
   shareOf(port: number, now: number): number {
     this.now = now;
-    const ports = Array.from({ length: 4_000 }, () => this.#chooser.first()?.port);
+    const ports = Array.from({ length: 4_000 }, () => this.#upstream.first()?.port);
     return Math.round((ports.filter((chosen) => chosen === port).length / 4_000) * 100);
   }
 }

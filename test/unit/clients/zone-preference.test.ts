@@ -2,10 +2,10 @@
 
 import { expect, it } from 'vitest';
 
-import { Router } from '../../../src/clients/router.ts';
-import type { Chooser } from '../../../src/clients/chooser.ts';
+import { Router } from '../../../src/clients/routing/router.ts';
+import type { Upstream } from '../../../src/clients/routing/upstream.ts';
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
-import type { ZonePreferenceOptions } from '../../../src/clients/zone-preference.ts';
+import type { ZonePreferenceOptions } from '../../../src/clients/balancing/zone-preference.ts';
 import { seededRandom } from '../../../src/model/random.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
 
@@ -26,10 +26,10 @@ function inZoneA(healthy: number, preferZone: string | ZonePreferenceOptions): n
     ),
   );
   const options = resolveClientOptions({ preferZone });
-  const chooser = new Router(registry.asRegistry(), options, () => 0, random).chooserOf(
+  const upstream = new Router(registry.asRegistry(), options, () => 0, random).upstreamOf(
     host,
-  ) as Chooser;
-  const zones = Array.from({ length: 5_000 }, () => chooser.first()?.zone);
+  ) as Upstream;
+  const zones = Array.from({ length: 5_000 }, () => upstream.first()?.zone);
   return Math.round(zones.filter((zone) => zone === 'a').length / 50);
 }
 

@@ -10,6 +10,8 @@ const tracked = trackedFiles();
 
 /** Folders that group others. Each folder in a group is a layer of its own. */
 const groupFolders = new Set(['clients', 'backends', 'ports', 'diagnostics']);
+/** These folders together form the layer `clients`. */
+const sharedByClients = new Set(['routing', 'balancing', 'outliers', 'liveness', 'collections']);
 
 const protocol = ['model', 'coordinates', 'machines', 'catalogue', 'wire', 'core'];
 const belowNode = [
@@ -259,7 +261,9 @@ function circlesIn(files: readonly SourceFile[]): readonly string[] {
 
 function folderOf({ path }: SourceFile): string {
   const [, first = '', second = '', third] = path.split('/');
-  return groupFolders.has(first) && third !== undefined ? second : first.replace(/\.ts$/, '');
+  return groupFolders.has(first) && third !== undefined && !sharedByClients.has(second)
+    ? second
+    : first.replace(/\.ts$/, '');
 }
 
 function mayImport(file: SourceFile, from: string, isType: boolean): boolean {

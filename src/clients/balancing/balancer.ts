@@ -3,18 +3,18 @@
  * who is preferred (the zone and slow start), and who is next (`Turns`, and then `LeastLoaded`).
  */
 
-import type { Random } from '../model/random.ts';
-import { rendezvousHash } from '../model/rendezvous-hash.ts';
-import { weightOf } from '../model/service.ts';
-import type { ServiceInstance } from '../registry/api.ts';
-import { ZoneSize } from '../model/zone-size.ts';
-import type { Distribution, RankingOptions, ServiceReader } from './client-options.ts';
+import type { Random } from '../../model/random.ts';
+import { rendezvousHash } from '../../model/rendezvous-hash.ts';
+import { weightOf } from '../../model/service.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { ZoneSize } from '../../model/zone-size.ts';
+import type { Distribution, RankingOptions, ServiceReader } from '../client-options.ts';
 import type { InstanceRecord, InstanceRecords } from './instance-records.ts';
 import { LeastLoaded } from './least-loaded.ts';
-import { OutlierDetector } from './outlier-detector.ts';
-import { meaningOf } from './service-host.ts';
-import type { ServiceName } from './service-host.ts';
-import type { SilenceWatch } from './silence-watch.ts';
+import { OutlierDetector } from '../outliers/outlier-detector.ts';
+import { meaningOf } from '../routing/service-host.ts';
+import type { ServiceName } from '../routing/service-host.ts';
+import type { SilenceWatch } from '../liveness/silence-watch.ts';
 import { isSkipped } from './slow-start.ts';
 import { bothMeasurements } from './measurement.ts';
 import type { Measurement } from './measurement.ts';

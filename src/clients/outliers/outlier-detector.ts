@@ -4,15 +4,15 @@
  * comparison.
  */
 
-import type { InstanceRecord } from './instance-records.ts';
+import type { InstanceRecord } from '../balancing/instance-records.ts';
 import type { ResolvedOutlierDetection } from './outlier-options.ts';
 import { OutlierStats } from './outlier-stats.ts';
-import { Roster } from './roster.ts';
-import type { Listed } from './roster.ts';
-import { isFailure } from './measurement.ts';
-import type { Measurement, AttemptResult } from './measurement.ts';
+import { IndexedSet } from '../collections/indexed-set.ts';
+import type { Indexed } from '../collections/indexed-set.ts';
+import { isFailure } from '../balancing/measurement.ts';
+import type { Measurement, AttemptResult } from '../balancing/measurement.ts';
 
-interface Running extends Listed {
+interface Running extends Indexed {
   readonly host: OutlierStats;
   readonly startedAt: number;
   isTimed: boolean;
@@ -22,7 +22,7 @@ interface Running extends Listed {
 export class OutlierDetector {
   readonly #options: ResolvedOutlierDetection;
   readonly #now: () => number;
-  readonly #running = new Roster<Running>();
+  readonly #running = new IndexedSet<Running>();
   #compareAt: number;
   /** The statistics of all candidates, including those that are ejected. */
   #hosts: readonly OutlierStats[] = [];

@@ -2,16 +2,16 @@
 
 import { map, skip, takeWhile } from 'rxjs';
 
-import { errorCode, errorMessage } from '../model/error-message.ts';
-import { FolkmootError } from '../model/error.ts';
-import { isServiceName } from '../model/service.ts';
-import type { ResolveOptions, ServiceInstance } from '../registry/api.ts';
-import type { PreparedQuery } from '../registry/lookup/prepared-query.ts';
+import { errorCode, errorMessage } from '../../model/error-message.ts';
+import { FolkmootError } from '../../model/error.ts';
+import { isServiceName } from '../../model/service.ts';
+import type { ResolveOptions, ServiceInstance } from '../../registry/api.ts';
+import type { PreparedQuery } from '../../registry/lookup/prepared-query.ts';
 import { addressOf } from './address-of.ts';
-import { Balancer, ranks } from './balancer.ts';
-import type { BalancerContext } from './balancer.ts';
-import type { ResolvedClientOptions } from './client-options.ts';
-import { processOf } from './instance-records.ts';
+import { Balancer, ranks } from '../balancing/balancer.ts';
+import type { BalancerContext } from '../balancing/balancer.ts';
+import type { ResolvedClientOptions } from '../client-options.ts';
+import { processOf } from '../balancing/instance-records.ts';
 import { readyOrLate } from './registry-ready.ts';
 import { RetryBudget } from './retry-budget.ts';
 import { meaningOf, readingsOf } from './service-host.ts';
@@ -32,14 +32,14 @@ export interface FailedAttempt {
   readonly error: unknown;
 }
 
-/** The state that all `Chooser` objects of one client share. */
+/** The state that all `Upstream` objects of one client share. */
 export interface SharedState extends BalancerContext {
   readonly options: ResolvedClientOptions;
   /** The number of requests that wait for an instance. */
   waiting: number;
 }
 
-export class Chooser {
+export class Upstream {
   readonly target: ServiceHost;
   readonly balancer: Balancer;
   /** Limits the retries of requests for this host name. `undefined` if the option `retryBudget` is off. */
@@ -278,7 +278,7 @@ export class Chooser {
     if (this.#isWatching) return;
     this.#isWatching = true;
     // Nobody closes an interceptor, so the watch must not keep it alive.
-    const self = new WeakRef<Chooser>(this);
+    const self = new WeakRef<Upstream>(this);
     this.#shared.registry
       .watch(service, { healthy: false })
       .pipe(
@@ -286,7 +286,7 @@ export class Chooser {
         map(() => self.deref()),
         takeWhile(Boolean),
       )
-      .subscribe((chooser) => chooser.#follow(chooser.#query() as PreparedQuery));
+      .subscribe((upstream) => upstream.#follow(upstream.#query() as PreparedQuery));
   }
 
   readonly #ordered = (): Iterable<ServiceInstance> => this.#observed(undefined);

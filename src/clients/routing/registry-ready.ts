@@ -1,6 +1,6 @@
 /** Lets clients wait for a registry that does not know the services of its cluster yet. */
 
-import type { ServiceReader } from './client-options.ts';
+import type { ServiceReader } from '../client-options.ts';
 
 /** Waits until the registry is ready. Also resolves if the registry stops, `msMax` passes, or `signal` aborts. */
 export async function readyOrLate(

@@ -1,10 +1,10 @@
 /** The base class for a request in flight. `SilenceWatch` and `PingWatch` use it to detect missing responses. */
 
-import type { FolkmootError } from '../model/error.ts';
-import type { ServiceInstance } from '../registry/api.ts';
-import type { Listed } from './roster.ts';
+import type { FolkmootError } from '../../model/error.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import type { Indexed } from '../collections/indexed-set.ts';
 
-export abstract class InFlight implements Listed {
+export abstract class InFlight implements Indexed {
   readonly instance: ServiceInstance;
   position = -1;
   /** The value that {@link received} had when `PingWatch` last checked this request. */

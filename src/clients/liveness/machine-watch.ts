@@ -3,10 +3,10 @@
  * kernel then refuses connections to the gossip port, whereas a machine that has vanished answers nothing.
  */
 
-import type { ServiceInstance } from '../registry/api.ts';
-import type { GossipAddresses } from '../registry/gossip-addresses.ts';
-import { probeMachine } from '../system/machine-probe.ts';
-import type { Address } from '../model/address.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import type { GossipAddresses } from '../../registry/gossip-addresses.ts';
+import { probeMachine } from '../../system/machine-probe.ts';
+import type { Address } from '../../model/address.ts';
 
 /** A machine is gone after this many probes in a row without an answer. One lost packet must not cut a connection. */
 const unansweredMax = 4;

@@ -1,6 +1,6 @@
 /** Notes the instances to which a connection has failed. For some time, clients try these instances last. */
 
-import type { ServiceInstance } from '../registry/api.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
 import type { InstanceRecords } from './instance-records.ts';
 
 /** An ejection that has a high price lasts only this share of `ejectMs`. */

@@ -1,11 +1,11 @@
 /** What one client knows about each instance. All of it is in one record, which ends with the instance's process. */
 
-import { nameKey } from '../model/service.ts';
-import type { ServiceInstance } from '../registry/api.ts';
-import { addressOf } from './address-of.ts';
-import { BoundedMap } from './bounded-map.ts';
+import { nameKey } from '../../model/service.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { addressOf } from '../routing/address-of.ts';
+import { BoundedMap } from '../collections/bounded-map.ts';
 import { Load } from './load.ts';
-import type { OutlierStats } from './outlier-stats.ts';
+import type { OutlierStats } from '../outliers/outlier-stats.ts';
 
 /** Maximum number of services whose records a client keeps. The service that was first called longest ago is dropped. */
 const recordedServicesMax = 1_024;

@@ -1,14 +1,14 @@
 /** Watches the requests of one client, and detects instances that have stopped answering. */
 
-import { FolkmootError } from '../model/error.ts';
-import type { ServiceInstance } from '../registry/api.ts';
-import type { GossipAddresses } from '../registry/gossip-addresses.ts';
-import { addressOf } from './address-of.ts';
-import type { RankingOptions, ServiceReader } from './client-options.ts';
+import { FolkmootError } from '../../model/error.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import type { GossipAddresses } from '../../registry/gossip-addresses.ts';
+import { addressOf } from '../routing/address-of.ts';
+import type { RankingOptions, ServiceReader } from '../client-options.ts';
 import type { InFlight } from './in-flight.ts';
 import { MachineWatch } from './machine-watch.ts';
 import { PingWatch } from './ping-watch.ts';
-import { Roster } from './roster.ts';
+import { IndexedSet } from '../collections/indexed-set.ts';
 
 /** Maximum time between two scans. A scan finds the requests in flight whose target node has failed. */
 const checkMsMax = 1_000;
@@ -25,7 +25,7 @@ export class SilenceWatch {
   readonly #registry: Pick<ServiceReader, 'watch'>;
   readonly #silenceMs: number;
   readonly #now: () => number;
-  readonly #requests = new Roster<InFlight>();
+  readonly #requests = new IndexedSet<InFlight>();
   readonly #machines: MachineWatch;
   /** Pings a node when a request to it gets no response. `undefined` if the registry does not use gossip. */
   readonly #pings: PingWatch | undefined;

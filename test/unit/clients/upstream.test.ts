@@ -2,8 +2,8 @@
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { Router } from '../../../src/clients/router.ts';
-import type { Chooser } from '../../../src/clients/chooser.ts';
+import { Router } from '../../../src/clients/routing/router.ts';
+import type { Upstream } from '../../../src/clients/routing/upstream.ts';
 import { resolveClientOptions } from '../../../src/clients/client-options.ts';
 import type { ClientOptions } from '../../../src/clients/client-options.ts';
 import { FakeRegistry, instanceAt } from '../../support/fake-registry.ts';
@@ -17,11 +17,11 @@ it('an instance that refused is asked first again as soon as it has answered', (
   const [one, two] = [instanceAt({ port: 1 }), instanceAt({ port: 2 })];
   registry.set([one, two]);
   const router = new Router(registry.asRegistry(), resolveClientOptions({}), () => 0);
-  const chooser = router.chooserOf(host) as Chooser;
+  const upstream = router.upstreamOf(host) as Upstream;
   router.ejections.add(one);
-  expect(chooser.first()).toBe(two);
+  expect(upstream.first()).toBe(two);
   router.ejections.delete(one);
-  expect(chooser.first()).toBe(one);
+  expect(upstream.first()).toBe(one);
 });
 
 describe('with the prepared queries of a real registry', () => {
@@ -31,7 +31,7 @@ describe('with the prepared queries of a real registry', () => {
     const router = new Router(registry, resolveClientOptions(options));
     for (const name of ['a', 'b', 'c']) node.setMember(name, 'alive');
     const chosen = (name = host): string => {
-      const nodes = Array.from({ length: 200 }, () => router.chooserOf(name)?.first()?.node);
+      const nodes = Array.from({ length: 200 }, () => router.upstreamOf(name)?.first()?.node);
       return [...new Set(nodes)].map(String).toSorted().join();
     };
     return { node, registry, router, chosen };
@@ -60,7 +60,7 @@ describe('with the prepared queries of a real registry', () => {
     async ({ strategy, orders }) => {
       const { node, router } = await clusterOf({ strategy });
       for (const name of ['a', 'b', 'c']) node.offer(name, 'log', { port: 1 });
-      const round = () => [1, 2, 3].map(() => String(router.chooserOf(host)?.first()?.node));
+      const round = () => [1, 2, 3].map(() => String(router.upstreamOf(host)?.first()?.node));
       const rounds = Array.from({ length: 200 }, round);
       expect(new Set(rounds.map((nodes) => nodes.toSorted().join('')))).toEqual(new Set(['abc']));
       expect(new Set(rounds.map((nodes) => nodes.join(''))).size).toBe(orders);
@@ -100,11 +100,11 @@ describe('a request for a service without instances', () => {
 
   it('is refused while 1,024 wait, and not any more once those have waited in vain', async () => {
     const options = resolveClientOptions({ waitMs });
-    const chooser = new Router(new FakeRegistry().asRegistry(), options, () => 0).chooserOf(
+    const upstream = new Router(new FakeRegistry().asRegistry(), options, () => 0).upstreamOf(
       host,
-    ) as Chooser;
+    ) as Upstream;
     const fault = (): Promise<unknown> =>
-      chooser.wait(new AbortController().signal).catch((error: unknown) => error);
+      upstream.wait(new AbortController().signal).catch((error: unknown) => error);
     const waiting = Array.from({ length: 1_024 }, fault);
     expect(await fault()).toMatchObject({ code: 'ERR_OVERLOAD' });
     vi.advanceTimersByTime(waitMs);

@@ -1,14 +1,14 @@
 /**
- * `Roster` is an unordered set for short-lived objects, such as requests. A built-in `Set` would waste memory here. A
+ * `IndexedSet` is an unordered set for short-lived objects, such as requests. A built-in `Set` would waste memory here. A
  * `Set` rebuilds its hash table often, and old tables keep finished requests alive until a full garbage collection.
  */
 
-export interface Listed {
-  /** The index of this entry in its `Roster`, or -1 if no `Roster` holds it. Only `Roster` changes this field. */
+export interface Indexed {
+  /** The index of this entry in its `IndexedSet`, or -1 if no `IndexedSet` holds it. Only `IndexedSet` changes this field. */
   position: number;
 }
 
-export class Roster<Entry extends Listed> {
+export class IndexedSet<Entry extends Indexed> {
   readonly #entries: Entry[] = [];
 
   get size(): number {

@@ -1,6 +1,6 @@
 /** Formats the address of a service instance. */
 
-import type { ServiceInstance } from '../registry/api.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
 
 type Located = Pick<ServiceInstance, 'address' | 'port'>;
 

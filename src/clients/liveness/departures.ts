@@ -2,9 +2,9 @@
 
 import type { Subscription } from 'rxjs';
 
-import type { ServiceInstance } from '../registry/api.ts';
-import { addressOf } from './address-of.ts';
-import type { ServiceReader } from './client-options.ts';
+import type { ServiceInstance } from '../../registry/api.ts';
+import { addressOf } from '../routing/address-of.ts';
+import type { ServiceReader } from '../client-options.ts';
 
 interface Followed<Connection> {
   readonly connections: Set<Connection>;
