@@ -1,11 +1,11 @@
 /** Injects faults into a simulation: network problems, wrong clocks and paused processes. */
 
 import type { Cluster } from './cluster.ts';
-import type { LinkConditions, Protocol } from './link.ts';
+import type { LinkConditions, Protocol } from './network/link.ts';
 import { FolkmootError } from '../model/error.ts';
 import { optionError } from '../model/option-error.ts';
-import { linkRulesMax } from './network.ts';
-import type { SimulatedNode } from './simulated-node.ts';
+import { linkRulesMax } from './network/network.ts';
+import type { SimulatedNode } from './machine/simulated-node.ts';
 
 /** Which traffic a cut drops. By default, it drops UDP and TCP in both directions. */
 export interface CutOptions {

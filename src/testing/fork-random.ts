@@ -2,7 +2,7 @@
 
 import { seededRandom } from '../model/random.ts';
 import type { Random } from '../model/random.ts';
-import { fnv1a32 } from './fnv1a.ts';
+import { fnv1a32 } from './tracing/fnv1a.ts';
 
 /** Derives a random generator from a seed. `purpose` is a label, such as `engine/n3/0` or `network/n3`. */
 export function forkRandom(seed: number, purpose: string): Random {

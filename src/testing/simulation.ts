@@ -29,17 +29,17 @@ import type { ProfileName } from '../node/options/profiles.ts';
 import { Keyring } from '../wire/keyring.ts';
 import { packetOverhead } from '../wire/security.ts';
 import type { Security } from '../wire/security.ts';
-import type { PutServices } from './catalogue-checker.ts';
-import { differenceOfCatalogues } from './catalogue-convergence.ts';
+import type { PutServices } from './invariants/catalogue-checker.ts';
+import { differenceOfCatalogues } from './invariants/catalogue-convergence.ts';
 import { Cluster } from './cluster.ts';
 import type { Traffic } from './cluster.ts';
-import type { PendingCommand } from './command-table.ts';
-import { ConvergenceCheck, isLive } from './convergence.ts';
-import type { ConvergenceRules } from './convergence.ts';
+import type { PendingCommand } from './machine/command-table.ts';
+import { ConvergenceCheck, isLive } from './invariants/convergence.ts';
+import type { ConvergenceRules } from './invariants/convergence.ts';
 import { Faults } from './faults.ts';
-import type { NodeView } from './node-view.ts';
+import type { NodeView } from './machine/node-view.ts';
 import { settledState } from './settled-cluster.ts';
-import type { SimulatedNode } from './simulated-node.ts';
+import type { SimulatedNode } from './machine/simulated-node.ts';
 import type { RestartOptions, SimulationOptions, StartOptions } from './simulation-options.ts';
 
 /** Default timeout when waiting for a condition, in virtual ms. */

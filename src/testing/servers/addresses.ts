@@ -3,7 +3,7 @@
 import { isIP } from 'node:net';
 
 import { optionError } from '../../node/options/option-values.ts';
-import type { SimulatedNode } from '../simulated-node.ts';
+import type { SimulatedNode } from '../machine/simulated-node.ts';
 import type { TcpMachine } from './tcp-network.ts';
 
 export class Addresses {

@@ -1,7 +1,7 @@
 /** Applies the faults of a schedule to a cluster of simulated servers. */
 
 import type { Faults } from '../faults.ts';
-import type { LinkConditions } from '../link.ts';
+import type { LinkConditions } from '../network/link.ts';
 import type { Fault } from './fault.ts';
 import type { Server, ServerAction } from './server.ts';
 

@@ -1,7 +1,12 @@
 /** Advances virtual time while a test is waiting. Time never advances while a server still has code to run. */
 
 import type { Cluster } from '../cluster.ts';
-import { holdGlobals, holdGlobalsForTurn, microtasksDone, releaseGlobals } from './held-globals.ts';
+import {
+  holdGlobals,
+  holdGlobalsForTurn,
+  microtasksDone,
+  releaseGlobals,
+} from './globals-lifetime.ts';
 
 interface Waiter {
   /** The virtual time at which the test stops waiting. */

@@ -11,10 +11,10 @@ import { DriverTally } from '../../workers/driver-tally.ts';
 import { coordinatesOf } from '../../workers/driver.ts';
 import type { DrivenEngine, DriverOptions, SessionDriver } from '../../workers/driver.ts';
 import type { DriverStats } from '../../workers/runtime.ts';
-import type { DownReason } from '../node-view.ts';
-import type { ProcessSide } from '../process-side.ts';
-import type { SimulatedNode } from '../simulated-node.ts';
-import type { World } from '../world.ts';
+import type { DownReason } from '../machine/node-view.ts';
+import type { ProcessSide } from '../machine/process-side.ts';
+import type { SimulatedNode } from '../machine/simulated-node.ts';
+import type { World } from '../machine/world.ts';
 import type { VirtualProcess } from './virtual-process.ts';
 
 export interface SimulatedDriverParts {

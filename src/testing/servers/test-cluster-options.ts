@@ -1,7 +1,7 @@
 /** The options of `startCluster`, and of the methods that let time pass. */
 
-import type { LinkConditions } from '../link.ts';
-import type { TraceMode } from '../trace.ts';
+import type { LinkConditions } from '../network/link.ts';
+import type { TraceMode } from '../tracing/trace.ts';
 import type { ServerNodeOptions } from './server-options.ts';
 
 /** The options of `startCluster`. */

@@ -6,8 +6,8 @@ import type {
   OwnerHead,
 } from '../../../src/model/catalogue-message.ts';
 import type { Member } from '../../../src/model/member.ts';
-import { CatalogueChecker } from '../../../src/testing/catalogue-checker.ts';
-import { CatalogueHistory } from '../../../src/testing/catalogue-history.ts';
+import { CatalogueChecker } from '../../../src/testing/invariants/catalogue-checker.ts';
+import { CatalogueHistory } from '../../../src/testing/invariants/catalogue-history.ts';
 import { FakeEngine } from '../../support/fake-engine.ts';
 import { joined } from './scripted-engines.ts';
 

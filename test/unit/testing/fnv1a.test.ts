@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Fnv1a64, fnv1a32 } from '../../../src/testing/fnv1a.ts';
+import { Fnv1a64, fnv1a32 } from '../../../src/testing/tracing/fnv1a.ts';
 import { forkRandom } from '../../../src/testing/fork-random.ts';
 
 const hash = (text: string): string => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../src/model/random.ts';
-import { drawDelay } from '../../../src/testing/link.ts';
-import { SimulatedNetwork, linkRulesMax } from '../../../src/testing/network.ts';
+import { drawDelay } from '../../../src/testing/network/link.ts';
+import { SimulatedNetwork, linkRulesMax } from '../../../src/testing/network/network.ts';
 
 const route = { from: 0, to: 1 };
 const back = { from: 1, to: 0 };

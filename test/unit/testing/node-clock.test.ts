@@ -1,6 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { NodeClock, epochMs, quantise, timeQuantumMs } from '../../../src/testing/node-clock.ts';
+import {
+  NodeClock,
+  epochMs,
+  quantise,
+  timeQuantumMs,
+} from '../../../src/testing/machine/node-clock.ts';
 
 describe('the clock of a simulated machine', () => {
   it('shows virtual time, off by its offset', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { formatScenario } from '../../../src/testing/operation.ts';
-import type { Operation } from '../../../src/testing/operation.ts';
+import { formatScenario } from '../../../src/testing/scenarios/operation.ts';
+import type { Operation } from '../../../src/testing/scenarios/operation.ts';
 
 describe('a scenario', () => {
   it('reads as a script', () => {

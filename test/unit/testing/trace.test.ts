@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Trace } from '../../../src/testing/trace.ts';
+import { Trace } from '../../../src/testing/tracing/trace.ts';
 import { failureTraceLines } from '../../../src/testing/simulation-error.ts';
 
 describe('a trace', () => {

@@ -1,9 +1,9 @@
 /** The network between the simulated machines. It decides what happens to each packet and stream. */
 
-import type { Random } from '../model/random.ts';
+import type { Random } from '../../model/random.ts';
 import { defaultConditions, drawDelay } from './link.ts';
 import type { LinkConditions, LinkRule, Protocol } from './link.ts';
-import { quantise } from './node-clock.ts';
+import { quantise } from '../machine/node-clock.ts';
 
 /** Maximum number of link rules. The number is limited because every rule is checked for every packet. */
 export const linkRulesMax = 256;

@@ -5,15 +5,15 @@
  * give the same results with and without this cache.
  */
 
-import type { Codec, Decoded } from '../core/codec.ts';
-import type { Alive, PacketMessage, PushPull, StreamMessage } from '../model/message.ts';
-import type { SerfMessage } from '../model/serf-message.ts';
-import { sameBytes } from '../model/bytes.ts';
-import { codec as wireCodec } from '../wire/codec.ts';
-import { readPacketMessage } from '../wire/memberlist-reader.ts';
-import { messageTypes } from '../wire/message-types.ts';
-import type { NodeMeta } from '../wire/meta-cache.ts';
-import type { OpenedPacket } from '../wire/packet.ts';
+import type { Codec, Decoded } from '../../core/codec.ts';
+import type { Alive, PacketMessage, PushPull, StreamMessage } from '../../model/message.ts';
+import type { SerfMessage } from '../../model/serf-message.ts';
+import { sameBytes } from '../../model/bytes.ts';
+import { codec as wireCodec } from '../../wire/codec.ts';
+import { readPacketMessage } from '../../wire/memberlist-reader.ts';
+import { messageTypes } from '../../wire/message-types.ts';
+import type { NodeMeta } from '../../wire/meta-cache.ts';
+import type { OpenedPacket } from '../../wire/packet.ts';
 
 /** Maximum number of cached messages. When the cache is full, it is cleared. */
 export const sharedMessagesMax = 262_144;

@@ -1,6 +1,6 @@
 /** The properties of a new simulated machine. */
 
-import type { Security } from '../wire/security.ts';
+import type { Security } from '../../wire/security.ts';
 
 export interface SimulatedNodeSetup {
   /** The machine's id in the simulation. It is unique, unlike the node's name. */

@@ -1,6 +1,6 @@
 /** Holds the input that waits in the kernel while a process is paused: datagrams, new streams and closed streams. */
 
-import type { SimulatedStream, Datagram, ExchangeOutcome } from './occurrence.ts';
+import type { SimulatedStream, Datagram, ExchangeOutcome } from '../occurrence.ts';
 import { ReceiveBuffer } from './receive-buffer.ts';
 
 /** Maximum number of incoming streams that wait to be accepted. This is the default listen backlog of Node.js. */

@@ -1,11 +1,11 @@
 /** Formats facts, packets and commands for the simulator's trace. */
 
-import type { Command } from '../core/input.ts';
-import type { Cause, Fact } from '../model/fact.ts';
-import { formatAddress } from '../model/address.ts';
-import type { PacketMessage } from '../model/message.ts';
-import type { Tags } from '../model/member.ts';
-import type { UserOutput } from './user-output.ts';
+import type { Command } from '../../core/input.ts';
+import type { Cause, Fact } from '../../model/fact.ts';
+import { formatAddress } from '../../model/address.ts';
+import type { PacketMessage } from '../../model/message.ts';
+import type { Tags } from '../../model/member.ts';
+import type { UserOutput } from '../machine/user-output.ts';
 
 /** Formats a fact as one line, such as `node-suspected n7 #3 by n2 (probe)`. */
 export function describeFact(fact: Fact): string {

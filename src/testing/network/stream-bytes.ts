@@ -1,10 +1,10 @@
 /** Simulates the bytes of a stream. The reader gets the writer's bytes in pieces, as on a real network. */
 
-import type { DropReason } from '../core/codec.ts';
-import type { ExchangeFailure } from '../core/input.ts';
-import { StreamReader } from '../wire/stream.ts';
-import type { StreamRead } from '../wire/stream.ts';
-import type { Security } from '../wire/security.ts';
+import type { DropReason } from '../../core/codec.ts';
+import type { ExchangeFailure } from '../../core/input.ts';
+import { StreamReader } from '../../wire/stream.ts';
+import type { StreamRead } from '../../wire/stream.ts';
+import type { Security } from '../../wire/security.ts';
 
 /** All bytes that were sent in one direction of a stream. */
 export interface StreamBytes {

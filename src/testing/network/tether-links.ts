@@ -1,9 +1,9 @@
 /** Simulates tethers: idle TCP connections that are kept open only to detect the death of the peer's process. */
 
 import type { SimulatedNetwork } from './network.ts';
-import type { SimulatedStream } from './occurrence.ts';
-import type { SimulatedNode } from './simulated-node.ts';
-import type { World } from './world.ts';
+import type { SimulatedStream } from '../occurrence.ts';
+import type { SimulatedNode } from '../machine/simulated-node.ts';
+import type { World } from '../machine/world.ts';
 
 interface End {
   readonly node: SimulatedNode;

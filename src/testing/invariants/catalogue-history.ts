@@ -1,8 +1,8 @@
 /** Records every state of each member's services, so that the copies on other nodes can be verified. */
 
-import type { CatalogueEntry, OwnerHead } from '../model/catalogue-message.ts';
-import type { Bytes } from '../model/message.ts';
-import type { CatalogueView } from '../catalogue/view.ts';
+import type { CatalogueEntry, OwnerHead } from '../../model/catalogue-message.ts';
+import type { Bytes } from '../../model/message.ts';
+import type { CatalogueView } from '../../catalogue/view.ts';
 
 /** The services that one member offers at one moment, keyed by service id. */
 export type OwnerState = ReadonlyMap<string, CatalogueEntry>;

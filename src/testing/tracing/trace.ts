@@ -6,7 +6,7 @@
  */
 
 import { Fnv1a64 } from './fnv1a.ts';
-import { failureTraceLines } from './simulation-error.ts';
+import { failureTraceLines } from '../simulation-error.ts';
 
 /** How much of a simulation's trace is recorded. `off` is the fastest mode: it records no lines and no hash. */
 export type TraceMode = 'off' | 'hash' | 'full';

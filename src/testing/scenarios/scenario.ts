@@ -1,13 +1,13 @@
 /** Runs a scenario on a new simulation, and reports the results. */
 
-import { stateOf } from './catalogue-history.ts';
-import { simulatedEventKinds } from './member-event.ts';
+import { stateOf } from '../invariants/catalogue-history.ts';
+import { simulatedEventKinds } from '../machine/member-event.ts';
 import { formatExpectation, formatScenario } from './operation.ts';
 import type { Expectation, Operation, Scenario } from './operation.ts';
-import type { NodeView } from './node-view.ts';
-import { createSimulation } from './simulation.ts';
-import type { Simulation } from './simulation.ts';
-import type { SimulationOptions } from './simulation-options.ts';
+import type { NodeView } from '../machine/node-view.ts';
+import { createSimulation } from '../simulation.ts';
+import type { Simulation } from '../simulation.ts';
+import type { SimulationOptions } from '../simulation-options.ts';
 
 /** The results of a scenario run. All times are virtual, because the simulator never reads a real clock. */
 export interface ScenarioReport {

@@ -1,11 +1,11 @@
 /** Compares the service catalogues of all live nodes, and describes the first difference that it finds. */
 
-import type { CatalogueView } from '../catalogue/view.ts';
+import type { CatalogueView } from '../../catalogue/view.ts';
 import { sameBodies } from './catalogue-checker.ts';
 import { describeHead, describeState, sameState, stateOf } from './catalogue-history.ts';
 import type { OwnerState } from './catalogue-history.ts';
 import { isLive } from './convergence.ts';
-import type { SimulatedNode } from './simulated-node.ts';
+import type { SimulatedNode } from '../machine/simulated-node.ts';
 
 interface Holder {
   readonly node: SimulatedNode;

@@ -3,16 +3,22 @@
  * and a restarted engine resumes from the copy. Also checks the catalogue's invariants after each engine step.
  */
 
-import { resumeVersionSkip } from '../catalogue/order.ts';
-import type { CatalogueLimits, CatalogueStart } from '../catalogue/settings.ts';
-import type { CatalogueView } from '../catalogue/view.ts';
-import type { Command } from '../core/input.ts';
-import type { OwnerDelta, OwnerHead } from '../model/catalogue-message.ts';
-import type { Random } from '../model/random.ts';
-import { CatalogueChecker } from './catalogue-checker.ts';
-import type { CheckedNode, PutServices } from './catalogue-checker.ts';
-import { describeHead, describeState, nothing, sameState, stateOf } from './catalogue-history.ts';
-import type { CatalogueHistory, OwnerState } from './catalogue-history.ts';
+import { resumeVersionSkip } from '../../catalogue/order.ts';
+import type { CatalogueLimits, CatalogueStart } from '../../catalogue/settings.ts';
+import type { CatalogueView } from '../../catalogue/view.ts';
+import type { Command } from '../../core/input.ts';
+import type { OwnerDelta, OwnerHead } from '../../model/catalogue-message.ts';
+import type { Random } from '../../model/random.ts';
+import { CatalogueChecker } from '../invariants/catalogue-checker.ts';
+import type { CheckedNode, PutServices } from '../invariants/catalogue-checker.ts';
+import {
+  describeHead,
+  describeState,
+  nothing,
+  sameState,
+  stateOf,
+} from '../invariants/catalogue-history.ts';
+import type { CatalogueHistory, OwnerState } from '../invariants/catalogue-history.ts';
 
 /**
  * The probability that the main thread updates its copy of the catalogue after an engine step.

@@ -3,7 +3,7 @@
  * not included.
  */
 
-import type { Output } from '../core/output.ts';
+import type { Output } from '../../core/output.ts';
 
 /** An engine output that is meant for the user. The engine's `Output` type documents the fields and units. */
 export type UserOutput = Extract<

@@ -1,7 +1,7 @@
 /** The conditions of a network link, and rules that change them. */
 
-import type { Random } from '../model/random.ts';
-import { quantise } from './node-clock.ts';
+import type { Random } from '../../model/random.ts';
+import { quantise } from '../machine/node-clock.ts';
 
 /** The distribution from which the latency of a packet is drawn. */
 export type Delay =

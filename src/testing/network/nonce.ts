@@ -3,9 +3,9 @@
  * simulations.
  */
 
-import type { Random } from '../model/random.ts';
-import { randomInteger } from '../model/random.ts';
-import type { Security } from '../wire/security.ts';
+import type { Random } from '../../model/random.ts';
+import { randomInteger } from '../../model/random.ts';
+import type { Security } from '../../wire/security.ts';
 
 const nonceBytes = 12;
 

@@ -4,9 +4,9 @@
  * known member.
  */
 
-import type { CatalogueView } from '../catalogue/view.ts';
-import type { OwnerHead } from '../model/catalogue-message.ts';
-import type { Member } from '../model/member.ts';
+import type { CatalogueView } from '../../catalogue/view.ts';
+import type { OwnerHead } from '../../model/catalogue-message.ts';
+import type { Member } from '../../model/member.ts';
 import {
   describeHead,
   describeState,

@@ -1,6 +1,6 @@
 /** The hooks through which a simulated machine calls the process that hosts its engine. */
 
-import type { OutputListener } from '../workers/dispatch.ts';
+import type { OutputListener } from '../../workers/dispatch.ts';
 import type { DownReason } from './node-view.ts';
 
 export interface ProcessSide {

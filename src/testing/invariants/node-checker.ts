@@ -4,13 +4,13 @@
  * change.
  */
 
-import type { EngineOptions } from '../core/options.ts';
-import { evolve } from '../model/evolve.ts';
-import type { Members } from '../model/evolve.ts';
-import type { Fact } from '../model/fact.ts';
-import type { Member } from '../model/member.ts';
-import type { OpenedPacket } from '../wire/packet.ts';
-import type { SimulatedEngine } from './world.ts';
+import type { EngineOptions } from '../../core/options.ts';
+import { evolve } from '../../model/evolve.ts';
+import type { Members } from '../../model/evolve.ts';
+import type { Fact } from '../../model/fact.ts';
+import type { Member } from '../../model/member.ts';
+import type { OpenedPacket } from '../../wire/packet.ts';
+import type { SimulatedEngine } from '../machine/world.ts';
 
 /** Number of engine steps between two checks of the whole member list. In between, only changed members are checked. */
 const stepsPerFullCheck = 512;

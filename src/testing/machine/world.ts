@@ -1,14 +1,14 @@
 /** What a simulated node needs from the world around it. */
 
-import type { CatalogueView } from '../catalogue/view.ts';
-import type { Engine, EngineDependencies } from '../core/engine.ts';
-import type { EngineOptions } from '../core/options.ts';
-import type { Output } from '../core/output.ts';
-import type { CatalogueHistory } from './catalogue-history.ts';
+import type { CatalogueView } from '../../catalogue/view.ts';
+import type { Engine, EngineDependencies } from '../../core/engine.ts';
+import type { EngineOptions } from '../../core/options.ts';
+import type { Output } from '../../core/output.ts';
+import type { CatalogueHistory } from '../invariants/catalogue-history.ts';
 import type { DownReason } from './node-view.ts';
-import type { Occurrence } from './occurrence.ts';
-import type { SharedWire } from './shared-wire.ts';
-import type { Trace } from './trace.ts';
+import type { Occurrence } from '../occurrence.ts';
+import type { SharedWire } from '../network/shared-wire.ts';
+import type { Trace } from '../tracing/trace.ts';
 
 /** The part of an engine that the simulator uses. */
 export type SimulatedEngine = Pick<

@@ -1,19 +1,19 @@
 /** Simulates TCP streams between machines. An outgoing stream can be answered, refused, reset or silently lost. */
 
-import type { ExchangeFailure } from '../core/input.ts';
-import type { Output } from '../core/output.ts';
-import { formatAddress } from '../model/address.ts';
-import type { Address } from '../model/address.ts';
-import { randomInteger } from '../model/random.ts';
-import type { StreamMessage } from '../model/message.ts';
-import { sealStream } from '../wire/stream.ts';
+import type { ExchangeFailure } from '../../core/input.ts';
+import type { Output } from '../../core/output.ts';
+import { formatAddress } from '../../model/address.ts';
+import type { Address } from '../../model/address.ts';
+import { randomInteger } from '../../model/random.ts';
+import type { StreamMessage } from '../../model/message.ts';
+import { sealStream } from '../../wire/stream.ts';
 import { proxyConnectMs } from './link.ts';
 import type { SimulatedNetwork } from './network.ts';
 import { drawNonce } from './nonce.ts';
-import type { SimulatedStream, ExchangeOutcome } from './occurrence.ts';
-import type { SimulatedNode } from './simulated-node.ts';
+import type { SimulatedStream, ExchangeOutcome } from '../occurrence.ts';
+import type { SimulatedNode } from '../machine/simulated-node.ts';
 import type { TetherLinks } from './tether-links.ts';
-import type { World } from './world.ts';
+import type { World } from '../machine/world.ts';
 
 type DialOutput = Extract<Output, { kind: 'exchange' }>;
 type StreamReply = Omit<Extract<Output, { kind: 'stream-reply' }>, 'kind'>;

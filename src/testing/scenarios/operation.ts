@@ -1,10 +1,10 @@
 /** Describes the steps of a test scenario as data, so that they can be generated, printed, simplified and replayed. */
 
-import type { ConvergenceRules } from './convergence.ts';
-import type { LinkConditions, Protocol } from './link.ts';
-import type { SimulatedEventKind } from './member-event.ts';
-import { describeTags } from './describe.ts';
-import type { RegistryOption } from './simulation-options.ts';
+import type { ConvergenceRules } from '../invariants/convergence.ts';
+import type { LinkConditions, Protocol } from '../network/link.ts';
+import type { SimulatedEventKind } from '../machine/member-event.ts';
+import { describeTags } from '../tracing/describe.ts';
+import type { RegistryOption } from '../simulation-options.ts';
 
 /** A condition that the cluster must meet. `at` lists the nodes to check, and defaults to all live nodes. */
 export type Expectation =

@@ -1,7 +1,7 @@
 /** Counts the traffic of a simulated machine. The counters are the same as those of a real node. */
 
-import type { DropReason } from '../core/codec.ts';
-import { transportCounters } from '../workers/network/transport.ts';
+import type { DropReason } from '../../core/codec.ts';
+import { transportCounters } from '../../workers/network/transport.ts';
 
 export class MachineTally {
   readonly counters = transportCounters();

@@ -1,7 +1,7 @@
 /** Tracks the commands that a simulated node has received but not answered yet. */
 
-import type { Command } from '../core/input.ts';
-import type { CommandResult } from '../core/output.ts';
+import type { Command } from '../../core/input.ts';
+import type { CommandResult } from '../../core/output.ts';
 
 /** A command that a simulated node has received, with its result once it has one. */
 export interface PendingCommand {

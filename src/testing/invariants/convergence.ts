@@ -1,10 +1,10 @@
 /** Checks whether all live nodes see the same cluster. If they do not, describes one difference. */
 
-import { formatAddress, sameAddress } from '../model/address.ts';
-import type { Member } from '../model/member.ts';
-import { describeTags } from './describe.ts';
+import { formatAddress, sameAddress } from '../../model/address.ts';
+import type { Member } from '../../model/member.ts';
+import { describeTags } from '../tracing/describe.ts';
 import { sameTags } from './node-checker.ts';
-import type { SimulatedNode } from './simulated-node.ts';
+import type { SimulatedNode } from '../machine/simulated-node.ts';
 
 /**
  * The rules that decide whether the nodes agree. `gone` sets how they must see a member that has failed or left.

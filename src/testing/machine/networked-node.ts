@@ -1,18 +1,18 @@
 /** The network part of a simulated machine. It holds the encryption keys and a random generator, and decodes input. */
 
-import type { Random } from '../model/random.ts';
-import { randomInteger } from '../model/random.ts';
-import { codec } from '../wire/codec.ts';
-import { openPacket, sealPacket } from '../wire/packet.ts';
-import type { OpenedPacket } from '../wire/packet.ts';
-import type { Security } from '../wire/security.ts';
-import { forkRandom } from './fork-random.ts';
+import type { Random } from '../../model/random.ts';
+import { randomInteger } from '../../model/random.ts';
+import { codec } from '../../wire/codec.ts';
+import { openPacket, sealPacket } from '../../wire/packet.ts';
+import type { OpenedPacket } from '../../wire/packet.ts';
+import type { Security } from '../../wire/security.ts';
+import { forkRandom } from '../fork-random.ts';
 import { MachineTally } from './machine-tally.ts';
 import type { SimulatedNodeSetup } from './node-setup.ts';
 import { ObservedNode } from './observed-node.ts';
-import type { Datagram } from './occurrence.ts';
-import type { SharedWire } from './shared-wire.ts';
-import { readStream } from './stream-bytes.ts';
+import type { Datagram } from '../occurrence.ts';
+import type { SharedWire } from '../network/shared-wire.ts';
+import { readStream } from '../network/stream-bytes.ts';
 import type { World } from './world.ts';
 
 const plain: Security = { keyring: undefined, label: '' };

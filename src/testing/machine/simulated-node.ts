@@ -3,37 +3,42 @@
  * and restart. The machine also does the engine's I/O.
  */
 
-import type { EngineStats } from '../core/engine-stats.ts';
-import type { Command, ExchangeFailure, Input } from '../core/input.ts';
-import type { Checkpoint, EngineOptions } from '../core/options.ts';
-import type { EngineDependencies } from '../core/engine.ts';
-import type { KeyringAccess } from '../core/messaging/keyring.ts';
-import type { CommandResult, Note, Output } from '../core/output.ts';
-import { formatAddress } from '../model/address.ts';
-import { errorMessage } from '../model/error-message.ts';
-import type { Fact } from '../model/fact.ts';
-import { codec } from '../wire/codec.ts';
-import type { EngineMessage } from '../workers/channel/port-protocol.ts';
-import { dispatch } from '../workers/dispatch.ts';
-import type { EngineIo, OutputListener } from '../workers/dispatch.ts';
-import { keyringAccess } from '../workers/storage/keyring-access.ts';
-import type { OpenedPacket } from '../wire/packet.ts';
-import type { Security } from '../wire/security.ts';
-import { describeCommand, describeFact, describePacket, describeUserOutput } from './describe.ts';
+import type { EngineStats } from '../../core/engine-stats.ts';
+import type { Command, ExchangeFailure, Input } from '../../core/input.ts';
+import type { Checkpoint, EngineOptions } from '../../core/options.ts';
+import type { EngineDependencies } from '../../core/engine.ts';
+import type { KeyringAccess } from '../../core/messaging/keyring.ts';
+import type { CommandResult, Note, Output } from '../../core/output.ts';
+import { formatAddress } from '../../model/address.ts';
+import { errorMessage } from '../../model/error-message.ts';
+import type { Fact } from '../../model/fact.ts';
+import { codec } from '../../wire/codec.ts';
+import type { EngineMessage } from '../../workers/channel/port-protocol.ts';
+import { dispatch } from '../../workers/dispatch.ts';
+import type { EngineIo, OutputListener } from '../../workers/dispatch.ts';
+import { keyringAccess } from '../../workers/storage/keyring-access.ts';
+import type { OpenedPacket } from '../../wire/packet.ts';
+import type { Security } from '../../wire/security.ts';
+import {
+  describeCommand,
+  describeFact,
+  describePacket,
+  describeUserOutput,
+} from '../tracing/describe.ts';
 import { CatalogueSide } from './catalogue-side.ts';
 import { CommandTable } from './command-table.ts';
 import type { PendingCommand } from './command-table.ts';
-import { forkRandom } from './fork-random.ts';
+import { forkRandom } from '../fork-random.ts';
 import { eventKinds } from './member-event.ts';
-import { NodeChecker } from './node-checker.ts';
+import { NodeChecker } from '../invariants/node-checker.ts';
 import { NodeClock } from './node-clock.ts';
 import type { SimulatedNodeSetup } from './node-setup.ts';
 import type { DownReason, NodeView } from './node-view.ts';
 import { NetworkedNode } from './networked-node.ts';
 import type { ProcessSide } from './process-side.ts';
 import { KernelBuffer } from './inbox.ts';
-import type { SimulatedStream, Datagram, ExchangeOutcome } from './occurrence.ts';
-import { unreadable } from './stream-bytes.ts';
+import type { SimulatedStream, Datagram, ExchangeOutcome } from '../occurrence.ts';
+import { unreadable } from '../network/stream-bytes.ts';
 import type { UserOutput } from './user-output.ts';
 import type { SimulatedEngine, World } from './world.ts';
 

@@ -1,10 +1,10 @@
 /** The part of a simulated node that tests can read. Reading does not affect the node. */
 
-import type { CatalogueView } from '../catalogue/view.ts';
-import type { LocalState } from '../core/engine.ts';
-import type { EngineOptions } from '../core/options.ts';
-import type { Address } from '../model/address.ts';
-import type { Member, MemberStatus } from '../model/member.ts';
+import type { CatalogueView } from '../../catalogue/view.ts';
+import type { LocalState } from '../../core/engine.ts';
+import type { EngineOptions } from '../../core/options.ts';
+import type { Address } from '../../model/address.ts';
+import type { Member, MemberStatus } from '../../model/member.ts';
 import { SimulatedEventLog } from './event-log.ts';
 import type { SimulatedEventListener } from './event-log.ts';
 import { Listeners } from './listeners.ts';
