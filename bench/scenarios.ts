@@ -4,11 +4,8 @@ import type { Scenario } from './scenario.ts';
 import { age } from './scenarios/age.ts';
 import { busy, busySockets } from './scenarios/busy.ts';
 import { calls } from './scenarios/calls.ts';
-import { catalogueJoin, serviceBurst } from './scenarios/catalogue.ts';
-import { changes } from './scenarios/changes.ts';
 import { clients } from './scenarios/clients.ts';
 import { consulPorts } from './scenarios/consul.ts';
-import { codec } from './scenarios/codec.ts';
 import { detection } from './scenarios/detection.ts';
 import { eventLoad } from './scenarios/event-load.ts';
 import { eventRate, eventSize } from './scenarios/event-rate.ts';
@@ -21,7 +18,6 @@ import { memoryUse } from './scenarios/memory.ts';
 import { logWrite } from './scenarios/log-write.ts';
 import { partitions } from './scenarios/partitions.ts';
 import { pushPull } from './scenarios/push-pull.ts';
-import { queries } from './scenarios/queries.ts';
 import { readers } from './scenarios/readers.ts';
 import { registry } from './scenarios/registry.ts';
 import { rpc } from './scenarios/rpc.ts';
@@ -37,15 +33,11 @@ export const scenarios: readonly Scenario[] = [
   memoryUse,
   join,
   detection,
-  changes,
   events,
   eventLoad,
   eventRate,
   eventSize,
-  queries,
   registry,
-  serviceBurst,
-  catalogueJoin,
   scale,
   largeJoin,
   readers,
@@ -61,6 +53,5 @@ export const scenarios: readonly Scenario[] = [
   partitions,
   logWrite,
   pushPull,
-  codec,
   simulator,
 ];
