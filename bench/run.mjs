@@ -13,5 +13,5 @@ try {
 }
 
 await import('./load-typescript.mjs');
-const { main } = await import('./main.ts');
+const { main } = await import('./harness/main.ts');
 process.exit(await main(process.argv.slice(2)));

@@ -1,6 +1,6 @@
 /** All benchmarks, in the order of the document. */
 
-import type { Scenario } from './scenario.ts';
+import type { Scenario } from './harness/scenario.ts';
 import { age } from './scenarios/age.ts';
 import { busy, busySockets } from './scenarios/busy.ts';
 import { calls } from './scenarios/calls.ts';

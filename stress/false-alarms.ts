@@ -5,10 +5,10 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { askAll, now, withFleet } from '../bench/calling/fleet.ts';
-import type { Call, Failure, Fleet } from '../bench/calling/fleet.ts';
-import { pause } from '../bench/pause.ts';
-import { sum } from '../bench/statistics.ts';
+import { askAll, now, withFleet } from '../bench/clients/vanished-machine/fleet.ts';
+import type { Call, Failure, Fleet } from '../bench/clients/vanished-machine/fleet.ts';
+import { pause } from '../bench/harness/pause.ts';
+import { sum } from '../bench/harness/statistics.ts';
 import { Child } from '../test/support/child.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 

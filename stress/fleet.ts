@@ -9,7 +9,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { percentile } from '../bench/statistics.ts';
+import { percentile } from '../bench/harness/statistics.ts';
 import { Child } from '../test/support/child.ts';
 import { Cluster, manifests } from '../test/support/kubernetes/cluster.ts';
 import { missingForKubernetes, namespace } from '../test/support/kubernetes/control-plane.ts';

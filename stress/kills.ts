@@ -8,9 +8,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { launch, whenReady } from '../bench/agent.ts';
-import type { Agent } from '../bench/agent.ts';
-import { pause } from '../bench/pause.ts';
+import { launch, whenReady } from '../bench/agents/agent.ts';
+import type { Agent } from '../bench/agents/agent.ts';
+import { pause } from '../bench/harness/pause.ts';
 import { newestPeer } from '../test/support/peer-records.ts';
 import { Dice } from './support/random.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';

@@ -4,7 +4,7 @@
  * lasts. Who of the others suspects them, and who says that they have failed?
  */
 
-import { pause } from '../bench/pause.ts';
+import { pause } from '../bench/harness/pause.ts';
 import { Crew } from '../test/support/crew.ts';
 import { startGoAgent } from '../test/support/go-agent.ts';
 import type { GoAgent } from '../test/support/go-agent.ts';

@@ -5,7 +5,7 @@
 
 import { fileURLToPath } from 'node:url';
 
-import { pause } from '../bench/pause.ts';
+import { pause } from '../bench/harness/pause.ts';
 import { connectConsul } from '../src/backends/consul/connect-consul.ts';
 import type { Registry } from '../src/registry/api.ts';
 import { Child } from '../test/support/child.ts';

@@ -3,10 +3,10 @@
  * Nobody dies, so every failure that anybody tells of is false; and each event ought to be heard once by all.
  */
 
-import { withCluster } from '../bench/cluster.ts';
-import type { Cluster } from '../bench/cluster.ts';
-import { pause, until } from '../bench/pause.ts';
-import type { Kind } from '../bench/scenario.ts';
+import { withCluster } from '../bench/agents/cluster.ts';
+import type { Cluster } from '../bench/agents/cluster.ts';
+import { pause, until } from '../bench/harness/pause.ts';
+import type { Kind } from '../bench/harness/scenario.ts';
 import { newestPeer } from '../test/support/peer-records.ts';
 import { openRelay } from '../test/support/relay.ts';
 import type { Relay, Way } from '../test/support/relay.ts';

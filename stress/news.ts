@@ -1,13 +1,13 @@
 /** User events and queries, one after the other, each from another member: none may be lost. */
 
-import { withCluster } from '../bench/cluster.ts';
-import { EventHearers } from '../bench/event-hearers.ts';
-import { spreadOneByOne } from '../bench/one-by-one.ts';
-import type { Spreads } from '../bench/one-by-one.ts';
-import { pause } from '../bench/pause.ts';
-import { QueryAnswers } from '../bench/query-answers.ts';
-import type { Kind } from '../bench/scenario.ts';
-import { percentile } from '../bench/statistics.ts';
+import { withCluster } from '../bench/agents/cluster.ts';
+import { EventHearers } from '../bench/agents/event-hearers.ts';
+import { spreadOneByOne } from '../bench/agents/one-by-one.ts';
+import type { Spreads } from '../bench/agents/one-by-one.ts';
+import { pause } from '../bench/harness/pause.ts';
+import { QueryAnswers } from '../bench/agents/query-answers.ts';
+import type { Kind } from '../bench/harness/scenario.ts';
+import { percentile } from '../bench/harness/statistics.ts';
 import { newestPeer } from '../test/support/peer-records.ts';
 import { stressScenario, tableLines } from './support/scenario.ts';
 

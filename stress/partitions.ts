@@ -4,7 +4,7 @@
  * nobody too many, whether the other side was suspected, failed or forgotten meanwhile.
  */
 
-import { pause } from '../bench/pause.ts';
+import { pause } from '../bench/harness/pause.ts';
 import { Crew } from '../test/support/crew.ts';
 import { startGoAgent } from '../test/support/go-agent.ts';
 import { createNetwork } from '../test/support/namespaces.ts';

@@ -6,10 +6,10 @@
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
-import { pause } from '../bench/pause.ts';
-import { sum } from '../bench/statistics.ts';
+import { pause } from '../bench/harness/pause.ts';
+import { sum } from '../bench/harness/statistics.ts';
 import { Swarm } from '../bench/swarm/swarm.ts';
-import { cpuMs, memoryOf } from '../bench/usage.ts';
+import { cpuMs, memoryOf } from '../bench/harness/usage.ts';
 import { parseChoice } from '../src/node/options/option-values.ts';
 import { profiles } from '../src/node/options/profiles.ts';
 import { idleCost } from '../src/node/observing/sizing.ts';

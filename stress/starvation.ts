@@ -5,10 +5,10 @@
  * Go agents and to ours.
  */
 
-import { withCluster } from '../bench/cluster.ts';
-import type { Cluster } from '../bench/cluster.ts';
-import type { AgentKind, Agent } from '../bench/agent.ts';
-import { pause, until } from '../bench/pause.ts';
+import { withCluster } from '../bench/agents/cluster.ts';
+import type { Cluster } from '../bench/agents/cluster.ts';
+import type { AgentKind, Agent } from '../bench/agents/agent.ts';
+import { pause, until } from '../bench/harness/pause.ts';
 import { newestPeer } from '../test/support/peer-records.ts';
 import { watchFailures } from './support/false-failures.ts';
 import { runFirst } from './support/priority.ts';

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 
 import type { Registry } from 'folkmoot/registry';
 
-import { pause } from '../bench/pause.ts';
+import { pause } from '../bench/harness/pause.ts';
 import { disposing } from '../test/checker/disposing.ts';
 import { ConsulServer } from '../test/support/consul-server.ts';
 import { EtcdServer } from '../test/support/etcd-server.ts';

@@ -5,7 +5,7 @@ import { registerResolver } from 'folkmoot/grpc';
 import type { Registry } from 'folkmoot/registry';
 import { registryDispatcher } from 'folkmoot/undici';
 import { BalancedPool } from 'undici';
-import type { Kind } from '../scenario.ts';
+import type { Kind } from '../harness/scenario.ts';
 import { readMethod } from './instances.ts';
 
 export const timeoutMs = 1_000;

@@ -6,7 +6,7 @@ import { get } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import { encode } from 'dns-packet';
-import { median } from '../statistics.ts';
+import { median } from '../harness/statistics.ts';
 import { readers } from './readers.ts';
 import type { Scene } from './scene.ts';
 

@@ -12,10 +12,10 @@ import { codec } from '../../src/wire/codec.ts';
 import { encodeServiceRecord } from '../../src/wire/service-record.ts';
 import { Child } from '../../test/support/child.ts';
 import { recordOf } from '../../test/support/service-record.ts';
-import { pause } from '../pause.ts';
+import { pause } from '../harness/pause.ts';
 import { crowdName, sendOnStream, startCrowd } from '../rpc/crowd.ts';
 import type { Crowd } from '../rpc/crowd.ts';
-import { threadCpuMs } from '../usage.ts';
+import { threadCpuMs } from '../harness/usage.ts';
 import type { Requests } from './subject.ts';
 
 const loader = new URL('../load-typescript.mjs', import.meta.url).href;

@@ -8,11 +8,11 @@ import { nodeStateNumbers } from '../../src/model/member.ts';
 import { ownVersions, versionsToBytes } from '../../src/model/versions.ts';
 import { codec } from '../../src/wire/codec.ts';
 import { sealStream } from '../../src/wire/stream.ts';
-import { withCluster } from '../cluster.ts';
-import { pause } from '../pause.ts';
-import type { RunContext, Scenario } from '../scenario.ts';
-import { sum } from '../statistics.ts';
-import { cpuMs } from '../usage.ts';
+import { withCluster } from '../agents/cluster.ts';
+import { pause } from '../harness/pause.ts';
+import type { RunContext, Scenario } from '../harness/scenario.ts';
+import { sum } from '../harness/statistics.ts';
+import { cpuMs } from '../harness/usage.ts';
 
 const agents = 3;
 /** After this time, the gossip about the leaves has ended. */

@@ -1,14 +1,14 @@
 /** How well clients choose among instances whose queues are in use. */
 
 import { seededRandom } from '../../src/model/random.ts';
-import { isClearlyWorse } from '../busy/model.ts';
-import type { Outcome } from '../busy/model.ts';
-import { rules } from '../busy/rules.ts';
-import { drawScene, scenes } from '../busy/scenes.ts';
-import type { Scene } from '../busy/scenes.ts';
-import { libraries, playOnSockets, strategies } from '../busy/sockets.ts';
-import { playVirtual } from '../busy/virtual.ts';
-import type { Case, Samples, Scenario } from '../scenario.ts';
+import { isClearlyWorse } from '../clients/busy-fleet/model.ts';
+import type { Outcome } from '../clients/busy-fleet/model.ts';
+import { rules } from '../clients/busy-fleet/rules.ts';
+import { drawScene, scenes } from '../clients/busy-fleet/scenes.ts';
+import type { Scene } from '../clients/busy-fleet/scenes.ts';
+import { libraries, playOnSockets, strategies } from '../clients/busy-fleet/sockets.ts';
+import { playVirtual } from '../clients/busy-fleet/virtual.ts';
+import type { Case, Samples, Scenario } from '../harness/scenario.ts';
 
 const seed = 1;
 const random = seededRandom(seed);

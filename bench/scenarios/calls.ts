@@ -4,10 +4,10 @@ import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/child.ts';
 import { Crew } from '../../test/support/crew.ts';
 import { waitFor } from '../../test/support/wait-for.ts';
-import type { Plan } from '../calls/cpu-times.ts';
-import type { Case, Figure, Samples, Scenario } from '../scenario.ts';
+import type { Plan } from '../clients/call-cost/cpu-times.ts';
+import type { Case, Figure, Samples, Scenario } from '../harness/scenario.ts';
 
-const program = fileURLToPath(new URL('../calls-process.mjs', import.meta.url));
+const program = fileURLToPath(new URL('../clients/call-cost/calls-process.mjs', import.meta.url));
 const baseline = 'by address';
 const warmUpRequests = 6_000;
 /** With fewer requests, one major garbage collection decides the result of the side that it happens to hit. */

@@ -8,8 +8,8 @@ import { grpcCaller, hedgingDelayMs, httpCaller, timeoutMs } from '../clients/ca
 import type { Caller } from '../clients/callers.ts';
 import { behaviours, startInstance } from '../clients/instances.ts';
 import type { Behaviour } from '../clients/instances.ts';
-import type { Case, Samples, Scenario } from '../scenario.ts';
-import { percentile } from '../statistics.ts';
+import type { Case, Samples, Scenario } from '../harness/scenario.ts';
+import { percentile } from '../harness/statistics.ts';
 
 const perSecond = 200;
 const seconds = 40;

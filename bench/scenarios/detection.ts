@@ -1,11 +1,11 @@
 /** A member is killed with SIGKILL: when the others say that it has failed. */
 
-import { withCluster } from '../cluster.ts';
-import type { Cluster } from '../cluster.ts';
-import { gathered } from '../samples.ts';
-import { sized } from '../scenario.ts';
-import type { Scenario } from '../scenario.ts';
-import { spread } from '../spread.ts';
+import { withCluster } from '../agents/cluster.ts';
+import type { Cluster } from '../agents/cluster.ts';
+import { gathered } from '../harness/samples.ts';
+import { sized } from '../harness/scenario.ts';
+import type { Scenario } from '../harness/scenario.ts';
+import { spread } from '../agents/spread.ts';
 
 const deadlineMs = 60_000;
 /** The last gossip about joins is over by then. */

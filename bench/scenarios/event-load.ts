@@ -1,13 +1,13 @@
 /** A steady stream of user events: what it costs all agents together, and how late the events are. */
 
 import { readFileSync } from 'node:fs';
-import { withCluster } from '../cluster.ts';
-import type { Cluster } from '../cluster.ts';
-import { EventHearers } from '../event-hearers.ts';
-import { pause, until } from '../pause.ts';
-import type { Case, Samples, Scenario } from '../scenario.ts';
-import { median, sum } from '../statistics.ts';
-import { cpuMs } from '../usage.ts';
+import { withCluster } from '../agents/cluster.ts';
+import type { Cluster } from '../agents/cluster.ts';
+import { EventHearers } from '../agents/event-hearers.ts';
+import { pause, until } from '../harness/pause.ts';
+import type { Case, Samples, Scenario } from '../harness/scenario.ts';
+import { median, sum } from '../harness/statistics.ts';
+import { cpuMs } from '../harness/usage.ts';
 
 const settleMs = 5_000;
 /** After the last event was sent. */

@@ -1,10 +1,10 @@
 /** User events as many a second as go: how many are delivered. */
 
-import { withCluster } from '../cluster.ts';
-import type { Cluster } from '../cluster.ts';
-import { EventHearers } from '../event-hearers.ts';
-import { pause, until } from '../pause.ts';
-import type { Case, Scenario } from '../scenario.ts';
+import { withCluster } from '../agents/cluster.ts';
+import type { Cluster } from '../agents/cluster.ts';
+import { EventHearers } from '../agents/event-hearers.ts';
+import { pause, until } from '../harness/pause.ts';
+import type { Case, Scenario } from '../harness/scenario.ts';
 
 const settleMs = 5_000;
 const ticksPerSecond = 50;

@@ -1,11 +1,11 @@
 /** User events, one at a time: when they are everywhere, and whether they get there. */
 
-import { withCluster } from '../cluster.ts';
-import { EventHearers } from '../event-hearers.ts';
-import { delaysOf, spreadOneByOne } from '../one-by-one.ts';
-import { pause } from '../pause.ts';
-import { sized } from '../scenario.ts';
-import type { Scenario } from '../scenario.ts';
+import { withCluster } from '../agents/cluster.ts';
+import { EventHearers } from '../agents/event-hearers.ts';
+import { delaysOf, spreadOneByOne } from '../agents/one-by-one.ts';
+import { pause } from '../harness/pause.ts';
+import { sized } from '../harness/scenario.ts';
+import type { Scenario } from '../harness/scenario.ts';
 
 /** Longer than any gossip lasts: what is not there by then is lost. */
 const deadlineMs = 5_000;

@@ -5,13 +5,13 @@ import { createNode } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';
 import { seededRandom } from '../../src/model/random.ts';
 import { Crew } from '../../test/support/crew.ts';
-import { contenders } from '../fleet/contenders.ts';
-import type { Answer, Contender } from '../fleet/contenders.ts';
-import { startInstance, workers } from '../fleet/instance.ts';
-import { badScenes, fairScenes } from '../fleet/scenes.ts';
-import type { Scene } from '../fleet/scenes.ts';
-import type { Case, Scenario } from '../scenario.ts';
-import { percentile } from '../statistics.ts';
+import { contenders } from '../clients/uneven-fleet/contenders.ts';
+import type { Answer, Contender } from '../clients/uneven-fleet/contenders.ts';
+import { startInstance, workers } from '../clients/uneven-fleet/instance.ts';
+import { badScenes, fairScenes } from '../clients/uneven-fleet/scenes.ts';
+import type { Scene } from '../clients/uneven-fleet/scenes.ts';
+import type { Case, Scenario } from '../harness/scenario.ts';
+import { percentile } from '../harness/statistics.ts';
 
 const count = 5;
 

@@ -1,12 +1,12 @@
 /** What a cluster costs that nobody uses. */
 
-import { withBare } from '../bare.ts';
-import { withCluster } from '../cluster.ts';
-import { pause } from '../pause.ts';
-import { sized } from '../scenario.ts';
-import type { RunContext, Samples, Scenario } from '../scenario.ts';
-import { median, sum } from '../statistics.ts';
-import { cpuMs, memoryOf } from '../usage.ts';
+import { withBare } from '../agents/bare.ts';
+import { withCluster } from '../agents/cluster.ts';
+import { pause } from '../harness/pause.ts';
+import { sized } from '../harness/scenario.ts';
+import type { RunContext, Samples, Scenario } from '../harness/scenario.ts';
+import { median, sum } from '../harness/statistics.ts';
+import { cpuMs, memoryOf } from '../harness/usage.ts';
 
 /** After this time, gossip about the joins has ended. V8 still optimises some functions for about a minute more. */
 const settleMs = 30_000;

@@ -1,14 +1,14 @@
 /** All join one seed at once: when each of them has seen each. */
 
-import { withCluster } from '../cluster.ts';
-import type { Cluster } from '../cluster.ts';
-import { withInstantSeed } from '../instant-seed.ts';
-import { until } from '../pause.ts';
-import { sized } from '../scenario.ts';
-import type { Samples, Scenario } from '../scenario.ts';
-import { median, percentile, sum } from '../statistics.ts';
-import { cpuMs } from '../usage.ts';
-import type { Watcher } from '../watcher.ts';
+import { withCluster } from '../agents/cluster.ts';
+import type { Cluster } from '../agents/cluster.ts';
+import { withInstantSeed } from '../agents/instant-seed.ts';
+import { until } from '../harness/pause.ts';
+import { sized } from '../harness/scenario.ts';
+import type { Samples, Scenario } from '../harness/scenario.ts';
+import { median, percentile, sum } from '../harness/statistics.ts';
+import { cpuMs } from '../harness/usage.ts';
+import type { Watcher } from '../agents/watcher.ts';
 
 const deadlineMs = 120_000;
 const time = { unit: 'ms', better: 'lower', ceiling: deadlineMs } as const;

@@ -2,11 +2,11 @@
 
 import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/child.ts';
-import { launch, whenReady } from '../agent.ts';
-import { pause, until } from '../pause.ts';
-import type { Case, RunContext, Samples, Scenario } from '../scenario.ts';
+import { launch, whenReady } from '../agents/agent.ts';
+import { pause, until } from '../harness/pause.ts';
+import type { Case, RunContext, Samples, Scenario } from '../harness/scenario.ts';
 import { withLargeSeed } from '../swarm/large-seed.ts';
-import { cpuMs, threadCpuMs } from '../usage.ts';
+import { cpuMs, threadCpuMs } from '../harness/usage.ts';
 
 const program = fileURLToPath(new URL('../swarm/joining-process.mjs', import.meta.url));
 const servicesEach = 3;

@@ -8,10 +8,10 @@ import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/child.ts';
 import { Crew } from '../../test/support/crew.ts';
 import { waitFor } from '../../test/support/wait-for.ts';
-import type { Samples, Scenario } from '../scenario.ts';
-import { cpuMs } from '../usage.ts';
+import type { Samples, Scenario } from '../harness/scenario.ts';
+import { cpuMs } from '../harness/usage.ts';
 
-const plainProgram = fileURLToPath(new URL('../plain-log-process.mjs', import.meta.url));
+const plainProgram = fileURLToPath(new URL('../partitions/plain-log-process.mjs', import.meta.url));
 const clients = 16;
 const cases = [{ label: '3 servers', nodes: 3, profile: 'lan' }] as const;
 

@@ -1,9 +1,9 @@
 /** What it takes in memory to know many members, and what embedding adds to a program. */
 
-import { withCrowdedAgent, withEmbedded } from '../crowded.ts';
-import { pause } from '../pause.ts';
-import type { Case, Scenario } from '../scenario.ts';
-import { memoryOf } from '../usage.ts';
+import { withCrowdedAgent, withEmbedded } from '../agents/crowded.ts';
+import { pause } from '../harness/pause.ts';
+import type { Case, Scenario } from '../harness/scenario.ts';
+import { memoryOf } from '../harness/usage.ts';
 
 const settleMs = 10_000;
 const memory = { unit: 'MB', better: 'lower' } as const;

@@ -2,9 +2,9 @@
 
 import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/child.ts';
-import type { Case, Samples, Scenario } from '../scenario.ts';
+import type { Case, Samples, Scenario } from '../harness/scenario.ts';
 
-const program = fileURLToPath(new URL('../partitions-process.mjs', import.meta.url));
+const program = fileURLToPath(new URL('../partitions/partitions-process.mjs', import.meta.url));
 
 /** The copies and zones of each case, by its label. */
 const layouts: Readonly<Record<string, readonly [copies: number, zones: number]>> = {

@@ -1,10 +1,10 @@
 /** The exchange of a whole state of a thousand members. */
 
-import { withCrowdedAgent } from '../crowded.ts';
-import { pause } from '../pause.ts';
-import { gathered } from '../samples.ts';
-import type { Case, Scenario } from '../scenario.ts';
-import { cpuMs } from '../usage.ts';
+import { withCrowdedAgent } from '../agents/crowded.ts';
+import { pause } from '../harness/pause.ts';
+import { gathered } from '../harness/samples.ts';
+import type { Case, Scenario } from '../harness/scenario.ts';
+import { cpuMs } from '../harness/usage.ts';
 
 const settleMs = 2_000;
 const betweenMs = 20;

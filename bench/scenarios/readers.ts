@@ -1,11 +1,11 @@
 /** What a call and a change cost each reader of a service, as the service grows. */
 
-import { numberText } from '../numbers.ts';
+import { numberText } from '../harness/numbers.ts';
 import { rows } from '../readers/rows.ts';
 import { Scene } from '../readers/scene.ts';
-import type { Result } from '../results.ts';
-import type { Case, Scenario } from '../scenario.ts';
-import { median } from '../statistics.ts';
+import type { Result } from '../harness/results.ts';
+import type { Case, Scenario } from '../harness/scenario.ts';
+import { median } from '../harness/statistics.ts';
 
 export const readers: Scenario = {
   name: 'readers',

@@ -1,13 +1,13 @@
 /** A service is registered at one agent: when every agent resolves it. */
 
 import type { Subscription } from 'rxjs';
-import { withCluster } from '../cluster.ts';
-import { delaysOf, spreadOneByOne } from '../one-by-one.ts';
-import type { News } from '../one-by-one.ts';
-import { pause } from '../pause.ts';
-import { sized } from '../scenario.ts';
-import type { Scenario } from '../scenario.ts';
-import type { Watcher } from '../watcher.ts';
+import { withCluster } from '../agents/cluster.ts';
+import { delaysOf, spreadOneByOne } from '../agents/one-by-one.ts';
+import type { News } from '../agents/one-by-one.ts';
+import { pause } from '../harness/pause.ts';
+import { sized } from '../harness/scenario.ts';
+import type { Scenario } from '../harness/scenario.ts';
+import type { Watcher } from '../agents/watcher.ts';
 
 const deadlineMs = 30_000;
 const settleMs = 5_000;

@@ -2,13 +2,13 @@
 
 import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/child.ts';
-import { withBare } from '../bare.ts';
-import { withCrowdedAgent } from '../crowded.ts';
+import { withBare } from '../agents/bare.ts';
+import { withCrowdedAgent } from '../agents/crowded.ts';
 import type { RpcLoad, RpcLoadReport } from '../rpc/rpc-load.ts';
-import type { Case, Samples, Scenario } from '../scenario.ts';
-import { cpuMs } from '../usage.ts';
+import type { Case, Samples, Scenario } from '../harness/scenario.ts';
+import { cpuMs } from '../harness/usage.ts';
 
-const program = fileURLToPath(new URL('../rpc-process.mjs', import.meta.url));
+const program = fileURLToPath(new URL('../rpc/rpc-process.mjs', import.meta.url));
 const durationMs = 5_000;
 const warmUpMs = 2_000;
 /** The number of requests in flight. */

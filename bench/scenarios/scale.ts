@@ -1,9 +1,9 @@
 /** How the cost of changes grows with the cluster. */
 
 import { changeBytes } from '../../test/unit/core/change-bytes.ts';
-import type { Case, Samples, Scenario } from '../scenario.ts';
+import type { Case, Samples, Scenario } from '../harness/scenario.ts';
 import { Swarm } from '../swarm/swarm.ts';
-import { cpuMs, threadCpuMs } from '../usage.ts';
+import { cpuMs, threadCpuMs } from '../harness/usage.ts';
 
 const microseconds = { unit: 'µs', better: 'lower' } as const;
 const changes = ['join', 'services', 'tags', 'failure'] as const;

@@ -2,9 +2,9 @@
 
 import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/child.ts';
-import type { Case, Scenario } from '../scenario.ts';
+import type { Case, Scenario } from '../harness/scenario.ts';
 
-const program = fileURLToPath(new URL('../simulator-process.mjs', import.meta.url));
+const program = fileURLToPath(new URL('../simulator/simulator-process.mjs', import.meta.url));
 
 /** Virtual seconds that are run once it is at work, by size: a few seconds of work each. */
 const runs: Readonly<Record<number, number>> = { 20: 10, 100: 600, 1_000: 60, 2_000: 30 };

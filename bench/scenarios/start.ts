@@ -2,14 +2,14 @@
 
 import { fileURLToPath } from 'node:url';
 import { Child } from '../../test/support/child.ts';
-import { launch, whenReady } from '../agent.ts';
-import { withCluster } from '../cluster.ts';
-import { embeddedRuns, launchEmbedded } from '../embedded.ts';
-import { until } from '../pause.ts';
-import { gathered } from '../samples.ts';
-import type { RunContext, Scenario } from '../scenario.ts';
-import { cpuMs } from '../usage.ts';
-import type { Watcher } from '../watcher.ts';
+import { launch, whenReady } from '../agents/agent.ts';
+import { withCluster } from '../agents/cluster.ts';
+import { embeddedRuns, launchEmbedded } from '../agents/embedded.ts';
+import { until } from '../harness/pause.ts';
+import { gathered } from '../harness/samples.ts';
+import type { RunContext, Scenario } from '../harness/scenario.ts';
+import { cpuMs } from '../harness/usage.ts';
+import type { Watcher } from '../agents/watcher.ts';
 
 const ownProgram = fileURLToPath(new URL('../../dist/agent/main.js', import.meta.url));
 const deadlineMs = 30_000;

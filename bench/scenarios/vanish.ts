@@ -1,9 +1,9 @@
 /** A machine vanishes while it gets requests; then a process dies just after its join. */
 
-import { askAll, clients, now, withFleet } from '../calling/fleet.ts';
-import type { Call, Failure, Fleet, FleetProcess } from '../calling/fleet.ts';
-import { pause, until } from '../pause.ts';
-import type { Figure, Samples, Scenario } from '../scenario.ts';
+import { askAll, clients, now, withFleet } from '../clients/vanished-machine/fleet.ts';
+import type { Call, Failure, Fleet, FleetProcess } from '../clients/vanished-machine/fleet.ts';
+import { pause, until } from '../harness/pause.ts';
+import type { Figure, Samples, Scenario } from '../harness/scenario.ts';
 
 /** The "young process" is killed this long after it has joined. */
 const youngMs = 50;

@@ -8,11 +8,11 @@ import { codec } from '../../src/wire/codec.ts';
 import { encodeServiceRecord } from '../../src/wire/service-record.ts';
 import { Child } from '../../test/support/child.ts';
 import { recordOf } from '../../test/support/service-record.ts';
-import { until } from '../pause.ts';
+import { until } from '../harness/pause.ts';
 import { crowdName, sendOnStream, startCrowd } from '../rpc/crowd.ts';
 import type { Crowd } from '../rpc/crowd.ts';
 
-const program = fileURLToPath(new URL('../swarm-process.mjs', import.meta.url));
+const program = fileURLToPath(new URL('swarm-process.mjs', import.meta.url));
 const epoch = 1_700_000_000_000;
 /** Besides `web`, which every member offers. */
 const serviceNames = 40;

@@ -1,7 +1,7 @@
 /** How often each member heard each user event: once is right. */
 
 import type { Subscription } from 'rxjs';
-import type { Watcher } from '../../bench/watcher.ts';
+import type { Watcher } from '../../bench/agents/watcher.ts';
 
 const eventName = 'tally';
 

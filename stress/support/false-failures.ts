@@ -1,6 +1,6 @@
 /** Of whom agents said that they have failed, where nobody has. */
 
-import type { Agent } from '../../bench/agent.ts';
+import type { Agent } from '../../bench/agents/agent.ts';
 
 export interface FalseFailure {
   readonly by: Agent;

@@ -1,7 +1,7 @@
 /** What members see of each other, and whether they agree. */
 
 import { connectRpc } from '../../src/ports/rpc/index.ts';
-import { until } from '../../bench/pause.ts';
+import { until } from '../../bench/harness/pause.ts';
 
 /** `ADDRESS STATUS` by name. */
 export type View = ReadonlyMap<string, string>;

@@ -3,7 +3,7 @@
 import type { ObservedRegistry } from 'folkmoot/observer';
 import type { Subscription } from 'rxjs';
 
-import { pause } from '../../bench/pause.ts';
+import { pause } from '../../bench/harness/pause.ts';
 import { errorMessage } from '../../src/model/error-message.ts';
 import type { Child } from '../support/child.ts';
 import { History } from './history.ts';

@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-import { pause } from '../../../bench/pause.ts';
+import { pause } from '../../../bench/harness/pause.ts';
 import { consulPeer, ConsulServer, consulToken } from '../../support/consul-server.ts';
 import { consulWorld } from '../../support/server-worlds.ts';
 import type { ServerWorld } from '../../support/server-worlds.ts';

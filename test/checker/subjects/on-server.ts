@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 
 import type { Registry } from 'folkmoot/registry';
 
-import { pause } from '../../../bench/pause.ts';
+import { pause } from '../../../bench/harness/pause.ts';
 import type { Child } from '../../support/child.ts';
 import { everySecond, startHttpGate } from '../../support/http-gate.ts';
 import { startMuteServer } from '../../support/mute-server.ts';

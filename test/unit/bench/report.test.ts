@@ -5,15 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
-import { parseBenchArguments } from '../../../bench/arguments.ts';
-import { writeDocument } from '../../../bench/document.ts';
-import { numberText } from '../../../bench/numbers.ts';
-import { runScenario } from '../../../bench/results.ts';
-import { sized } from '../../../bench/scenario.ts';
-import type { Kind, Scenario } from '../../../bench/scenario.ts';
+import { parseBenchArguments } from '../../../bench/harness/arguments.ts';
+import { writeDocument } from '../../../bench/harness/document.ts';
+import { numberText } from '../../../bench/harness/numbers.ts';
+import { runScenario } from '../../../bench/harness/results.ts';
+import { sized } from '../../../bench/harness/scenario.ts';
+import type { Kind, Scenario } from '../../../bench/harness/scenario.ts';
 import { scenarios } from '../../../bench/scenarios.ts';
-import { median, percentile } from '../../../bench/statistics.ts';
-import { tableOf } from '../../../bench/table.ts';
+import { median, percentile } from '../../../bench/harness/statistics.ts';
+import { tableOf } from '../../../bench/harness/table.ts';
 
 const peer = { id: 'debian', binary: 'serf', version: '0.9.4' } as const;
 const environment = 'Node.js 20, 2 cores';

@@ -1,0 +1,87 @@
+/** The requests and the servers of a scene, on a real or a virtual clock. */
+
+import { randomInteger, seededRandom } from '../../../src/model/random.ts';
+import { percentile } from '../../harness/statistics.ts';
+import type { Scene } from './scenes.ts';
+
+export interface Clock {
+  now(this: void): number;
+  after(this: void, ms: number, run: () => void): void;
+}
+
+export interface Arrival {
+  readonly at: number;
+  readonly cost: number;
+  readonly luck: number;
+  readonly client: number;
+}
+
+export interface Response {
+  head(status: number): void;
+  end(isWhole: boolean): void;
+}
+
+export type Serve = (instance: number, arrival: Arrival, response: Response) => void;
+
+export interface Outcome {
+  /** Of the successful requests, until the end of the body. */
+  readonly p99: number;
+  readonly errors: number;
+}
+
+export function arrivalsOf(scene: Scene, seed: number): readonly Arrival[] {
+  const random = seededRandom(seed);
+  const arrivals: Arrival[] = [];
+  for (
+    let at = 0;
+    at < scene.seconds * 1_000;
+    at -= (Math.log(1 - random()) * 1_000) / scene.rate
+  ) {
+    arrivals.push({
+      at,
+      cost: scene.cost(random),
+      luck: random(),
+      client: randomInteger(random, scene.clients),
+    });
+  }
+  return arrivals;
+}
+
+/** The servers also finish the requests whose callers have gone. */
+export function serversOf(scene: Scene, { now, after }: Clock): Serve {
+  const lanes: { busy: number; readonly queue: (() => void)[] }[] = [];
+  return (instance, { cost, luck }, response) => {
+    const lane = (lanes[instance] ??= { busy: 0, queue: [] });
+    const refusal =
+      scene.refuses?.(instance, now(), luck) || (lane.queue.length >= scene.queueMax && 503);
+    const answer = (): void => {
+      if (refusal || !scene.streams) response.head(refusal || 200);
+      response.end(scene.breaks?.(instance) !== true);
+    };
+    const work = (): void => {
+      lane.busy += 1;
+      after(cost * (scene.factor?.(instance, now()) ?? 1), () => {
+        lane.busy -= 1;
+        lane.queue.shift()?.();
+        if (scene.delay) after(scene.delay(instance, now()), answer);
+        else answer();
+      });
+    };
+    if (refusal) return after(1, answer);
+    if (scene.streams) response.head(200);
+    if (lane.busy < scene.workers) work();
+    else lane.queue.push(work);
+  };
+}
+
+/** The time of a request that has failed is `undefined`. */
+export function outcomeOf(times: readonly (number | undefined)[]): Outcome {
+  const good = times.filter((ms) => ms !== undefined);
+  return { p99: percentile(good, 0.99), errors: 100 * (1 - good.length / times.length) };
+}
+
+export function isClearlyWorse(one: Outcome, other: Outcome): boolean {
+  return (
+    one.errors > other.errors + 1 || (one.p99 > 1.5 * other.p99 && one.errors > other.errors - 1)
+  );
+}
