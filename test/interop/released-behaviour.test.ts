@@ -12,6 +12,8 @@ import { settings } from '../support/counterexample.ts';
 import { releases } from '../support/peer-records.ts';
 import { present, releaseOf } from '../support/releases.ts';
 
+fc.configureGlobal(settings);
+
 const caller: Caller = { client: 'http', strategy: 'default', requests: 'short' };
 const plain: Program = {
   seed: 1,
@@ -66,7 +68,6 @@ describe.runIf(releases.every((id) => releaseOf(id).isReady))('the same program'
     const examples = harmed.map(([, program]): [Program] => [program]);
     // Shrinking would take minutes.
     await fc.assert(property, {
-      ...settings,
       examples,
       numRuns: 15,
       unbiased: true,
