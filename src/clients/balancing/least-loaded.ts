@@ -100,7 +100,7 @@ export class LeastLoaded {
       if (!isBetter || load.last !== 'success') continue;
       if ((needsHeadroom && !load.hasHeadroom(now)) || !isFine(other)) continue;
       // A canary gets no more than its share. Nor does a fast instance, which may answer without doing the work.
-      const isFast = load.lastByte.excessOver(this.#baseline) < -tolerance;
+      const isFast = load.lastByte.excessOver(this.#baseline) < -2 * tolerance;
       const isCapped = other.weight < due.weight || (isFast && !due.load.hasBacklog);
       if (isCapped && load.lead >= 0) isCappedCheaper = true;
       else {

@@ -101,8 +101,8 @@ describe.each<[string, ClientOptions, string]>([
 
   it('calls leave a failing zone, although the others were last tried in an outage of all', async () => {
     const refuses: Scene['refuses'] = (instance, now) =>
-      (now > 2_000 && now < 10_000) || (instance < 2 && now > 60_000) ? 503 : undefined;
-    expect(errorsOf(since(await play({ ...regions, refuses }, options), 70_000))).toBeLessThan(3);
+      (now > 2_000 && now < 70_000) || (instance < 2 && now > 90_000) ? 503 : undefined;
+    expect(errorsOf(since(await play({ ...regions, refuses }, options), 100_000))).toBeLessThan(3);
   });
 
   it('calls leave a zone that fails half of them', async () => {
