@@ -116,16 +116,19 @@ async function offer(scene, registry, name) {
   http
     .createServer(({ url }, response) => {
       response.setHeader('server', name);
-      if (has('hangs')) return;
-      if (has('answers-503')) return void response.writeHead(503).end();
-      if (has('answers-wrongly-at-once')) return void response.setHeader('wrong', 'yes').end();
+      if (has('hangs')) return undefined;
+      if (has('answers-503')) return response.writeHead(503).end();
+      if (has('answers-wrongly-at-once')) return response.setHeader('wrong', 'yes').end();
       const workMs = scene.workMs * (0.7 + 0.6 * Math.random()) * (has('all-slow-down') ? 10 : 1);
       const begin = () => {
-        if (url !== '/stream') return void response.end('right');
+        if (url !== '/stream') return response.end('right');
         response.write('right');
-        setTimeout(() => response.end(), 2_000 + 20_000 * Math.random());
+        return setTimeout(() => response.end(), 2_000 + 20_000 * Math.random());
       };
-      setTimeout(begin, (url === '/poll' ? pollMs : workMs) + (has('begins-late') ? 1_500 : 0));
+      return setTimeout(
+        begin,
+        (url === '/poll' ? pollMs : workMs) + (has('begins-late') ? 1_500 : 0),
+      );
     })
     .listen(80);
   const checks = {

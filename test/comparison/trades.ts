@@ -24,4 +24,13 @@ export const trades: readonly Trade[] = [
       (program.fault === 'begins-late' ||
         (caller?.strategy === 'default' && program.otherZoneMs >= 80)),
   },
+  {
+    reason:
+      'An instance that turns late gets about ten more calls than in 0.5.0. One slow response hardly moves its average, or long polls would count against it.',
+    covers: ({ name, beside, program, value, earlier }) =>
+      name === 'mean time to the first byte, ms' &&
+      beside === '0.5.0' &&
+      program.fault === 'begins-late' &&
+      value < earlier + 200,
+  },
 ];

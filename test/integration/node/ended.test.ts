@@ -46,7 +46,7 @@ async function takeName(address: string): Promise<void> {
 }
 
 async function urlOf(server: Server): Promise<string> {
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
