@@ -9,7 +9,7 @@
 import { randomInteger } from '../../model/random.ts';
 import type { Random } from '../../model/random.ts';
 import type { InstanceRecord } from './instance-records.ts';
-import { logOf, never } from './load.ts';
+import { logOf, never, shortWaitMs } from './load.ts';
 import type { Load, Moment } from './load.ts';
 import { isFailure } from './measurement.ts';
 import type { Measurement, AttemptResult } from './measurement.ts';
@@ -62,12 +62,11 @@ export class LeastLoaded {
     if (this.#choicesLeft > 0) return;
     this.#choicesLeft = all.length;
     const isKnown = (one: InstanceRecord): boolean => this.#isRecent(one, one.load.lastSent, now);
-    this.#errorRateMax = errorMargin + 2 * sharedErrorRate(all.filter(isKnown), all.length);
-    const working = all.filter((one) => !isKnown(one) || one.load.errorRate <= this.#errorRateMax);
-    // The latency of a failing instance is out of date.
-    const current = working.filter(isKnown);
-    this.#baseline = baselineOf(current, 'lastByte');
-    this.#firstByteBaseline = baselineOf(current, 'firstByte');
+    const known = all.filter(isKnown);
+    this.#errorRateMax = errorMargin + 2 * sharedErrorRate(known, all.length);
+    this.#baseline = baselineOf(known, 'lastByte');
+    this.#firstByteBaseline = baselineOf(known, 'firstByte');
+    const working = all.filter(({ load }) => load.errorRate <= this.#errorRateMax);
     const isFull = (one: InstanceRecord): boolean =>
       isKnown(one) && (one.load.hasBacklog || !one.load.hasHeadroom(now));
     this.#hasHeadroom =
@@ -82,7 +81,7 @@ export class LeastLoaded {
     now: number,
   ): InstanceRecord | undefined {
     if (this.#needsProbe(due, now) && reservedOf(due) === 0) return reserve(due);
-    const needsHeadroom = due.load.drops > 0 || this.#penaltyOf(due.load) > 1;
+    const needsHeadroom = this.#penaltyOf(due.load) > 1;
     let best = due;
     let bestCost = this.#costOf(due, due.weight, now);
     // Nothing costs less than an idle instance. This saves most comparisons in a large fleet.
@@ -147,7 +146,7 @@ export class LeastLoaded {
         ifCancelled = 'unknown';
         // A stream may never end.
         if (load.last === 'unknown') load.last = 'success';
-        load.firstByte.add(logOf(this.#now() - sentAt), isProbe);
+        load.firstByte.add(logOf(Math.max(this.#now() - sentAt, shortWaitMs)), isProbe);
         load.answeredUpTo = Math.max(load.answeredUpTo, sentAt);
       },
       timedOut: () => {
@@ -203,10 +202,10 @@ export class LeastLoaded {
   }
 
   #excessOf({ firstByte, lastByte }: Load): number {
-    return Math.max(
-      firstByte.excessOver(this.#firstByteBaseline),
-      lastByte.excessOver(this.#baseline),
-    );
+    const excess = lastByte.excessOver(this.#baseline);
+    // The first byte counts only for streams. Otherwise instances that send their headers early would get all calls.
+    const isStreaming = !lastByte.isKnown || lastByte.average - firstByte.average > tolerance;
+    return isStreaming ? Math.max(excess, firstByte.excessOver(this.#firstByteBaseline)) : excess;
   }
 
   /** If the others have become clearly faster, the cause was shared, and may have ended for this instance too. */

@@ -14,12 +14,13 @@ const latencyStepMax = 0.4;
 /** The latency is known after this many responses. The first ones are slow, because they open connections. */
 const samplesMin = 3;
 
-/** An instance has a backlog while it takes this multiple of its lowest latency, and at least this long. */
+/** A wait below this time is no sign of a queue, or of a stream that begins late. */
+export const shortWaitMs = 150;
+/** An instance has a backlog while it takes this multiple of its lowest latency. */
 const backlogFactor = 6;
-const backlogMsMin = 150;
-/** A request was dropped from a queue only if the wait was this multiple of the lowest latency. */
+/** Requests have queued if their wait was this multiple of the lowest latency. */
 const queuedFactor = 1.3;
-/** After such drops, the instance has headroom only below this share of that wait. Reported overload counts for more. */
+/** After drops from a queue, the instance has headroom only below this share of that wait. Reported overload counts for more. */
 const dropShares = { inferred: 0.2, reported: 0.05 };
 /** That limit doubles in this time. A backlog that lasts half as long is the instance's new normal. */
 const relaxMs = 60_000;
@@ -101,9 +102,7 @@ export class Load {
   }
 
   get hasBacklog(): boolean {
-    return (
-      this.#waitMs >= backlogMsMin && this.#waitMs >= backlogFactor * Math.exp(this.#minLatency)
-    );
+    return this.#waitMs >= Math.max(shortWaitMs, backlogFactor * Math.exp(this.#minLatency));
   }
 
   /** Counts the open requests, without those that may be long polls. */

@@ -28,6 +28,8 @@ export interface Scene {
   readonly takes?: (instance: number, cost: number, now: number) => number;
   /** How long the body of a response streams after that. */
   readonly streams?: (instance: number, random: Random) => number;
+  /** Whether the instance sends its headers before a request waits for a worker. */
+  readonly flushes?: (instance: number) => boolean;
   /** The status of an answer that comes at once, or `undefined` if the instance does the work. */
   readonly refuses?: (instance: number, now: number, random: Random) => number | undefined;
   /** Whether the instance refuses the connection. The call then has the status 502. */
@@ -124,8 +126,10 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
       if (scene.isOneAtATime)
         after(Math.max(0, at + 1_000 / perSecond - now), () => send(index + 1));
     };
+    const isFlushed = scene.flushes?.(instance) === true;
+    if (isFlushed) after(1, () => reportStatus(measurement, 200));
     const answer = (status: number): void => {
-      if (status === 200 && !isOver) reportStatus(measurement, status);
+      if (status === 200 && !isOver && !isFlushed) reportStatus(measurement, status);
       if (status === 200 && scene.streams) after(scene.streams(instance, costs), () => end(status));
       else end(status);
     };

@@ -52,6 +52,14 @@ it('an instance whose headers come at once is avoided if its bodies are slow', a
   expect(shareOf(calls, 0)).toBeLessThan(1);
 });
 
+it.each<[string, Partial<Scene>]>([
+  ['whole responses', { cost: () => 500, perSecond: 30 }],
+  ['streams that begin soon', { cost: () => 100, perSecond: 150, streams: () => 1_000 }],
+])('instances that send their headers early attract no calls, with %s', async (_, scene) => {
+  const calls = await play({ seconds: 30, workers: () => 4, flushes: (one) => one < 2, ...scene });
+  expect(shareOf(calls, 0) + shareOf(calls, 1)).toBeLessThan(42);
+});
+
 it('a fast instance takes the calls that the others cannot carry', async () => {
   const calls = await play({
     seconds: 60,
