@@ -227,7 +227,7 @@ const sections: Sections = {
       },
     },
     {
-      seen: '`join` does not try further addresses',
+      seen: '`join` skips further addresses, and says so if it reaches no other node. Seeds have no such limit',
       bounds: {
         'node/joining/address-resolver.ts': ['{hostAddressesMax} IP addresses for one host name'],
       },
@@ -246,7 +246,7 @@ const sections: Sections = {
       },
     },
     {
-      seen: 'A DNS answer for a further address can come from another address',
+      seen: 'The server emits a process warning. A UDP answer for a further address can come from another address, so resolvers drop it',
       bounds: {
         'ports/dns/udp-listener.ts': [
           '{addressSocketsMax} addresses behind a wildcard DNS address',
@@ -268,7 +268,7 @@ const sections: Sections = {
       },
     },
     {
-      seen: 'The snapshot forgets the member that failed first',
+      seen: 'The snapshot forgets the member that failed first, so a restarted node does not dial it. Live members do not count. Serf stores no failed members',
       bounds: { 'snapshot/snapshot-fold.ts': ['{failedMax} failed members in a snapshot'] },
     },
     {

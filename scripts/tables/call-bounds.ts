@@ -64,6 +64,11 @@ export const callSections: Sections = {
         'clients/balancing/instance-records.ts': [
           '{recordedServicesMax} services whose instances one client keeps records of',
         ],
+      },
+    },
+    {
+      seen: 'The oldest series of `folkmoot_client_avoided_total` is dropped, and later restarts from 0. Clients still avoid the instance',
+      bounds: {
         'registry/lookup/avoidances.ts': [
           '{avoidanceCountersMax} counters of instances that clients avoid',
         ],

@@ -40,6 +40,8 @@ export interface AddressOptions {
   readonly lookUpTarget?: (host: string, port: number) => Promise<readonly string[]>;
   /** Maximum number of IP addresses for one host name. Default {@link hostAddressesMax}. */
   readonly ipsMax?: number;
+  /** Called with the number of a host name's IP addresses that exceed `ipsMax`. */
+  readonly onSkipped?: (count: number) => void;
 }
 
 /** Maximum number of addresses in one call of `join`. */
@@ -119,6 +121,7 @@ async function resolveOne(wanted: WantedAddress, options: AddressOptions): Promi
           ),
         );
   const { targets, unknown } = merged(await Promise.all(parts));
+  if (targets.length > ipsMax) options.onSkipped?.(targets.length - ipsMax);
   return { targets: targets.slice(0, ipsMax), unknown };
 }
 

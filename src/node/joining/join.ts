@@ -25,10 +25,13 @@ export function portToJoin({ consul }: Pick<ResolvedOptions, 'consul'>, bound: A
   return consul === undefined ? bound.port : consulGossipPort;
 }
 
-/** Creates an `ERR_JOIN` whose message has one line for each address. */
-export function joinError(failures: readonly FailedAddress[]): FolkmootError {
+/** Creates an `ERR_JOIN` whose message has one line for each address, and then the `notes`. */
+export function joinError(
+  failures: readonly FailedAddress[],
+  notes: readonly string[] = [],
+): FolkmootError {
   const lines = failures.map((failure) => `  ${describeFailure(failure)}`);
-  const message = `None of the addresses could be joined:\n${lines.join('\n')}`;
+  const message = `None of the addresses could be joined:\n${[...lines, ...notes].join('\n')}`;
   return new FolkmootError('ERR_JOIN', message, { failures });
 }
 

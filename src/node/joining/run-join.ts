@@ -2,7 +2,7 @@
 
 import type { Address } from '../../model/address.ts';
 import { abortable } from '../abort.ts';
-import { checkAddresses, resolveInBatches } from './address-resolver.ts';
+import { checkAddresses, hostAddressesMax, resolveInBatches } from './address-resolver.ts';
 import type { Resolution } from './address-resolver.ts';
 import type { FailedAddress, JoinOptions, JoinResult } from '../api.ts';
 import { describeFailure, failedAddress, joinError, portToJoin, unknownAddress } from './join.ts';
@@ -25,6 +25,7 @@ export async function runJoin(
   const joined: Address[] = [];
   const failures: FailedAddress[] = [];
   let isListed = false;
+  let skipped = 0;
 
   const joinAll = async ({ targets, unknown }: Resolution): Promise<void> => {
     failures.push(...unknown.map(unknownAddress));
@@ -49,7 +50,8 @@ export async function runJoin(
     const portDefault = portToJoin(options, runtime.bound);
     const resolver = options.host.openResolver(lookUps.signal);
     const joins: Promise<void>[] = [];
-    for await (const batch of resolveInBatches(addresses, { portDefault, resolver })) {
+    const onSkipped = (count: number): void => void (skipped += count);
+    for await (const batch of resolveInBatches(addresses, { portDefault, resolver, onSkipped })) {
       const join = joinAll(batch);
       join.catch(() => undefined); // Errors are handled by `Promise.all` below.
       joins.push(join);
@@ -65,9 +67,11 @@ export async function runJoin(
   // Unknown names come first, so that the order does not depend on how long their look-ups took.
   failures.sort((a, b) => Number(a.dialled !== undefined) - Number(b.dialled !== undefined));
   if (joined.length > 0) return { joined, failures };
-  if (!isListed) throw joinError(failures);
+  const limit = `join tries ${hostAddressesMax} addresses of a host name, and skipped ${skipped} more. Seeds have no such limit.`;
+  const notes = skipped > 0 ? [limit] : [];
+  if (!isListed) throw joinError(failures, notes);
   options.logger[failures.length > 0 ? 'warn' : 'info'](
-    { failures: failures.map(describeFailure) },
+    { failures: [...failures.map(describeFailure), ...notes] },
     'a join reached nobody but this node itself',
   );
   return { joined, failures };

@@ -11,6 +11,7 @@ import type { RemoteInfo, Socket, SocketOptions } from 'node:dgram';
 import { networkInterfaces } from 'node:os';
 
 import type { Address } from '../../model/address.ts';
+import { warnOfUsage } from '../../model/usage-warning.ts';
 import { isWildcard } from '../../node/options/option-values.ts';
 import { listen } from '../../system/listen.ts';
 
@@ -112,6 +113,11 @@ function ownAddresses(): ReadonlySet<string> | undefined {
     const ips = Object.entries(networkInterfaces()).flatMap(([name, list = []]) =>
       list.map(({ address, scopeid }) => (scopeid ? `${address}%${name}` : address)),
     );
+    if (ips.length > addressSocketsMax) {
+      warnOfUsage(
+        `This machine has more than ${addressSocketsMax} addresses. DNS queries over UDP to the further ones may time out. Let the DNS server listen on one address.`,
+      );
+    }
     return new Set(ips.slice(0, addressSocketsMax));
   } catch {
     return undefined;
