@@ -7,6 +7,7 @@ import { formatAddress } from '../model/address.ts';
 import { errorCode, errorMessage } from '../model/error-message.ts';
 import { loadTextFile } from '../system/read-text.ts';
 import type { RetryAfter } from '../system/retry-after.ts';
+import { withoutSecrets } from '../system/secrets.ts';
 import type { Pod } from './kubernetes-pod.ts';
 
 /** Maximum number of pods in one page. Pages are kept small, because parsing a page blocks the main thread. */
@@ -80,7 +81,7 @@ export async function* listPods(
       const send = (): ClientRequest =>
         https.get({ ...options, path }, (response) => retryAfter.note(response));
       const { status, body } = await answerOf(send, access);
-      if (status !== 200) throw refusal(status, body, namespace);
+      if (status !== 200) throw refusal(status, body, namespace, access);
       const pods = body?.items === null ? [] : body?.items;
       if (!Array.isArray(pods)) throw new Error(`${serverOf(access)} sent no list of pods`);
       yield* pods as readonly Pod[];
@@ -160,8 +161,17 @@ async function bodyOf(response: IncomingMessage): Promise<Body | undefined> {
   }
 }
 
-function refusal(status: number, body: Body | undefined, namespace: string): Error {
-  const detail = typeof body?.message === 'string' ? ` (${body.message.slice(0, 400)})` : '';
+function refusal(
+  status: number,
+  body: Body | undefined,
+  namespace: string,
+  { token }: Access,
+): Error {
+  // A proxy in front of the server may repeat the request's headers.
+  const detail =
+    typeof body?.message === 'string'
+      ? ` (${withoutSecrets(body.message, [token]).slice(0, 400)})`
+      : '';
   const remedies: Readonly<Record<number, string>> = {
     400: ': check label_selector and field_selector',
     401: ": it does not accept the service account's token",

@@ -61,6 +61,8 @@ export function readBytes(path: string, bytesMax: number): Buffer {
 
 /** Like {@link readBytes}, but does not block the thread. Use this function once the process serves requests. */
 export async function loadBytes(path: string, bytesMax: number): Promise<Buffer> {
+  // The system's error would quote the path, and so the private key.
+  if (path.includes('-----BEGIN ')) throw new TextFault('it is PEM text, not the path of a file');
   const file = await open(path, flags);
   try {
     const reading = new Reading(await file.stat(), bytesMax);

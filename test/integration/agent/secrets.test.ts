@@ -1,9 +1,11 @@
 /** Plants a marker in each secret that SECURITY.md lists, and looks for it in each way out of the process. */
 
 import { createSocket } from 'node:dgram';
+import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import { createServer as createTcpServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,18 +14,23 @@ import { inspect } from 'node:util';
 import { createNode } from 'folkmoot';
 import { connectConsul } from 'folkmoot/consul';
 import { connectEtcd } from 'folkmoot/etcd';
+import { exportSpans } from 'folkmoot/opentelemetry';
 import { createRegistry } from 'folkmoot/registry';
 import { connectZooKeeper } from 'folkmoot/zookeeper';
-import { expect, it } from 'vitest';
+import { Agent, request } from 'undici';
+import { expect, it, onTestFinished } from 'vitest';
 
+import { kubernetesSource } from '../../../src/seeds/kubernetes.ts';
 import { certificates } from '../../support/certificates.ts';
 import { keptWarnings } from '../../support/kept-log.ts';
+import { KeptSpans } from '../../support/kept-spans.ts';
 import { startOurAgent } from '../../support/our-agent.ts';
 import { freePort } from '../../support/ports.ts';
 import { RunningSubcommand } from '../../support/running-subcommand.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { listening } from '../checks/listening.ts';
 import { place } from '../checks/script-place.ts';
+import { fakeSyslog } from './fake-syslog.ts';
 
 /** What has left the process, by the name of its way out. */
 type Outputs = Record<string, string>;
@@ -34,8 +41,13 @@ const key = (name: string) => marked(name).padEnd(32, 'A');
 const tls = { ca: certificates.ca, ...certificates.client };
 const shown = (value: unknown) => inspect(value, { depth: 10, maxStringLength: null });
 
-/** The marker, also as a header of basic authentication encodes it, a key's bytes, and a line of the TLS key. */
-const markers = ['HUSH', btoa('me:HUSHlo'), atob(key('gossip')), tls.key.split('\n')[1] ?? ''];
+/** The marker, also as a header of basic authentication encodes it, the keys' bytes, and a line of each TLS key. */
+const markers = [
+  'HUSH',
+  btoa('me:HUSHlo'),
+  ...['gossip', 'ring'].map((name) => atob(key(name))),
+  ...[tls, certificates.server].map((pair) => pair.key.split('\n')[1] ?? ''),
+];
 
 const variables = {
   FOLKMOOT_ENCRYPT_KEY: key('gossip'),
@@ -47,35 +59,43 @@ const variables = {
   FOLKMOOT_RETRY_JOIN: `exec=echo seed --token=${marked('seed')} $FOLKMOOT_SPARE_KEY >&2; false`,
 };
 
-it(
-  'no secret leaves an agent, a node or a command',
-  { tags: 'long', timeout: 180_000 },
-  async () => {
-    const outputs = { ...(await ofAgent()), ...(await ofStores()) };
-    const leaks = Object.entries(outputs).flatMap(([way, text]) =>
-      markers
-        .filter((marker) => text.includes(marker))
-        .map((marker) => {
-          const at = text.indexOf(marker);
-          return `${way}: ${text.slice(Math.max(0, at - 60), at + 30)}`;
-        }),
-    );
-    expect(leaks).toEqual([]);
-    expect(Object.keys(outputs).filter((way) => outputs[way] === '')).toEqual([]);
-  },
-);
+it.each([
+  ['an agent, a node or a command', ofAgent],
+  ['an agent with a keyring file and HTTPS', ofKeyFiles],
+  ['a look-up of pods', ofKubernetes],
+  ['the client of a store', ofStores],
+])('no secret leaves %s', { tags: 'long', timeout: 180_000 }, async (_, collect) => {
+  const outputs = await collect();
+  const leaks = Object.entries(outputs).flatMap(([way, text]) =>
+    markers
+      .filter((marker) => text.includes(marker))
+      .map((marker) => {
+        const at = text.indexOf(marker);
+        return `${way}: ${text.slice(Math.max(0, at - 60), at + 30)}`;
+      }),
+  );
+  expect(leaks).toEqual([]);
+  expect(Object.keys(outputs).filter((way) => outputs[way] === '')).toEqual([]);
+});
 
 async function ofAgent(): Promise<Outputs> {
   await using folder = await place();
   await using echo = await listening(
     createServer(({ url, headers }, response) => {
-      response.writeHead(500).end(`echo ${url} ${headers.authorization}`);
+      response
+        .writeHead(url?.endsWith('&healthy') ? 200 : 500)
+        .end(`echo ${url} ${headers.authorization}`);
     }),
   );
   let metrics = '';
   await using statsd = createSocket('udp4').on('message', (bytes) => (metrics += bytes.toString()));
   await once(statsd.bind(0, ip), 'listening');
   const http = `${ip}:${await freePort(ip)}`;
+  const dns = `${ip}:${await freePort(ip)}`;
+  const tagsFile = join(folder.path, 'tags');
+  const syslog = await fakeSyslog();
+  using traces = new KeptSpans();
+  onTestFinished(exportSpans(traces.tracer));
   const url = `http://${ip}:${echo.port}/?key=${marked('query')}`;
   const script = 'env | grep -E "^(FOLKMOOT|SERF|DB)_[A-Z_]*(KEY|AUTH|TOKEN|PASSWORD|JOIN)="';
   const checks = [
@@ -94,10 +114,14 @@ async function ofAgent(): Promise<Outputs> {
   await using agent = await startOurAgent({
     environment: {
       ...variables,
+      ...syslog.environment,
       FOLKMOOT_SERVICES: JSON.stringify([{ service: 'web', port: 1, checks }]),
     },
     flags: [`-http-addr=${http}`, `-data-dir=${folder.path}`, `-snapshot=${folder.path}/snapshot`],
     config: {
+      dns_addr: dns,
+      tags_file: tagsFile,
+      enable_syslog: true,
       statsd_addr: `${ip}:${statsd.address().port}`,
       event_handlers: [
         `query:env=${script}`,
@@ -118,6 +142,7 @@ async function ofAgent(): Promise<Outputs> {
   });
   await using registry = await createRegistry(node);
   await node.join([agent.address]);
+  await expect(node.join([url])).rejects.toThrow(/address/);
   const outputs: Outputs = {};
   outputs['outputs for a member'] = await waitFor(async () => {
     const [instance] = registry.resolve('web', { healthy: false });
@@ -126,13 +151,18 @@ async function ofAgent(): Promise<Outputs> {
   });
 
   const headers = { 'X-Consul-Token': marked('write') };
-  const body = JSON.stringify({ Name: 'saved', Check: { HTTP: url, Interval: '1s' } });
+  const body = JSON.stringify({
+    Name: 'saved',
+    Port: 1,
+    Check: { HTTP: `${url}&healthy`, Interval: '1s' },
+  });
   expect(
     await fetch(`http://${http}/v1/agent/service/register`, { method: 'PUT', headers, body }),
   ).toMatchObject({ status: 200 });
   const commands = [
     'ready -wait=60s',
     `keys -install=${key('new')}`,
+    'tags -set=role=web',
     'info',
     'members -detailed',
     'resolve -all -format=json web',
@@ -179,7 +209,16 @@ async function ofAgent(): Promise<Outputs> {
     outputs[path] = await response.text();
   }
 
+  const resolver = new Resolver();
+  resolver.setServers([dns]);
+  outputs['DNS'] = shown([
+    await resolver.resolveAny(`${agent.name}.node.folkmoot`),
+    await waitFor(() => resolver.resolveSrv('saved.service.folkmoot')),
+  ]);
+  expect(outputs['DNS']).toContain('role=web');
+
   await agent.says('exit code 1: seed');
+  await waitFor(async () => (await syslog.read()).includes("'query' script output"));
   await waitFor(
     () => metrics.includes('agent.invoke.echo') && monitor.out.includes("'query' script output"),
   );
@@ -189,10 +228,95 @@ async function ofAgent(): Promise<Outputs> {
     ...outputs,
     metrics,
     log: agent.text,
+    syslog: await syslog.read(),
+    'tags file': await readFile(tagsFile, 'utf8'),
+    traces: traces.spans
+      .map(({ name, attributes, status, events }) => shown([name, attributes, status, events]))
+      .join(''),
     monitor: monitor.out,
     'files that others can read': await publicFiles(folder.path),
     "a node's log and state": shown([warnings, node, registry, await node.stats()]),
     recording: Buffer.from(await node.recording()).toString('latin1'),
+  };
+}
+
+/** A keyring file excludes the keys of `variables`, so it needs an agent of its own. */
+async function ofKeyFiles(): Promise<Outputs> {
+  await using folder = await place();
+  const file = async (name: string, text: string) => {
+    await writeFile(join(folder.path, name), text, { mode: 0o600 });
+    return join(folder.path, name);
+  };
+  const config = {
+    http_addr: `${ip}:${await freePort(ip)}`,
+    http_cert_file: await file('cert', certificates.server.cert),
+    http_key_file: await file('key', certificates.server.key),
+    keyring_file: await file('keyring', JSON.stringify([key('ring')])),
+  };
+  await using agent = await startOurAgent({ config, flags: [`-snapshot=${folder.path}/snapshot`] });
+  const outputs: Outputs = {};
+  const changes = [`-install=${key('new')}`, `-remove=${key('ring')}`, `-use=${key('unknown')}`];
+  for (const command of [...changes.map((flag) => `keys ${flag}`), 'info', 'doctor']) {
+    outputs[command] = await run(command.split(' '), { FOLKMOOT_RPC_ADDR: agent.rpcAddress });
+  }
+  expect(await readFile(config.keyring_file, 'utf8')).toContain(key('new'));
+  const dispatcher = new Agent({ connect: { ca: certificates.ca } });
+  onTestFinished(() => dispatcher.destroy());
+  for (const path of ['v1/agent/self', 'metrics']) {
+    const { statusCode, body } = await request(`https://${config.http_addr}/${path}`, {
+      dispatcher,
+    });
+    expect(statusCode).toBe(200);
+    outputs[path] = await body.text();
+  }
+
+  const mistakes = {
+    'a keyring that is not JSON': { keyring_file: await file('bare', key('ring')) },
+    'a short key in a keyring': { keyring_file: await file('short', `["${marked('short')}"]`) },
+    'a keyring as the tags file': { tags_file: config.keyring_file },
+    'a TLS key as the certificate': { http_cert_file: config.http_key_file },
+    'a TLS key of another certificate': { http_key_file: await file('other', tls.key) },
+    'a TLS key instead of its path': { http_key_file: certificates.server.key },
+  };
+  for (const [name, mistake] of Object.entries(mistakes)) {
+    const path = await file('wrong.json', JSON.stringify({ ...config, ...mistake }));
+    const args = ['validate', `-bind=${ip}`, `-config-file=${path}`];
+    const { exitCode, out, err } = await new RunningSubcommand(args, {}).end();
+    expect([name, exitCode]).toEqual([name, 1]);
+    outputs[name] = out + err;
+  }
+  return {
+    ...outputs,
+    log: agent.text,
+    'files that others can read': await publicFiles(folder.path),
+  };
+}
+
+/** A node logs the error of a look-up, and learns nothing else from it but addresses. */
+async function ofKubernetes(): Promise<Outputs> {
+  await using folder = await place();
+  await using api = await listening(
+    createTlsServer(certificates.server, ({ headers }, response) => {
+      response.writeHead(401).end(JSON.stringify({ message: `echo ${headers.authorization}` }));
+    }),
+  );
+  const lookUp = kubernetesSource(new Map([['namespace', 'shop']]), {
+    variables: { KUBERNETES_SERVICE_HOST: ip, KUBERNETES_SERVICE_PORT: String(api.port) },
+    accountFolder: folder.path,
+  });
+  const errorWith = async (token: string, ca = certificates.ca) => {
+    await writeFile(join(folder.path, 'token'), token);
+    await writeFile(join(folder.path, 'ca.crt'), ca);
+    return lookUp(new AbortController().signal).then(() => '', shown);
+  };
+  // A real token is longer than the part of an answer that an error shows.
+  const token = marked('pod').padEnd(1_000, 'x');
+  const refusal = await errorWith(token);
+  expect(refusal).toContain('echo Bearer');
+  return {
+    refusal,
+    'an invalid header': await errorWith(`${token}\n${token}`),
+    'an unknown CA': await errorWith(token, tls.cert),
   };
 }
 
@@ -248,6 +372,19 @@ async function ofStores(): Promise<Outputs> {
   await compare(`consul://${withLogin}`, `consul://${withLogin}`);
   await compare(`consul://${at}?token=${marked('setting')}`);
   await compare(`etcd://${at}?user=me:${marked('setting')}`);
+  outputs['a TLS key instead of its path'] = await run(
+    [
+      'compare',
+      `-from=consul://${at}?tls=true&connectTimeoutMs=300`,
+      `-to=etcd://${at}?tls=true&connectTimeoutMs=300`,
+    ],
+    {
+      CONSUL_CLIENT_CERT: environment.ETCDCTL_CACERT,
+      CONSUL_CLIENT_KEY: tls.key,
+      ETCDCTL_KEY: tls.key,
+    },
+  );
+  expect(outputs['a TLS key instead of its path']).toContain('PEM text');
 
   const { warnings, logger } = keptWarnings();
   const options = { logger, tls, connectTimeoutMs: 300 };
