@@ -1,11 +1,12 @@
 /** The lifecycle of the local node. It runs the XState machine, and exposes the state that users see. */
 
-import { BehaviorSubject, filter, firstValueFrom } from 'rxjs';
+import { BehaviorSubject } from 'rxjs';
 import type { Observable } from 'rxjs';
 import { createActor } from 'xstate';
 
 import { localNodeMachine } from '../machines/local-machine.ts';
 import type { LocalNodeEvent, LocalNodeState } from '../machines/local-machine.ts';
+import { Deferred } from '../model/deferred.ts';
 import { FolkmootError } from '../model/error.ts';
 import { currentAndChanges } from '../system/current-value.ts';
 
@@ -14,12 +15,17 @@ export class Lifecycle {
   readonly #state = new BehaviorSubject<LocalNodeState>('starting');
   #error: FolkmootError | undefined;
   #hasLeft = false;
+  /** All waits for a restart share this promise, so that `abortable` can free those that are aborted. */
+  #restart: Deferred | undefined;
 
   constructor() {
     this.#actor.subscribe(({ value }) => {
       this.#hasLeft ||= value === 'left';
       if (value !== this.#state.value) this.#state.next(value);
       if (value === 'shutdown') this.#state.complete();
+      if (value === 'restarting') return;
+      this.#restart?.resolve();
+      this.#restart = undefined;
     });
     this.#actor.start();
   }
@@ -55,12 +61,9 @@ export class Lifecycle {
   }
 
   /** Waits until a restart of the worker thread is over. The node may have shut down by then. */
-  async settled(): Promise<void> {
-    await firstValueFrom(
-      this.#state.pipe(filter((state) => state !== 'restarting')),
-      // If the node is shut down, the stream completes without a value, so a default is needed.
-      { defaultValue: undefined },
-    );
+  settled(): Promise<void> {
+    if (this.state !== 'restarting') return Promise.resolve();
+    return (this.#restart ??= new Deferred()).promise;
   }
 
   /**

@@ -3,6 +3,7 @@
 import { NEVER, switchMap, timer } from 'rxjs';
 
 import { Deferred } from '../model/deferred.ts';
+import { abortable } from '../node/abort.ts';
 import type { Registry } from './api.ts';
 import { systemClock } from './clock.ts';
 
@@ -13,6 +14,7 @@ export const briefOutageMs = 2_000;
 export async function unlessOutage(
   { freeze$ }: Pick<Registry, 'freeze$'>,
   promise: Promise<void>,
+  signal: AbortSignal | undefined,
 ): Promise<void> {
   const outage = new Deferred();
   const outage$ = freeze$.pipe(
@@ -24,7 +26,7 @@ export async function unlessOutage(
   );
   const subscription = outage$.subscribe(() => outage.resolve());
   try {
-    await Promise.race([promise, outage.promise]);
+    await Promise.race([abortable(promise, signal), outage.promise]);
   } finally {
     subscription.unsubscribe();
   }

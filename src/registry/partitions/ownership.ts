@@ -215,7 +215,7 @@ export class Ownership {
     this.#schedule();
     // While the registry's server is away, no other instance can learn of the drain, or take anything over.
     const [read] = this.#options.registries;
-    await abortable(unlessOutage(read as Registry, this.#handedOver.promise), signal);
+    await unlessOutage(read as Registry, this.#handedOver.promise, signal);
   }
 
   async #drain(deadline: AbortSignal, fail: FailStop): Promise<void> {

@@ -1,7 +1,10 @@
+import { Subject } from 'rxjs';
 import { expect, it, vi } from 'vitest';
 
 import { abortable } from '../../../src/node/abort.ts';
+import { Lifecycle } from '../../../src/node/lifecycle.ts';
 import { Readiness } from '../../../src/node/readiness.ts';
+import { unlessOutage } from '../../../src/registry/outage.ts';
 
 it('all waits for readiness share one callback, and an abort ends only its own wait', async () => {
   const readiness = new Readiness();
@@ -16,4 +19,33 @@ it('all waits for readiness share one callback, and an abort ends only its own w
   release();
   await expect(other).resolves.toBeUndefined();
   await expect(wait()).resolves.toBeUndefined();
+});
+
+it('all waits for one restart of the engine share a promise, which resolves when that restart ends', async () => {
+  const lifecycle = new Lifecycle();
+  lifecycle.send({ type: 'started' });
+  lifecycle.send({ type: 'worker-lost' });
+  const first = lifecycle.settled();
+  expect(lifecycle.settled()).toBe(first);
+  lifecycle.send({ type: 'worker-restored' });
+  await first;
+  await lifecycle.settled();
+  lifecycle.send({ type: 'worker-lost' });
+  const second = lifecycle.settled();
+  expect(second).not.toBe(first);
+  lifecycle.send({ type: 'shutdown' });
+  await second;
+});
+
+it('aborted waits for a hand-over leave no subscription, and share one callback', async () => {
+  const freeze$ = new Subject<never>();
+  const handedOver = new Promise<void>(() => undefined);
+  const callbacks = vi.spyOn(handedOver, 'then');
+  for (const caller of [new AbortController(), new AbortController()]) {
+    const waiting = unlessOutage({ freeze$ }, handedOver, caller.signal);
+    caller.abort(new Error('given up'));
+    await expect(waiting).rejects.toThrow('given up');
+  }
+  expect(freeze$.observed).toBe(false);
+  expect(callbacks).toHaveBeenCalledOnce();
 });
