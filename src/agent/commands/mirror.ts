@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 
 import { Option } from 'commander';
-import { fromEvent, of } from 'rxjs';
+import { defer, fromEvent, of } from 'rxjs';
 
 import type { MirrorState } from '../../backends/mirror/run-mirror.ts';
 import { timerDelay } from '../../model/timer.ts';
@@ -80,7 +80,8 @@ export const mirrorSubcommand: SubcommandSpec<MirrorFlags> = {
         group,
         since: Date.now(),
         ttlMs,
-        stop$: signal.aborted ? of(undefined) : fromEvent(signal, 'abort'),
+        // The mirror subscribes only after it has registered, and an interrupt can come before that.
+        stop$: defer(() => (signal.aborted ? of(undefined) : fromEvent(signal, 'abort'))),
         copied: show,
         warn: (text) => err(`${printable(text)}\n`),
       });
