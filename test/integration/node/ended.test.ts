@@ -18,19 +18,20 @@ import { exportMetrics } from 'folkmoot/opentelemetry';
 import { createRegistry, dualRegistry } from 'folkmoot/registry';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
+import { startServer } from '../../../examples/distributed-log/server.ts';
 import { Child } from '../../support/child.ts';
 import { freePort } from '../../support/ports.ts';
 import { valuesIn } from '../../support/metric-lines.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { judge, promtool } from '../metrics/judge.ts';
 
-async function start(name: string, seeds: string[] = []): Promise<FolkmootNode> {
+async function start(name: string, seeds: string[] = [], label = 'log'): Promise<FolkmootNode> {
   const node = await createNode({
     name,
     seeds,
     bind: '127.0.0.1:0',
     profile: 'local',
-    label: 'log',
+    label,
     logger: false,
   });
   onTestFinished(() => node.shutdown());
@@ -39,10 +40,10 @@ async function start(name: string, seeds: string[] = []): Promise<FolkmootNode> 
 }
 
 /** Lets the node `web` at this address meet a cluster in which another node has its name. */
-async function takeName(address: string): Promise<void> {
-  const seeds = [formatAddress((await start('web')).address)];
-  await start('a', seeds);
-  await (await start('b', seeds)).join([address]);
+async function takeName(address: string, label?: string): Promise<void> {
+  const seeds = [formatAddress((await start('web', [], label)).address)];
+  await start('a', seeds, label);
+  await (await start('b', seeds, label)).join([address]);
 }
 
 async function urlOf(server: Server): Promise<string> {
@@ -201,8 +202,27 @@ it.each(['replicated-log', 'partitioned-log'])(
     await using child = new Child({ command: process.execPath, args, env });
     await waitFor(async () => (await fetch(`http://127.0.0.1:${env.PORT}/ready`)).ok);
     await takeName(env.BIND);
+    await waitFor(() => child.hasEnded);
     await child.ended;
     expect(child.process.exitCode).toBe(1);
     expect(child.text()).toContain('lost the name');
   },
 );
+
+it('the example distributed-log exits when its node fails', { tags: 'long' }, async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'folkmoot-ended-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  using exit = vi.spyOn(process, 'exit').mockReturnValue(undefined as never);
+  const server = await startServer({
+    name: 'web',
+    directory,
+    bind: '127.0.0.1:0',
+    httpPort: 0,
+    seeds: [],
+    acks: 1,
+  });
+  onTestFinished(() => server.stop());
+  await takeName(server.address, '');
+  await waitFor(() => exit.mock.calls.length > 0);
+  expect(exit).toHaveBeenCalledWith(1);
+});

@@ -1,9 +1,12 @@
 /** Check functions on the main thread. */
 
-import { describe, expect, it, vi } from 'vitest';
+import { performance } from 'node:perf_hooks';
+
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 
 import type { CheckFunction } from '../../../src/registry/options/check-options.ts';
 import { CheckRuns } from '../../../src/registry/own-services/check-runs.ts';
+import { thisThread } from '../../../src/system/heartbeat.ts';
 
 const asked = { run: 7, id: 'log', check: 'function', timeoutMs: 1_000 };
 
@@ -41,6 +44,23 @@ describe('a check function', () => {
 
   it('that is not there is critical', async () => {
     expect(await runs(undefined).run(asked)).toMatchObject({ status: 'critical' });
+  });
+
+  it('that hangs on a saturated thread is aborted after four minutes', async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    using load = vi.spyOn(performance, 'eventLoopUtilization');
+    load.mockImplementation(() => {
+      thisThread.progressed();
+      return { active: Date.now(), idle: 0, utilization: 1 };
+    });
+    const probe = vi.fn<CheckFunction>(() => new Promise<never>(() => undefined));
+    const result = runs(probe).run(asked);
+    vi.advanceTimersByTime(239_000);
+    expect(probe.mock.lastCall?.[0].aborted).toBe(false);
+    vi.advanceTimersByTime(1_000);
+    expect(probe.mock.lastCall?.[0].aborted).toBe(true);
+    expect(await result).toMatchObject({ status: 'critical' });
   });
 
   it('is aborted by its signal at the timeout, and is not started again before it ends', async () => {
