@@ -7,13 +7,13 @@ import { checkMachine, statusOfCheck } from 'folkmoot/machines';
 import type { CheckOutcome } from 'folkmoot/machines';
 import { createActor, fromPromise } from 'xstate';
 
-async function room(): Promise<CheckOutcome> {
+async function freeSpace(): Promise<CheckOutcome> {
   const { bavail, blocks } = await statfs('.');
   const output = `${Math.round((100 * bavail) / blocks)} % free`;
   return { status: bavail > 0 ? 'passing' : 'critical', output };
 }
 
-const disk = createActor(checkMachine.provide({ actors: { run: fromPromise(room) } }), {
+const disk = createActor(checkMachine.provide({ actors: { run: fromPromise(freeSpace) } }), {
   input: {
     intervalMs: 1000,
     timeoutMs: 500,

@@ -22,7 +22,7 @@ export function useAnswer<T>(
   cause?: unknown,
 ): Loaded<T> {
   const question = JSON.stringify([path, query]);
-  const [held, setHeld] = useState<Loaded<T> & { readonly question: string }>();
+  const [loaded, setLoaded] = useState<Loaded<T> & { readonly question: string }>();
   useEffect(() => {
     const over = new AbortController();
     const { signal } = over;
@@ -31,11 +31,11 @@ export function useAnswer<T>(
       if (!document.hidden) {
         try {
           const value = await ask<T>(path, query, signal);
-          setHeld({ value, error: undefined, question });
+          setLoaded({ value, error: undefined, question });
         } catch (error) {
           if (signal.aborted) return;
           const reason = error instanceof Error ? error.message : String(error);
-          setHeld((before) => ({
+          setLoaded((before) => ({
             value: before?.question === question ? before.value : undefined,
             error: reason,
             question,
@@ -50,5 +50,5 @@ export function useAnswer<T>(
       clearTimeout(timer);
     };
   }, [question, againMs, cause]);
-  return held?.question === question ? held : { value: undefined, error: undefined };
+  return loaded?.question === question ? loaded : { value: undefined, error: undefined };
 }

@@ -94,7 +94,7 @@ const sections: Sections = {
           '{requestBytesMax} of incomplete requests on the gossip port',
         ],
         'system/descriptors.ts': [
-          'Only {descriptorsKept} free file descriptors left in the process',
+          'Only {descriptorsReserved} free file descriptors left in the process',
         ],
       },
     },
@@ -200,7 +200,7 @@ const sections: Sections = {
         'workers/worker-host.ts': ['{closeTimeoutMs} for the worker thread to close its sockets'],
         'workers/registrar-host.ts': ['{registrarCloseTimeoutMs} for running checks to end'],
         'workers/storage/snapshot-keeper.ts': [
-          '{snapshotPatienceMs} for the last write to the snapshot file',
+          '{snapshotTimeoutMs} for the last write to the snapshot file',
         ],
       },
     },

@@ -285,8 +285,8 @@ export class Catalogue {
     const isFull = this.#bytes >= catalogueBytesMax;
     return Array.from(this.#logs.values())
       .filter(({ leftOut, size }) => {
-        const hasRoom = size.services < servicesPerNodeMax && size.bytes < nodeBytesMax;
-        return leftOut > 0 && hasRoom && !isFull;
+        const hasCapacity = size.services < servicesPerNodeMax && size.bytes < nodeBytesMax;
+        return leftOut > 0 && hasCapacity && !isFull;
       })
       .map(({ head }) => head);
   }

@@ -15,7 +15,7 @@ import { isAhead } from './order.ts';
 import type { CatalogueVersion } from './order.ts';
 import type { NarrowLimits } from './settings.ts';
 
-interface KeptEntry extends CatalogueEntry {
+interface StoredEntry extends CatalogueEntry {
   /** When this node received the entry. Tombstones expire based on this time. */
   readonly receivedAt: number;
   /** True if the record exceeds a local limit, and so was not stored. Lookups do not see such a service. */
@@ -48,7 +48,7 @@ export interface ChangeContext {
 const deltaEntriesMax = catalogueBounds.servicesMax + catalogueBounds.tombstonesMax - 1;
 
 /** A map that all empty logs share, to save memory: most members offer no services. The map is never modified. */
-const noEntries = new Map<string, KeptEntry>();
+const noEntries = new Map<string, StoredEntry>();
 
 export class OwnerLog {
   readonly owner: string;
@@ -268,7 +268,7 @@ export class OwnerLog {
   }
 
   /** Appends an entry to the log of this node's own services, and gives the entry the next version number. */
-  #append(entry: Omit<KeptEntry, 'version'>): void {
+  #append(entry: Omit<StoredEntry, 'version'>): void {
     const { owner, epoch, version: last } = this.#head;
     const version = Math.max(last, entry.isWide === true ? wideVersion : 0) + 1;
     this.#put({ ...entry, version });
@@ -292,7 +292,7 @@ export class OwnerLog {
     }
   }
 
-  #put(entry: KeptEntry): void {
+  #put(entry: StoredEntry): void {
     const known = this.#entries.get(entry.id);
     const before = known?.body ?? null;
     this.#narrow.count(known, -1);

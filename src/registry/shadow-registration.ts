@@ -1,6 +1,6 @@
 /**
- * The registration of one service in the shadow of a dual registry. The shadow is on trial, so it must neither delay
- * the program nor stay behind for good when it has refused a call.
+ * The registration of one service in the shadow of a dual registry. The shadow is only being evaluated, so it
+ * must neither delay the program nor stay behind for good when it has refused a call.
  */
 
 import { backOffMs } from '../model/back-off.ts';

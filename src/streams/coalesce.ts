@@ -31,7 +31,7 @@ export interface Coalescer<T> {
 }
 
 /** Maximum number of events that one operator buffers. When the buffer is full, the operator emits immediately. */
-export const heldEventsMax = 4_096;
+export const bufferedEventsMax = 4_096;
 
 /**
  * An RxJS operator for `member$` that combines a burst of events. It keeps only the last event of each member. It then
@@ -85,7 +85,7 @@ function coalesce<T>(
         source.subscribe({
           next: (event) => {
             if (!coalescer.hold(event)) return subscriber.next(event);
-            if (coalescer.size >= heldEventsMax) return flush();
+            if (coalescer.size >= bufferedEventsMax) return flush();
             period ??= scheduler.schedule(flush, timerDelay(periodMs));
             // The events of a burst mostly arrive within the same millisecond, and can then share one timer.
             const now = scheduler.now();

@@ -10,7 +10,7 @@ import { errorCode } from '../model/error-message.ts';
  * files, make outgoing connections and start a thread. If the process ran out of descriptors, Node.js would silently
  * close new connections.
  */
-export const descriptorsKept = 16;
+export const descriptorsReserved = 16;
 
 let openMax: number | undefined;
 
@@ -33,11 +33,11 @@ export function lackFor(socket: Socket, isFull: boolean): Lack | undefined {
 export type Lack = 'connections' | 'descriptors';
 
 /**
- * Whether a socket uses one of the last `descriptorsKept` file descriptors that the process may open.
+ * Whether a socket uses one of the last `descriptorsReserved` file descriptors that the process may open.
  * The system always assigns the lowest free descriptor, so a high descriptor means that few are left.
  */
 export function isAmongLast(socket: Socket): boolean {
-  return descriptorOf(socket) >= descriptorsMax() - descriptorsKept;
+  return descriptorOf(socket) >= descriptorsMax() - descriptorsReserved;
 }
 
 /** The file descriptor of a socket, or -1 on systems where sockets have no descriptor. */

@@ -145,10 +145,10 @@ export class Cluster implements World<SimulatedNode> {
   }
 
   /**
-   * Advances virtual time to `time`, and handles all events that are due by then. Calls `isHeldUp` after each event. If
-   * `isHeldUp` returns `true`, this method stops early and returns `false`.
+   * Advances virtual time to `time`, and handles all events that are due by then. Calls `shouldStop` after each event.
+   * If `shouldStop` returns `true`, this method stops early and returns `false`.
    */
-  runTo(time: number, isHeldUp: () => boolean = never): boolean {
+  runTo(time: number, shouldStop: () => boolean = never): boolean {
     const queue = this.#queue;
     const until = quantise(time);
     while (queue.next <= until) {
@@ -156,7 +156,7 @@ export class Cluster implements World<SimulatedNode> {
       this.#now = occurrence.time;
       this.#steps += 1;
       this.#happen(occurrence);
-      if (isHeldUp()) return false;
+      if (shouldStop()) return false;
     }
     this.#now = Math.max(this.#now, until);
     return true;

@@ -72,13 +72,13 @@ export interface ReplayResult {
 export function replay(recording: Uint8Array, options: ReplayOptions = {}): ReplayResult {
   const read = readRecording(recording);
   if (read.dropped > 0) return byFacts(read, options);
-  const trial = byEngine(read, {});
-  const { mismatchAt, mismatch } = trial;
+  const dryRun = byEngine(read, {});
+  const { mismatchAt, mismatch } = dryRun;
   // After a mismatch, the remaining inputs are useless, because they answer messages that the new engine never sent.
   // So copy the membership changes from the recording instead.
   if (mismatch === 'facts' || mismatch === 'outputs')
     return { ...byFacts(read, options), mismatchAt, mismatch };
-  return options.onStep === undefined ? trial : byEngine(read, options);
+  return options.onStep === undefined ? dryRun : byEngine(read, options);
 }
 
 function byEngine({ start, steps }: Recording, { onStep }: ReplayOptions): ReplayResult {

@@ -10,7 +10,7 @@ import type {
   OwnerHead,
 } from '../model/catalogue-message.ts';
 import { readName } from './catalogue-name.ts';
-import { isSoundDelta } from './catalogue-rules.ts';
+import { isValidDelta } from './catalogue-rules.ts';
 import { joinedEntries } from './catalogue-wide.ts';
 import { limits } from './limits.ts';
 import { catalogueTypes } from './message-types.ts';
@@ -91,7 +91,7 @@ function readDelta(reader: MsgpackReader, fields: number, entriesMax: number): O
   const hasWide = fields > 5 && !reader.isNil();
   if (hasWide) entries = joinedEntries(entries, readEntries(reader, from, entriesMax));
   const delta: OwnerDelta = { owner, epoch, from, to, entries };
-  if (entries.length > entriesMax || !isSoundDelta(delta)) throw wireErrors.malformed;
+  if (entries.length > entriesMax || !isValidDelta(delta)) throw wireErrors.malformed;
   return to >= wideVersion && !hasWide ? { ...delta, isNarrowed: true } : delta;
 }
 

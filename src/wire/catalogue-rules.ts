@@ -4,7 +4,7 @@ import { wideVersion } from '../model/catalogue-message.ts';
 import type { CatalogueEntry, OwnerDelta } from '../model/catalogue-message.ts';
 
 /** Whether the versions and ids in a delta are consistent. Names, numbers and body sizes are checked elsewhere. */
-export function isSoundDelta({ from, to, entries }: OwnerDelta): boolean {
+export function isValidDelta({ from, to, entries }: OwnerDelta): boolean {
   if (from > to) return false;
   let before = from;
   for (const { version, body, isWide } of entries) {

@@ -9,7 +9,7 @@ import type {
   OwnerHead,
 } from '../model/catalogue-message.ts';
 import { writeName } from './catalogue-name.ts';
-import { isCount, isSoundDelta } from './catalogue-rules.ts';
+import { isCount, isValidDelta } from './catalogue-rules.ts';
 import { entryLists } from './catalogue-wide.ts';
 import { limits } from './limits.ts';
 import { catalogueTypes, serfTypes } from './message-types.ts';
@@ -76,7 +76,7 @@ function writeDeltas(writer: MsgpackWriter, { deltas, unsure }: CatalogueDeltas)
 
 function writeDelta(writer: MsgpackWriter, delta: OwnerDelta): void {
   const { owner, epoch, from, to } = delta;
-  assertSendable(isSoundDelta(delta), `a delta of ${owner} from ${from} to ${to}`);
+  assertSendable(isValidDelta(delta), `a delta of ${owner} from ${from} to ${to}`);
   const lists = entryLists(delta);
   writer.list(4 + lists.length);
   writeName(writer, owner);

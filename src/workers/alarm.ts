@@ -44,7 +44,7 @@ export class Alarm {
   #isReferenced = true;
   #pausedMsMax = 0;
   /** How long the process was paused during the last `judge` call. The next `judge` call reports this pause. */
-  #heldMs = 0;
+  #unreportedPauseMs = 0;
 
   constructor(options: AlarmOptions) {
     this.#options = options;
@@ -96,14 +96,14 @@ export class Alarm {
   readonly #goOff = (): void => {
     this.#timer = undefined;
     const now = this.#options.now();
-    const pausedMs = Math.max(this.#pauseSince(this.#wakeAt, now), this.#heldMs);
+    const pausedMs = Math.max(this.#pauseSince(this.#wakeAt, now), this.#unreportedPauseMs);
     if (pausedMs === 0 && now < this.#deadline) {
       // No deadline is due and the process was not paused, so only restart the timer.
       this.#wake(now, Math.min(this.#deadline, now + heartbeatMs));
       return;
     }
     this.#isDraining = true;
-    this.#heldMs = 0;
+    this.#unreportedPauseMs = 0;
     // Only timeouts need the sockets to be drained. The margin covers the time until `judge` reads the clock.
     if (pausedMs === 0 && now + pauseThresholdMs < this.#options.timeoutAt()) this.#judge(0, now);
     else this.#drain(pausedMs, 1);
@@ -123,9 +123,9 @@ export class Alarm {
     inNextTurn(() => {
       if (this.#isStopped) return;
       // If the process was paused during this tick, run one more tick to read the data that arrived meanwhile.
-      const heldMs = this.#pauseSince(tickAt);
-      const longestMs = Math.max(pausedMs, heldMs);
-      const isDry = heldMs === 0 && this.#options.reads() === readsBefore;
+      const tickPauseMs = this.#pauseSince(tickAt);
+      const longestMs = Math.max(pausedMs, tickPauseMs);
+      const isDry = tickPauseMs === 0 && this.#options.reads() === readsBefore;
       if (!isDry && tick < drainTicksMax) this.#drain(longestMs, tick + 1);
       else this.#judge(longestMs, this.#options.now());
     });
@@ -133,7 +133,7 @@ export class Alarm {
 
   #judge(pausedMs: number, judgedAt: number): void {
     const deadline = this.#options.judge(pausedMs);
-    this.#heldMs = this.#pauseSince(judgedAt);
+    this.#unreportedPauseMs = this.#pauseSince(judgedAt);
     this.#isDraining = false;
     this.set(deadline);
   }

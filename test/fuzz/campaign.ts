@@ -10,7 +10,7 @@ import type { Draw } from './mutations.ts';
 export const inputMsMax = 50;
 
 /** Inputs that are kept; there are rarely half as many. */
-const keptMax = 20_000;
+const capacity = 20_000;
 
 /** Findings after which a campaign ends. */
 const findingsMax = 20;
@@ -111,7 +111,7 @@ export class Campaign {
   async #take(input: Uint8Array): Promise<void> {
     this.#coverage.begin();
     const tookMs = await this.#timed(input);
-    if (this.#coverage.take() > 0 && this.#kept.length < keptMax) this.#kept.push(input.slice());
+    if (this.#coverage.take() > 0 && this.#kept.length < capacity) this.#kept.push(input.slice());
     if (tookMs > this.#slowestMs) await this.#judgeSlow(input, tookMs);
   }
 

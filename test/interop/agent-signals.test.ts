@@ -23,7 +23,7 @@ interface Case {
    */
   readonly profile?: 'wan';
   /** Stopped while it leaves, until it has waited for longer than it does. */
-  readonly isHeldUp?: true;
+  readonly shouldStop?: true;
 }
 
 const cases: Readonly<Record<string, Case>> = {
@@ -47,7 +47,7 @@ const cases: Readonly<Record<string, Case>> = {
     exitCode: 1,
     status: 'either',
     profile: 'wan',
-    isHeldUp: true,
+    shouldStop: true,
   },
   twice: {
     config: {},
@@ -67,13 +67,13 @@ const textOf = (agent: GoAgent | OurAgent): string => ('log' in agent ? agent.lo
 async function end(agent: GoAgent | OurAgent, what: Case): Promise<number | null> {
   const [first = 'SIGINT', ...others] = what.signals;
   agent.signal(first);
-  if (others.length > 0 || what.isHeldUp) {
+  if (others.length > 0 || what.shouldStop) {
     await waitFor(() => textOf(agent).includes('Gracefully shutting down agent...'), {
       describe: 'it leaves',
       everyMs: 10,
     });
   }
-  if (what.isHeldUp) {
+  if (what.shouldStop) {
     agent.signal('SIGSTOP');
     const stoppedAt = performance.now();
     await waitFor(() => performance.now() - stoppedAt > gracefulMs, { describe: 'time is over' });

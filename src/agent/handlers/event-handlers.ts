@@ -93,12 +93,12 @@ class ScriptHandlers implements EventHandlers {
     await this.#allEnded();
   }
 
-  /** Discards the waiting work for each event that fails the test `isKept`. Returns the number of such events. */
-  #skipUnless(isKept: (event: AgentEvent) => boolean): number {
+  /** Discards the waiting work for each event that fails the test `shouldRun`. Returns the number of such events. */
+  #skipUnless(shouldRun: (event: AgentEvent) => boolean): number {
     const waiting = new Set([...this.#jobs.map(({ event }) => event), ...this.#events]);
-    this.#jobs = this.#jobs.filter(({ event }) => isKept(event));
-    this.#events = this.#events.filter(isKept);
-    return [...waiting].filter((event) => !isKept(event)).length;
+    this.#jobs = this.#jobs.filter(({ event }) => shouldRun(event));
+    this.#events = this.#events.filter(shouldRun);
+    return [...waiting].filter((event) => !shouldRun(event)).length;
   }
 
   #drop(event: AgentEvent): void {
@@ -167,16 +167,16 @@ class ScriptHandlers implements EventHandlers {
   #finish({ event, script }: Job, { output, failure, tookMs, isAbandoned }: ScriptResult): void {
     if (isAbandoned) return;
     this.#options.metrics.sample(`agent.invoke.${shown(script)}`, tookMs);
-    const { kept, total } = output;
-    if (total > kept.length) {
-      const cut = `truncated to ${kept.length}`;
+    const { bytes: tail, total } = output;
+    if (total > tail.length) {
+      const cut = `truncated to ${tail.length}`;
       this.#log('warn', `Script '${shown(script)}' generated ${total} bytes of output, ${cut}`);
     }
     const secrets = [
       ...secretsOfCommand([script]),
       ...secretsOfEnvironment(this.#options.environment),
     ];
-    const printed = withoutSecrets(kept.toString(), secrets, total > kept.length);
+    const printed = withoutSecrets(tail.toString(), secrets, total > tail.length);
     this.#log('debug', `Event '${event.kind}' script output: ${printed}`);
     if (failure !== undefined) {
       this.#log(
@@ -185,7 +185,7 @@ class ScriptHandlers implements EventHandlers {
       );
     } else if (event.kind === 'query' && total > 0) {
       // Failures are logged in `#respond`.
-      void this.#respond(event, kept);
+      void this.#respond(event, tail);
     }
   }
 

@@ -4,7 +4,7 @@ import { Buffer } from 'node:buffer';
 
 export class OutputTail {
   readonly #bytesMax: number;
-  #kept = Buffer.alloc(0);
+  #bytes = Buffer.alloc(0);
   #total = 0;
 
   constructor(bytesMax: number) {
@@ -12,8 +12,8 @@ export class OutputTail {
   }
 
   /** The last `bytesMax` bytes of the output, or all of it if it is shorter. */
-  get kept(): Buffer {
-    return this.#kept;
+  get bytes(): Buffer {
+    return this.#bytes;
   }
 
   /** The number of bytes written, whether kept or not. */
@@ -23,7 +23,7 @@ export class OutputTail {
 
   push(piece: Buffer): void {
     this.#total += piece.length;
-    const last = Buffer.concat([this.#kept, piece.subarray(-this.#bytesMax)]);
-    this.#kept = Buffer.from(last.subarray(-this.#bytesMax));
+    const last = Buffer.concat([this.#bytes, piece.subarray(-this.#bytesMax)]);
+    this.#bytes = Buffer.from(last.subarray(-this.#bytesMax));
   }
 }

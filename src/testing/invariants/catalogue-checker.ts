@@ -154,7 +154,8 @@ export class CatalogueChecker {
     if (head === undefined) {
       this.#seen.delete(owner);
       if (seen !== undefined && seen.version > 0) this.#gone.set(owner, seen);
-      if (this.#mayBeKept(owner)) this.#fail(`dropped ${describeHead(seen)}, which is a member`);
+      if (this.#mayBeRetained(owner))
+        this.#fail(`dropped ${describeHead(seen)}, which is a member`);
       return;
     }
     this.#seen.set(owner, head);
@@ -192,7 +193,7 @@ export class CatalogueChecker {
     const member = this.#node.members.get(owner);
     const tagged = this.#epochOf(member);
     const isSelf = owner === this.#node.name;
-    if (!isSelf && (!isKept(member) || tagged === undefined)) {
+    if (!isSelf && (!isRetained(member) || tagged === undefined)) {
       const status = member === undefined ? 'unknown' : `${member.memberState}/${member.status}`;
       this.#fail(`keeps services of ${owner}, which is ${status} and tagged ${tagged}`);
     }
@@ -203,9 +204,9 @@ export class CatalogueChecker {
   }
 
   /** Whether a member's services may stay in the catalogue: the member is known, has a registry and has not left. */
-  #mayBeKept(owner: string): boolean {
+  #mayBeRetained(owner: string): boolean {
     const member = this.#node.members.get(owner);
-    return isKept(member) && this.#epochOf(member) !== undefined;
+    return isRetained(member) && this.#epochOf(member) !== undefined;
   }
 
   /** The epoch of a member's registry, read from the member's `rg` tag. */
@@ -271,7 +272,7 @@ function apply(services: Map<string, Uint8Array>, changes: PutServices): void {
   }
 }
 
-function isKept(member: Member | undefined): boolean {
+function isRetained(member: Member | undefined): boolean {
   return member !== undefined && member.memberState !== 'none' && member.status !== 'left';
 }
 

@@ -7,29 +7,30 @@ import type { SimulatedEvent, SimulatedEventKind } from './member-event.ts';
 export type SimulatedEventListener = (event: SimulatedEvent) => void;
 
 export class SimulatedEventLog {
-  readonly #keptMax: number;
-  #kept: SimulatedEvent[] = [];
+  readonly #capacity: number;
+  #recent: SimulatedEvent[] = [];
   readonly #counts = new Map<SimulatedEventKind, number>();
   readonly #listeners = new Listeners<SimulatedEvent>();
 
-  /** `keptMax` is the maximum number of events to keep. An event that is dropped from the log is still counted. */
-  constructor(keptMax: number) {
-    this.#keptMax = keptMax;
+  /** `capacity` is the maximum number of events to keep. An event that is dropped from the log is still counted. */
+  constructor(capacity: number) {
+    this.#capacity = capacity;
   }
 
   add(event: SimulatedEvent): void {
     this.#counts.set(event.kind, this.count(event.kind) + 1);
-    if (this.#keptMax > 0) {
-      this.#kept.push(event);
-      // Trim the list only when it reaches twice `keptMax`, so that the average cost per event is constant.
-      if (this.#kept.length >= 2 * this.#keptMax) this.#kept = this.#kept.slice(-this.#keptMax);
+    if (this.#capacity > 0) {
+      this.#recent.push(event);
+      // Trim the list only when it reaches twice `capacity`, so that the average cost per event is constant.
+      if (this.#recent.length >= 2 * this.#capacity)
+        this.#recent = this.#recent.slice(-this.#capacity);
     }
     this.#listeners.notify(event);
   }
 
   /** The latest events, oldest first. */
-  get kept(): readonly SimulatedEvent[] {
-    return this.#kept.slice(-this.#keptMax);
+  get recent(): readonly SimulatedEvent[] {
+    return this.#recent.slice(-this.#capacity);
   }
 
   count(kind: SimulatedEventKind): number {

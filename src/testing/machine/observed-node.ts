@@ -60,7 +60,7 @@ export abstract class ObservedNode {
   }
 
   get events(): readonly SimulatedEvent[] {
-    return this.log.kept;
+    return this.log.recent;
   }
 
   eventCount(kind: SimulatedEventKind): number {

@@ -113,16 +113,16 @@ export class Dialler {
   #listenerOf(exchange: Exchange): ConnectionListener {
     return this.#options.guarded({
       data: (chunk) => {
-        if (exchange.heldBy !== undefined) return exchange.heldBy.data(chunk);
+        if (exchange.tetherListener !== undefined) return exchange.tetherListener.data(chunk);
         exchange.bytes += chunk.length;
         return this.#read(exchange, () => exchange.reader.push(chunk));
       },
       ended: () => {
-        if (exchange.heldBy !== undefined) return exchange.heldBy.ended();
+        if (exchange.tetherListener !== undefined) return exchange.tetherListener.ended();
         return this.#read(exchange, () => exchange.reader.end());
       },
       closed: (failure) => {
-        if (exchange.heldBy !== undefined) return exchange.heldBy.closed(failure);
+        if (exchange.tetherListener !== undefined) return exchange.tetherListener.closed(failure);
         return this.#closed(exchange, failure);
       },
     });
@@ -159,7 +159,7 @@ export class Dialler {
     const { connection, output } = exchange;
     if (output.tether !== undefined && connection !== undefined && holdsTether(message)) {
       const hasSurplus = exchange.bytes > exchange.reader.messageBytes;
-      exchange.heldBy = this.#options.tethers.hold(output.tether, connection, hasSurplus);
+      exchange.tetherListener = this.#options.tethers.hold(output.tether, connection, hasSurplus);
     }
     this.#finish(exchange, undefined);
     this.#options.report({
@@ -183,7 +183,7 @@ export class Dialler {
     if (wasRunning && isJoin(exchange.output)) this.#joins -= 1;
     const { tally } = this.#options;
     if (exchange.isPushPull) tally.pushPullMs.add(this.#options.now() - exchange.startedAt);
-    if (exchange.heldBy === undefined) exchange.connection?.destroy();
+    if (exchange.tetherListener === undefined) exchange.connection?.destroy();
     if (failure !== undefined) this.#fail(exchange.output.exchange, failure);
   }
 
@@ -199,7 +199,7 @@ class Exchange {
   readonly reader: StreamReader;
   connection: Connection | undefined;
   /** Receives the socket's events while the connection is a tether. */
-  heldBy: ConnectionListener | undefined;
+  tetherListener: ConnectionListener | undefined;
   /** The number of bytes of the reply that have arrived so far. */
   bytes = 0;
   isFinished = false;

@@ -14,9 +14,9 @@ export class PortPlaceholder {
   readonly #holdMs: number;
   /** The transport that holds the port. The promise resolves with `undefined` if the port was not available. */
   #listening: Promise<Transport | undefined> | undefined;
-  #heldUntil = 0;
+  #expiresAt = 0;
 
-  /** `holdMs` is the time from the opening of the port until {@link held} resolves. */
+  /** `holdMs` is the time from the opening of the port until {@link expired} resolves. */
   constructor(create: () => Promise<Transport>, holdMs = 0) {
     this.#create = create;
     this.#holdMs = holdMs;
@@ -28,9 +28,9 @@ export class PortPlaceholder {
   }
 
   /** Resolves when the port has been open for `holdMs`. Resolves at once if the port could not be opened. */
-  async held(): Promise<void> {
+  async expired(): Promise<void> {
     await this.#listening;
-    const leftMs = this.#heldUntil - performance.now();
+    const leftMs = this.#expiresAt - performance.now();
     if (leftMs > 0) await new Promise((resolve) => setTimeout(resolve, leftMs).unref());
   }
 
@@ -46,7 +46,7 @@ export class PortPlaceholder {
       const transport = await this.#create();
       transport.unref();
       await transport.open(port, silence);
-      this.#heldUntil = performance.now() + this.#holdMs;
+      this.#expiresAt = performance.now() + this.#holdMs;
       return transport;
     } catch {
       return undefined; // Another process took the port. The next engine will report the bind error.

@@ -72,9 +72,11 @@ export class StreamServer {
     this.#nextStream += 1;
     this.#streams.set(stream.id, stream);
     return {
-      data: (chunk) => (stream.heldBy ? stream.heldBy.data(chunk) : this.#data(stream, chunk)),
-      ended: () => (stream.heldBy ? stream.heldBy.ended() : this.#ended(stream)),
-      closed: (failure) => (stream.heldBy ? stream.heldBy.closed(failure) : this.#closed(stream)),
+      data: (chunk) =>
+        stream.tetherListener ? stream.tetherListener.data(chunk) : this.#data(stream, chunk),
+      ended: () => (stream.tetherListener ? stream.tetherListener.ended() : this.#ended(stream)),
+      closed: (failure) =>
+        stream.tetherListener ? stream.tetherListener.closed(failure) : this.#closed(stream),
     };
   }
 
@@ -113,7 +115,11 @@ export class StreamServer {
       return;
     }
     this.#forget(stream);
-    stream.heldBy = this.#options.tethers.hold(tether, stream.connection, stream.hasSurplus);
+    stream.tetherListener = this.#options.tethers.hold(
+      tether,
+      stream.connection,
+      stream.hasSurplus,
+    );
   }
 
   /** Closes the streams that have timed out, typically because the peer is slow or the connection is half-open. */
@@ -149,10 +155,10 @@ export class StreamServer {
   }
 
   #read(stream: Stream, read: () => StreamRead): void {
-    const hasRoom = this.#budget.run(() => {
+    const hasCapacity = this.#budget.run(() => {
       if (stream.isReading) this.#take(stream, read());
     });
-    if (hasRoom) return;
+    if (hasCapacity) return;
     this.#options.countDrop('overload');
     this.#drop(stream);
   }
@@ -218,7 +224,7 @@ class Stream {
   /** Whether the peer sent more bytes after its request. */
   hasSurplus = false;
   /** Receives the socket's events while the connection is a tether. */
-  heldBy: ConnectionListener | undefined;
+  tetherListener: ConnectionListener | undefined;
 
   constructor(id: number, connection: Connection, deadline: number, security: Security) {
     this.id = id;

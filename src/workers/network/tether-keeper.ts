@@ -11,7 +11,7 @@ export const farewell = Uint8Array.of(0);
 
 export class TetherKeeper {
   /** The open tethers, by tether id. The engine limits how many there are. */
-  readonly #held = new Map<number, Connection>();
+  readonly #connections = new Map<number, Connection>();
   readonly #report: (input: Extract<Input, { kind: 'tether-closed' }>) => void;
 
   constructor(report: (input: Extract<Input, { kind: 'tether-closed' }>) => void) {
@@ -23,7 +23,7 @@ export class TetherKeeper {
    * `hasEarlyFarewell` is true if the farewell byte arrived together with the peer's ping or ack.
    */
   hold(tether: number, connection: Connection, hasEarlyFarewell: boolean): ConnectionListener {
-    this.#held.set(tether, connection);
+    this.#connections.set(tether, connection);
     connection.keepAlive();
     let hasParted = hasEarlyFarewell;
     return {
@@ -32,7 +32,8 @@ export class TetherKeeper {
       },
       ended: () => connection.destroy(),
       closed: () => {
-        if (this.#held.delete(tether)) this.#report({ kind: 'tether-closed', tether, hasParted });
+        if (this.#connections.delete(tether))
+          this.#report({ kind: 'tether-closed', tether, hasParted });
       },
     };
   }
@@ -47,13 +48,13 @@ export class TetherKeeper {
    * the process keeps running. The writes are synchronous, so the thread may exit right afterwards.
    */
   farewell(): void {
-    for (const connection of this.#held.values()) connection.write(farewell);
+    for (const connection of this.#connections.values()) connection.write(farewell);
   }
 
   /** Closes a tether, after telling the peer that the close is intentional. */
   release(tether: number): void {
-    const connection = this.#held.get(tether);
-    this.#held.delete(tether);
+    const connection = this.#connections.get(tether);
+    this.#connections.delete(tether);
     connection?.write(farewell);
     connection?.end();
   }

@@ -13,7 +13,7 @@ import { basename, dirname } from 'node:path';
 
 import { systemCode } from '../network/bind-error.ts';
 import type { Sharing } from '../runtime.ts';
-import { KeptSocket } from './kept-socket.ts';
+import { RebindingSocket } from './rebinding-socket.ts';
 
 /** The maximum length of a Unix socket's path, in bytes. */
 export const pathBytesMax = process.platform === 'linux' ? 107 : 103;
@@ -28,7 +28,7 @@ const suffix = /^\.[\da-f]{8}$/;
 export async function showPresence(
   sharing: Sharing,
   warn: (text: string) => void,
-): Promise<KeptSocket | undefined> {
+): Promise<RebindingSocket | undefined> {
   const path = `${sharing.path}.${sharing.process}`;
   const excess = Buffer.byteLength(path) - pathBytesMax;
   if (excess > 0) {
@@ -37,7 +37,7 @@ export async function showPresence(
     );
     return undefined;
   }
-  const socket = new KeptSocket(path, (connection) => connection.destroy());
+  const socket = new RebindingSocket(path, (connection) => connection.destroy());
   await socket.open().catch(() => undefined);
   // Called only for its side effect: it removes the stale sockets of dead processes.
   void presentProcesses(sharing.path);

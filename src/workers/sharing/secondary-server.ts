@@ -10,7 +10,7 @@ import { isObject } from '../../model/is-object.ts';
 import { optionError } from '../../model/option-error.ts';
 import type { ClientRequest } from '../channel/engine-client.ts';
 import { Receipts } from '../channel/receipts.ts';
-import { KeptSocket } from './kept-socket.ts';
+import { RebindingSocket } from './rebinding-socket.ts';
 import { connectToPrimary, MessageSocket } from './message-socket.ts';
 import type { Hello, NodeIdentity, ToPrimary, ToSecondary } from './protocol.ts';
 
@@ -46,12 +46,12 @@ export interface SecondaryServerOptions {
 
 export class SecondaryServer {
   readonly #options: SecondaryServerOptions;
-  readonly #server: KeptSocket;
+  readonly #server: RebindingSocket;
   readonly #sockets = new Set<Socket>();
 
   constructor(options: SecondaryServerOptions) {
     this.#options = options;
-    this.#server = new KeptSocket(options.path, (socket) => this.#serve(socket));
+    this.#server = new RebindingSocket(options.path, (socket) => this.#serve(socket));
   }
 
   /**

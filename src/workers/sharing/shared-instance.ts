@@ -17,7 +17,7 @@ import type { EngineInstance, InstanceListener, Loss } from '../engine-instance.
 import type { ToEngine } from '../channel/port-protocol.ts';
 import type { RuntimeOptions, Sharing } from '../runtime.ts';
 import type { Thread } from '../worker-host.ts';
-import { lookEveryMs, restoreFolderOf } from './kept-socket.ts';
+import { lookEveryMs, restoreFolderOf } from './rebinding-socket.ts';
 import { connectToPrimary } from './message-socket.ts';
 import { presentProcesses } from './presence.ts';
 import { identityOf } from './protocol.ts';

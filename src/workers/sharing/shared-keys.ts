@@ -43,13 +43,13 @@ export class SharedKeys {
     const keyring = this.#keyring;
     const [primary] = theirs.keys;
     if (theirs.version <= this.#present.version || !keyring || !primary) return;
-    const isKept = (key: Uint8Array): boolean =>
+    const isRetained = (key: Uint8Array): boolean =>
       theirs.keys.some((other) => Buffer.compare(key, other) === 0);
     // Suppress announcements to other processes until all keys have been replaced.
     this.#isAdopting = true;
     for (const key of theirs.keys) keyring.install(key);
     keyring.use(primary);
-    for (const key of this.#present.keys) if (!isKept(key)) keyring.remove(key);
+    for (const key of this.#present.keys) if (!isRetained(key)) keyring.remove(key);
     this.#isAdopting = false;
     this.#set(theirs);
   }

@@ -19,7 +19,7 @@ import { SupervisedRuntime } from '../supervision/supervised-runtime.ts';
 import { threadCode } from '../thread-code.ts';
 import { createPool } from '../thread-pool.ts';
 import { Thread } from '../worker-host.ts';
-import type { KeptSocket } from './kept-socket.ts';
+import type { RebindingSocket } from './rebinding-socket.ts';
 import { showPresence } from './presence.ts';
 import { SharedInstance } from './shared-instance.ts';
 
@@ -46,7 +46,7 @@ export async function startShared(
     known = { ...known, ...change };
   };
   let instance: SharedInstance | undefined;
-  let presence: Promise<KeptSocket | undefined> | undefined;
+  let presence: Promise<RebindingSocket | undefined> | undefined;
   const runtime = new SharedRuntime({
     runtime: options,
     listener,

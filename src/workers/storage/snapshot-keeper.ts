@@ -44,7 +44,7 @@ export interface SnapshotKeeperOptions extends SnapshotSettings {
 }
 
 /** Maximum time to wait for an unresponsive disk, when closing the file or restarting an engine. */
-export const snapshotPatienceMs = 1_500;
+export const snapshotTimeoutMs = 1_500;
 
 export class SnapshotKeeper {
   readonly #options: SnapshotKeeperOptions;
@@ -67,7 +67,7 @@ export class SnapshotKeeper {
    */
   async open(): Promise<Clocks | undefined> {
     if (this.#options.resume === undefined) await this.#open();
-    else await within(snapshotPatienceMs, this.#openAtLeisure());
+    else await within(snapshotTimeoutMs, this.#openAtLeisure());
     if (this.#file === undefined) return undefined;
     const { memberTime, eventTime, queryTime } = this.#file.state;
     // For each Lamport clock, the file holds the highest value seen. The clock starts at that value plus 1.
@@ -127,7 +127,7 @@ export class SnapshotKeeper {
   /** Writes the buffered lines and closes the file. Gives up if the disk is too slow. Never rejects. Idempotent. */
   close(): Promise<void> {
     this.#closed ??= within(
-      snapshotPatienceMs,
+      snapshotTimeoutMs,
       this.#file?.close() ?? this.#opening ?? Promise.resolve(),
     );
     return this.#closed;

@@ -302,7 +302,7 @@ export class SupervisedRuntime implements Runtime {
   }
 
   async #handOverPort(instance: EngineInstance): Promise<void> {
-    await this.#options.placeholder?.held();
+    await this.#options.placeholder?.expired();
     if (this.#instance !== instance) return;
     await this.#options.placeholder?.release();
     instance.post({ kind: 'port-free' });

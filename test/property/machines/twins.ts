@@ -176,7 +176,7 @@ export class Twins {
       ...entries.map(({ name, state, incarnation, ip }): Said => {
         if (state === 'alive') return { kind: 'alive', name, incarnation, ip };
         if (state === 'left') return { kind: 'dead', name, incarnation, isOwn: true };
-        // Nobody is dead on hearsay.
+        // A merge only suspects a member that the other node lists as failed.
         return { kind: 'suspect', name, incarnation };
       }),
       ...left

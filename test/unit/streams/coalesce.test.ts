@@ -1,7 +1,11 @@
 import { Subject, VirtualAction, VirtualTimeScheduler, throwError } from 'rxjs';
 import { describe, expect, it } from 'vitest';
 import type { MemberEvent } from '../../../src/streams/member-events.ts';
-import { coalesceEvents, coalesceMembers, heldEventsMax } from '../../../src/streams/coalesce.ts';
+import {
+  coalesceEvents,
+  coalesceMembers,
+  bufferedEventsMax,
+} from '../../../src/streams/coalesce.ts';
 import type { Coalescable } from '../../../src/streams/coalesce-user-events.ts';
 import { emittedMembersMax } from '../../../src/streams/coalesce-members.ts';
 import { cause, web, arrival } from '../journal/facts.ts';
@@ -154,8 +158,8 @@ describe('member events that are coalesced', () => {
   it('are held up to one limit, and remembered up to another', () => {
     const story = memberStory();
     const crowd = (count: number) => Array.from({ length: count }, (_, at) => join(`n${at}`));
-    story.at(0, ...crowd(heldEventsMax + 1)).run();
-    expect(story.events.map(({ members }) => members.length)).toEqual([heldEventsMax, 1]);
+    story.at(0, ...crowd(bufferedEventsMax + 1)).run();
+    expect(story.events.map(({ members }) => members.length)).toEqual([bufferedEventsMax, 1]);
     story.at(0, ...crowd(emittedMembersMax), join('one too many')).run();
     story.events.length = 0;
     story.at(0, join('n0'), join(`n${emittedMembersMax - 1}`)).run();

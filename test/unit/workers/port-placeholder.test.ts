@@ -33,12 +33,12 @@ describe('a placeholder', () => {
       return network.transport();
     }, 300);
     placeholder.keep(port);
-    const held = vi.fn<() => void>();
-    void placeholder.held().then(held);
+    const expired = vi.fn<() => void>();
+    void placeholder.expired().then(expired);
     await vi.advanceTimersByTimeAsync(399);
-    expect(held).not.toHaveBeenCalled();
+    expect(expired).not.toHaveBeenCalled();
     await vi.advanceTimersByTimeAsync(1);
-    expect(held).toHaveBeenCalledOnce();
+    expect(expired).toHaveBeenCalledOnce();
   });
 
   it('leaves a port alone that somebody else has', async () => {
@@ -46,7 +46,7 @@ describe('a placeholder', () => {
     await network.transport().open(port, ignored);
     const placeholder = new PortPlaceholder(() => Promise.resolve(network.transport()), 3_600_000);
     placeholder.keep(port);
-    await placeholder.held();
+    await placeholder.expired();
     await placeholder.release();
     expect(await dialled(network)).toMatchObject({ reason: 'closed' });
   });

@@ -6,10 +6,7 @@ import { evolve } from '../../../src/model/evolve.ts';
 import type { Members } from '../../../src/model/evolve.ts';
 import type { Fact } from '../../../src/model/fact.ts';
 import { recoveryIntervalMs } from '../../../src/snapshot/snapshot-file.ts';
-import {
-  SnapshotKeeper,
-  snapshotPatienceMs,
-} from '../../../src/workers/storage/snapshot-keeper.ts';
+import { SnapshotKeeper, snapshotTimeoutMs } from '../../../src/workers/storage/snapshot-keeper.ts';
 import type { SnapshotKeeperOptions } from '../../../src/workers/storage/snapshot-keeper.ts';
 import { rejection } from '../node/fake-runtime.ts';
 import { MemoryDisk } from '../snapshot/memory-disk.ts';
@@ -142,12 +139,12 @@ describe('a disk that does not answer', () => {
     await keeper.open();
     for (const fact of joined('b', at(2))) keeper.fact(fact);
     disk.hold();
-    expect(await msOf(() => keeper.close())).toBeLessThan(2 * snapshotPatienceMs);
+    expect(await msOf(() => keeper.close())).toBeLessThan(2 * snapshotTimeoutMs);
     const resume = checkpointOf(joined('self', at(1)));
     disk.open = () => new Promise(() => undefined);
     const next = keep(disk, { resume }).keeper;
-    expect(await msOf(() => next.open())).toBeLessThan(2 * snapshotPatienceMs);
-    expect(await msOf(() => next.close())).toBeLessThan(2 * snapshotPatienceMs);
+    expect(await msOf(() => next.open())).toBeLessThan(2 * snapshotTimeoutMs);
+    expect(await msOf(() => next.close())).toBeLessThan(2 * snapshotTimeoutMs);
     disk.letGo();
   });
 
@@ -212,7 +209,7 @@ async function msOf(attempt: () => Promise<unknown>): Promise<number> {
   try {
     const begun = Date.now();
     const ended = attempt().then(() => Date.now());
-    await vi.advanceTimersByTimeAsync(10 * snapshotPatienceMs);
+    await vi.advanceTimersByTimeAsync(10 * snapshotTimeoutMs);
     return (await ended) - begun;
   } finally {
     vi.useRealTimers();

@@ -10,7 +10,7 @@ import { rpcLimits } from '../limits.ts';
 import { ValueReader } from '../value-reader.ts';
 import { ClientOutput } from './client-output.ts';
 import type { OutputKind } from './client-output.ts';
-import type { HeldBytes, Holder } from './held-bytes.ts';
+import type { BufferBudget, Holder } from './buffer-budget.ts';
 import { Session } from './session.ts';
 import type { SessionOptions } from './session.ts';
 
@@ -19,7 +19,7 @@ export interface ConnectionOptions extends Omit<
   'send' | 'sendRecord' | 'caughtUp$'
 > {
   readonly socket: Socket;
-  readonly held: HeldBytes;
+  readonly budget: BufferBudget;
   /** Called when the server drops a stream record because the client is not reading. */
   dropped(): void;
   /** Called when the server disconnects the client, for example because of invalid data or a timeout. */
@@ -39,7 +39,7 @@ export class ClientConnection implements Holder {
   readonly #values = new ValueReader();
   readonly #handshake: NodeJS.Timeout;
   #grace: NodeJS.Timeout | undefined;
-  #heldBytes = 0;
+  #bufferedBytes = 0;
   #isWorking = false;
   /** Whether the client has ended its side of the connection. */
   #isFinished = false;
@@ -78,8 +78,8 @@ export class ClientConnection implements Holder {
     socket.on('close', () => this.#closed());
   }
 
-  get heldBytes(): number {
-    return this.#heldBytes;
+  get bufferedBytes(): number {
+    return this.#bufferedBytes;
   }
 
   giveWay(): void {
@@ -189,16 +189,16 @@ export class ClientConnection implements Holder {
   #account(): void {
     // `#letGo` subtracts all bytes of a destroyed socket from the total. Do not add those bytes again.
     if (this.#socket.destroyed) return;
-    const heldBytes = this.#values.capacity + this.#output.unsentBytes;
-    const more = heldBytes - this.#heldBytes;
+    const bufferedBytes = this.#values.capacity + this.#output.unsentBytes;
+    const more = bufferedBytes - this.#bufferedBytes;
     if (more === 0) return;
-    this.#heldBytes = heldBytes;
-    this.#options.held.add(more);
+    this.#bufferedBytes = bufferedBytes;
+    this.#options.budget.add(more);
   }
 
   #letGo(): void {
-    this.#options.held.add(-this.#heldBytes);
-    this.#heldBytes = 0;
+    this.#options.budget.add(-this.#bufferedBytes);
+    this.#bufferedBytes = 0;
     this.#values.clear();
   }
 

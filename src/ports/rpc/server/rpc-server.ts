@@ -13,7 +13,7 @@ import { rpcLimits } from '../limits.ts';
 import { ClientConnection } from './connection.ts';
 import { EventCache } from './event-cache.ts';
 import type { RpcExtensions } from './extensions.ts';
-import { HeldBytes } from './held-bytes.ts';
+import { BufferBudget } from './buffer-budget.ts';
 import { MembersCache } from './members-cache.ts';
 import { StatsCache } from './stats-cache.ts';
 
@@ -90,7 +90,7 @@ export class RpcServer implements AsyncDisposable {
   readonly #server: Server;
   readonly #connections = new Set<ClientConnection>();
   readonly #events = new EventCache();
-  readonly #held: HeldBytes;
+  readonly #budget: BufferBudget;
   readonly #stats = {
     accepted: 0,
     overflowed: 0,
@@ -109,7 +109,10 @@ export class RpcServer implements AsyncDisposable {
     this.#cache = new MembersCache(backend);
     this.#statsCache = new StatsCache(backend);
     this.#address = options.listen;
-    this.#held = new HeldBytes(options.heldBytesMax ?? rpcLimits.heldBytesMax, this.#connections);
+    this.#budget = new BufferBudget(
+      options.heldBytesMax ?? rpcLimits.heldBytesMax,
+      this.#connections,
+    );
     const socketOptions = {
       // A client that has ended its side of the connection might still expect responses.
       allowHalfOpen: true,
@@ -129,7 +132,7 @@ export class RpcServer implements AsyncDisposable {
     return {
       ...this.#stats,
       connections: this.#connections.size,
-      heldBytes: this.#held.bytes,
+      heldBytes: this.#budget.bytes,
     };
   }
 
@@ -189,7 +192,7 @@ export class RpcServer implements AsyncDisposable {
       events: this.#events,
       extensions: this.#options.extensions ?? new Map(),
       reword: this.#options.reword,
-      held: this.#held,
+      budget: this.#budget,
       dropped: () => {
         this.#stats.recordsDropped += 1;
         dropped += 1;

@@ -13,7 +13,7 @@ import { ClientOutput } from '../../../../src/ports/rpc/server/client-output.ts'
 import { ClientConnection } from '../../../../src/ports/rpc/server/connection.ts';
 import { EventCache } from '../../../../src/ports/rpc/server/event-cache.ts';
 import type { RpcExtensions } from '../../../../src/ports/rpc/server/extensions.ts';
-import { HeldBytes } from '../../../../src/ports/rpc/server/held-bytes.ts';
+import { BufferBudget } from '../../../../src/ports/rpc/server/buffer-budget.ts';
 import { MembersCache } from '../../../../src/ports/rpc/server/members-cache.ts';
 import { StatsCache } from '../../../../src/ports/rpc/server/stats-cache.ts';
 import { waitFor } from '../../../support/wait-for.ts';
@@ -62,7 +62,7 @@ async function connected(
     statsCache: new StatsCache(backend),
     events: new EventCache(),
     extensions,
-    held: new HeldBytes(rpcLimits.heldBytesMax, connections),
+    budget: new BufferBudget(rpcLimits.heldBytesMax, connections),
     dropped: () => {},
     refused: (reason) => expect.unreachable(reason),
   });

@@ -1,4 +1,4 @@
-/** Nobody is dead on hearsay: whom another has for failed, a merge only suspects, so that it can refute. */
+/** A merge only suspects a member that another node lists as failed, so that the member can refute. */
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

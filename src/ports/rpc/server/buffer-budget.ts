@@ -3,12 +3,12 @@
 /** An object, such as a connection, that holds buffer memory. Closing the object releases that memory. */
 export interface Holder {
   /** The number of bytes in this object's buffers. */
-  readonly heldBytes: number;
+  readonly bufferedBytes: number;
   /** Closes this object, so that its buffers are released. */
   giveWay(): void;
 }
 
-export class HeldBytes {
+export class BufferBudget {
   readonly #bytesMax: number;
   readonly #holders: Iterable<Holder>;
   #bytes = 0;
@@ -42,7 +42,7 @@ export class HeldBytes {
   #largest(): Holder | undefined {
     let most: Holder | undefined;
     for (const holder of this.#holders) {
-      if (holder.heldBytes > (most?.heldBytes ?? 0)) most = holder;
+      if (holder.bufferedBytes > (most?.bufferedBytes ?? 0)) most = holder;
     }
     return most;
   }

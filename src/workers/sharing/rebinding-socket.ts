@@ -9,7 +9,7 @@ import { dirname } from 'node:path';
 
 export const lookEveryMs = 500;
 
-export class KeptSocket {
+export class RebindingSocket {
   readonly #path: string;
   readonly #serve: (socket: Socket) => void;
   #server: Server | undefined;
