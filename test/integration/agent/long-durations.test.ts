@@ -20,27 +20,29 @@ const emptyConsul = () =>
     response.end(JSON.stringify(url.endsWith('/self') ? { Member: { Addr: '127.0.0.1' } } : {}));
   });
 
-it.each(['compare -settle=9000h', 'mirror -ttl=9000h'])(
-  '%s overflows no timer, and obeys an interrupt during its start',
-  async (line) => {
-    await using consul = await listening(emptyConsul());
-    await using node = await embed('a', { runtime: 'inline' });
-    await (await createRegistry(node)).register('web', { port: 80 });
-    const { address } = await serveRpc(node, { listen: '127.0.0.1:0' });
-    const sides = [
-      `-from=consul://127.0.0.1:${consul.port}`,
-      '-to=gossip',
-      `-rpc-addr=${formatAddress(address)}`,
-    ];
-    const { setInterval } = globalThis;
-    using timers = vi.spyOn(globalThis, 'setInterval').mockImplementation((run, ms = 0) => {
-      if (ms > dayMs) queueMicrotask(() => command.interrupt());
-      return setInterval(run, ms);
-    });
-    const command = new RunningSubcommand([...line.split(' '), ...sides], {});
-    expect(await command.end()).toMatchObject({ err: '' });
-    const longestMs = Math.max(...timers.mock.calls.map(([, ms = 0]) => ms));
-    expect(longestMs).toBeGreaterThan(dayMs);
-    expect(longestMs).toBeLessThanOrEqual(timerMsMax);
-  },
-);
+it.each([
+  ['compare -settle=9000h', 1],
+  // A mirror sets its second long timer after it has connected, and before it registers itself.
+  ['mirror -ttl=9000h', 2],
+])('%s overflows no timer, and obeys an interrupt during its start', async (line, interruptAt) => {
+  await using consul = await listening(emptyConsul());
+  await using node = await embed('a', { runtime: 'inline' });
+  await (await createRegistry(node)).register('web', { port: 80 });
+  const { address } = await serveRpc(node, { listen: '127.0.0.1:0' });
+  const sides = [
+    `-from=consul://127.0.0.1:${consul.port}`,
+    '-to=gossip',
+    `-rpc-addr=${formatAddress(address)}`,
+  ];
+  let longTimers = 0;
+  const { setInterval } = globalThis;
+  using timers = vi.spyOn(globalThis, 'setInterval').mockImplementation((run, ms = 0) => {
+    if (ms > dayMs && ++longTimers === interruptAt) queueMicrotask(() => command.interrupt());
+    return setInterval(run, ms);
+  });
+  const command = new RunningSubcommand([...line.split(' '), ...sides], {});
+  expect(await command.end()).toMatchObject({ err: '' });
+  const longestMs = Math.max(...timers.mock.calls.map(([, ms = 0]) => ms));
+  expect(longestMs).toBeGreaterThan(dayMs);
+  expect(longestMs).toBeLessThanOrEqual(timerMsMax);
+});
