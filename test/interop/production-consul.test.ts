@@ -90,6 +90,23 @@ describe.skipIf(consulPeer?.status !== 'ready')('a registry on Consul', () => {
     expect(gate.answered).not.toContain(dump);
   });
 
+  it("sees a node's new address before the periodic read of many named services", async () => {
+    const Service = { Service: 'service-28', Port: 80 };
+    await consul.put('catalog/register', { Node: 'moving', Address: '127.0.0.2', Service });
+    await using reader = await connect({ services: names.slice(-12), ttlMs: 600_000 });
+    const addresses = () => reader.resolve('service-28').map(({ address }) => address);
+    await consul.put('catalog/register', { Node: 'moving', Address: '127.0.0.3' });
+    await waitFor(() => addresses().includes('127.0.0.3'));
+    expect(addresses()).not.toContain('127.0.0.2');
+  });
+
+  it('reads many named services although a proxy refuses the list of nodes', async () => {
+    await using gate = await startHttpGate(consul.port);
+    gate.refuse = (path) => (path === '/v1/catalog/nodes' ? 403 : undefined);
+    await using reader = await connect({ url: gate.url, services: names.slice(-12) });
+    expect(reader.services.size).toBe(12);
+  });
+
   it('gets the whole catalog compressed', async () => {
     await using gate = await startHttpGate(consul.port);
     await using reader = await connect({ url: gate.url });

@@ -182,8 +182,8 @@ export class ServiceWatches {
         if (!signal.aborted) this.#options.failed(error);
       },
       queries: this.#queries,
-      // Reserve one connection for the blocking query that watches the health checks.
-      readsMax: Math.max(1, this.#options.connectionsMax - 1),
+      // Reserve two connections for the blocking queries that watch the health checks and the nodes.
+      readsMax: Math.max(1, this.#options.connectionsMax - 2),
       read: (name) => this.#read([name]),
     });
   }

@@ -1,7 +1,8 @@
 /**
  * Watches more services than there are connections, with Consul's documented endpoints only. One blocking query watches
  * all health checks. When a check changes, its service is read again at once. For other changes, such as a new port,
- * Consul does not say which service changed. So after any registration, all services are read again, at a limited rate.
+ * Consul does not say which service changed. So after any change of an instance or a node, all services are read again,
+ * at a limited rate.
  */
 
 import { TooLargeError } from '../http-answers.ts';
@@ -51,8 +52,8 @@ export class SharedWatch {
 
   constructor(options: SharedWatchOptions) {
     this.#options = options;
-    this.#followChecks().catch(options.failed);
-    // Also read all services periodically. Some changes, such as a node's new address, do not wake a blocking query.
+    this.#followNodes().catch(options.failed);
+    // Also read all services periodically. A change of the token's permissions, for example, wakes no query.
     this.#sweepEvery(waitMs).catch(options.failed);
   }
 
@@ -62,6 +63,24 @@ export class SharedWatch {
     this.#nodes = new Map(Array.from(names, (name) => [name, before.get(name)]));
     for (const name of names) (before.has(name) ? this.#waiting : this.#due).add(name);
     this.#run();
+  }
+
+  /** A node's new address wakes only this query. Its first answer precedes all reads, so that no change is missed. */
+  async #followNodes(): Promise<void> {
+    const { queries, signal, failed } = this.#options;
+    // The filter matches no node: the index shows a change, and the list would grow with the datacenter.
+    const query = { path: ['catalog', 'nodes'], query: { filter: 'Node == ""' }, isOptional: true };
+    let checks: Promise<void> | undefined;
+    try {
+      await queries.follow(query, signal, () => {
+        if (checks === undefined) checks = this.#followChecks().catch(failed);
+        else this.follow(new Set(this.#nodes.keys()));
+      });
+    } catch (error) {
+      if (checks !== undefined || signal.aborted) throw error;
+      // A proxy may refuse this endpoint. The periodic reads then find the new addresses.
+      await this.#followChecks();
+    }
   }
 
   async #followChecks(): Promise<void> {
