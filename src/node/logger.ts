@@ -3,6 +3,7 @@
 import { createRequire } from 'node:module';
 import { hostname } from 'node:os';
 import type { Writable } from 'node:stream';
+import { isPromise } from 'node:util/types';
 
 import type Pino from 'pino';
 
@@ -101,11 +102,12 @@ export function byLevel(at: (level: keyof NodeLogger) => NodeLogger['warn']): No
   return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
 }
 
-/** Passes a line to `fallback` if `logger` throws, because the caller may be in the middle of a restart or a stop. */
+/** Passes a line to `fallback` if `logger` throws or rejects. A broken logger must not end a restart or the process. */
 function withFallback(logger: NodeLogger, fallback: NodeLogger): NodeLogger {
   return byLevel((level) => (fields, text) => {
     try {
-      logger[level](fields, text);
+      const result: unknown = logger[level](fields, text);
+      if (isPromise(result)) result.catch(() => fallback[level](fields, text));
     } catch {
       fallback[level](fields, text);
     }

@@ -1,6 +1,7 @@
 /** The lines of a node's log, as collectors read them. */
 
 import { Writable } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 
 import pino from 'pino';
 import { describe, expect, it, vi } from 'vitest';
@@ -53,6 +54,14 @@ describe('the option logger', () => {
     const winston = { ...silentLogger, warn, transports: {}, format: {}, createLogger: {} };
     resolveLogger(winston).warn({ member: 'a' }, 'text');
     expect(warn.mock.calls).toEqual([[{ member: 'a', message: 'text' }]]);
+  });
+
+  it('passes a line to the default logger if an async logger rejects', async () => {
+    using write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    const warn = (): unknown => Promise.reject(new Error('closed'));
+    resolveLogger({ ...silentLogger, warn }).warn({}, 'the line');
+    await nextTurn();
+    expect(write.mock.calls.map(([line]) => line)).toEqual([expect.stringContaining('the line')]);
   });
 
   it('names the method that a logger lacks', () => {
