@@ -91,6 +91,7 @@ export function resolveChecks(
     // The cast is safe, because each field is validated where it is read.
     const given = check as CheckInput;
     const probe = probeOf(kind, option, given, own);
+    if (isFrom(probe, 'report')) refuseSchedule(option, given, probe);
     const common = readOptions(commonOptions, given, option);
     const timing = (isFrom(probe, 'report') ? reportTiming : runTiming)(option, common, probe);
     const name = nameOf(option, common.name, kind, specs);
@@ -138,18 +139,20 @@ function runTiming(option: string, given: Common, { kind }: CheckProbe): CheckTi
   return { intervalMs, timeoutMs, jitter, ...verdictRules(option, given, checkDefaults) };
 }
 
+/** Runs before the values are parsed, because no value of these options would be right. */
+function refuseSchedule(option: string, given: CheckOptions, { kind }: CheckProbe): void {
+  const remedy = kind === 'ttl' ? 'A TTL check has only its ttlMs.' : 'An alias does not run.';
+  for (const name of ['intervalMs', 'timeoutMs', 'jitter'] as const) {
+    if (given[name] !== undefined) throw optionError(`${option}.${name}`, given[name], remedy);
+  }
+}
+
 /**
  * The timing of a TTL or alias check. These checks only receive reports, so they need no interval. The field
  * `intervalMs` holds the TTL instead. An alias check has no TTL, so its `intervalMs` is `checkTimeMsMax`.
  */
 function reportTiming(option: string, given: Common, probe: CheckProbe): CheckTiming {
   const ttlMs = probe.kind === 'ttl' ? probe.ttlMs : checkTimeMsMax;
-  const remedy =
-    probe.kind === 'ttl' ? 'A TTL check has only its ttlMs.' : 'An alias does not run.';
-  for (const name of ['intervalMs', 'timeoutMs', 'jitter'] as const) {
-    if (given[name] === undefined) continue;
-    throw optionError(`${option}.${name}`, given[name], remedy);
-  }
   const rules = verdictRules(option, given, { ...checkDefaults, ...ttlDefaults });
   return { intervalMs: ttlMs, timeoutMs: ttlMs, jitter: 0, ...rules };
 }

@@ -191,6 +191,7 @@ describe('a check', () => {
     [{ script: 'ls' }, /command/],
     [{ ttlMs: 0 }, /ttlMs/],
     [{ ttlMs: 5, intervalMs: 5_000 }, /only its ttlMs/],
+    [{ ttlMs: 5, intervalMs: '5' }, /only its ttlMs/],
     [{ run: 'x' }, /function/],
     [{ eventLoop: { warningMs: 9, criticalMs: 8 } }, /warningMs/],
     [{ eventLoop: { warnMs: 9 } }, /warnMs/],
