@@ -1,5 +1,7 @@
 /** Keeps secrets out of logs, errors and the outputs that other members can read. */
 
+import { Buffer } from 'node:buffer';
+
 /** Removes the credentials, the query values and the fragment of a URL. The URL does not have to be valid. */
 export function shownUrl(text: string): string {
   // A password with a special character, such as `/` or `?`, makes a URL invalid. So cut at the last `@`.
@@ -82,39 +84,78 @@ export function secretsOfUrl(text: string): readonly string[] {
   return [password, ...sent, ...Array.from(searchParams, ([name, value]) => value || name)];
 }
 
-const secretName = /pass|pwd|secret|token|key|auth|credential/i;
+/** `--keyspace` and `--author` name no secret, and `--no-auth` takes no value. */
+const secretName =
+  /^(?!--no-).*(?:pass|pwd|secret|token|credential|keys?(?![a-z])|auth(?!ors?\b))/i;
+
+function isSecretName(name: string): boolean {
+  return secretName.test(name.replace(/(?<=[Kk]ey)(?=[A-Z])/, '-'));
+}
+
+/** Splits a command line into words, and removes their quotes. */
+function wordsOf(line: string): readonly string[] {
+  const words = line.match(/(?:[^\s"']+|"[^"]*"|'[^']*')+/g) ?? [];
+  return words.map((word) => word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'));
+}
+
+/** A login as curl takes it: `-u me:password`. */
+const loginOption = /^(?:-u|-[a-z]*u |--(?:proxy-)?user[ =])[\w.@$\\-]*:(?!\/\/)(.+)$/is;
 
 /** The secrets among the words of a command: those of URLs, and the values of settings such as `--password`. */
 export function secretsOfCommand(args: readonly string[]): readonly string[] {
   // An argument can itself be a command, as after `sh -c`.
-  const words = args.flatMap((arg) => arg.match(/(?:[^\s"']+|"[^"]*"|'[^']*')+/g) ?? []);
-  return [args, words.map((word) => word.replaceAll(/["']/g, ''))].flatMap((list) =>
+  return [args, args.flatMap(wordsOf)].flatMap((list) =>
     list.flatMap((word, index) => {
       const [, name = '', value = ''] = /^([\w.-]+)[=:] ?(?!\/\/)(.*)$/s.exec(word) ?? [];
-      if (secretName.test(name)) return [value];
-      const before = list[index - 1] ?? '';
-      const isSecret = /^-[\w-]+$/.test(before) && secretName.test(before);
-      return isSecret ? [word] : [word, value].flatMap(secretsOfUrl);
+      if (isSecretName(name)) return [value];
+      const [option = ''] = /^-[\w-]+$/.exec(list[index - 1] ?? '') ?? [];
+      if (isSecretName(option)) return [word];
+      const login = loginOption.exec(word) ?? loginOption.exec(`${option} ${word}`);
+      return login?.slice(1) ?? [word, value].flatMap(secretsOfUrl);
     }),
   );
 }
 
+/** The secrets in a command line for a shell. */
+export function secretsOfScript(script: string): readonly string[] {
+  return secretsOfCommand(wordsOf(script));
+}
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const ownSecretVariable =
+  /^(?:FOLKMOOT|SERF)_(?:(?:ENCRYPT_|SPARE_)?KEY|RPC_AUTH|(?:HTTP_\w+)?TOKEN)$/;
+
 /** Only the end of a name counts, because `PWD`, `SSH_AUTH_SOCK` and `TOKEN_FILE` are paths that an output needs. */
 const secretVariable = /(?:pass(?:word|wd)?|_pwd|secret|token|keys?|auth)$/i;
 
+/** Whether a variable holds an agent's definitions, and these can have secrets inside. */
+function mayContainSecrets(name: string, value: string): boolean {
+  return (
+    /^FOLKMOOT_(?:SERVICES|CHECKS)$/.test(name) ||
+    (/^FOLKMOOT_(?:RETRY_JOIN|EVENT_HANDLERS)$/.test(name) && secretsOfScript(value).length > 0)
+  );
+}
+
 /** The secrets that a script inherits. It may need them, but `env` or `set -x` prints them. */
-export function secretsOfEnvironment(
-  environment: Readonly<Record<string, string | undefined>>,
-  prefix = /^/,
-): readonly string[] {
+export function secretsOfEnvironment(environment: Environment): readonly string[] {
   return Object.entries(environment).flatMap(([name, value = '']) => {
-    if (!prefix.test(name)) return [];
-    // An agent's definitions can have secrets inside.
-    const isSecret =
-      secretVariable.test(name) ||
-      /^FOLKMOOT_(?:SERVICES|CHECKS)$/.test(name) ||
-      (/^FOLKMOOT_(?:RETRY_JOIN|EVENT_HANDLERS)$/.test(name) &&
-        secretsOfCommand([value]).length > 0);
-    return isSecret ? [value.trim()] : [];
+    if (ownSecretVariable.test(name) || mayContainSecrets(name, value)) return [value.trim()];
+    if (!secretVariable.test(name)) return [];
+    // `SORT_KEY=created` is probably no secret, so the word is removed only where it follows the name.
+    const isWord = /(?:keys?|auth)$/i.test(name) && /^[a-z_]{6,12}$/.test(value);
+    return [isWord ? `${name}=${value}` : value.trim()];
   });
+}
+
+/** Removes the agent's own keys and tokens from data that a program may parse, and its definitions as `env` prints them. */
+export function withoutOwnSecrets(data: Buffer, environment: Environment): Buffer {
+  const secrets = Object.entries(environment).flatMap(([name, value = '']) => {
+    if (ownSecretVariable.test(name)) return [value.trim()];
+    return mayContainSecrets(name, value) ? [`${name}=${value}`] : [];
+  });
+  // Latin-1 has one character for each byte, so binary data survives.
+  const bytesOf = (text: string): string => Buffer.from(text).toString('latin1');
+  const rest = withoutSecrets(data.toString('latin1'), secrets.map(bytesOf));
+  return Buffer.from(rest.replaceAll('…', bytesOf('…')), 'latin1');
 }

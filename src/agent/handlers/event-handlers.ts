@@ -1,10 +1,15 @@
 /** Runs scripts on events as Serf's agent does: in order, and by default one at a time. */
 
-import { Buffer } from 'node:buffer';
+import type { Buffer } from 'node:buffer';
 
 import { errorMessage } from '../../model/error-message.ts';
 import { scriptFault } from '../../system/script-fault.ts';
-import { secretsOfCommand, secretsOfEnvironment, withoutSecrets } from '../../system/secrets.ts';
+import {
+  secretsOfEnvironment,
+  secretsOfScript,
+  withoutOwnSecrets,
+  withoutSecrets,
+} from '../../system/secrets.ts';
 import { within } from '../../system/within.ts';
 import type { AgentEvent } from '../../ports/rpc/backend.ts';
 import { matchesEvent } from '../../ports/rpc/event-filter.ts';
@@ -173,7 +178,7 @@ class ScriptHandlers implements EventHandlers {
       this.#log('warn', `Script '${shown(script)}' generated ${total} bytes of output, ${cut}`);
     }
     const secrets = [
-      ...secretsOfCommand([script]),
+      ...secretsOfScript(script),
       ...secretsOfEnvironment(this.#options.environment),
     ];
     const printed = withoutSecrets(tail.toString(), secrets, total > tail.length);
@@ -190,14 +195,8 @@ class ScriptHandlers implements EventHandlers {
   }
 
   async #respond(query: Extract<AgentEvent, { kind: 'query' }>, output: Buffer): Promise<void> {
-    // A response is the user's data, and may be binary. So it loses only the secrets of the agent itself.
-    const text = output.toString();
-    const cleaned = withoutSecrets(
-      text,
-      secretsOfEnvironment(this.#options.environment, /^(?:FOLKMOOT|SERF)_/),
-    );
     try {
-      await query.respond(cleaned === text ? output : Buffer.from(cleaned));
+      await query.respond(withoutOwnSecrets(output, this.#options.environment));
     } catch (error) {
       const reason = errorMessage(error);
       this.#log('warn', `Failed to respond to query '${eventText(query)}': ${reason}`);
@@ -215,7 +214,7 @@ class ScriptHandlers implements EventHandlers {
 }
 
 function shown(script: string): string {
-  return withoutSecrets(script, secretsOfCommand([script]));
+  return withoutSecrets(script, secretsOfScript(script));
 }
 
 /** Returns a hint if the script has a broken `#!` line. In that case the shell misleadingly reports "not found". */

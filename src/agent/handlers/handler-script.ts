@@ -3,6 +3,7 @@
 import { FolkmootError } from '../../model/error.ts';
 import type { EventFilter } from '../../ports/rpc/event-filter.ts';
 import { parseEventFilters } from '../../ports/rpc/event-filter.ts';
+import { secretsOfScript, withoutSecrets } from '../../system/secrets.ts';
 
 export interface HandlerScript {
   readonly filter: EventFilter;
@@ -23,21 +24,24 @@ export function parseHandlerScripts(specs: readonly string[]): readonly HandlerS
     const filters = equals < 0 ? '' : spec.slice(0, equals);
     const script = spec.slice(equals + 1);
     return (filters === '' ? ['*'] : filters.split(',')).map((text) => ({
-      filter: parseFilter(text, script),
+      filter: parseFilter(text, script, spec),
       script,
     }));
   });
 }
 
-function parseFilter(text: string, script: string): EventFilter {
+function parseFilter(text: string, script: string, spec: string): EventFilter {
   const [filter] = text.trim() === '' ? [] : (parseEventFilters(text) ?? []);
   if (filter !== undefined) return filter;
+  // If the filter is missing, the first `=` may have separated a secret from its name.
+  const secrets = [spec, text, script].flatMap(secretsOfScript);
+  const value = withoutSecrets(text, secrets);
   throw new FolkmootError(
     'ERR_OPTION',
-    `Invalid event script: Event '${text}' invoking '${script}'. Write [filter[,filter…]=]script; the ` +
+    `Invalid event script: Event '${value}' invoking '${withoutSecrets(script, secrets)}'. Write [filter[,filter…]=]script; the ` +
       "filters are '*', 'member-join', 'member-leave', 'member-failed', 'member-update', 'member-reap', " +
       "'user', 'user:NAME', 'query' and 'query:NAME', and a script with an '=' needs one, such as '*'.",
-    { option: 'event_handlers', value: text },
+    { option: 'event_handlers', value },
   );
 }
 

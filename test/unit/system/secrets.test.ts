@@ -7,7 +7,13 @@ import { parseAgentFlags } from '../../../src/agent/config/agent-flags.ts';
 import { decodeConfig } from '../../../src/agent/config/decode-config.ts';
 import { parseSeeds } from '../../../src/node/seeding/seed-options.ts';
 import { resolveChecks } from '../../../src/registry/options/check-options.ts';
-import { shownAddress, shownUrl } from '../../../src/system/secrets.ts';
+import {
+  secretsOfEnvironment,
+  shownAddress,
+  shownUrl,
+  withoutOwnSecrets,
+  withoutSecrets,
+} from '../../../src/system/secrets.ts';
 import { resolve } from '../agent/config/resolve-stage.ts';
 
 /** All that a logger could print of the error, with its details and causes. */
@@ -39,7 +45,46 @@ it.each(['', 'a:b:c', '10.0.1', '10.0.0.1 10.0.0.2', '[::1', 'web:99999'])(
   },
 );
 
+it('an output keeps the ordinary words that inherited variables hold', () => {
+  const secrets = secretsOfEnvironment({
+    SORT_KEY: 'created',
+    BASIC_AUTH: 'disabled',
+    REDISCLI_AUTH: 'hushredis',
+    API_KEY: 'hush1234',
+    DB_PASSWORD: 'hushdb',
+    SERF_RPC_AUTH: 'hushrpc',
+  });
+  const output = 'created disabled REDISCLI_AUTH=hushredis hush1234 hushdb hushrpc';
+  expect(withoutSecrets(output, secrets)).toBe('created disabled … … … …');
+});
+
+it("a response loses the agent's own secrets, and no other byte", () => {
+  const harmless = {
+    SERF_TAG_SHARD_KEY: 'customer-1',
+    FOLKMOOT_SERVICES: '[{"service":"web"}]',
+    DB_PASSWORD: 'postgres',
+  };
+  const environment = { ...harmless, SERF_RPC_AUTH: 'hush-ü\n', FOLKMOOT_CHECKS: '["hush"]' };
+  const data = Buffer.from(`\u00FF\0${Object.values(harmless).join()}`, 'latin1');
+  const response = (end: string) => Buffer.concat([data, Buffer.from(end)]);
+  expect(withoutOwnSecrets(response('hush-ü FOLKMOOT_CHECKS=["hush"]'), environment)).toEqual(
+    response('… …'),
+  );
+});
+
 describe('the error for a mistyped', () => {
+  it.each([
+    'x --token=hush-hush',
+    'usr=x --token=hush-hush',
+    'usr=TOKEN=hush-hush x',
+    'TOKEN=hush-hush x',
+    'x --token hush-hush==',
+  ])('handler shows no secret of %j', async (spec) => {
+    const { fault } = (await resolve({ eventHandlers: [spec] })).handlers;
+    expect(fault?.message).toContain('Invalid event script');
+    expect(inspect(fault, { depth: Infinity })).not.toContain('hush');
+  });
+
   it.each([
     ['checks', { http: '/up?hush' }],
     ['checks[0]', ['/up?hush']],

@@ -1,0 +1,21 @@
+/** How the log, `info` and the metrics name an event handler. */
+
+import { expect, it } from 'vitest';
+
+import { stage } from './handler-stage.ts';
+
+it.each([
+  'PGPASSWORD=… psql --host db.internal',
+  'repair --keyspace orders_eu --author=tolkien --no-auth /opt/deploy.sh',
+  'deploy --apikey … now',
+  'deploy --keyData=…',
+  `sh -c "deploy --token='…' now"`,
+  'curl -u me:… localhost',
+  'curl -sSu "me:…" localhost',
+  'curl -ume:… localhost',
+  'deploy --user=me:…',
+  'redis-cli -u redis://localhost; date -u +%H:%M:%S.%N',
+])('a handler loses only its secret: %s', async (shown) => {
+  await using staged = await stage([`user=${shown.replace('…', 'hush-hush')}`]);
+  expect([...staged.handlers.byEvent().values()]).toEqual([shown]);
+});
