@@ -69,5 +69,5 @@ it('the DNS port answers any bytes with a valid message of the allowed size, or 
     }),
     { numRuns: cases(5_000) },
   );
-  expect(answered).toBeGreaterThan(500);
+  expect(answered).toBeGreaterThan(cases(500));
 });
