@@ -28,34 +28,6 @@ export async function openAgentLog(
 /** Serf's names for pino's levels. */
 const levels = { 20: 'DEBUG', 30: 'INFO', 40: 'WARN', 50: 'ERR' } as const;
 
-/** What pino sets on a destination with the symbol `pino.metadata`, before it writes a line. */
-interface Metadata {
-  readonly lastLevel: keyof typeof levels;
-  readonly lastTime: string;
-  readonly lastObj: Readonly<Record<string, unknown>>;
-  readonly lastMsg: string;
-}
-
-/** Creates a pino logger that passes on each entry both as a record and as a line of JSON. */
-function createLogger(
-  now: () => number,
-  write: (record: LogRecord, json: string) => void,
-): NodeLogger {
-  const destination = {
-    [Symbol.for('pino.metadata')]: true,
-    write(this: Metadata, json: string): void {
-      const { lastLevel, lastTime, lastObj, lastMsg } = this;
-      write(logRecord(levels[lastLevel], Number(lastTime), lastObj, lastMsg), json);
-    },
-  };
-  const timestamp = (): string => `,"time":${now()}`;
-  const logger = pino(
-    { level: 'debug', timestamp, formatters: { log: withoutClashes } },
-    destination,
-  );
-  return byLevel((level) => logger[level].bind(logger));
-}
-
 /** The indent of log lines on the console. As in Serf, only the `==>` status messages start in the first column. */
 const indent = '    ';
 
@@ -71,7 +43,7 @@ class RunningLog implements AgentLog {
     this.#options = options;
     this.#level = options.level;
     this.#gate = new LogGate(options.out);
-    this.logger = createLogger(options.now, (record, json) => this.#write(record, json));
+    this.logger = this.#createLogger();
   }
 
   async openSyslog(facility: string, system: SyslogSystem | undefined): Promise<void> {
@@ -96,14 +68,37 @@ class RunningLog implements AgentLog {
     await this.#syslog?.close();
   }
 
-  #write(record: LogRecord, json: string): void {
+  #createLogger(): NodeLogger {
+    const { now, format } = this.#options;
+    const logger: pino.Logger = pino(
+      {
+        level: 'debug',
+        timestamp: () => `,"time":${now()}`,
+        formatters: { log: withoutClashes },
+        hooks: {
+          // A destination would get each entry as JSON, which most agents never print.
+          logMethod: (entry, writeJson, number) => {
+            // The casts are safe, because callers see only a `NodeLogger`.
+            const level = levels[number as keyof typeof levels];
+            this.#writeText(
+              logRecord(level, now(), entry[0] as Record<string, unknown>, entry[1] as string),
+            );
+            if (format === 'json' && isShown(level, this.#level)) writeJson.apply(logger, entry);
+          },
+        },
+      },
+      this.#gate,
+    );
+    return byLevel((level) => logger[level].bind(logger));
+  }
+
+  #writeText(record: LogRecord): void {
     const { level } = record;
     const line = serfLine(record, { colour: false });
     // The ring buffer stores lines of every level, because each `monitor` client chooses its own level.
     this.#ring.push(level, line);
     if (!isShown(level, this.#level)) return;
-    const isJson = this.#options.format === 'json';
-    this.#gate.write(isJson ? json : `${this.#consoleLine(record, line)}\n`);
+    if (this.#options.format !== 'json') this.#gate.write(`${this.#consoleLine(record, line)}\n`);
     this.#syslog?.write(syslogPriorities[level], messageOf(record));
   }
 

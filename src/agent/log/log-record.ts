@@ -24,10 +24,12 @@ export function logRecord(
   fields: Readonly<Record<string, unknown>>,
   text: string,
 ): LogRecord {
-  const { component, ...others } = fields;
+  const { component } = fields;
   let line = text;
-  for (const [key, value] of Object.entries(others))
-    if (value !== undefined) line += ` ${key}=${fieldText(value)}`;
+  for (const key of Object.keys(fields)) {
+    if (key !== 'component' && fields[key] !== undefined)
+      line += ` ${key}=${fieldText(fields[key])}`;
+  }
   return {
     level,
     at,
@@ -81,10 +83,12 @@ export const syslogPriorities: Readonly<Record<LogLevel, number>> = {
 
 function localTime(at: number): string {
   const date = new Date(at);
-  const two = (value: number): string => String(value).padStart(2, '0');
-  const day = [date.getFullYear(), two(date.getMonth() + 1), two(date.getDate())].join('/');
-  const time = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(':');
-  return `${day} ${time}`;
+  const day = `${date.getFullYear()}/${twoDigits(date.getMonth() + 1)}/${twoDigits(date.getDate())}`;
+  return `${day} ${twoDigits(date.getHours())}:${twoDigits(date.getMinutes())}:${twoDigits(date.getSeconds())}`;
+}
+
+function twoDigits(value: number): string {
+  return value < 10 ? `0${value}` : `${value}`;
 }
 
 function fieldText(value: unknown): string {
@@ -105,10 +109,11 @@ function jsonOf(value: object): string {
 
 /** Escapes control characters, so that a name or a script's output cannot start a new line or move the cursor. */
 function oneLine(text: string): string {
-  return text.replaceAll(controls, (character) => {
-    const named = escapes.get(character);
-    return named ?? `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
-  });
+  return text.replace(controls, escapeControl);
+}
+
+function escapeControl(character: string): string {
+  return escapes.get(character) ?? `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
 }
 
 // oxlint-disable-next-line no-control-regex -- Control characters are what is looked for.
