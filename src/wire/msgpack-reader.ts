@@ -5,7 +5,7 @@
  */
 
 import type { Bytes, Uint64 } from '../model/message.ts';
-import type { StructFields } from './fields.ts';
+import type { NamedField, StructFields } from './fields.ts';
 import { limits } from './limits.ts';
 import { MsgpackScanner } from './msgpack-scanner.ts';
 import { decodeText } from './text.ts';
@@ -67,22 +67,21 @@ export class MsgpackReader {
   }
 
   /**
-   * Reads the name of a struct's next field. Returns `undefined` for an unknown field. In that case, the caller must
+   * Reads the name of a struct's next field, and returns that field. If it is unknown, the caller must
    * {@link skip} the value. `shape` is the result of {@link struct}. `index` is the number of fields read so far.
    */
-  field<Name extends string>(
-    fields: StructFields<Name>,
+  field<Field extends NamedField>(
+    { declared, sorted }: StructFields<Field>,
     shape: number,
     index: number,
-  ): Name | undefined {
-    if (shape < 0) return fields.declared[index];
-    // Go writes the fields in sorted order, and rarely omits a field. So try the field at position `index` first.
-    if (this.#isKey(fields.keys[index])) return fields.sorted[index];
-    for (let other = 0; other < fields.keys.length; other += 1) {
-      if (this.#isKey(fields.keys[other])) return fields.sorted[other];
+  ): Field | undefined {
+    if (shape < 0) return declared[index];
+    // Go writes the fields in sorted order, but may omit some.
+    for (let at = index; at < sorted.length; at += 1) {
+      const field = sorted[at] as Field;
+      if (this.#isKey(field.encodedName)) return field;
     }
-    const key = this.text();
-    return fields.has(key) ? key : undefined;
+    return fieldNamed(sorted, this.text());
   }
 
   /** Skips one value of any type. */
@@ -227,8 +226,7 @@ export class MsgpackReader {
     return true;
   }
 
-  #isKey(key: Uint8Array | undefined): boolean {
-    if (key === undefined) return false;
+  #isKey(key: Uint8Array): boolean {
     const bytes = this.#bytes;
     const start = this.#position;
     const { length } = key;
@@ -350,6 +348,13 @@ export function copyBytes(bytes: Uint8Array, start: number, end: number): Bytes 
   // For short values, such as addresses and lists of protocol versions, a loop is faster than a native call.
   for (let at = 0; at < length; at += 1) copy[at] = bytes[start + at] as number;
   return copy;
+}
+
+function fieldNamed<Field extends NamedField>(
+  fields: readonly Field[],
+  name: string,
+): Field | undefined {
+  return fields.find((field) => field.name === name);
 }
 
 function byValue(value: bigint): Uint64 {

@@ -1,6 +1,6 @@
 /** The two layouts of a struct in msgpack: Folkmoot's own, which is an array, and Go's, which is a map. */
 
-import { encodeKey, fieldCount, StructFields } from './fields.ts';
+import { encodeKey, fieldCount } from './fields.ts';
 import { limits } from './limits.ts';
 import type { MsgpackReader } from './msgpack-reader.ts';
 import type { MsgpackWriter } from './msgpack-writer.ts';
@@ -107,15 +107,17 @@ export function goStruct<T extends object>(
     return { key, name, encodedName: encodeKey(name), read, write, isOmitted, zero: field.zero() };
   });
   const sorted = rows.toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  const fields = new StructFields(...rows.map(({ name }) => name));
-  const byName = new Map<unknown, (typeof rows)[number]>(rows.map((row) => [row.name, row]));
+  const fields = { declared: rows, sorted };
+  const mayOmit = rows.some(({ isOmitted }) => isOmitted !== undefined);
   const zeros: Record<string, unknown> = { ...constants };
   for (const { key, zero } of rows) if (zero !== undefined) zeros[key] = zero;
   // The casts are safe, because `table` lists every key of `T`.
   return {
     zero: () => zeros as T,
     write: (writer, value) => {
-      const sent = sorted.filter(({ key, isOmitted }) => !isOmitted?.(value[key as keyof T]));
+      const sent = mayOmit
+        ? sorted.filter(({ key, isOmitted }) => !isOmitted?.(value[key as keyof T]))
+        : sorted;
       writer.map(sent.length);
       for (const { key, encodedName, write } of sent) {
         writer.plain(encodedName);
@@ -125,8 +127,9 @@ export function goStruct<T extends object>(
     read: (reader) => {
       const value = { ...zeros };
       const shape = reader.struct();
-      for (let index = 0; index < fieldCount(shape); index += 1) {
-        const row = byName.get(reader.field(fields, shape, index));
+      const count = fieldCount(shape);
+      for (let index = 0; index < count; index += 1) {
+        const row = reader.field(fields, shape, index);
         const field = row?.read(reader);
         if (row === undefined) reader.skip();
         else if (field !== undefined) value[row.key] = field;
