@@ -11,7 +11,7 @@ import { FolkmootError } from '../model/error.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { EngineSession } from './engine-session.ts';
 import type { SessionDependencies } from './engine-session.ts';
-import { PortCodec } from './channel/port-codec.ts';
+import { ThreadCodec } from './channel/port-codec.ts';
 import type { ExitNotice, StartResult, ToEngine } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
 import type { RuntimeOptions } from './runtime.ts';
@@ -41,7 +41,7 @@ export async function startSession(
   parts: Pick<SessionDependencies, 'createEngine'>,
 ): Promise<StartResult> {
   restoreNodeOptions();
-  const codec = new PortCodec({ sequential: true });
+  const codec = new ThreadCodec();
   let session: EngineSession | undefined;
   try {
     session = new EngineSession(options, {

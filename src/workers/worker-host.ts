@@ -10,7 +10,7 @@ import { FolkmootError } from '../model/error.ts';
 import { secondAttemptMs } from '../model/refusal-report.ts';
 import { lossOf } from './engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from './engine-instance.ts';
-import { PortCodec } from './channel/port-codec.ts';
+import { ThreadCodec } from './channel/port-codec.ts';
 import type { ExitNotice, StartResult, ToEngine } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from './runtime.ts';
@@ -150,7 +150,7 @@ class ThreadInstance implements EngineInstance {
     this.#worker = worker;
     this.#listener = listener;
     this.#cause = cause;
-    const codec = new PortCodec({ sequential: true });
+    const codec = new ThreadCodec();
     port.on('message', (data: Uint8Array) => {
       if (this.#isOver) return;
       if (listener.encodedMessage === undefined) listener.message(codec.decode(data));

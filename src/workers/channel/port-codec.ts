@@ -6,7 +6,8 @@
 // Import `msgpackr/pack`, because this entry point loads no native code.
 import { Packr } from 'msgpackr/pack';
 
-import type { ToHost } from './port-protocol.ts';
+import { protectText, restoreText } from './exact-text.ts';
+import type { Batch, ToHost } from './port-protocol.ts';
 
 /** An encoder or decoder for one end of a message port or of a shared node's socket. */
 export class PortCodec<Message = ToHost> {
@@ -33,5 +34,24 @@ export class PortCodec<Message = ToHost> {
 
   decode(bytes: Uint8Array): Message {
     return this.#packr.unpack(bytes) as Message;
+  }
+}
+
+/** One end of the port of the engine's thread. Both ends run the same release, so their format is free to change. */
+export class ThreadCodec {
+  readonly #codec = new PortCodec<[message: unknown, registry?: Batch['registry']]>({
+    sequential: true,
+  });
+
+  encode(message: ToHost): Uint8Array<ArrayBuffer> {
+    if (message.kind !== 'batch') return this.#codec.encode([protectText(message)]);
+    // The catalogue's names go into URLs and the keys of other stores, which need valid UTF-8.
+    return this.#codec.encode([protectText({ ...message, registry: undefined }), message.registry]);
+  }
+
+  decode(bytes: Uint8Array): ToHost {
+    const [sent, registry] = this.#codec.decode(bytes);
+    const message = restoreText(sent as object) as ToHost;
+    return message.kind === 'batch' ? { ...message, registry } : message;
   }
 }

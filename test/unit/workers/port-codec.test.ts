@@ -1,9 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 
+import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
 import type { Member } from '../../../src/model/member.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
-import { PortCodec } from '../../../src/workers/channel/port-codec.ts';
+import { decodeText } from '../../../src/wire/text.ts';
+import { PortCodec, ThreadCodec } from '../../../src/workers/channel/port-codec.ts';
 import type { ToHost, Batch } from '../../../src/workers/channel/port-protocol.ts';
 
 const member: Member = {
@@ -121,5 +123,35 @@ describe('a sequential codec', () => {
     const carried = decoder.decode(encoder.encode(payloads));
     expect(carried).toStrictEqual(payloads);
     expect(carried.map(({ buffer }) => buffer.byteLength)).toEqual([2, 0, 300]);
+  });
+});
+
+describe("the codec of the engine's thread", () => {
+  const texts = fc
+    .uint8Array({ maxLength: 100, size: 'max' })
+    .map((bytes) => decodeText(bytes, 0, bytes.length));
+  const examples: [string][] = [['caf\udce9'], [`\ufeff${'a'.repeat(70)}`]];
+
+  it('replaces invalid UTF-8 in the catalogue', () => {
+    const catalogue = [{ owner: 'caf\udce9' } as OwnerDelta];
+    const registry = { catalogue, expiries: [], runs: [], replies: [] };
+    const carried = new ThreadCodec().decode(new ThreadCodec().encode({ ...batch, registry }));
+    expect((carried as Batch).registry?.catalogue[0]?.owner).toMatch(/^caf\ufffd+$/);
+  });
+
+  it.each<[string, (text: string) => Partial<Member>]>([
+    ['a name', (name) => ({ name })],
+    ['the key of a tag', (key) => ({ tags: new Map([[key, '"']]) })],
+    ['the value of a tag', (value) => ({ tags: new Map([['key', value]]) })],
+  ])('carries any bytes in %s, and the rest of the batch with them', (_, change) => {
+    const [encoder, decoder] = [new ThreadCodec(), new ThreadCodec()];
+    fc.assert(
+      fc.property(texts, (text) => {
+        const members = [{ ...member, ...change(text) }];
+        const sent = { ...batch, checkpoint: { ...batch.clocks, members } };
+        expect(decoder.decode(encoder.encode(sent))).toStrictEqual(sent);
+      }),
+      { examples },
+    );
   });
 });
