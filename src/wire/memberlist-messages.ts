@@ -38,7 +38,9 @@ export const ping = goMessage<Ping>('ping', {
   // The padding only makes the packet larger, so the receiver skips it.
   padding: extension<Bytes>('Pad', {
     write: byteString.write,
-    read: (reader) => void reader.skip(),
+    read: (reader): undefined => {
+      reader.skip();
+    },
   }),
 });
 
