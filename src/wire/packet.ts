@@ -6,6 +6,7 @@
 import { crc32 } from 'node:zlib';
 
 import type { DropReason } from '../core/codec.ts';
+import { joinInto } from '../model/bytes.ts';
 import type { PacketMessage } from '../model/message.ts';
 import { readCompound } from './compound.ts';
 import { compressIfShorter, decompress } from './compression.ts';
@@ -79,12 +80,7 @@ function joinText(label: Uint8Array, text: readonly Uint8Array[], textBytes: num
   const [only] = text;
   if (label.length === 0 && text.length === 1 && only !== undefined) return only;
   const bytes = messageBytes(labelledBytes(label) + textBytes);
-  let at = writeLabel(bytes, label);
-  for (const part of text) {
-    bytes.set(part, at);
-    at += part.length;
-  }
-  return bytes;
+  return joinInto(bytes, text, writeLabel(bytes, label));
 }
 
 function checksumOf(body: Uint8Array): Uint8Array {

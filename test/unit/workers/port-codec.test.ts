@@ -5,6 +5,8 @@ import type { OwnerDelta } from '../../../src/model/catalogue-message.ts';
 import type { Member } from '../../../src/model/member.ts';
 import { ownVersions } from '../../../src/model/versions.ts';
 import { decodeText } from '../../../src/wire/text.ts';
+import { packEvents, unpackEvents } from '../../../src/workers/channel/packed-events.ts';
+import type { PackedEvents } from '../../../src/workers/channel/packed-events.ts';
 import { PortCodec, ThreadCodec } from '../../../src/workers/channel/port-codec.ts';
 import type { ToHost, Batch } from '../../../src/workers/channel/port-protocol.ts';
 
@@ -153,5 +155,53 @@ describe("the codec of the engine's thread", () => {
       }),
       { examples },
     );
+  });
+});
+
+describe('a batch of user events', () => {
+  const payloads = [
+    Uint8Array.of(1, 2, 3).subarray(1),
+    new Uint8Array(0),
+    new Uint8Array(300).fill(7),
+  ];
+  const events: Batch = {
+    ...batch,
+    checkpoint: undefined,
+    facts: [],
+    notes: [],
+    nameLost: undefined,
+    messages: payloads.map((payload, time) => {
+      const event = { time, name: `☃ ${time}`, payload, coalesce: time === 1, at: 0.5 + time };
+      return { facts: 0, message: { kind: 'user-event', event } };
+    }),
+  };
+
+  it('keeps names that repeat or are empty', () => {
+    const messages = ['', 'a', 'a', '', '', 'b', 'a'].map((name, time) => {
+      const event = { time, name, payload: Uint8Array.of(time), coalesce: false, at: 1 };
+      return { facts: 0, message: { kind: 'user-event', event } } as const;
+    });
+    const sent = { ...events, messages };
+    expect(unpackEvents(structuredClone(packEvents(sent)) as PackedEvents)).toEqual(sent);
+  });
+
+  it('arrives unchanged, and each payload has its own memory', () => {
+    const carried = unpackEvents(structuredClone(packEvents(events)) as PackedEvents);
+    expect(carried).toEqual(events);
+    const sizes = carried.messages.map(
+      ({ message }) => message.kind === 'user-event' && message.event.payload.buffer.byteLength,
+    );
+    expect(sizes).toEqual([2, 0, 300]);
+  });
+
+  it.each<Partial<Batch>>([
+    { checkpoint: batch.checkpoint },
+    { facts: batch.facts },
+    { notes: batch.notes },
+    { registry: { catalogue: [], expiries: [], runs: [], replies: [] } },
+    { nameLost: { matching: 1, responses: 3 } },
+    { messages: [...events.messages, { facts: 0, message: { kind: 'paused', forMs: 1, at: 1 } }] },
+  ])('is not packed if it has other outputs (%#)', (other) => {
+    expect(packEvents({ ...events, ...other })).toBeUndefined();
   });
 });
