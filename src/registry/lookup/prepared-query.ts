@@ -21,6 +21,7 @@ export class PreparedQuery {
   #instances: readonly ServiceInstance[] = [];
   /** The matching instances with the best health. The strategy chooses among these. */
   #best: readonly ServiceInstance[] | undefined;
+  #holdersOf: ((key: string) => readonly ServiceInstance[]) | undefined;
 
   /** @throws FolkmootError `ERR_OPTION`. */
   constructor(target: ReadTarget<ServiceMeta>, options: ResolveOptions, tools: ResolveTools) {
@@ -52,8 +53,17 @@ export class PreparedQuery {
     return this.#target.read();
   }
 
+  /** Replaces rendezvous hashing, for a service whose keys belong to the holders of their partitions. */
+  routeKeysBy(holdersOf: (key: string) => readonly ServiceInstance[]): void {
+    this.#holdersOf = holdersOf;
+  }
+
   /** Yields what `resolve` would return, and orders only as far as the caller reads. A `key` replaces the strategy. */
   *ordered(key?: string): Generator<ServiceInstance> {
+    if (key !== undefined && this.#holdersOf !== undefined) {
+      yield* this.#holdersOf(key);
+      return;
+    }
     const request: ResolveRequest =
       key === undefined
         ? this.#request

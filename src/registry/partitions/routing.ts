@@ -33,6 +33,11 @@ export function routingOf(
     const selection = selectionOf(options);
     return partitions.holdersOf(options.key).filter((holder) => isMeant(holder, selection));
   };
+  const prepare = (target: string, options: ResolveOptions): PreparedQuery | undefined => {
+    const query = registry.prepare?.(target, options);
+    if (isPartitioned(target)) query?.routeKeysBy((key) => resolve(target, { ...options, key }));
+    return query;
+  };
   // A client that waits for an instance does not say for which key, so it waits until every key has a holder.
   const waitFor = async (target: string, options: WaitForOptions = {}) => {
     if (isPartitioned(target) && !isComplete()) {
@@ -52,6 +57,6 @@ export function routingOf(
       return registry.isReady;
     },
     ...(registry.gossipAddressOf && { gossipAddressOf: registry.gossipAddressOf }),
-    ...(registry.prepare && { prepare: registry.prepare.bind(registry) }),
+    ...(registry.prepare && { prepare }),
   };
 }
