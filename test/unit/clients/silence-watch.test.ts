@@ -218,6 +218,8 @@ it('does not move a request while the machine of a silent node refuses the gossi
   fake.set([instance]);
   let pings = 0;
   const isSilent = async () => {
+    // A further ping can begin before the watch is closed, and its wait would outlive the test.
+    if (pings >= 5) return false;
     await waitFor(() => watch.isAvoided(instance));
     // Like a real ping, this takes longer than a refusal that was asked for earlier.
     await once(connect(address.port, address.ip), 'error');
