@@ -23,17 +23,15 @@ const isAll = process.argv.includes('--all');
 const isLong = isAll || process.argv.includes('--long');
 /** These projects need nothing but npm packages. */
 const selfContained = /^(?:unit|property|sim|released-sim)/;
-/** No unit test is long. */
-const unlessLong = (name) => (isLong && !isAll ? [] : [name]);
 const ifLong = (name) => (isLong ? [name] : []);
 /**
  * Stages run one after the other, so that no test with a real deadline waits for one that only computes. The tracks of
  * a stage run beside each other, and the projects of a track in order.
  */
 const stages = [
-  [[...unlessLong('unit'), 'property', 'sim', ...ifLong('released-sim')]],
+  [['unit', 'property', 'sim', ...ifLong('released-sim')]],
   // `interop` mostly waits for the timers of other programs.
-  [[...unlessLong('unit-io'), 'property-io', 'integration'], ['interop']],
+  [['unit-io', 'property-io', 'integration'], ['interop']],
   // Beside a heavy test, a process can wait seconds for a core or the disk.
   [[...ifLong('heavy'), ...ifLong('released')]],
 ];

@@ -1,4 +1,5 @@
 /** A configuration directory that a Go agent has run for days, run by ours, and by the Go agent again. */
+// @module-tag long
 
 import { appendFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** Every flag and key of the real Go agent is one of ours. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';

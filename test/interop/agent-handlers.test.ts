@@ -1,4 +1,5 @@
 /** A script with event handlers runs unchanged under a Go agent and ours: both record the same. */
+// @module-tag long
 
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

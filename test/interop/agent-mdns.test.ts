@@ -1,4 +1,5 @@
 /** Go agents and ours find each other by mDNS, on a network where nobody knows anybody's address. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';

@@ -1,4 +1,5 @@
 /** One directory of an agent — keyring, snapshot, tags file — run by the Go agent, by ours, and by the Go agent again. */
+// @module-tag long
 
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

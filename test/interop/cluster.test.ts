@@ -1,4 +1,5 @@
 /** Go agents and nodes of ours in one cluster: everybody sees everybody, whoever joined whom. */
+// @module-tag long
 
 import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';

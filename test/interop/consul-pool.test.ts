@@ -1,4 +1,5 @@
 /** Folkmoot nodes and agents as clients in the gossip pool of a real Consul server. */
+// @module-tag long
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

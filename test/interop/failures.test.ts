@@ -1,4 +1,5 @@
 /** Crashes, restarts and pauses: who dies is seen as failed by all, and who only paused by nobody. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 import { Crew } from '../support/crew.ts';

@@ -1,4 +1,5 @@
 /** Half-way through a move from gossip to a real etcd, a key leads to the same server on both sides. */
+// @module-tag long
 
 import { fileURLToPath } from 'node:url';
 

@@ -1,4 +1,5 @@
 /** Keys of a cluster of Go agents and nodes of ours, rotated from either side while events flow. */
+// @module-tag long
 
 import { randomBytes } from 'node:crypto';
 import { FolkmootError } from 'folkmoot';

@@ -1,4 +1,5 @@
 /** The registry on a Consul with many services, a rate limit, narrow tokens and tokens that expire. */
+// @module-tag long
 
 import { randomUUID } from 'node:crypto';
 

@@ -1,4 +1,5 @@
 /** The registry on an etcd with a quota, narrow roles, client certificates and passwords that change. */
+// @module-tag long
 
 import { fileURLToPath } from 'node:url';
 

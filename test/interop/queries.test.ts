@@ -1,4 +1,5 @@
 /** Queries between Go agents and nodes of ours, asked and answered each way. */
+// @module-tag long
 
 import { defineQuery } from 'folkmoot';
 import type { FolkmootNode, RunningQuery } from 'folkmoot';

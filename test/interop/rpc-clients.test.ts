@@ -1,4 +1,5 @@
 /** Our RPC client at Go agents, by each of its methods; and the npm package `serf-rpc` at an agent of ours. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

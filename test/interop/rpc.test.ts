@@ -1,4 +1,5 @@
 /** The Go `serf` command against a node of ours: it prints what it prints of a Go agent. */
+// @module-tag long
 
 import { createNode } from 'folkmoot';
 import type { FolkmootNode } from 'folkmoot';

@@ -1,4 +1,5 @@
 /** One snapshot file, written by Go agents and by ours in turn: each finds its cluster again from it. */
+// @module-tag long
 
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -111,7 +111,7 @@ export function changedSince(commit: string, root: string, tests: readonly strin
     git('diff', '--name-only', '--no-renames', '--diff-filter=a', commit, '--', ':!src'),
   )
     .split('\n')
-    .filter((path) => path !== '' && !aboutTheMachine.test(path));
+    .filter((path) => path !== '' && !aboutTheMachine.test(path) && !differsOnlyInTags(root, path));
   // A test may compose the path of a program, a page or an example. So a mention of its name or folder counts.
   const mentions = changed.flatMap((path) => [
     ...(['.ts', ''].includes(extname(path)) ? [] : [basename(path)]),
@@ -122,6 +122,15 @@ export function changedSince(commit: string, root: string, tests: readonly strin
       ([file, code]) => changed.includes(file) || mentions.some((name) => code.includes(name)),
     ),
   );
+}
+
+/** A tag moves a test to another run, and changes none of its assertions. */
+function differsOnlyInTags(root: string, path: string): boolean {
+  const untagged = (folder: string): string =>
+    read(join(folder, path))
+      .replaceAll(/^\/\/ @module-tag .*\n/gm, '')
+      .trimStart();
+  return existsSync(join(present, path)) && untagged(root) === untagged(present);
 }
 
 /** The code of a file and of those that it names by a relative path, without the product and the comments. */

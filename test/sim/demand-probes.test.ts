@@ -1,4 +1,5 @@
 /** Probes on demand: they find a vanished machine early, cost few packets, and fail nobody sooner. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import { demandProbes } from '../../src/core/detection/demand-probes.ts';

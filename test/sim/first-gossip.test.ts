@@ -1,4 +1,5 @@
 /** Gossip that is sent at once: how fast joins and events spread, and under which load. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import { createSimulation } from '../../src/testing/index.ts';

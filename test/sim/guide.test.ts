@@ -1,4 +1,5 @@
 /** Runs the examples of docs/reference/SIMULATOR.md, and checks that the page shows the same code. */
+// @module-tag long
 
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';

@@ -1,4 +1,5 @@
 /** An event arrives, or the node says that it may have missed some. */
+// @module-tag long
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';

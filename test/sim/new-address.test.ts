@@ -1,4 +1,5 @@
 /** A name at a new address: the newest life of a process wins, and a member that lives is never displaced. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import { createSimulation } from '../../src/testing/index.ts';

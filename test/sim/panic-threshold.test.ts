@@ -1,4 +1,5 @@
 /** Checks that merely time out do not empty a service. */
+// @module-tag long
 
 import { createServer } from 'node:http';
 import { describe, expect, it } from 'vitest';

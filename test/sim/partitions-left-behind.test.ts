@@ -1,4 +1,5 @@
 /** What a stop reports when several servers go. */
+// @module-tag long
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, it } from 'vitest';

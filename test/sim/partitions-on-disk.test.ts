@@ -1,4 +1,5 @@
 /** Partitions whose data lies on disks: restarts of all servers, lost and full disks, and what the operator sees. */
+// @module-tag long
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';

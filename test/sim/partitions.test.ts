@@ -1,4 +1,5 @@
 /** Partitions in simulated clusters: what moves, when, and in which order. */
+// @module-tag long
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';

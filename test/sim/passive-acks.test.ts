@@ -1,4 +1,5 @@
 /** In a steady stream, events are retransmitted where they are missing, and nowhere else. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 import { createSimulation } from '../../src/testing/index.ts';

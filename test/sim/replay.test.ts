@@ -3,6 +3,7 @@
  * look at what differs, and record the new ones with
  * `npx vitest run --project sim test/sim/replay.test.ts -u`, with a word in the change log.
  */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import { runScenario } from '../../src/testing/index.ts';

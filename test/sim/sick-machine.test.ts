@@ -1,4 +1,5 @@
 /** A machine with bad links: what the healthy members report, and what the machine finds out about itself. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import { Engine } from '../../src/core/engine.ts';

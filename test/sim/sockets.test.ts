@@ -1,4 +1,5 @@
 /** The servers' own TCP connections and HTTP calls cross the simulated network, so that its faults reach them. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { createServer, get } from 'node:http';

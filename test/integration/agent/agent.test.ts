@@ -1,4 +1,5 @@
 /** `folkmoot agent` as an operator meets it: start, signals and exit codes, files, joins, reload. */
+// @module-tag long
 
 import { chmod, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

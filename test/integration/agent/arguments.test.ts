@@ -1,4 +1,5 @@
 /** What a shell gives the command line, which need not be text. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

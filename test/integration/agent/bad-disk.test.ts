@@ -1,4 +1,5 @@
 /** An agent whose disk fills up, or is read-only, while it runs: what it says, and what stays in its files. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,5 @@
 /** The completion scripts in the shells that they are for, where these are installed: bash, zsh, fish. */
+// @module-tag long
 
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';

@@ -1,4 +1,5 @@
 /** How the log, `info` and the metrics name an event handler. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 

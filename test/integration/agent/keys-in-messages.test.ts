@@ -1,4 +1,5 @@
 /** An operator knows configuration keys, so an agent's messages name those and not the options of the API. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 

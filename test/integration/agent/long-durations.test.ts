@@ -1,4 +1,5 @@
 /** Node.js fires a timer of more than 25 days after 1 ms, so the commands must set none. */
+// @module-tag long
 
 import { createServer } from 'node:http';
 

@@ -1,4 +1,5 @@
 /** Discovery by mDNS over loopback. */
+// @module-tag long
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

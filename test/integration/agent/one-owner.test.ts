@@ -1,4 +1,5 @@
 /** A data folder and a snapshot belong to one node at a time. */
+// @module-tag long
 
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** An agent whose output cannot be written any more: its log is lost, the agent is not. */
+// @module-tag long
 
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,5 @@
 /** The subcommands that only Folkmoot agents know, against agents of ours as processes. */
+// @module-tag long
 
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

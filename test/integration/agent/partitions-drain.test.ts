@@ -1,4 +1,5 @@
 /** Removing servers: `folkmoot partitions` with -can-stop and -drain, and what a stop without a drain leaves. */
+// @module-tag long
 
 import { fileURLToPath } from 'node:url';
 

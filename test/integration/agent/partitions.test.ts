@@ -1,4 +1,5 @@
 /** The status of partitions on the command line, in the metrics and on the web page: all give the same answer. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,5 @@
 /** An agent remembers what clients have told it, also when it is killed. */
+// @module-tag long
 
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

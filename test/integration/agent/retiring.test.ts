@@ -1,4 +1,5 @@
 /** A program retires machines: it sends SIGTERM to an agent, and at once forces that agent to leave. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 

@@ -1,4 +1,5 @@
 /** A slow or scarce resource stops nothing else in an agent, and the log and the doctor name it. */
+// @module-tag long
 
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

@@ -1,4 +1,5 @@
 /** Plants a marker in each secret that SECURITY.md lists, and looks for it in each way out of the process. */
+// @module-tag long
 
 import { createSocket } from 'node:dgram';
 import { Resolver } from 'node:dns/promises';

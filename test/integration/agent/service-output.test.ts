@@ -1,4 +1,5 @@
 /** The output of an agent on a pipe, where the lines of one tick are written together. */
+// @module-tag long
 
 import { spawnSync } from 'node:child_process';
 

@@ -1,4 +1,5 @@
 /** What an agent tells systemd, here a script in the place of `systemd-notify`, and what it keeps from its scripts. */
+// @module-tag long
 
 import { randomBytes } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';

@@ -1,4 +1,5 @@
 /** What the subcommands write on a terminal (one that `script` makes), and what of it goes to a pipe: results alone. */
+// @module-tag long
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 

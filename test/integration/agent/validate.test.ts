@@ -1,4 +1,5 @@
 /** `folkmoot validate` and a starting agent refuse the same configurations, in the same words. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';

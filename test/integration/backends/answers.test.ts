@@ -1,4 +1,5 @@
 /** Answers that the servers of the other tests do not give: those of other releases, of proxies, and too large ones. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 /** The example of a check of one's own compiles, and does what it says. */
+// @module-tag long
 
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

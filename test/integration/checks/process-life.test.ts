@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 /** The output of a check goes to the log and to other members, so it must not repeat the check's secrets. */
+// @module-tag long
 
 import { createServer } from 'node:http';
 import { expect, it } from 'vitest';

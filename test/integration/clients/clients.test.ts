@@ -1,4 +1,5 @@
 /** The clients of the built package with real nodes: servers that register themselves, and are found. */
+// @module-tag long
 
 import { get as getByHttp } from 'node:http';
 import { text } from 'node:stream/consumers';

@@ -1,4 +1,5 @@
 /** An agent announces servers that run beside it. No client cuts its connection when only the agent dies. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { createServer, get } from 'node:http';

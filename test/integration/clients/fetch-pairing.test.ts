@@ -1,4 +1,5 @@
 /** The built-in `fetch` of this Node.js, and undici's own, work with each supported major version of undici. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

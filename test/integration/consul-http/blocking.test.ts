@@ -1,4 +1,5 @@
 /** Blocking queries: each change wakes those who asked for it, and nobody else. Consul was observed to do the same. */
+// @module-tag long
 
 import { connect } from 'node:net';
 

@@ -1,4 +1,5 @@
 /** Clients that do not read, or that pipeline requests, hold a limited amount of memory. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -1,4 +1,5 @@
 /** Requests of clients that use more of Consul than Folkmoot has. */
+// @module-tag long
 
 import { createServer } from 'node:http';
 

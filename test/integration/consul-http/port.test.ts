@@ -1,4 +1,5 @@
 /** The port of Consul's HTTP: its certificates, and what it refuses quickly. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { writeFile, mkdtemp, rm } from 'node:fs/promises';

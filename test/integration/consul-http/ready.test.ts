@@ -1,4 +1,5 @@
 /** Answers that are kept as bytes: they are others as soon as anything in them is. */
+// @module-tag long
 
 import { gunzipSync } from 'node:zlib';
 import { request } from 'node:http';

@@ -1,4 +1,5 @@
 /** What Consul's clients register at one node, and the verdicts that its neighbour shows. */
+// @module-tag long
 
 import { createServer } from 'node:http';
 import type { RequestListener } from 'node:http';

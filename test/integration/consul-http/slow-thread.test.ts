@@ -1,4 +1,5 @@
 /** The HTTP port does not wait for a slow worker thread, and still shows what a client has just reported. */
+// @module-tag long
 
 import { createNode, formatAddress } from 'folkmoot';
 import { serveConsulHttp } from 'folkmoot/consul-http';

@@ -1,4 +1,5 @@
 /** A node that does not know its cluster yet waits briefly, and then says so. It never says that there is nothing. */
+// @module-tag long
 
 import { Resolver } from 'node:dns/promises';
 

@@ -1,4 +1,5 @@
 /** What people register with Consul is found at another agent, by HTTP and DNS. */
+// @module-tag long
 
 import { Resolver } from 'node:dns/promises';
 

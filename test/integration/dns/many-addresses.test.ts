@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { syncBuiltinESMExports } from 'node:module';
 import os from 'node:os';
 import type { NetworkInterfaceInfo } from 'node:os';

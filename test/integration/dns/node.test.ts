@@ -1,4 +1,5 @@
 /** DNS as a program serves it for its node: for as long as that is there. */
+// @module-tag long
 
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';

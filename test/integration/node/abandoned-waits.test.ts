@@ -1,4 +1,5 @@
 /** A wait that was aborted or has timed out is freed. The table is in a program of its own, which can force a collection. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

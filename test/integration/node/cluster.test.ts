@@ -1,4 +1,5 @@
 /** Nodes in one process: joining, tags, leaving, failing, coming back. */
+// @module-tag long
 
 import type { FolkmootNode } from 'folkmoot';
 import { createNode } from 'folkmoot';

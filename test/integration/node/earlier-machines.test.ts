@@ -1,4 +1,5 @@
 /** A program from before there was a lifecycle machine joins the two views of a member by hand, as it always did. */
+// @module-tag long
 
 import { expect, expectTypeOf, it } from 'vitest';
 import { createActor } from 'xstate';

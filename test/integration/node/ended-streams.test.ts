@@ -1,4 +1,5 @@
 /** What each stream gives a subscriber that comes after the end. */
+// @module-tag long
 
 import { createRegistry } from 'folkmoot/registry';
 import { isObservable } from 'rxjs';

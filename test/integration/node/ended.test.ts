@@ -1,4 +1,5 @@
 /** A node that has ended while its process runs: its readers say so, and the manual's programs exit. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -1,4 +1,5 @@
 /** User events over the death of the thread: none is told twice, and those of the gap come after all. */
+// @module-tag long
 
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 

@@ -1,4 +1,5 @@
 /** A node that saw something happen can tell when, and why. */
+// @module-tag long
 
 import { createNode, FolkmootError, formatAddress } from 'folkmoot';
 import type { FolkmootNode, NodeOptions } from 'folkmoot';

@@ -1,4 +1,5 @@
 /** Serf's names and tags may hold any bytes. A lone surrogate stands for a byte of invalid UTF-8. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 

@@ -1,4 +1,5 @@
 /** A port that is asked for all addresses works on a machine with IPv4, with IPv6 or with both. */
+// @module-tag long
 
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 /** Keys of a whole cluster of ours: rotated under traffic, listed, and honest about who did not do it. */
+// @module-tag long
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

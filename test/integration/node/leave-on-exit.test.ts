@@ -1,4 +1,5 @@
 /** A host ends as it does without Folkmoot, and the members see a leave. */
+// @module-tag long
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';

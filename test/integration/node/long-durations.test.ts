@@ -1,4 +1,5 @@
 /** Node.js turns a delay above 2³¹ − 1 ms into 1 ms, and warns of that. No option may lead there. */
+// @module-tag long
 
 import { expect, it } from 'vitest';
 

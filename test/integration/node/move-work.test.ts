@@ -1,4 +1,5 @@
 /** The example of a machine that follows a member: it runs as it stands, and moves its work in time. */
+// @module-tag long
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

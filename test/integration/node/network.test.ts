@@ -1,4 +1,5 @@
 /** Networks with slow DNS servers, several addresses, pulled cables, or only IPv6. */
+// @module-tag long
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

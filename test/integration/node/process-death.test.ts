@@ -1,4 +1,5 @@
 /** The death of a process, as the others see it who held a tether with it; and what is none. */
+// @module-tag long
 
 import { profiles } from 'folkmoot';
 import { describe, expect, it } from 'vitest';

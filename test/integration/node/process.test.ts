@@ -1,4 +1,5 @@
 /** When the process of an embedding program may end, and when it does. */
+// @module-tag long
 
 import { existsSync } from 'node:fs';
 

@@ -1,4 +1,5 @@
 /** Queries between nodes: acks, answers, filters, ends; and acks while the main thread is blocked. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';

@@ -1,4 +1,5 @@
 /** The flight recorder of running nodes: what it holds, and what a replay makes of it. */
+// @module-tag long
 
 import { FolkmootError } from 'folkmoot';
 import { replay } from 'folkmoot/testing';

@@ -1,4 +1,5 @@
 /** Seeds that are mistyped, that cannot run, or that belong to another cluster. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 

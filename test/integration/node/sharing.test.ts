@@ -1,4 +1,5 @@
 /** Several processes as one member. Each has the full API, and other members do not notice when a process ends. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';

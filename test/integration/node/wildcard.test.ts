@@ -1,4 +1,5 @@
 /** A port on `0.0.0.0` opens beside a program that has the same port for IPv6 only. */
+// @module-tag long
 
 import { createSocket } from 'node:dgram';
 import { Resolver } from 'node:dns/promises';

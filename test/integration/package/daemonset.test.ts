@@ -1,4 +1,5 @@
 /** What can be checked of the DaemonSet without Kubernetes. */
+// @module-tag long
 
 import { readFileSync } from 'node:fs';
 

@@ -1,4 +1,5 @@
 /** The entry point of packaging/Dockerfile, run as process 1 of a namespace. */
+// @module-tag long
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
 /** packaging/config: an agent that is started with it offers what it says. */
+// @module-tag long
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

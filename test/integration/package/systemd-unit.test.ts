@@ -1,4 +1,5 @@
 /** packaging/folkmoot.service: what systemd makes of it, and what it starts. */
+// @module-tag long
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';

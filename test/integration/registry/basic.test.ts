@@ -1,4 +1,5 @@
 /** The registry of the built package between real nodes: everything that a user does with it, once. */
+// @module-tag long
 
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';

@@ -1,4 +1,5 @@
 /** What a newcomer's registry knows, and what clients do with wide records and before it is ready. */
+// @module-tag long
 
 import { createServer, get } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,4 +1,5 @@
 /** A mirror whose target is an agent. */
+// @module-tag long
 
 import { formatAddress } from 'folkmoot';
 import { createRegistry } from 'folkmoot/registry';

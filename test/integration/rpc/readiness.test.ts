@@ -1,4 +1,5 @@
 /** A node that does not know its cluster yet tells no reader that a service has no instances. */
+// @module-tag long
 
 import { formatAddress } from 'folkmoot';
 import type { NodeOptions } from 'folkmoot';

@@ -1,4 +1,5 @@
 /** A node with an RPC port, and our client at it by each of its methods: real sockets, real threads. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { connect } from 'node:net';

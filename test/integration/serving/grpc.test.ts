@@ -1,4 +1,5 @@
 /** `registry.serve` with a server of grpc-js: its registration, the standard health service, and its stop. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { promisify } from 'node:util';

@@ -1,4 +1,5 @@
 /** A server that gets more requests than it can answer stays in service, unless it is really unwell. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';

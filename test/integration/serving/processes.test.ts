@@ -1,4 +1,5 @@
 /** Processes that stop at signals: alone, and as workers that share a node and a port. */
+// @module-tag long
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

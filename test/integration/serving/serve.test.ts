@@ -1,4 +1,5 @@
 /** `registry.serve` with Node's real servers: how they are registered and checked, and how they stop. */
+// @module-tag long
 
 import { once } from 'node:events';
 import * as http from 'node:http';

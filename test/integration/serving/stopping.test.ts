@@ -1,4 +1,5 @@
 /** A stop loses no request and waits for no idle client, with `serve` and with the Fastify plugin alike. */
+// @module-tag long
 
 import { once } from 'node:events';
 import * as http from 'node:http';

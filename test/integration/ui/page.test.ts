@@ -1,4 +1,5 @@
 /** The page for people, as they see it in a browser. */
+// @module-tag long
 
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';

@@ -3,6 +3,7 @@
  * time, but the prober's own thread is blocked until after the deadline. Who is heard first, the
  * deadline or the answer? (docs/internals/adr/0004-drain-before-judge.md)
  */
+// @module-tag long
 
 import { stat } from 'node:fs';
 

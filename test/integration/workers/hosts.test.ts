@@ -1,4 +1,5 @@
 /** The thread starts whatever flags its process has, and whichever files were copied. */
+// @module-tag long
 
 import { cpSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 /** A thread that waits for a disk: it cannot be ended, and nobody waits for it without end. */
+// @module-tag long
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

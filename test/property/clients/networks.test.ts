@@ -1,4 +1,5 @@
 /** Distance, a tunnel and a proxy are not faults, and hide no fault. */
+// @module-tag long
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

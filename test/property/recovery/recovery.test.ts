@@ -1,4 +1,5 @@
 /** When the cause ends, the harm ends: after any drawn faults, the servers that can find each other are one cluster. */
+// @module-tag long
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 /** The partitioned log loses no confirmed record, keeps their order, and outlasts any one server. In the end, each partition has exactly `copies` complete files. */
+// @module-tag long
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

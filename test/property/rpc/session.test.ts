@@ -1,4 +1,5 @@
 /** Whatever bytes come, in whatever pieces: the RPC server answers the same, and survives. */
+// @module-tag long
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';

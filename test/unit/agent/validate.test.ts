@@ -1,4 +1,5 @@
 /** `folkmoot validate`, and with it everything that an agent says about its files. */
+// @module-tag long
 
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

@@ -1,4 +1,5 @@
 /** A server from `serve` is registered again when what kept it out has ended. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { createServer } from 'node:net';

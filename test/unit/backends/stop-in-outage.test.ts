@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { createServer } from 'node:net';
 
 import { expect, it } from 'vitest';

@@ -1,4 +1,5 @@
 /** Benchmarks are run case by case, and their figures become a table and a document. */
+// @module-tag long
 
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

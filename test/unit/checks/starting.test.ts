@@ -1,4 +1,5 @@
 /** How checks begin: before their service listens, after an update, and beside checks that hang. */
+// @module-tag long
 
 import { describe, expect, it, vi } from 'vitest';
 import { checkRetriesPerSecondMax, checkStartRunsMax } from '../../../src/checks/check-host.ts';

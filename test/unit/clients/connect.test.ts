@@ -1,4 +1,5 @@
 /** `connect` and `createSocket` of `folkmoot/net`, with real sockets. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

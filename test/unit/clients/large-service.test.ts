@@ -1,4 +1,5 @@
 /** Clients of a service with more than a thousand instances. The connections are counted, but not opened. */
+// @module-tag long
 
 import { connectivityState, experimental } from '@grpc/grpc-js';
 import type { Pool } from 'undici';

@@ -1,4 +1,5 @@
 /** The default strategy in virtual time: it avoids a bad instance, keeps shares equal, and overloads nobody. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 

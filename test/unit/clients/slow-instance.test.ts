@@ -1,4 +1,5 @@
 /** A connection attempt that has outlasted the default timeout still follows the registry. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { get } from 'node:http';

@@ -1,4 +1,5 @@
 /** What each client does with real connections to an instance whose node does not answer pings. */
+// @module-tag long
 
 import { once } from 'node:events';
 import { request as httpRequest } from 'node:http';

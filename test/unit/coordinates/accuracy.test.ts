@@ -3,6 +3,7 @@
  * reached, rounded up, and so is the seed here one whose run reaches them all; more than half of all
  * seeds do in each case but the circle's, a fifth there. What every seed reaches is stated beside.
  */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import type { CoordinateClient } from '../../../src/coordinates/coordinate-client.ts';

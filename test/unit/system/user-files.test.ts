@@ -1,4 +1,5 @@
 /** Files as people and their editors save them: the same value as a clean one, or a word on what is the matter. */
+// @module-tag long
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,5 @@
 /** Packets handed over as messages: the same must happen as with bytes. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 import { createSimulation } from '../../../src/testing/index.ts';

@@ -1,4 +1,5 @@
 /** The inputs that end a Go process: survived when read, refused when written. */
+// @module-tag long
 
 import { describe, expect, it } from 'vitest';
 

@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { describe, expect, it } from 'vitest';
 
 import type { StreamMessage } from '../../../src/model/message.ts';

@@ -1,3 +1,5 @@
+// @module-tag long
+
 import { from, NEVER, of, Subject } from 'rxjs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
