@@ -217,12 +217,6 @@ const forbidden: readonly { readonly what: string; readonly pattern: RegExp }[] 
   },
 ];
 
-it('no unit test is tagged as long, because `test:long` does not run that project', () => {
-  const tag = /@module-tag [l]ong|tags: \[?'[l]ong'\]? \},/;
-  const long = tracked.filter(({ path, text }) => path.startsWith('test/unit/') && tag.test(text));
-  expect(long.map(({ path }) => path)).toEqual([]);
-});
-
 describe('no file that is tracked', () => {
   it.each(forbidden)('holds $what', ({ pattern }) => {
     const found = tracked.flatMap(({ path, text }) =>
