@@ -33,4 +33,23 @@ export const trades: readonly Trade[] = [
       program.fault === 'begins-late' &&
       value < earlier + 200,
   },
+  {
+    reason:
+      'One near instance among distant ones takes over no turns, because a broken one would look the same.',
+    covers: ({ name, caller, program, value, earlier }) =>
+      name === 'mean time to the first byte, ms' &&
+      caller?.strategy === 'default' &&
+      program.instances === 4 &&
+      value < earlier + program.otherZoneMs,
+  },
+  {
+    reason:
+      'With `preferZone`, a zone that has lost half of its instances sends 30 % of its calls away, however far.',
+    covers: ({ name, beside, caller, program, value }) =>
+      name === 'calls that leave the zone, %' &&
+      beside === '0.5.0' &&
+      caller?.strategy === 'preferZone' &&
+      ['crashes', 'loses-power'].includes(program.fault) &&
+      value < 40,
+  },
 ];
