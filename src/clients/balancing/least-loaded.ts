@@ -81,7 +81,7 @@ export class LeastLoaded {
     now: number,
   ): InstanceRecord | undefined {
     if (this.#needsProbe(due, now) && reservedOf(due) === 0) return reserve(due);
-    const needsHeadroom = this.#penaltyOf(due.load) > 1;
+    const needsHeadroom = due.load.drops > 0 || this.#penaltyOf(due.load) > 1;
     let best = due;
     let bestCost = this.#costOf(due, due.weight, now);
     // Nothing costs less than an idle instance. This saves most comparisons in a large fleet.
@@ -171,8 +171,8 @@ export class LeastLoaded {
     const isTimeout =
       (result === 'unanswered' || result === 'unknown') &&
       load.answeredUpTo < sentAt &&
-      latency > this.#baseline;
-    if (result === 'success' || result === 'rejected') load.completed(sentAt, now);
+      latency > Math.min(this.#baseline, this.#firstByteBaseline);
+    if (result === 'success') load.completed(sentAt, now);
     else if (isTimeout) load.timedOut(sentAt, now);
     else if (result === 'shed' || result === 'unavailable')
       load.dropped(now, result === 'unavailable');

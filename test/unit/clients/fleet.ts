@@ -39,6 +39,8 @@ export interface Scene {
   readonly queueMax?: number;
   /** The client gives up after this time, with the status 504. The instance still does the work. */
   readonly timeoutMs?: number | ((random: Random) => number);
+  /** Like `timeoutMs`, but only until the response begins. */
+  readonly headersTimeoutMs?: number;
   /** Whether the caller's own timer aborts the request, so that the client cannot tell that it is a timeout. */
   readonly isAborted?: boolean;
   /** The share of `perSecond` that is sent at a time. Default 1. */
@@ -128,7 +130,11 @@ export async function play(scene: Scene, options: ClientOptions = {}): Promise<r
     };
     const isFlushed = scene.flushes?.(instance) === true;
     if (isFlushed) after(1, () => reportStatus(measurement, 200));
+    let hasBegun = false;
+    if (scene.headersTimeoutMs !== undefined)
+      after(scene.headersTimeoutMs, () => (hasBegun ? undefined : end(504)));
     const answer = (status: number): void => {
+      hasBegun = true;
       if (status === 200 && !isOver && !isFlushed) reportStatus(measurement, status);
       if (status === 200 && scene.streams) after(scene.streams(instance, costs), () => end(status));
       else end(status);

@@ -60,6 +60,27 @@ it.each<[string, Partial<Scene>]>([
   expect(shareOf(calls, 0) + shareOf(calls, 1)).toBeLessThan(42);
 });
 
+it('an instance that hangs is avoided although the timeout is shorter than a stream', async () => {
+  const calls = await play({
+    seconds: 60,
+    perSecond: 10,
+    instances: [{}, {}],
+    takes: (instance, cost, now) => (instance === 0 && now > 20_000 ? 1e6 : cost),
+    streams: () => 10_000,
+    headersTimeoutMs: 2_000,
+    isAborted: true,
+  });
+  expect(errorsOf(since(calls, 30_000))).toBeLessThan(10);
+});
+
+it.each<[string, Partial<Scene>]>([
+  ['it has the highest weight', { instances: weighing([3, 2, 1]) }],
+  ['no stream has ended yet', { instances: [{}, {}, {}], streams: () => 1e6 }],
+])('a quiet caller avoids a late instance although %s', async (_, scene) => {
+  const takes = (instance: number) => (instance === 0 ? 1_500 : 20);
+  expect(shareOf(await play({ seconds: 60, perSecond: 5, takes, ...scene }), 0)).toBeLessThan(10);
+});
+
 it('a fast instance takes the calls that the others cannot carry', async () => {
   const calls = await play({
     seconds: 60,
