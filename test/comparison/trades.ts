@@ -52,4 +52,14 @@ export const trades: readonly Trade[] = [
       ['crashes', 'loses-power'].includes(program.fault) &&
       value < 40,
   },
+  {
+    reason:
+      'Streams prefer the instance that begins soonest, as in 0.5.0. So more of them fail if that one hangs.',
+    covers: ({ name, beside, caller, program }) =>
+      name === 'failed calls, %' &&
+      beside === '0.6.0' &&
+      caller?.requests === 'streams' &&
+      program.fault === 'hangs' &&
+      program.otherZoneMs >= 150,
+  },
 ];
