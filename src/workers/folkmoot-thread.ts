@@ -11,7 +11,6 @@ import { FolkmootError } from '../model/error.ts';
 import type { ErrorRecord } from '../model/error.ts';
 import { EngineSession } from './engine-session.ts';
 import type { SessionDependencies } from './engine-session.ts';
-import { packEvents } from './channel/packed-events.ts';
 import { ThreadCodec } from './channel/port-codec.ts';
 import type { ExitNotice, StartResult, ToEngine } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
@@ -49,7 +48,7 @@ export async function startSession(
       ...parts,
       createConsumer: await consumerOf(options),
       transport: new UdpTcpTransport(options),
-      post: (message) => port.postMessage(packEvents(message) ?? codec.encode(message)),
+      post: (message) => port.postMessage(codec.encode(message)),
       receipts: new Receipts(receipts),
       crashed: (error) => {
         // Rethrow on purpose. The uncaught error ends this thread, and so the main thread learns of the crash.

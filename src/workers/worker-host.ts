@@ -10,9 +10,8 @@ import { FolkmootError } from '../model/error.ts';
 import { secondAttemptMs } from '../model/refusal-report.ts';
 import { lossOf } from './engine-instance.ts';
 import type { EngineInstance, InstanceListener, Loss } from './engine-instance.ts';
-import { unpackEvents } from './channel/packed-events.ts';
-import type { PackedEvents } from './channel/packed-events.ts';
 import { ThreadCodec } from './channel/port-codec.ts';
+import type { PostedMessage } from './channel/port-codec.ts';
 import type { ExitNotice, StartResult, ToEngine } from './channel/port-protocol.ts';
 import { Receipts } from './channel/receipts.ts';
 import type { Runtime, RuntimeListener, RuntimeOptions } from './runtime.ts';
@@ -153,10 +152,9 @@ class ThreadInstance implements EngineInstance {
     this.#listener = listener;
     this.#cause = cause;
     const codec = new ThreadCodec();
-    port.on('message', (data: PackedEvents | Uint8Array) => {
+    port.on('message', (data: PostedMessage) => {
       if (this.#isOver) return;
-      if (Array.isArray(data)) listener.message(unpackEvents(data));
-      else if (listener.encodedMessage === undefined) listener.message(codec.decode(data));
+      if (listener.encodedMessage === undefined) listener.message(codec.decode(data));
       else listener.encodedMessage(() => codec.decode(data));
     });
     // Report the engine's end only after the message port has closed and the thread has exited. By then, the engine's

@@ -4,7 +4,7 @@
  */
 
 import { joinInto, noBytes } from '../../model/bytes.ts';
-import type { Batch, CommandAnswer, PositionedMessage, ToHost } from './port-protocol.ts';
+import type { Batch, CommandAnswer, PositionedMessage } from './port-protocol.ts';
 
 /** Each event fills five cells: `time`, `name`, `coalesce`, `at`, and the end of its payload. */
 const cellsPerEvent = 5;
@@ -21,9 +21,9 @@ export type PackedEvents = [
   ...cells: Cell[],
 ];
 
-/** Packs a batch that holds only user events and command results. Returns `undefined` for any other message. */
-export function packEvents(batch: ToHost): PackedEvents | undefined {
-  if (batch.kind !== 'batch' || !hasOnlyMessages(batch)) return undefined;
+/** Packs a batch that holds only user events and command results. Returns `undefined` for any other batch. */
+export function packEvents(batch: Batch): PackedEvents | undefined {
+  if (!hasOnlyMessages(batch)) return undefined;
   const { number, clocks, answers, messages } = batch;
   const { memberTime, eventTime, queryTime } = clocks;
   const packed: PackedEvents = [noBytes, number, memberTime, eventTime, queryTime, answers];

@@ -1,12 +1,11 @@
-/**
- * Encodes the engine's messages to the main thread as bytes. The main thread decodes msgpack much faster
- * than a structured clone (docs/internals/adr/0003-worker-thread-and-port.md).
- */
+/** Encodes the engine's messages for the main thread. docs/internals/adr/0003-worker-thread-and-port.md has the reasons. */
 
 // Import `msgpackr/pack`, because this entry point loads no native code.
 import { Packr } from 'msgpackr/pack';
 
 import { protectText, restoreText } from './exact-text.ts';
+import { packEvents, unpackEvents } from './packed-events.ts';
+import type { PackedEvents } from './packed-events.ts';
 import type { Batch, ToHost } from './port-protocol.ts';
 
 /** An encoder or decoder for one end of a message port or of a shared node's socket. */
@@ -37,21 +36,37 @@ export class PortCodec<Message = ToHost> {
   }
 }
 
+/** What the engine's thread passes to `postMessage`. */
+export type PostedMessage = Uint8Array | Batch | PackedEvents;
+
 /** One end of the port of the engine's thread. Both ends run the same release, so their format is free to change. */
 export class ThreadCodec {
   readonly #codec = new PortCodec<[message: unknown, registry?: Batch['registry']]>({
     sequential: true,
   });
 
-  encode(message: ToHost): Uint8Array<ArrayBuffer> {
+  encode(message: ToHost): PostedMessage {
     if (message.kind !== 'batch') return this.#codec.encode([protectText(message)]);
+    const small = hasFewFactsOnly(message) ? message : packEvents(message);
+    if (small !== undefined) return small;
     // The catalogue's names go into URLs and the keys of other stores, which need valid UTF-8.
     return this.#codec.encode([protectText({ ...message, registry: undefined }), message.registry]);
   }
 
-  decode(bytes: Uint8Array): ToHost {
-    const [sent, registry] = this.#codec.decode(bytes);
+  decode(posted: PostedMessage): ToHost {
+    if (Array.isArray(posted)) return unpackEvents(posted);
+    if ('kind' in posted) return posted;
+    const [sent, registry] = this.#codec.decode(posted);
     const message = restoreText(sent as object) as ToHost;
     return message.kind === 'batch' ? { ...message, registry } : message;
   }
+}
+
+/** Maximum number of facts in a batch that is cloned. A join of a small cluster stays below it. */
+const clonedFactsMax = 128;
+
+/** To clone a few facts takes less time than V8 would spend on optimising msgpackr for them. */
+function hasFewFactsOnly({ checkpoint, registry, facts, notes, messages }: Batch): boolean {
+  if ((checkpoint ?? registry) !== undefined || notes.length + messages.length > 0) return false;
+  return facts.length > 0 && facts.length <= clonedFactsMax;
 }
