@@ -109,7 +109,7 @@ function jsonOf(value: object): string {
 
 /** Escapes control characters, so that a name or a script's output cannot start a new line or move the cursor. */
 function oneLine(text: string): string {
-  return text.replace(controls, escapeControl);
+  return text.search(controls) < 0 ? text : text.replace(controls, escapeControl);
 }
 
 function escapeControl(character: string): string {

@@ -57,6 +57,6 @@ export class EventCopies {
 function hashOf(encoded: Uint8Array): number {
   const tag = encoded[timeStart] ?? 0;
   // A tag below 0x80 is the value itself. The tags 0xcc to 0xcf announce 1, 2, 4 and 8 bytes.
-  const last = timeStart + (tag >= 0xcc && tag <= 0xcf ? 2 ** (tag - 0xcc) : 0);
+  const last = timeStart + (tag >= 0xcc && tag <= 0xcf ? 1 << (tag - 0xcc) : 0);
   return (encoded[last - 1] ?? 0) * 256 + (encoded[last] ?? 0);
 }
