@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 
 import { Schedule } from '../../../src/testing/index.ts';
 import { cases } from '../../support/cases.ts';
-import { logStories, outageStories } from './log-faults.ts';
+import { logStories } from './log-faults.ts';
 import { tellLogStory } from './log-story.ts';
 
 describe('the partitioned log keeps every confirmed record on exactly three servers', () => {
@@ -18,13 +18,6 @@ describe('the partitioned log keeps every confirmed record on exactly three serv
       expect(await tellLogStory(story, options)).toBeGreaterThan(0);
     });
     await fc.assert(property, { numRuns: cases(numRuns) });
-  });
-
-  it.each([3, 5])('and stays available while one of %i servers is out', async (servers) => {
-    const property = fc.asyncProperty(outageStories(servers), async (story) => {
-      expect(await tellLogStory(story, { count: 6 })).toBeGreaterThan(100);
-    });
-    await fc.assert(property, { numRuns: cases(1), endOnFailure: true });
   });
 
   it.each(['isFull', 'isReadOnly'] as const)(

@@ -42,12 +42,15 @@ const plants: readonly (readonly [mistake: string, plant: Plant, finding: RegExp
 ];
 
 describe('the partitioned log with any one server killed, paused, restarting or without its disk', () => {
-  it('confirms each write within 2 s, reads all records in order, and catches up', async () => {
-    const property = fc.asyncProperty(outageStories(4), async (story) => {
-      expect(await tellLogStory(story, { count })).toBeGreaterThan(100);
-    });
-    await fc.assert(property, { numRuns: cases(1), endOnFailure: true });
-  });
+  it.each([3, 4, 5].slice(0, cases(3)))(
+    'confirms each write within 2 s, reads all records in order, and catches up, with %i servers',
+    async (servers) => {
+      const property = fc.asyncProperty(outageStories(servers), async (story) => {
+        expect(await tellLogStory(story, { count })).toBeGreaterThan(100);
+      });
+      await fc.assert(property, { numRuns: cases(1), endOnFailure: true });
+    },
+  );
 });
 
 it('a planned restart that misses nothing makes the other servers read no file', async () => {

@@ -2,13 +2,13 @@
 // @module-tag long
 
 import { describe, expect, it } from 'vitest';
-import { rttMs } from '../../../src/coordinates/proximity.ts';
-import { Engine } from '../../../src/core/engine.ts';
-import { seededRandom } from '../../../src/model/random.ts';
-import { createSimulation } from '../../../src/testing/index.ts';
-import type { Simulation } from '../../../src/testing/index.ts';
-import { accuracyOf, circle, grid, line, scattered } from '../../unit/coordinates/layouts.ts';
-import type { Accuracy, Truth } from '../../unit/coordinates/layouts.ts';
+import { rttMs } from '../../src/coordinates/proximity.ts';
+import { Engine } from '../../src/core/engine.ts';
+import { seededRandom } from '../../src/model/random.ts';
+import { createSimulation } from '../../src/testing/index.ts';
+import type { Simulation } from '../../src/testing/index.ts';
+import { accuracyOf, circle, grid, line, scattered } from '../unit/coordinates/layouts.ts';
+import type { Accuracy, Truth } from '../unit/coordinates/layouts.ts';
 
 const nodes = 16;
 const minuteMs = 60_000;
