@@ -66,6 +66,12 @@ const commonOptions = {
   deregisterCriticalAfterMs: timeRow,
 } satisfies OptionTable<CheckOptions>;
 
+/** The timeout of a function check is a single `setTimeout`, so it cannot exceed `timerMsMax`. */
+const functionOptions = {
+  ...commonOptions,
+  timeoutMs: { parse: optional(wholeNumber({ min: 1, max: timerMsMax })) },
+};
+
 type Common = OptionValues<typeof commonOptions>;
 
 const kinds = Object.keys(checkKinds) as readonly CheckKind[];
@@ -92,7 +98,8 @@ export function resolveChecks(
     const given = check as CheckInput;
     const probe = probeOf(kind, option, given, own);
     if (isFrom(probe, 'report')) refuseSchedule(option, given, probe);
-    const common = readOptions(commonOptions, given, option);
+    const table = kind === 'function' ? functionOptions : commonOptions;
+    const common = readOptions(table, given, option);
     const timing = (isFrom(probe, 'report') ? reportTiming : runTiming)(option, common, probe);
     const name = nameOf(option, common.name, kind, specs);
     const { id, title, notes, outputBytesMax } = common;
@@ -133,9 +140,6 @@ function runTiming(option: string, given: Common, { kind }: CheckProbe): CheckTi
   const defaults = kind === 'event-loop' ? eventLoopDefaults : checkDefaults;
   const { intervalMs = defaults.intervalMs, jitter = checkDefaults.jitter } = given;
   const { timeoutMs = Math.min(checkDefaults.timeoutMs, intervalMs) } = given;
-  // The timeout of a function check is a single `setTimeout`, so it cannot exceed `timerMsMax`.
-  if (kind === 'function')
-    parseInteger(`${option}.timeoutMs`, timeoutMs, { min: 1, max: timerMsMax });
   return { intervalMs, timeoutMs, jitter, ...verdictRules(option, given, checkDefaults) };
 }
 

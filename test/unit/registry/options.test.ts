@@ -199,6 +199,8 @@ describe('a check', () => {
     [{ tcp: true, intervalMs: 99 }, /from 100 to/],
     [{ tcp: true, intervalMs: 2 ** 42 }, /3153600000000/],
     [{ tcp: true, timeoutMs: 0 }, /timeoutMs/],
+    [{ run: () => true, timeoutMs: 0 }, /from 1 to 2147483647/],
+    [{ run: () => true, timeoutMs: 2 ** 31 }, /from 1 to 2147483647/],
     [{ tcp: true, jitter: 1.5 }, /jitter/],
     [{ tcp: true, rise: 0 }, /rise/],
     [{ tcp: true, initialStatus: 'ok' }, /'passing'/],
