@@ -36,3 +36,11 @@ describe.each([
     expect((await start(['a'])).apps.get('a')).toEqual({ members: 1, instances: 0 });
   });
 });
+
+it('the only seed is ready while it is still alone', async () => {
+  const cluster = await startCluster({ nodes: 3, node: { seeds: ['n1'] } }, async (node) => {
+    await node.ready();
+    return node.members.size === 1;
+  });
+  expect(Object.fromEntries(cluster.apps)).toEqual({ n1: true, n2: false, n3: false });
+});

@@ -15,23 +15,25 @@ interface JoinPlan {
   readonly probeTimeoutMs: number;
   /** Whether to go on until the node knows every seed. Otherwise it could stay on one side of a cut that has healed. */
   readonly needsAll: boolean;
+  /** Whether the node has the option `seeds`, which then decides alone when it is ready. */
+  readonly hasOwnSeeds: boolean;
 }
 
-/** Joins the cluster. The node is not ready until the first attempt has ended. Never rejects. */
+/** Joins the cluster. A node without seeds is not ready until the first attempt has ended. Never rejects. */
 export async function autoJoin(node: FolkmootNode, plan: JoinPlan): Promise<void> {
   const { seeds, process, needsAll } = plan;
-  const release = internalsOf(node).readiness.hold();
+  const release = plan.hasOwnSeeds ? undefined : internalsOf(node).readiness.hold();
   for (let tried = 0; node.state === 'alive' || node.state === 'restarting'; tried += 1) {
     const names = seeds().filter((seed) => !needsAll || !node.members.has(seed));
     const name = names[tried % names.length];
     if (name === undefined) break;
     const attempt = node.join([name]);
     const hasJoined = await (tried === 0 ? orAnyOther(node, attempt, plan) : succeeds(attempt));
-    release();
+    release?.();
     if (hasJoined && !needsAll) return;
     await sleep(process, joinAgainMs);
   }
-  release();
+  release?.();
 }
 
 /** A first seed that is paused or cut off must not make the node believe that it is alone. */

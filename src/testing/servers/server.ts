@@ -186,7 +186,9 @@ export class Server<App> {
     current.node = node;
     if (seeds !== undefined) {
       const { probeTimeoutMs } = resolved.runtime.engine;
-      void autoJoin(running, { seeds, process, probeTimeoutMs, needsAll: this.#isUnexpected });
+      const hasOwnSeeds = resolved.seeding.sources.length > 0;
+      const needsAll = this.#isUnexpected;
+      void autoJoin(running, { seeds, process, probeTimeoutMs, needsAll, hasOwnSeeds });
     }
     current.app = { value: await code(node, { others: others(), restarts: this.#starts - 1 }) };
   }
