@@ -44,6 +44,10 @@ export const releases: readonly TestedRelease[] = [
       'is not sent again after a later cut',
       'arrives if the node stops at once',
     ],
-    measuresMachine: [],
+    measuresMachine: [
+      // These assume that a new process handles signals by the time a peer lists it. Their current copies wait for that.
+      'shows who is here, who dies, and who leaves',
+      'shows the members as they are when it is rendered',
+    ],
   },
 ];

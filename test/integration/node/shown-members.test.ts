@@ -79,6 +79,8 @@ async function read(url: string): Promise<string> {
 }
 
 async function expectEnd(child: Child): Promise<void> {
+  // A peer can list the member before its program handles signals. The program prints only after that.
+  await waitFor(() => child.lines.length > 0, { describe: 'the program has started' });
   child.signal('SIGINT');
   await child.ended;
   expect({ code: child.process.exitCode, text: child.text() }).toMatchObject({ code: 0 });
