@@ -62,4 +62,23 @@ export const trades: readonly Trade[] = [
       program.fault === 'hangs' &&
       program.otherZoneMs >= 150,
   },
+  {
+    reason:
+      'Of two near instances, the faster gets most calls, also if it is broken. 0.5.0 ignored a difference of 5 ms.',
+    covers: ({ name, beside, program }) =>
+      name === 'wrong answers, %' &&
+      beside === '0.5.0' &&
+      program.workMs === 5 &&
+      program.instances <= (program.otherZoneMs > 0 ? 4 : 2),
+  },
+  {
+    reason:
+      'Calls that leave a failing zone wait longer, so their clients send probes. In 0.5.0, these calls failed at once.',
+    covers: ({ name, beside, program, value, earlier }) =>
+      name === 'bytes of gossip' &&
+      beside === '0.5.0' &&
+      program.fault === 'answers-503' &&
+      program.otherZoneMs >= 80 &&
+      value < 2 * earlier,
+  },
 ];
