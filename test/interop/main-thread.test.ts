@@ -14,7 +14,10 @@ import { waitFor } from '../support/wait-for.ts';
 
 const blockMs = 20_000;
 
-describeWithPeers('a node of ours among Go agents', (peer) => {
+// The Go agents only watch, so a second version of them would repeat the same checks.
+describeWithPeers('a Folkmoot node among Go agents', threadTests, ['debian']);
+
+function threadTests(peer: Peer): void {
   it('is suspected by nobody while its main thread is blocked three times, and misses nothing', async () => {
     await using crew = new Crew();
     const { go1, go2, watcher, subject } = await startCluster(crew, peer);
@@ -77,7 +80,7 @@ describeWithPeers('a node of ours among Go agents', (peer) => {
       expect(await story(subject, 'watcher')).toEqual(['member-join']);
     },
   );
-});
+}
 
 /**
  * A story that ends with a leave, without the failure that shows for a moment where the news of the end

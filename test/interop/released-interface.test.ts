@@ -25,6 +25,9 @@ async function flagsOf(root: string, command: string): Promise<readonly string[]
     .map((flag) => `${command} ${flag.replaceAll(/^-+|=.*/g, '')}`);
 }
 
+/** The current flags of each command, which are read once for all releases. */
+const currentFlags: Record<string, Promise<readonly string[]>> = {};
+
 const without = (all: readonly string[], kept: readonly string[]) =>
   all.filter((one) => !kept.includes(one));
 
@@ -49,7 +52,8 @@ for (const id of releases) {
       const commands = [...listed.matchAll(/^ {2}([a-z-]+) /gm)].map(([, name = '']) => name);
       expect(commands.length).toBeGreaterThan(20);
       for (const command of commands) {
-        const [before, now] = await Promise.all([flagsOf(old, command), flagsOf(present, command)]);
+        const current = (currentFlags[command] ??= flagsOf(present, command));
+        const [before, now] = await Promise.all([flagsOf(old, command), current]);
         expect(before).not.toEqual([]);
         expect(without(before, now)).toEqual([]);
       }

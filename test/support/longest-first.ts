@@ -22,7 +22,6 @@ const longest = [
   'integration/registry/distributed-log',
   'integration/registry/churn',
   'integration/registry/freezing',
-  'integration/testing/example',
   'interop/checker',
   'interop/cluster',
   'interop/kubernetes',

@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
-const example = fileURLToPath(new URL('../../../examples/leader-election.mjs', import.meta.url));
+const example = fileURLToPath(new URL('../../examples/leader-election.mjs', import.meta.url));
 
 function run(...args: string[]) {
   return spawnSync(process.execPath, [example, ...args], { encoding: 'utf8' });
