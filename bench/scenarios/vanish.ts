@@ -26,7 +26,7 @@ export const vanish: Scenario = {
   name: 'vanish',
   title: 'Clients: a machine vanishes',
   about:
-    'Three callers each send 200 requests ("GETs") a second to five instances, and the gRPC caller has a `retryPolicy`. One instance is then stopped and disconnected, so it sends neither an answer nor a TCP reset. "Known as failed" is the time until all three callers have reported the member.',
+    'Three callers each send 200 requests ("GETs") a second to five instances, and the gRPC caller has a `retryPolicy`. One instance is then stopped and disconnected, so it sends neither an answer nor a TCP reset. "Known as failed" is the time until all three callers have reported the member. A negative time means that the instance got its last request before it vanished.',
   published: { figures: /still|GETs lost|machine|begun/, repeats: 5 },
   kinds: ['ours'],
   figures,
