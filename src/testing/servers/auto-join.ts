@@ -15,7 +15,7 @@ interface JoinPlan {
   readonly probeTimeoutMs: number;
   /** Whether to go on until the node knows every seed. Otherwise it could stay on one side of a cut that has healed. */
   readonly needsAll: boolean;
-  /** Whether the node has the option `seeds`, which then decides alone when it is ready. */
+  /** Whether the node has the option `seeds`. If so, only those seeds delay `ready()`. */
   readonly hasOwnSeeds: boolean;
 }
 
