@@ -33,7 +33,7 @@ import type { Output } from './output.ts';
 import { answerGone, isPingForUs, receivePacket, receiveSerfStream } from './packets.ts';
 import type { Receivers } from './packets.ts';
 import { OwnEvents } from './messaging/own-events.ts';
-import { considerEvents } from './messaging/user-events.ts';
+import { considerEvents, sendEarlyEvents } from './messaging/user-events.ts';
 import { Prober } from './detection/prober.ts';
 import {
   armFirstPushPull,
@@ -278,6 +278,8 @@ export class Engine {
       case 'final-sync':
       case 'event-gap':
         return extraPushPull(ctx, timer.kind);
+      case 'early-events':
+        return sendEarlyEvents(ctx, 0);
       case 'rejoin':
         return this.#rejoin.due(ctx);
       case 'reap':

@@ -45,6 +45,8 @@ export type Timer =
   | { readonly kind: 'final-sync' }
   /** Time for an extra push/pull, if user events are still missing. */
   | { readonly kind: 'event-gap' }
+  /** The early events have waited long enough for the other seeds. */
+  | { readonly kind: 'early-events' }
   /** Time for a push/pull with the node that has pinged this node, if this node still knows nobody. */
   | { readonly kind: 'rejoin' }
   | { readonly kind: 'reap' }

@@ -66,7 +66,7 @@ const arrivalTimeoutMs = 10_000;
 /** A safety margin that `await using` adds to its time limit for leaving the cluster. */
 const disposeSlackMs = 1_000;
 
-/** Maximum time for which a stop waits for the first join, if events wait for it. */
+/** Maximum time for which a stop waits because of events from before the first join. */
 const earlyEventsWaitMs = 3_000;
 
 /** Starts a node, and resolves when the node appears in its own member list. */
@@ -251,6 +251,9 @@ class RunningNode implements Omit<FolkmootNode, keyof Messaging | keyof Observin
   }
 
   async shutdown(): Promise<void> {
+    // Otherwise a delayed `emit` that nobody awaits would end the process with an unhandled rejection.
+    const sent = this.#parts.firstJoin.flush();
+    if (sent !== undefined) await within(earlyEventsWaitMs, sent);
     this.#projection.lifecycle.send({ type: 'shutdown' });
     await this.closed;
   }

@@ -1,19 +1,23 @@
 /** An event from the start of a node has one Lamport time: at its sender, in the result of `emit`, and elsewhere. */
 
+import { getEventListeners } from 'node:events';
+import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { FolkmootNode } from '../../src/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 
+type Seeds = readonly (string | (() => Promise<string[]>))[];
+
 interface Scene {
   /** The number of events before `c` starts. The window has 32 times. */
   readonly history: number;
-  readonly seeds?: readonly string[];
+  readonly seeds?: Seeds;
   readonly start?: (node: FolkmootNode) => Promise<unknown>;
 }
 
 /** `a` and `b` are a cluster, and `silent` answers nothing. `boot` starts `c`, and returns when its `start` has ended. */
 async function clusterOf({ history, seeds = [], start }: Scene) {
-  const seedsOf: Record<string, readonly string[]> = { b: ['a'], c: seeds };
+  const seedsOf: Record<string, Seeds> = { b: ['a'], c: seeds };
   const node = (name: string) => ({ limits: { eventSlots: 32 }, seeds: seedsOf[name] ?? [] });
   const options = { nodes: ['a', 'b', 'silent'], join: false, node };
   const cluster = await startCluster(options, async (one) => {
@@ -44,6 +48,7 @@ const claimDuringJoin = (addresses: string[]) => (node: FolkmootNode) => {
   node.join(addresses).catch(() => undefined);
   return claim(node);
 };
+const lateSeed = [() => pause(3_000, ['a'])];
 const everywhere = (time: number) => [[time], [time], [time]];
 
 describe.each([9, 100])('after %i events, an event follows them all', (history) => {
@@ -63,8 +68,8 @@ describe.each([9, 100])('after %i events, an event follows them all', (history) 
 describe('an event of a node that is alone', () => {
   it.each<[string, number, Omit<Scene, 'history'>]>([
     ['it has no seeds', 100, { start: claim }],
-    ['its seeds are down', 11_000, { seeds: ['silent'], start: claim }],
-    ['its join fails', 11_000, { start: claimDuringJoin(['silent']) }],
+    ['its seeds are down', 1_600, { seeds: ['silent'], start: claim }],
+    ['its join fails', 1_600, { start: claimDuringJoin(['silent']) }],
   ])('keeps its time if %s', async (_, withinMs, scene) => {
     const { cluster, boot, times } = await clusterOf({ history: 9, ...scene });
     expect(await boot(withinMs)).toEqual({ time: 1 });
@@ -104,31 +109,64 @@ describe('an event of a node that is alone', () => {
   it('does not wait for a second join', async () => {
     const start = claimDuringJoin(['silent']);
     const { cluster, boot } = await clusterOf({ history: 0, start });
-    await boot(11_000);
+    await boot(1_600);
+    await cluster.run(10_000);
     expect(await cluster.until(start(cluster.node('c')), { withinMs: 1 })).toEqual({ time: 2 });
   });
 });
 
 describe('events that wait for the first join', () => {
-  it.each([
-    ['stop', { value: { time: 1 } }],
-    ['leave', { value: { time: 1 } }],
-    ['shutdown', { reason: { code: 'ERR_STATE' } }],
-  ] as const)('settle at a %s', async (end, outcome) => {
+  it.each(['stop', 'leave', 'shutdown'] as const)('succeed at a %s', async (end) => {
     const { cluster, boot } = await clusterOf({ history: 0, seeds: ['silent'] });
     await boot(100);
     const node = cluster.node('c');
-    const ended = Promise.allSettled([claim(node), node[end]()]);
-    expect((await cluster.until(ended, { withinMs: 5_000 }))[0]).toMatchObject(outcome);
+    const ended = Promise.all([claim(node), node[end]()]);
+    expect((await cluster.until(ended, { withinMs: 5_000 }))[0]).toEqual({ time: 1 });
   });
 
-  it('are sent in order, up to a limit', async () => {
-    const start = (node: FolkmootNode) =>
-      Promise.allSettled(Array.from({ length: 1_025 }, () => claim(node)));
-    const { boot } = await clusterOf({ history: 0, seeds: ['a'], start });
-    expect(await boot(1_000)).toMatchObject([
-      ...Array.from({ length: 1_024 }, (_, index) => ({ value: { time: index + 1 } })),
-      { reason: { code: 'ERR_OVERLOAD', details: { eventsWaitingMax: 1_024 } } },
-    ]);
+  it('are sent when their signal ends the wait', async () => {
+    const start = (node: FolkmootNode) => {
+      const timeout = new AbortController();
+      setTimeout(() => timeout.abort(), 200);
+      return node.emit('claim', '', { signal: timeout.signal });
+    };
+    const { boot, times } = await clusterOf({ history: 9, seeds: lateSeed, start });
+    expect(await boot(300)).toEqual({ time: 1 });
+    expect(await times()).toEqual(everywhere(1));
+  });
+
+  it('leave no listener on their signal', async () => {
+    const { signal } = new AbortController();
+    const start = (node: FolkmootNode) => node.emit('claim', '', { signal });
+    const { boot } = await clusterOf({ history: 9, seeds: ['a'], start });
+    expect(await boot(1_000)).toEqual({ time: 10 });
+    expect(getEventListeners(signal, 'abort')).toEqual([]);
+  });
+
+  it('delay a loop of calls only once', async () => {
+    const start = async (node: FolkmootNode) => [await claim(node), await claim(node)];
+    const { boot } = await clusterOf({ history: 0, seeds: ['silent'], start });
+    expect(await boot(1_600)).toEqual([{ time: 1 }, { time: 2 }]);
+  });
+
+  it('arrive if the node stops after the wait, and a seed answers late', async () => {
+    const { cluster, boot } = await clusterOf({ history: 100, seeds: lateSeed, start: claim });
+    await boot(1_600);
+    await cluster.stop('c');
+    await cluster.run(1_000);
+    expect(cluster.apps.get('b')?.times).toEqual([101]);
+  });
+
+  it.each([
+    [500, 'a'],
+    [2_000, 'silent'],
+  ])('all succeed in order: %i, with the seed %s', async (length, seed) => {
+    const start = async (node: FolkmootNode) => {
+      const calls = [];
+      while (calls.push(claim(node)) < length) if (calls.length % 500 === 0) await pause(10);
+      return Promise.all(calls);
+    };
+    const { boot } = await clusterOf({ history: 0, seeds: [seed], start });
+    expect(await boot(1_000)).toEqual(Array.from({ length }, (_, index) => ({ time: index + 1 })));
   });
 });

@@ -124,8 +124,10 @@ describe('an event from before the first join', () => {
 describe('servers that start together, and emit at once,', () => {
   const pods = ['p', 'q', 'r', 's', 't'];
 
-  async function scaledUp(seed: number): Promise<TestCluster<Heard>> {
-    const node = (name: string) => ({ limits, seeds: name === 'a' ? [] : [...pods, 'a'] });
+  async function scaledUp(seed: number, lookUpMs = 0): Promise<TestCluster<Heard>> {
+    const all = [...pods, 'a'];
+    const seeds = lookUpMs === 0 ? all : [() => pause(lookUpMs, all)];
+    const node = (name: string) => ({ limits, seeds: name === 'a' ? [] : seeds });
     const cluster = await startCluster({ nodes: ['a'], seed, join: false, node }, (one) => {
       if (pods.includes(one.name)) void one.emit('early', one.name);
       return listen(one);
@@ -138,6 +140,12 @@ describe('servers that start together, and emit at once,', () => {
 
   it.each([1, 2, 3])('deliver each event once (seed %i)', async (seed) => {
     const cluster = await scaledUp(seed);
+    await cluster.run(60_000);
+    for (const name of cluster.names) expect(copiesAt(cluster, name), name).toBe(pods.length);
+  });
+
+  it.each([1, 2, 3])('deliver each event once after a slow lookup (seed %i)', async (seed) => {
+    const cluster = await scaledUp(seed, 2_000);
     await cluster.run(60_000);
     for (const name of cluster.names) expect(copiesAt(cluster, name), name).toBe(pods.length);
   });

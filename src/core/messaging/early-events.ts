@@ -19,6 +19,9 @@ export class EarlyEvents {
   #events: UserEventMessage[] = [];
   #unsent = 0;
   #expiresAt = Infinity;
+  /** Until this time, the node is taken to be trying its seeds. */
+  #seeksUntil = -Infinity;
+  #waitsUntil: number | undefined;
   #members = 1;
   #grewAt = -Infinity;
   #hasLeapt = false;
@@ -28,9 +31,22 @@ export class EarlyEvents {
     return this.#unsent;
   }
 
-  add(ctx: StepScope, event: UserEventMessage): void {
+  add(ctx: StepScope, event: UserEventMessage, isSeeking: boolean): void {
     this.#unsent += 1;
     if (this.#events.push(event) > ctx.options.broadcastQueueMax) this.#events.shift();
+    if (isSeeking) this.#seeksUntil = ctx.now + ctx.options.streamTimeoutMs;
+  }
+
+  /**
+   * Called when the node has met only nodes whose clocks are not ahead. They may have just started too, so the other
+   * seeds get one probe interval to answer.
+   */
+  waitsForSeeds(ctx: StepScope): boolean {
+    if (this.#waitsUntil === undefined && ctx.now < this.#seeksUntil) {
+      this.#waitsUntil = ctx.now + ctx.options.probeIntervalMs;
+      ctx.arm(ctx.options.probeIntervalMs, { kind: 'early-events' });
+    }
+    return ctx.now < (this.#waitsUntil ?? -Infinity);
   }
 
   /** Stores an event that has waited for the first join, which may have reached only other new nodes. */

@@ -69,6 +69,9 @@ export interface UserEventRequest {
  * @returns the event's Lamport time, or an error if the event was not sent
  */
 export function sendUserEvent(ctx: EventScope, request: UserEventRequest): ErrorRecord | number {
+  const { isSeeking = false } = request;
+  const isEarly = !(ctx.hasMerged || ctx.hasPeers) || (isSeeking && ctx.earlyEvents.unsent > 0);
+  if (!isEarly) flushEarlyEvents(ctx, 0);
   const time = ctx.eventClock.time;
   const { name, payload, coalesce } = request;
   const event: UserEventMessage = { kind: 'user-event', time, name, payload, coalesce };
@@ -81,13 +84,13 @@ export function sendUserEvent(ctx: EventScope, request: UserEventRequest): Error
   // Refuse an event that is too large for a packet, because it would stay in the gossip queue forever.
   if (encoded.length > bytesMax) return eventTooLarge(ctx, encoded.length, bytesMax);
   ctx.eventClock.increment();
-  if (!ctx.hasMerged && !ctx.hasPeers) {
+  if (isEarly) {
     deliver(ctx, event);
-    ctx.earlyEvents.add(ctx, event);
+    ctx.earlyEvents.add(ctx, event, isSeeking);
   } else {
     handleUserEvent(ctx, event);
     broadcastEvent(ctx, encoded, ctx.eventCopies.remember(encoded));
-    if (request.isSeeking === true) ctx.earlyEvents.addSent(ctx, event);
+    if (isSeeking) ctx.earlyEvents.addSent(ctx, event);
   }
   return time;
 }
@@ -99,6 +102,12 @@ export function publicEventTime(ctx: EventScope): number {
 
 /** Sends the early events ({@link ./early-events.ts}) to a cluster whose clock shows at least `remoteTime`. */
 export function sendEarlyEvents(ctx: EventScope, remoteTime: number, remote?: SerfState): void {
+  if (ctx.earlyEvents.unsent === 0) return;
+  const mayWait = remoteTime <= publicEventTime(ctx) && ctx.localState === 'alive';
+  if (!mayWait || !ctx.earlyEvents.waitsForSeeds(ctx)) flushEarlyEvents(ctx, remoteTime, remote);
+}
+
+function flushEarlyEvents(ctx: EventScope, remoteTime: number, remote?: SerfState): void {
   if (ctx.earlyEvents.unsent === 0) return;
   const clusterTime = Math.max(remoteTime, publicEventTime(ctx));
   ctx.eventGaps.entered(ctx, clusterTime);

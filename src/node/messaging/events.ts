@@ -36,7 +36,7 @@ export interface EmitResult {
 export interface EventApi {
   /**
    * Sends a user event to all members, including this node. Resolves when the event has been delivered locally and
-   * queued for gossip. The call waits while the gossip queue is full, and during the node's first attempt to join.
+   * queued for gossip. The call waits while the gossip queue is full, and up to 1.5 s for the node's first join.
    *
    * @throws FolkmootError `ERR_EVENT_SIZE` if the encoded event exceeds `limits.userEventBytesMax`, or does not fit in
    * a packet. `ERR_OPTION` if the payload does not match the definition. `ERR_OVERLOAD` if too many calls are already
@@ -84,11 +84,11 @@ function send(
   signal: AbortSignal | undefined,
 ): Promise<EmitResult> {
   const isSeeking = firstJoin.isUnderWay;
-  const run = async (): Promise<EmitResult> => {
-    await commands.admit('emit an event', signal);
+  const run = async (until?: AbortSignal): Promise<EmitResult> => {
+    await commands.admit('emit an event', until);
     return commands.run(isSeeking ? { ...command, isSeeking } : command);
   };
-  return isSeeking ? commands.during(() => firstJoin.after(run)) : run();
+  return firstJoin.isDelaying ? commands.during(() => firstJoin.delay(run, signal)) : run(signal);
 }
 
 export function eventsOf(parts: NodeParts): EventApi {
@@ -116,8 +116,10 @@ export function eventsOf(parts: NodeParts): EventApi {
       attributes: { 'folkmoot.event': name },
     });
     const command = { kind: 'user-event', name, payload, coalesce } as const;
+    // A timeout that expires during the first join only ends the delay, because the event would otherwise be lost.
+    const until = parts.firstJoin.isDelaying ? undefined : signal;
     const sent = observed(info, () => send(parts, command, signal));
-    const { time } = await abortable(sent, signal);
+    const { time } = await abortable(sent, until);
     return { time };
   }
 

@@ -1,38 +1,59 @@
 /**
  * Delays a node's events while its first attempt to join is under way. Until then the node does not know the event
- * clock of its cluster, so it cannot give an event a Lamport time that all members will accept.
+ * clock of its cluster, so it cannot give an event a Lamport time that all members will accept. The delay is short and
+ * fails no call, because the seeds may never answer.
  */
 
 import type { Observable } from 'rxjs';
 
 import { Deferred } from '../../model/deferred.ts';
-import { FolkmootError } from '../../model/error.ts';
 
-/** Maximum number of events that wait for the first join. */
-const eventsWaitingMax = 1_024;
+/** Maximum delay of an event. It covers a join whose first SYN is lost, which TCP repeats after one second. */
+const delayMsMax = 1_500;
+
+/** This many events end the delay. They reach the engine together, so they must not fill its queue of commands. */
+const eventsDelayedMax = 512;
 
 export class FirstJoin {
   #attempt: Deferred | undefined;
-  readonly #waiting: (() => void)[] = [];
+  /** `undefined` while events are not delayed. */
+  #delayed: (() => Promise<unknown>)[] | undefined;
+  /** Set from the first event until the attempt ends. */
+  #timer: NodeJS.Timeout | undefined;
   #hasCalledJoin = false;
 
   get isUnderWay(): boolean {
     return this.#attempt !== undefined;
   }
 
-  /** Resolves when the waiting events are on their way to the engine. `undefined` if no event waits. */
+  get isDelaying(): boolean {
+    return this.#delayed !== undefined;
+  }
+
+  /** Resolves when the attempt ends. `undefined` if no event depends on it. */
   get drained(): Promise<void> | undefined {
-    return this.#waiting.length > 0 ? this.#attempt?.promise : undefined;
+    return this.#timer === undefined ? undefined : this.#attempt?.promise;
   }
 
   begin(): void {
-    this.#attempt ??= new Deferred();
+    if (this.isUnderWay) return;
+    this.#attempt = new Deferred();
+    this.#delayed = [];
   }
 
   end(): void {
     this.#attempt?.resolve();
     this.#attempt = undefined;
-    for (const send of this.#waiting.splice(0)) send();
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    void this.flush();
+  }
+
+  /** Ends the delay, and sends the events. Resolves when the engine has answered. `undefined` if there are none. */
+  flush(): Promise<unknown> | undefined {
+    const sends = this.#delayed ?? [];
+    this.#delayed = undefined;
+    return sends.length === 0 ? undefined : Promise.allSettled(sends.map((send) => send()));
   }
 
   /**
@@ -55,14 +76,18 @@ export class FirstJoin {
     joining.then(settled, settled);
   }
 
-  /** Calls `send` when the attempt ends, before any later event can overtake it. */
-  async after<T>(send: () => Promise<T>): Promise<T> {
-    if (this.#waiting.length >= eventsWaitingMax) {
-      const message = `${eventsWaitingMax} events wait for the first join. Await them, or node.ready().`;
-      throw new FolkmootError('ERR_OVERLOAD', message, { eventsWaitingMax });
-    }
-    return new Promise((resolve) => {
-      this.#waiting.push(() => resolve(send()));
+  /** Calls `send` when the delay ends, before any later event can overtake it. `signal` ends the delay early. */
+  delay<T>(send: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+    if (this.#delayed === undefined) return send();
+    const { promise, resolve, reject } = new Deferred<T>();
+    const flush = (): void => void this.flush();
+    this.#timer ??= setTimeout(flush, delayMsMax).unref();
+    signal?.addEventListener('abort', flush);
+    const count = this.#delayed.push(() => {
+      signal?.removeEventListener('abort', flush);
+      return send().then(resolve, reject);
     });
+    if (count === eventsDelayedMax) flush();
+    return promise;
   }
 }
