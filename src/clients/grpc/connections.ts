@@ -67,12 +67,14 @@ export class Connections {
   #add(address: string, instance: ServiceInstance, options: ChannelOptions, note: string): void {
     const helper = experimental.createChildChannelControlHelper(this.#helper, {
       updateState: (state, picker, error) => {
+        // A leaf that was destroyed while it connected still reports, when its address may have a new leaf.
+        if (this.#leaves.get(address) !== leaf) return;
         if (state === READY) this.#ready.set(address, picker);
         else this.#ready.delete(address);
         if (state === TRANSIENT_FAILURE) this.#failed.add(address);
         else this.#failed.delete(address);
         this.#lastError = error ?? this.#lastError;
-        if (state === IDLE) this.#leaves.get(address)?.exitIdle();
+        if (state === IDLE) leaf.exitIdle();
         else if (!this.#isUpdating) this.#publish();
       },
     });
