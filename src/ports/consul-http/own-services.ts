@@ -75,9 +75,10 @@ export class OwnServices {
   forgetOutputs(id: string): void {
     this.#reported.delete(id);
     this.#changed.add(id);
+    this.#touch(id);
   }
 
-  /** A counter that increases whenever a refresh finds that a check has a new output. */
+  /** A counter that increases whenever a check may have a new output. */
   get revision(): number {
     return this.#revision;
   }

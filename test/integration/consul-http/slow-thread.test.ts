@@ -16,5 +16,12 @@ it('shows the reported output of a TTL check while the thread does not answer', 
   await fetch(`${url}/check/pass/service:web?note=fine`, { method: 'PUT' });
   const checks = await (await fetch(`${url}/checks`)).json();
   expect(checks).toMatchObject({ 'service:web': { Status: 'passing', Output: 'fine' } });
+  for (const note of ['first', 'second']) {
+    await fetch(`${url}/check/pass/service:web?note=${note}`, { method: 'PUT' });
+    for (const path of ['checks/web', 'service/web', 'node/n1', 'state/any']) {
+      const response = await fetch(`${url}/../health/${path}`);
+      expect(await response.text(), path).toContain(`"Output":"${note}"`);
+    }
+  }
   expect(outputs).toHaveBeenCalled();
 });
