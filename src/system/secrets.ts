@@ -85,12 +85,7 @@ export function secretsOfUrl(text: string): readonly string[] {
 }
 
 /** `--keyspace` and `--author` name no secret, and `--no-auth` takes no value. */
-const secretName =
-  /^(?!--no-).*(?:pass|pwd|secret|token|credential|keys?(?![a-z])|auth(?!ors?\b))/i;
-
-function isSecretName(name: string): boolean {
-  return secretName.test(name.replace(/(?<=[Kk]ey)(?=[A-Z])/, '-'));
-}
+const secretName = /^(?!--no-).*(?:pass|pwd|secret|token|credential|key(?!space)|auth(?!ors?\b))/i;
 
 /** Splits a command line into words, and removes their quotes. */
 function wordsOf(line: string): readonly string[] {
@@ -107,9 +102,9 @@ export function secretsOfCommand(args: readonly string[]): readonly string[] {
   return [args, args.flatMap(wordsOf)].flatMap((list) =>
     list.flatMap((word, index) => {
       const [, name = '', value = ''] = /^([\w.-]+)[=:] ?(?!\/\/)(.*)$/s.exec(word) ?? [];
-      if (isSecretName(name)) return [value];
+      if (secretName.test(name)) return [value];
       const [option = ''] = /^-[\w-]+$/.exec(list[index - 1] ?? '') ?? [];
-      if (isSecretName(option)) return [word];
+      if (secretName.test(option)) return [word];
       const login = loginOption.exec(word) ?? loginOption.exec(`${option} ${word}`);
       return login?.slice(1) ?? [word, value].flatMap(secretsOfUrl);
     }),

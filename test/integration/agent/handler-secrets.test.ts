@@ -10,6 +10,7 @@ it.each([
   'repair --keyspace orders_eu --author=tolkien --no-auth /opt/deploy.sh',
   'deploy --apikey … now',
   'deploy --keyData=…',
+  'KEYPHRASE=… deploy',
   `sh -c "deploy --token='…' now"`,
   'curl -u me:… localhost',
   'curl -sSu "me:…" localhost',
