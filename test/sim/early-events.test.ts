@@ -95,6 +95,21 @@ describe('an event of a node that is alone', () => {
     expect((await times())[1]).toEqual([1, 2]);
   });
 
+  it('is not mistaken for that of its last process, if gossip arrives before a push/pull', async () => {
+    const { cluster, boot, times } = await clusterOf({ history: 0, start: claim });
+    await boot(100);
+    const a = cluster.node('a');
+    await cluster.until(a.join(['c']));
+    for (let sent = 0; sent < 9; sent += 1) await cluster.until(a.emit('old'));
+    await cluster.run(5_000);
+    cluster.crash('c');
+    cluster.restart('c');
+    await cluster.until(a.emit('new'));
+    await cluster.run(200);
+    await cluster.until(a.setTags({ is: 'new' }));
+    expect((await times())[1]).toEqual([1, 11]);
+  });
+
   it('reaches a seed that ignores its time', async () => {
     const { cluster, boot } = await clusterOf({ history: 9, start: claim });
     cluster.restart('silent');
@@ -155,6 +170,18 @@ describe('events that wait for the first join', () => {
     await cluster.stop('c');
     await cluster.run(1_000);
     expect(cluster.apps.get('b')?.times).toEqual([101]);
+  });
+
+  it('do not lag behind an event that follows a late join', async () => {
+    const start = async (node: FolkmootNode) => [
+      await claim(node),
+      await node.ready(),
+      await claim(node),
+    ];
+    const { cluster, boot } = await clusterOf({ history: 0, seeds: lateSeed, start });
+    await boot(4_000);
+    await cluster.run(500);
+    expect(new Set(cluster.apps.get('a')?.times)).toEqual(new Set([1, 2]));
   });
 
   it.each([

@@ -100,6 +100,17 @@ describe('an event from before the first join', () => {
     expect(['a', 'b', 'x'].map((name) => copiesAt(cluster, name))).toEqual([1, 1, 1]);
   });
 
+  it('does not make the event of a later join arrive twice', async () => {
+    const cluster = await usedCluster(100);
+    await addAndEmit(cluster, 'x');
+    cluster.add('y');
+    await cluster.run(10);
+    cluster.faults.pause('a', 100);
+    await cluster.call('x', (_, x) => Promise.all([x.join(['y', 'a']), x.emit('later')]));
+    await cluster.run(2_000);
+    expect(heardBy(cluster, 'b').got.toSorted()).toEqual(['early', 'later']);
+  });
+
   it('is not sent again after a later cut', async () => {
     const cluster = await usedCluster(5);
     await addAndEmit(cluster, 'new');
@@ -150,6 +161,18 @@ describe('servers that start together, and emit at once,', () => {
     for (const name of cluster.names) expect(copiesAt(cluster, name), name).toBe(pods.length);
   });
 
+  it('deliver a stream once that spans a slow lookup and a slow seed', async () => {
+    const cluster = await scaledUp(1, 2_000);
+    cluster.faults.pause('a', 2_300);
+    await cluster.run(10);
+    await stream(cluster, 'p', 30);
+    await cluster.run(60_000);
+    for (const name of ['b', 'q'])
+      expect(heardBy(cluster, name).got.filter((event) => event === 'stream of p')).toHaveLength(
+        30,
+      );
+  });
+
   it.each([1_500, 40_000])('reach a cluster that was out of reach for %i ms', async (ms) => {
     const cluster = await scaledUp(1);
     cluster.faults.isolate(pods);
@@ -158,6 +181,21 @@ describe('servers that start together, and emit at once,', () => {
     await cluster.run(150_000);
     expect(copiesAt(cluster, 'b')).toBe(pods.length);
   });
+});
+
+it('servers that form a cluster after a slow lookup agree on the times of their events', async () => {
+  const nodes = ['a', 'b', 'late'];
+  const node = (name: string) => ({ seeds: [() => pause(name === 'late' ? 2_700 : 2_000, ['a'])] });
+  const cluster = await startCluster({ nodes, join: false, node }, (one) => {
+    const seen = new Set<string>();
+    one.event$.subscribe(({ name, time }) => seen.add(`${name} ${time}`));
+    for (let left = one.name === 'late' ? 1 : 4; left > 0; left -= 1) void one.emit(one.name);
+    return seen;
+  });
+  await cluster.run(20_000);
+  const [first, ...others] = cluster.apps.values();
+  expect(first?.size).toBe(9);
+  expect(others).toEqual([first, first]);
 });
 
 it('a backlog from before the first join may exceed the window', async () => {

@@ -49,8 +49,9 @@ export class EarlyEvents {
     return ctx.now < (this.#waitsUntil ?? -Infinity);
   }
 
-  /** Stores an event that has waited for the first join, which may have reached only other new nodes. */
+  /** Stores an event that has waited for the first join, as long as the node may have met only other new nodes. */
   addSent(ctx: StepScope, event: UserEventMessage): void {
+    if (this.#hasLeapt) return;
     if (this.#events.length < ctx.options.broadcastQueueMax) this.#events.push(event);
     this.#expiresAt = ctx.now + retentionMs;
   }
@@ -59,15 +60,20 @@ export class EarlyEvents {
    * Returns the unsent events. If the cluster would drop one, all are renumbered from `clusterTime`, which preserves
    * their order. Those that did not fit into the store leave a gap, which members notice.
    */
-  take(ctx: StepScope, clusterTime: LamportTime, remote?: SerfState): readonly UserEventMessage[] {
+  take(
+    ctx: StepScope & { readonly hasMerged: boolean },
+    clusterTime: LamportTime,
+    remote?: SerfState,
+  ): readonly UserEventMessage[] {
     const end = clusterTime + this.#unsent;
     const events = this.#events.slice(-this.#unsent);
     this.#unsent = 0;
     this.#expiresAt = ctx.now + retentionMs;
     const oldest = clusterTime - lagShareMax * ctx.options.eventSlots;
+    // Gossip alone does not show which past events the cluster has. A merge that left the events unsent showed none.
     const isAccepted = (event: UserEventMessage): boolean =>
       event.time >= clusterTime ||
-      (event.time >= oldest && (remote === undefined || isNewTo(remote, event)));
+      (event.time >= oldest && (remote === undefined ? ctx.hasMerged : isNewTo(remote, event)));
     if (events.every(isAccepted)) return events;
     return events.map((event, index) => ({ ...event, time: end - events.length + index }));
   }
