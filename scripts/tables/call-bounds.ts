@@ -36,13 +36,18 @@ export const callSections: Sections = {
       bounds: { 'model/message-bounds.ts': ['{metaBytesMax} of encoded tags for one node'] },
     },
     {
+      seen: 'The wait ends, and the events are delivered',
+      bounds: {
+        'node/messaging/first-join.ts': [
+          '{eventsDelayedMax} calls of `emit` that wait for the first join, for up to {delayMsMax}',
+        ],
+      },
+    },
+    {
       seen: 'The call fails with `ERR_OVERLOAD`',
       bounds: {
         'core/messaging/own-events.ts': [
           '{eventsWaitingMax} waiting calls of `emit`. Calls wait while the gossip queue has {eventsUnsentMax} unsent events',
-        ],
-        'node/messaging/first-join.ts': [
-          '{eventsWaitingMax} calls of `emit` that wait for the first join',
         ],
         'core/messaging/queries.ts': ['{runningQueriesMax} running queries'],
         'core/detection/user-pings.ts': ['{userPingsMax} running pings'],

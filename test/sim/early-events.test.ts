@@ -12,13 +12,18 @@ interface Scene {
   /** The number of events before `c` starts. The window has 32 times. */
   readonly history: number;
   readonly seeds?: Seeds;
+  readonly options?: object;
   readonly start?: (node: FolkmootNode) => Promise<unknown>;
 }
 
 /** `a` and `b` are a cluster, and `silent` answers nothing. `boot` starts `c`, and returns when its `start` has ended. */
-async function clusterOf({ history, seeds = [], start }: Scene) {
+async function clusterOf({ history, seeds = [], options: shared, start }: Scene) {
   const seedsOf: Record<string, Seeds> = { b: ['a'], c: seeds };
-  const node = (name: string) => ({ limits: { eventSlots: 32 }, seeds: seedsOf[name] ?? [] });
+  const node = (name: string) => ({
+    ...shared,
+    limits: { eventSlots: 32 },
+    seeds: seedsOf[name] ?? [],
+  });
   const options = { nodes: ['a', 'b', 'silent'], join: false, node };
   const cluster = await startCluster(options, async (one) => {
     const times: number[] = [];
@@ -110,6 +115,21 @@ describe('an event of a node that is alone', () => {
     expect((await times())[1]).toEqual([1, 11]);
   });
 
+  it.each([
+    [{ ignoreOld: true }, {}],
+    [{ snapshot: '/snapshot' }, {}],
+    [{}, { ignoreOld: true }],
+  ])('reaches a member that skips old events, with %j and a join with %j', async (options, how) => {
+    const { cluster, boot } = await clusterOf({ history: 9, options, start: claim });
+    cluster.restart('silent');
+    await cluster.run(100);
+    await cluster.until(cluster.node('silent').join(['a'], { ignoreOld: true }));
+    await boot(100);
+    await cluster.until(cluster.node('c').join(['a'], how));
+    await cluster.run(1_000);
+    expect(cluster.apps.get('silent')?.times).toEqual([10]);
+  });
+
   it('reaches a seed that ignores its time', async () => {
     const { cluster, boot } = await clusterOf({ history: 9, start: claim });
     cluster.restart('silent');
@@ -172,13 +192,18 @@ describe('events that wait for the first join', () => {
     expect(cluster.apps.get('b')?.times).toEqual([101]);
   });
 
-  it('do not lag behind an event that follows a late join', async () => {
+  it('keep their times if another event follows a late join', async () => {
     const start = async (node: FolkmootNode) => [
       await claim(node),
       await node.ready(),
       await claim(node),
     ];
-    const { cluster, boot } = await clusterOf({ history: 0, seeds: lateSeed, start });
+    const { cluster, boot } = await clusterOf({
+      history: 0,
+      seeds: lateSeed,
+      options: { ignoreOld: true },
+      start,
+    });
     await boot(4_000);
     await cluster.run(500);
     expect(new Set(cluster.apps.get('a')?.times)).toEqual(new Set([1, 2]));

@@ -25,6 +25,7 @@ export class EarlyEvents {
   #members = 1;
   #grewAt = -Infinity;
   #hasLeapt = false;
+  #lagShareMax = lagShareMax;
 
   /** The number of Lamport times that unsent events have taken from the clock. */
   get unsent(): number {
@@ -35,6 +36,11 @@ export class EarlyEvents {
     this.#unsent += 1;
     if (this.#events.push(event) > ctx.options.broadcastQueueMax) this.#events.shift();
     if (isSeeking) this.#seeksUntil = ctx.now + ctx.options.streamTimeoutMs;
+  }
+
+  /** Called if this node skips old events. Its members probably do so too, and would drop an event of a past time. */
+  avoidPastTimes(): void {
+    this.#lagShareMax = 0;
   }
 
   /**
@@ -69,7 +75,7 @@ export class EarlyEvents {
     const events = this.#events.slice(-this.#unsent);
     this.#unsent = 0;
     this.#expiresAt = ctx.now + retentionMs;
-    const oldest = clusterTime - lagShareMax * ctx.options.eventSlots;
+    const oldest = clusterTime - this.#lagShareMax * ctx.options.eventSlots;
     // Gossip alone does not show which past events the cluster has. A merge that left the events unsent showed none.
     const isAccepted = (event: UserEventMessage): boolean =>
       event.time >= clusterTime ||

@@ -17,7 +17,10 @@ export interface EventMerge {
 /** Call this after the event clock has witnessed the remote clock. */
 export function mergeEvents(ctx: EventScope, state: SerfState, merge: EventMerge): void {
   const remoteTime = ctx.eventClock.accepts(state.eventTime) ? state.eventTime : 0;
-  if (merge.oldEvents === 'ignore') ctx.events.ignoreBefore(remoteTime);
+  if (merge.oldEvents === 'ignore') {
+    ctx.events.ignoreBefore(remoteTime);
+    ctx.earlyEvents.avoidPastTimes();
+  }
   if (merge.oldEvents !== 'defer') receiveAll(ctx, state, merge);
   if (merge.isNewCluster) ctx.eventGaps.entered(ctx, remoteTime);
   sendEarlyEvents(ctx, remoteTime, state);

@@ -62,6 +62,7 @@ export interface UserEventRequest {
   /** Whether receivers may skip this event in favour of a later event with the same name. */
   readonly coalesce: boolean;
   readonly isSeeking?: boolean;
+  readonly skipsOld?: boolean;
 }
 
 /**
@@ -87,6 +88,7 @@ export function sendUserEvent(ctx: EventScope, request: UserEventRequest): Error
   if (isEarly) {
     deliver(ctx, event);
     ctx.earlyEvents.add(ctx, event, isSeeking);
+    if (request.skipsOld === true) ctx.earlyEvents.avoidPastTimes();
   } else {
     handleUserEvent(ctx, event);
     broadcastEvent(ctx, encoded, ctx.eventCopies.remember(encoded));

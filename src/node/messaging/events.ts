@@ -37,6 +37,7 @@ export interface EventApi {
   /**
    * Sends a user event to all members, including this node. Resolves when the event has been delivered locally and
    * queued for gossip. The call waits while the gossip queue is full, and up to 1.5 s for the node's first join.
+   * A `signal` that aborts during the latter wait only ends that wait, and the call succeeds.
    *
    * @throws FolkmootError `ERR_EVENT_SIZE` if the encoded event exceeds `limits.userEventBytesMax`, or does not fit in
    * a packet. `ERR_OPTION` if the payload does not match the definition. `ERR_OVERLOAD` if too many calls are already
@@ -79,14 +80,17 @@ type AnyEvent = EventDefinition<never, unknown>;
 const memberEvent = /^member-(?:join|leave|failed|update|reap)$/;
 
 function send(
-  { commands, firstJoin }: NodeParts,
+  { commands, firstJoin, options, projection }: NodeParts,
   command: Extract<Command, { kind: 'user-event' }>,
   signal: AbortSignal | undefined,
 ): Promise<EmitResult> {
   const isSeeking = firstJoin.isUnderWay;
+  const skipsOld =
+    projection.view.members.size === 1 &&
+    (options.seeding.ignoreOld || options.runtime.snapshot !== undefined);
   const run = async (until?: AbortSignal): Promise<EmitResult> => {
     await commands.admit('emit an event', until);
-    return commands.run(isSeeking ? { ...command, isSeeking } : command);
+    return commands.run(isSeeking || skipsOld ? { ...command, isSeeking, skipsOld } : command);
   };
   return firstJoin.isDelaying ? commands.during(() => firstJoin.delay(run, signal)) : run(signal);
 }
