@@ -55,7 +55,10 @@ export function checkOut(commit: string): string {
     const draft = mkdtempSync(`${root}-`);
     mkdirSync(join(draft, '.cache'));
     execFileSync('tar', ['-x', '-C', draft], { input: git('archive', commit) });
-    for (const path of ['dist', 'build', 'node_modules', '.cache/peers.json']) {
+    // The release's own `npm start` would build the release, in the place of the current package.
+    const start = 'scripts/start.mjs';
+    rmSync(join(draft, start));
+    for (const path of ['dist', 'build', 'node_modules', '.cache/peers.json', start]) {
       symlinkSync(relative(dirname(join(root, path)), join(present, path)), join(draft, path));
     }
     try {
