@@ -205,7 +205,7 @@ describe.concurrent('processes that share a node', () => {
   });
 
   it('go on, admit others and take over when their sockets and folder are removed, and leave no socket', async () => {
-    await using host = await startHost();
+    await using host = await startHost(patient);
     const events = heard(host.outside);
     const folder = dirname(host.sharedSocket);
     const [first, second] = [await host.share(), await host.share()];
