@@ -10,21 +10,26 @@ import { describeWithPeers } from '../support/peers.ts';
 
 const program = fileURLToPath(new URL('../../bench/run.mjs', import.meta.url));
 
+/** A benchmark says on standard output why it broke off, which the error of `execFile` leaves out. */
+function bench(...args: string[]) {
+  return promisify(execFile)(process.execPath, [program, ...args]).catch((cause) => {
+    throw new Error(`${cause.message}\n${cause.stdout}`, { cause });
+  });
+}
+
 // They choose their Go agent themselves.
 describeWithPeers(
   'a benchmark',
   () => {
     it('gives a table of Go agents and Folkmoot, with ratios', async () => {
-      const args = [program, 'join', '--quick', '--kinds', 'go,ours'];
-      const { stdout } = await promisify(execFile)(process.execPath, args);
+      const { stdout } = await bench('join', '--quick', '--kinds', 'go,ours');
       expect(stdout).toMatch(
         /\| N = 3, local \| all see all, ms \|( [\d.,]+ \|){2} \*\*[\d.]+\*\* \|/,
       );
     });
 
     it('measures the floor of a join', async () => {
-      const args = [program, 'join', '--quick', '--kinds', 'floor'];
-      const { stdout } = await promisify(execFile)(process.execPath, args);
+      const { stdout } = await bench('join', '--quick', '--kinds', 'floor');
       expect(stdout).toMatch(/\| N = 3, local \| all see all, ms \| [\d.,]+ \|/);
     });
   },
@@ -33,11 +38,7 @@ describeWithPeers(
 
 // A change to an internal module can break these benchmarks. They need no Go agent.
 it.each(['scale', 'simulator', 'partitions'])('the benchmark %s runs to its end', async (name) => {
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, [
-    program,
-    name,
-    '--quick',
-  ]);
+  const { stdout, stderr } = await bench(name, '--quick');
   expect(stdout + stderr).not.toContain('broke off');
   expect(stdout).toMatch(/\| [\d.,]+ \|/);
 });
