@@ -67,7 +67,7 @@ export class Connections {
   #add(address: string, instance: ServiceInstance, options: ChannelOptions, note: string): void {
     const helper = experimental.createChildChannelControlHelper(this.#helper, {
       updateState: (state, picker, error) => {
-        // A leaf that was destroyed while it connected still reports, when its address may have a new leaf.
+        // A destroyed leaf can still report a state. By then, its address may belong to a new leaf.
         if (this.#leaves.get(address) !== leaf) return;
         if (state === READY) this.#ready.set(address, picker);
         else this.#ready.delete(address);

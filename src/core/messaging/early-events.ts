@@ -76,7 +76,7 @@ export class EarlyEvents {
     this.#unsent = 0;
     this.#expiresAt = ctx.now + retentionMs;
     const oldest = clusterTime - this.#lagShareMax * ctx.options.eventSlots;
-    // Gossip alone does not show which past events the cluster has. A merge that left the events unsent showed none.
+    // Without `remote`, a past time is safe only if an earlier push/pull has shown that the cluster was not ahead.
     const isAccepted = (event: UserEventMessage): boolean =>
       event.time >= clusterTime ||
       (event.time >= oldest && (remote === undefined ? ctx.hasMerged : isNewTo(remote, event)));
