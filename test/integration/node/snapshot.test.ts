@@ -96,16 +96,22 @@ describe.each(runtimes)('with a snapshot file and the %s runtime', (runtime) => 
     await using place = await makePlace();
     const { notes, logger } = listening();
     const options = await fixed({ runtime, snapshot: place.path, logger });
-    await using a = await embed('a', { runtime });
+    const optionsOfA = await fixed({ runtime });
     const before = await embed('b', options);
-    const gone = await Promise.all(['c', 'd', 'e'].map((name) => embed(name, { runtime })));
-    await before.join([at(a), ...gone.map(at)]);
+    const gone = await Promise.all([
+      embed('a', optionsOfA),
+      ...['c', 'd', 'e'].map((name) => embed(name, { runtime })),
+    ]);
+    await before.join(gone.map(at));
     await untilFileSays(place, ({ nodes }) => expect(Object.keys(nodes)).toHaveLength(5));
     await before.shutdown();
     await Promise.all(gone.map((node) => node.shutdown()));
+    // This node knows nobody, so its gossip cannot reach b before b dials it.
+    await using a = await embed('a', optionsOfA);
     await using b = await embed('b', options);
-    await allSeeStatus(observers(b), 'a', 'alive');
-    expect(notes).toContain('re-joined to previously known node a');
+    await allSee(observers(a, b), aliveView(observers(a, b)));
+    // The members change before the join ends.
+    await waitFor(() => notes.includes('re-joined to previously known node a'));
   });
 });
 
