@@ -24,7 +24,8 @@ describeWithPeers('in a cluster of both kinds', (peer) => {
     await allSeeStatus([go1, our1], 'our-2', 'left');
     await our1.hears('member-leave our-2');
     expect(await our1.events()).not.toContainEqual(expect.stringContaining('member-failed'));
-    expect(go1.log).not.toContain('EventMemberFailed');
+    // Between two Go agents, the dead message can overtake the leave intent.
+    expect(go1.log).not.toMatch(/EventMemberFailed: (?!go-2 )/);
   });
 
   it('a member that left and starts again is alive for all', async () => {
