@@ -47,11 +47,12 @@ class Place implements AsyncDisposable {
   /** What was recorded under this name, an entry for each event; their own names are made the same. */
   async records(name: string): Promise<readonly string[]> {
     const text = await readFile(join(this.path, `record-${name}`), 'utf8').catch(() => '');
+    // The script is still writing what follows the last `end`.
     return text
       .replaceAll(`SERF_SELF_NAME=${name}`, 'SERF_SELF_NAME=self')
       .split(/^end\n/m)
-      .map(sortTags)
-      .filter((record) => record !== '');
+      .slice(0, -1)
+      .map(sortTags);
   }
 
   /** Those that are about this, each once: a Go agent repeats updates when it tells of others. */

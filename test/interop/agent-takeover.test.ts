@@ -69,7 +69,7 @@ describeWithPeers('the directory of an agent', (peer) => {
       expect(await ours.exitCode()).toBe(1);
 
       const again = crew.add(await startGoAgent({ peer, name: 'moved', port, config }));
-      expect(again.log).toContain('Restored 1 tag(s)');
+      await waitFor(() => again.log.includes('Restored 1 tag(s)'));
       await sees(again, { role: 'db' });
       await sees(friend, { role: 'db' });
       await waitFor(async () => /\[2\/2\]/.test(await again.serf('keys', '-list')), {

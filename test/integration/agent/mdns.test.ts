@@ -92,7 +92,10 @@ describe('members of a cluster', () => {
     const first = crew.add(await startOurAgent({ name: 'first', flags }));
     expect(first.text).toContain(`mDNS cluster: ${cluster}`);
     const second = crew.add(await startOurAgent({ name: 'second', flags }));
-    await second.says('agent.mdns: Joined 1 hosts');
+    // Either may find the other first, and nobody dials a live member.
+    await waitFor(() => (first.text + second.text).includes('agent.mdns: Joined 1 hosts'), {
+      deadlineMs: 60_000,
+    });
     for (const agent of [first, second]) {
       await waitFor(
         async () => {

@@ -136,7 +136,8 @@ describe('a key operation that does not succeed everywhere', () => {
 
   it('says who stayed silent', async () => {
     await using crew = new Crew();
-    const options = { encryptKey: oldKey, profile: 'lan' } as const;
+    // With a tether, n1 could have failed before it is asked.
+    const options = { encryptKey: oldKey, profile: 'lan', limits: { tethers: false } } as const;
     const [a, b] = await cluster(crew, options, options);
     await b.shutdown();
     await expect(a.keys.install(newKey)).rejects.toMatchObject({

@@ -47,7 +47,9 @@ describe.each(runtimes)('with the %s runtime', (runtime) => {
     await waitFor(async () => ((await b.stats()).snapshot?.errors ?? 0) > 0, {
       describe: 'the failure is counted',
     });
-    await waitFor(() => notes.length > 0, { describe: 'the failure is logged' });
+    await waitFor(() => notes.some((note) => note.includes('snapshot file')), {
+      describe: 'the failure is logged',
+    });
     expect(notes.join('\n')).toMatch(/the snapshot file cannot be (?:written|compacted)/);
     await a.emit('still here');
     await waitFor(async () => (await b.stats()).eventTime === 2, { describe: 'b goes on' });

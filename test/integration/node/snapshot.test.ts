@@ -110,8 +110,8 @@ describe.each(runtimes)('with a snapshot file and the %s runtime', (runtime) => 
     await using a = await embed('a', optionsOfA);
     await using b = await embed('b', options);
     await allSee(observers(a, b), aliveView(observers(a, b)));
-    // The members change before the join ends.
-    await waitFor(() => notes.includes('re-joined to previously known node a'));
+    await b.ready();
+    expect(notes).toContain('re-joined to previously known node a');
   });
 });
 

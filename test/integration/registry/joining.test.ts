@@ -31,12 +31,13 @@ describe.concurrent('a newcomer', () => {
     const tags = ['x'.repeat(1_000)];
     const owners = [await member(crew, 'a'), await member(crew, 'b')] as const;
     await owners[1].join([at(owners[0])]);
-    for (const node of owners) {
-      const registry = await createRegistry(node);
+    const registries = await Promise.all(owners.map((node) => createRegistry(node)));
+    for (const registry of registries) {
       const ids = Array.from({ length: 300 }, (_, index) => `${index}`);
       await Promise.all(ids.map((id) => registry.register('worker', { id, port: 1, tags })));
-      await node.setTags({ has: 'all' });
     }
+    // A newcomer gets the catalogue from one member, which must have heard of all instances.
+    await Promise.all(registries.map((registry) => registry.waitFor('worker', { min: 600 })));
     const seed = at(owners[0]);
     const counts = await Promise.all([
       member(crew, 'opens-first').then(async (node) => {

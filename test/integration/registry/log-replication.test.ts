@@ -95,7 +95,9 @@ describe('servers of the log', () => {
     await a.post(0);
     await b.post(0);
     acquaint(a, b, c);
-    await waitFor(() => c.store.doubles === 1, { describe: 'c has both copies' });
+    await waitFor(() => [a, b, c].every(({ store }) => store.doubles === 1), {
+      describe: 'all have both copies',
+    });
     await expectAllHave([a, b, c], [0]);
     const seen = await Promise.all([a, b, c].map((server) => server.read()));
     expect(seen[1]).toEqual(seen[0]);

@@ -63,8 +63,8 @@ export function describeRuntime(name: string, subjectOf: () => Promise<RuntimeSu
     });
 
     it('joins, and both list both', async () => {
-      // A tether would be a second stream.
-      const [a, b] = await pair({ engine: { tethers: false } });
+      // A tether or a periodic push/pull would be a second stream.
+      const [a, b] = await pair({ engine: { tethers: false, pushPullIntervalMs: 0 } });
       expect(a.recorder.named('alive')).toEqual(['a', 'b']);
       expect(b.recorder.named('alive')).toEqual(['a', 'b']);
       const { members, streamsDialled } = await a.runtime.stats();
@@ -111,7 +111,8 @@ export function describeRuntime(name: string, subjectOf: () => Promise<RuntimeSu
     it('notices that another one is gone', async () => {
       // Quick timing, so that the suspicion of a cluster of two is over soon.
       const quick = { probeIntervalMs: 100, probeTimeoutMs: 50, suspicionMult: 1 };
-      const [a, b] = await pair({ engine: quick });
+      // A tether could show the death without a suspicion.
+      const [a, b] = await pair({ engine: { ...quick, tethers: false } });
       await b.runtime.close();
       await waitFor(() => a.recorder.named('failed').includes('b'));
       expect(a.recorder.story).toContain('node-suspected');
