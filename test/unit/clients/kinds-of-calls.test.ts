@@ -81,6 +81,20 @@ it.each<[string, Partial<Scene>]>([
   expect(shareOf(await play({ seconds: 60, perSecond: 5, takes, ...scene }), 0)).toBeLessThan(10);
 });
 
+it('hardly any call times out while busy, equal instances get slow routes for half a minute', async () => {
+  const scene: Scene = {
+    seconds: 40,
+    perSecond: 20,
+    workers: () => 8,
+    timeoutMs: 5_000,
+    cost: (random) => (random() < 0.8 ? 2_000 : 20) * (0.8 + 0.4 * random()),
+    takes: (_, cost, now) => (now < 10_000 ? 20 : cost),
+  };
+  const calls: Call[] = [];
+  for (let seed = 1; seed <= 20; seed += 1) calls.push(...(await play({ ...scene, seed })));
+  expect(errorsOf(calls)).toBeLessThan(0.25);
+});
+
 it('a fast instance takes the calls that the others cannot carry', async () => {
   const calls = await play({
     seconds: 60,
