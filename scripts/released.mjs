@@ -7,7 +7,7 @@ import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { capture, readIfThere, root } from './run.mjs';
 
-/** The commits of 0.1.0 to 0.6.0, with which the current version must stay compatible. */
+/** The commits of 0.1.0 to 0.7.0, with which the current version must stay compatible. */
 const commits = {
   released: '4aefce7',
   'released-917c1fb': '917c1fb',
@@ -15,6 +15,7 @@ const commits = {
   'released-28549116': '28549116',
   'released-8377dd1a': '8377dd1a',
   'released-a5246d59': 'a5246d59',
+  'released-ce9a938e': 'ce9a938e',
 };
 
 /** What a build and the tests need of a release, beside the files in its root. */

@@ -50,4 +50,10 @@ export const releases: readonly TestedRelease[] = [
       'shows the members as they are when it is rendered',
     ],
   },
+  {
+    version: '0.7.0',
+    commit: 'ce9a938e',
+    assertsWrongResult: [],
+    measuresMachine: [],
+  },
 ];
