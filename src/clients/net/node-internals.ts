@@ -1,7 +1,7 @@
 /**
  * The undocumented parts of `net.Socket` that a socket by name relies on. Node.js has no public way to let one socket
  * try several ports, or to see the reads of a TLS socket from below. `test/property/clients/differential-net.test.ts` or
- * `test/unit/clients/connect.test.ts` fails if one of these parts changes.
+ * `test/unit/clients/net/connect.test.ts` fails if one of these parts changes.
  */
 
 import { Socket } from 'node:net';

@@ -12,7 +12,7 @@ import { MembersCache, rpcMember } from '../../../src/ports/rpc/server/members-c
 import { MemberView } from '../../../src/streams/member-view.ts';
 import { cases } from '../../support/cases.ts';
 import { Walk, histories } from '../machines/walk.ts';
-import { ScriptedBackend } from '../../unit/rpc/scripted-backend.ts';
+import { ScriptedBackend } from '../../unit/ports/rpc/scripted-backend.ts';
 
 /** As a node is: its view, and the number of its last fact. */
 class ViewBackend extends ScriptedBackend {

@@ -7,7 +7,7 @@ import { dualRegistry } from '../../../src/registry/dual-registry.ts';
 import type { Disagreement, DualRegistry } from '../../../src/registry/dual-registry.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { FakeServer } from '../backends/fake-backend.ts';
-import { openOn } from '../mirror/side-by-side.ts';
+import { openOn } from '../backends/mirror/side-by-side.ts';
 
 describe('a dual registry', () => {
   let read: Registry;

@@ -7,7 +7,7 @@ import { formatAddress } from '../../../../src/model/address.ts';
 import { connectRpc } from '../../../../src/ports/rpc/client/rpc-client.ts';
 import type { RpcExtensions } from '../../../../src/ports/rpc/server/extensions.ts';
 import { RpcServer } from '../../../../src/ports/rpc/server/rpc-server.ts';
-import { ScriptedBackend } from '../../rpc/scripted-backend.ts';
+import { ScriptedBackend } from '../../ports/rpc/scripted-backend.ts';
 
 export interface Run {
   readonly exitCode: number;

@@ -1,0 +1,34 @@
+import { Subject } from 'rxjs';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+
+import { retainMissing } from '../../../../src/backends/mirror/retain-missing.ts';
+import type { InstancesAnswer } from '../../../../src/ports/rpc/extensions/registry-commands.ts';
+import { instanceAt } from '../../../support/fake-registry.ts';
+
+beforeEach(() => {
+  vi.useFakeTimers();
+});
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+it('keeps what an agent knew before it started again, until it had time to learn it', () => {
+  const answer$ = new Subject<InstancesAnswer>();
+  const seen: string[] = [];
+  const subscription = retainMissing(answer$, 15_000).subscribe(({ instances }) => {
+    seen.push(instances.map(({ port, isStale }) => `${port}${isStale ? '?' : ''}`).join(' '));
+  });
+  const answer = (startedAt: number, ...ports: readonly number[]): void => {
+    const instances = ports.map((port) => instanceAt({ port }));
+    answer$.next({ instances, outdated: '', startedAt });
+  };
+  answer(1, 80, 81, 82);
+  answer(1, 80, 81);
+  answer(2);
+  answer(2, 81);
+  vi.advanceTimersByTime(15_000);
+  answer(2, 81, 83);
+  expect(seen).toEqual(['80 81 82', '80 81', '80? 81?', '81 80?', '81', '81 83']);
+  subscription.unsubscribe();
+  expect(vi.getTimerCount()).toBe(0);
+});

@@ -1,0 +1,80 @@
+/** Who may ask Consul's HTTP: by token, and by the name that the request was sent to. */
+
+import { describe, expect, it } from 'vitest';
+import {
+  isOpenToOthers,
+  refusalOf,
+  resolveAccess,
+} from '../../../../src/ports/consul-http/access.ts';
+import type { AccessOptions } from '../../../../src/ports/consul-http/access.ts';
+
+function statusOf(options: AccessOptions, method: string, headers: Record<string, string> = {}) {
+  return refusalOf({ method, headers }, resolveAccess(options))?.status;
+}
+
+const token = (text: string) => ({ 'x-consul-token': text });
+
+describe('a request', () => {
+  it.each([
+    [{}, [undefined, undefined, undefined, undefined]],
+    [{ readToken: '', writeToken: '' }, [undefined, undefined, undefined, undefined]],
+    [{ readToken: 'r' }, [401, 401, undefined, undefined]],
+    [{ writeToken: 'w' }, [undefined, 401, undefined, 403]],
+    [{ readToken: 'r', writeToken: 'w' }, [401, 401, undefined, 403]],
+  ])('under %j needs the token for what it does', (options: AccessOptions, expected) => {
+    const found = [
+      statusOf(options, 'GET'),
+      statusOf(options, 'PUT'),
+      statusOf(options, 'GET', token('r')),
+      statusOf(options, 'PUT', token('r')),
+    ];
+    expect(found).toEqual(expected);
+    expect(statusOf(options, 'PUT', token(options.writeToken || 'r'))).toBeUndefined();
+  });
+
+  it('is refused if its Host header has a name that was not configured', () => {
+    const options = { hosts: ['Consul.Example'] };
+    const names = ['127.0.0.1:8500', '[::1]:8500', 'localhost', 'consul.example:8500'];
+    for (const host of names) expect(statusOf(options, 'GET', { host })).toBeUndefined();
+    const others = ['elsewhere.example', 'a_b.example:8500', 'elsewhere.example:x', '7946.example'];
+    for (const host of others) expect(statusOf(options, 'GET', { host })).toBe(403);
+  });
+
+  it('may name any host if it has a valid token, and is refused without one', () => {
+    const access = resolveAccess({ readToken: 'r', writeToken: 'w' });
+    const ask = (method: string, given: string) =>
+      refusalOf({ method, headers: { host: 'consul:8500', ...token(given) } }, access)?.status;
+    expect([ask('PUT', 'w'), ask('GET', 'r'), ask('PUT', 'r')]).toEqual([
+      undefined,
+      undefined,
+      403,
+    ]);
+    expect([ask('GET', 'other'), ask('GET', '')]).toEqual([403, 403]);
+    expect(statusOf({ writeToken: 'w' }, 'GET', { host: 'consul', ...token('') })).toBe(403);
+    expect(statusOf({}, 'GET', { host: 'consul', ...token('any') })).toBe(403);
+  });
+
+  it.each([
+    ['/v1/x?token=a%2Bb', {}, undefined],
+    ['/v1/x?passing&token=a%2Bb', token('other'), undefined],
+    ['/v1/x?token=other', token('a+b'), 403],
+    ['/v1/x?token=', token('a+b'), undefined],
+    ['/v1/x', { ...token(''), authorization: 'bearer  a+b' }, undefined],
+    ['/v1/x?mytoken=a%2Bb', {}, 401],
+  ])('to %s with %j has the first token that is not empty', (url, headers, status) => {
+    const access = resolveAccess({ writeToken: 'a+b' });
+    expect(refusalOf({ method: 'PUT', url, headers }, access)?.status).toBe(status);
+  });
+});
+
+it('an empty token protects nothing', () => {
+  const listen = { ip: '10.0.0.1', port: 8_500 };
+  expect(isOpenToOthers(listen, resolveAccess({ writeToken: '' }))).toBe(true);
+  expect(isOpenToOthers(listen, resolveAccess({ writeToken: 'w' }))).toBe(false);
+  expect(isOpenToOthers({ ...listen, ip: '127.0.0.1' }, resolveAccess({}))).toBe(false);
+});
+
+it('options of the wrong type are refused, and no token is shown', () => {
+  expect(() => resolveAccess({ writeToken: 1_234 } as never)).toThrow(/^(?!.*1234).*writeToken/);
+  expect(() => resolveAccess({ hosts: 'consul.example' } as never)).toThrow(/hosts/);
+});

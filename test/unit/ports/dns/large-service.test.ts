@@ -1,0 +1,124 @@
+/** The work for a DNS answer follows the change and the size of the response, not the size of the service. */
+
+import { decode } from 'dns-packet';
+import type { SrvAnswer, StringAnswer } from 'dns-packet';
+import { afterEach, expect, it, vi } from 'vitest';
+
+import type { Member } from '../../../../src/model/member.ts';
+import { MemberNames } from '../../../../src/ports/dns/member-names.ts';
+import { readQuery } from '../../../../src/ports/dns/read-query.ts';
+import { ResponseWriter } from '../../../../src/ports/dns/response-writer.ts';
+import { writeResponse } from '../../../../src/ports/dns/write-response.ts';
+import { Zone } from '../../../../src/ports/dns/zone.ts';
+import type { ServiceInstance } from '../../../../src/registry/api.ts';
+import { instanceAt } from '../../../support/fake-registry.ts';
+import { query } from './questions.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const member = (name: string, ip: string, status = 'alive') =>
+  ({ name, ip, status, tags: new Map() }) as unknown as Member;
+
+class Scene {
+  readonly members = new MemberNames([member('a', '10.0.0.0')]);
+  readonly resolve = vi.fn<() => readonly ServiceInstance[]>(() => this.instances);
+  readonly #zone = new Zone({ domains: ['consul'], datacenter: 'dc1', ttl: 1 });
+  instances: readonly ServiceInstance[];
+  addressesRead = 0;
+
+  constructor(size: number, addressOf = (at: number) => `10.0.${at >> 8}.${at & 255}`) {
+    this.instances = Array.from({ length: size }, (_, at) =>
+      Object.defineProperty(instanceAt({ node: 'a', port: 80 }), 'address', {
+        get: () => ((this.addressesRead += 1), addressOf(at)),
+      }),
+    );
+  }
+
+  ask(type: string, service = 'web') {
+    const asked = readQuery(query(`${service}.service.consul`, type));
+    if (asked?.question === undefined) throw new Error('no question');
+    const source = {
+      members: this.members,
+      resolve: this.resolve,
+      listed: () => this.instances,
+      now: 0,
+    };
+    return decode(
+      Buffer.from(writeResponse(asked, this.#zone.answer(asked.question, source as never), 512)),
+    );
+  }
+}
+
+it.each(['SRV', 'A'])(
+  'after a change, an %s query parses no old address, and encodes only what fits',
+  (type) => {
+    const scene = new Scene(1_000);
+    scene.ask(type);
+    scene.instances = scene.instances.slice(1);
+    scene.addressesRead = 0;
+    const encode = vi.spyOn(ResponseWriter.prototype, 'records');
+    const { answers = [] } = scene.ask(type);
+    expect(answers.length).toBeGreaterThan(10);
+    expect(encode).toHaveBeenCalledTimes(answers.length + 1);
+    expect(scene.addressesRead).toBe(0);
+  },
+);
+
+it.each(['SRV', 'A', 'AAAA'])(
+  'an unrelated join or failure costs an %s query no look-up',
+  (type) => {
+    const scene = new Scene(100);
+    for (const status of ['alive', 'suspect', 'failed', 'alive']) {
+      scene.members.set('b', member('b', '10.9.9.9', status));
+      scene.ask(type);
+    }
+    expect(scene.resolve).toHaveBeenCalledOnce();
+  },
+);
+
+it('an SRV record stops naming a member that has moved away from the address', () => {
+  const scene = new Scene(1);
+  const targets = () => (scene.ask('SRV').answers as SrvAnswer[]).map(({ data }) => data.target);
+  expect(targets()).toEqual(['a.node.consul']);
+  scene.members.set('a', member('a', '10.9.9.9'));
+  expect(targets()).toEqual(['0a000000.addr.consul']);
+});
+
+it('a cached answer has the current address of a host name', () => {
+  const scene = new Scene(1, () => 'b.node.consul');
+  expect(scene.ask('SRV').additionals).toEqual([]);
+  scene.members.set('b', member('b', '10.9.9.9'));
+  expect(scene.ask('SRV').additionals).toMatchObject([{ name: 'b.node.consul', data: '10.9.9.9' }]);
+});
+
+it('each response draws its CNAME among the healthiest instances', () => {
+  const scene = new Scene(2, (at) => `host-${at}.test`);
+  const suspect = instanceAt({ port: 80, address: 'suspect.test', nodeStatus: 'suspect' });
+  scene.instances = [...scene.instances, suspect];
+  const answers = Array.from({ length: 60 }, () => scene.ask('A').answers as StringAnswer[]).flat();
+  expect(answers).toHaveLength(60);
+  expect(new Set(answers.map(({ data }) => data))).toEqual(new Set(['host-0.test', 'host-1.test']));
+  expect(scene.resolve).toHaveBeenCalledOnce();
+});
+
+it.each([
+  [1_024, 1],
+  [100, 1_000],
+])(
+  'the cache holds %i answers of %i instances, and then drops only the oldest',
+  (answers, size) => {
+    const scene = new Scene(size);
+    for (let at = 0; at <= answers; at += 1) scene.ask('AAAA', `s${at}`);
+    scene.resolve.mockClear();
+    for (const service of ['s1', 's0']) scene.ask('AAAA', service);
+    expect(scene.resolve.mock.calls).toEqual([['s0']]);
+  },
+);
+
+it('a name and its parent domain exist until their last member has gone', () => {
+  const names = new MemberNames([member('db.eu', '10.0.0.1'), member('DB.eu', '10.0.0.2')]);
+  names.set('DB.eu', undefined);
+  expect([names.get('DB.eu')?.ip, names.isParent('eu')]).toEqual(['10.0.0.1', true]);
+  names.set('db.eu', member('db.eu', '10.0.0.1', 'left'));
+  expect([names.get('db.eu'), names.isParent('eu')]).toEqual([undefined, false]);
+});

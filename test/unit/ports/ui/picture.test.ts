@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest';
+import { Journal } from '../../../../src/journal/journal.ts';
+import { Picture } from '../../../../src/ports/ui/picture.ts';
+import type { PictureSources } from '../../../../src/ports/ui/picture.ts';
+import type { ServiceInstance } from '../../../../src/registry/api.ts';
+import { instanceAt } from '../../../support/fake-registry.ts';
+
+const web = (node: string, port: number): ServiceInstance =>
+  instanceAt({ service: 'web', node, address: '10.0.0.1', port });
+
+it('sends only the changed and the removed instances of a service', () => {
+  let instances = Array.from({ length: 1_000 }, (_, index) => web(`n${index}`, 80));
+  const sources = {
+    node: { name: 'n0', members: new Map(), journal: new Journal() },
+    registry: {
+      listed: (service: string) => (service === 'web' ? instances : []),
+      services: new Map([['Web', {}]]),
+      freeze: { isFrozen: false },
+    },
+    datacenter: 'dc1',
+    now: () => 7,
+  } as unknown as PictureSources;
+  const picture = new Picture(sources);
+  expect(picture.all().instances).toHaveLength(1_000);
+
+  instances = [web('n0', 81), ...instances.slice(1, -1)];
+  picture.touchServices(['web']);
+  const { instances: changed, goneInstances } = picture.changes();
+  expect(changed.map(({ node, address }) => [node, address])).toEqual([['n0', '10.0.0.1:81']]);
+  expect(goneInstances).toEqual([['web', 'n999', 'web']]);
+
+  picture.touchServices(['web']);
+  expect(picture.changes()).toMatchObject({ instances: [], goneInstances: [] });
+});
+
+it('names a node that is no member any more', () => {
+  const registry = { listed: () => [], services: new Map(), freeze: { isFrozen: false } };
+  const node = { name: 'n0', members: new Map(), journal: new Journal() };
+  const sources = { node, registry, datacenter: 'dc1', now: () => 7 };
+  const picture = new Picture(sources as unknown as PictureSources);
+  picture.touchNode('n1');
+  expect(picture.changes()).toMatchObject({ nodes: [], goneNodes: ['n1'] });
+});

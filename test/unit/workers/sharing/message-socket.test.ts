@@ -1,0 +1,33 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import type { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+import { expect, it, onTestFinished } from 'vitest';
+
+import { MessageSocket } from '../../../../src/workers/sharing/message-socket.ts';
+
+it('a process gets the last messages of a peer that has ended, even if it writes before it reads', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'folkmoot-messages-'));
+  const path = join(folder, 'socket');
+  const server = createServer().listen(path);
+  onTestFinished(() => {
+    server.close();
+    rmSync(folder, { recursive: true, force: true });
+  });
+  const socket = connect(path);
+  const [[peerSocket]] = await Promise.all([once(server, 'connection'), once(socket, 'connect')]);
+  const received: object[] = [];
+  const messages = new MessageSocket<object, object>(socket, (one) => received.push(one));
+  const peer = new MessageSocket<object, object>(peerSocket as Socket, () => undefined);
+
+  // All in one turn of the event loop, as it looks to a process that was blocked.
+  for (const count of [1, 2, 3]) peer.send({ count });
+  (peerSocket as Socket).destroy();
+  messages.send({ kind: 'receipt' });
+
+  await new Promise((resolve) => socket.once('close', resolve));
+  expect(received).toEqual([{ count: 1 }, { count: 2 }, { count: 3 }]);
+});
